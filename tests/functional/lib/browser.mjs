@@ -9,15 +9,35 @@ import { chromium } from "playwright-core";
 const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.min.js"), "utf8");
 const browsers = ["/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome"];
 
-export const screens = {
-    desk: { locale: "en-GB", colorScheme: "light", viewport: { width: 1280, height: 900 } },
-    phone: {
-        locale: "zh-CN",
-        colorScheme: "dark",
-        viewport: { width: 390, height: 844 },
-        deviceScaleFactor: 2,
-    },
+const locales = { en: "en-GB", zh: "zh-CN" };
+const sizes = {
+    desk: { viewport: { width: 1280, height: 900 } },
+    phone: { viewport: { width: 390, height: 844 }, deviceScaleFactor: 2 },
 };
+const screen_of = (size, language, colorScheme) => ({
+    ...sizes[size],
+    locale: locales[language],
+    colorScheme,
+});
+
+/** Two screens that differ in everything. With CONSOLE_SCREENS=all, each combination. */
+export const screens = {
+    desk: screen_of("desk", "en", "light"),
+    phone: screen_of("phone", "zh", "dark"),
+};
+if (process.env.CONSOLE_SCREENS === "all")
+    for (const [size, language, scheme] of [
+        ["desk", "en", "dark"],
+        ["desk", "zh", "light"],
+        ["desk", "zh", "dark"],
+        ["phone", "en", "light"],
+        ["phone", "en", "dark"],
+        ["phone", "zh", "light"],
+    ])
+        screens[`${size}-${language}-${scheme}`] = screen_of(size, language, scheme);
+
+/** "en" or "zh". */
+export const language_of = (screen) => screen.locale.slice(0, 2);
 
 export class Browser {
     static async start(t) {
