@@ -3,6 +3,10 @@
 
 #include "api/log_query.h"
 
+namespace holdfast::ledger {
+class AccountIndex;
+}
+
 namespace holdfast::api {
 
 /// Thread-safe.
@@ -19,6 +23,8 @@ class LogPlaces {
     [[nodiscard]] virtual std::optional<Found> find(const LogFilter& filter, Height from) const = 0;
     /// The number of blocks in [from, to] that are not indexed.
     [[nodiscard]] virtual uint64_t count_unknown(Height from, Height to) const = 0;
+    /// The same index, asked for accounts. Null: it has none.
+    [[nodiscard]] virtual const ledger::AccountIndex* accounts() const { return nullptr; }
 };
 
 }  // namespace holdfast::api

@@ -53,6 +53,7 @@ void Service::start() {
             const auto self = weak.lock();
             if (self == nullptr) return;
             self->blocks_.roll_back(taken->blocks.front().header.number);
+            self->rolled_back_.add(*taken);
             self->post([weak, taken = std::move(taken)] {
                 if (const auto service = weak.lock()) service->hub_.on_rolled_back(*taken);
             });

@@ -14,6 +14,7 @@
 #include "api/metrics.h"
 #include "api/old_blocks.h"
 #include "api/readers.h"
+#include "api/rolled_back_blocks.h"
 #include "api/sender_recovery.h"
 #include "api/server.h"
 
@@ -69,6 +70,7 @@ class Service : public std::enable_shared_from_this<Service> {
     [[nodiscard]] const ServerConfig& config() const { return config_; }
     [[nodiscard]] Backend& backend() const { return backend_; }
     [[nodiscard]] BlockCache& blocks() { return blocks_; }
+    [[nodiscard]] const RolledBackBlocks& rolled_back() const { return rolled_back_; }
     [[nodiscard]] Hub& hub() { return hub_; }              ///< on the loop's thread only
     [[nodiscard]] Readers& readers() { return readers_; }  ///< likewise
     /// Like SenderRecovery, together with transactions that arrive on other sockets at the same
@@ -101,6 +103,7 @@ class Service : public std::enable_shared_from_this<Service> {
     std::weak_ptr<Loop> loop_;
     BlockCache blocks_;
     OldBlocks old_blocks_;
+    RolledBackBlocks rolled_back_;
     Hub hub_;
     Readers readers_;
     Metrics metrics_;
