@@ -4,7 +4,7 @@ holdfast_module(console DEPS base crypto chain ledger node_shared
 
 # Words, styles and scripts are served as they stand in the repository.
 file(GLOB resources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS
-     words/*.json *.css *.js *.svg)
+     words/*.json *.css *.js *.svg stage/*.html stage/*.css stage/*.js stage/words-*.json)
 set(RESOURCES "")
 foreach(resource ${resources})
     file(READ ${resource} text)

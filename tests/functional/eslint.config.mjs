@@ -14,5 +14,5 @@ export default [
             "require-atomic-updates": "error",
         },
     },
-    { files: ["src/console/*.js"], languageOptions: { globals: globals.browser } },
+    { files: ["src/console/**/*.js"], languageOptions: { globals: globals.browser } },
 ];
