@@ -169,6 +169,44 @@ TEST_F(Console, GuessesWhereOtherNodesAnswer) {
     EXPECT_TRUE(other_nodes(overview(), "name").empty());
 }
 
+TEST(Frame, MakesInvisibleCharactersVisible) {
+    EXPECT_EQ(escaped("<a b=\"&\">账本"), "&lt;a b=&quot;&amp;&quot;&gt;账本");
+    EXPECT_EQ(escaped("a\u202eb\u202c\u200b\n\U000e0041"),
+              "a[U+202E]b[U+202C][U+200B][U+000A][U+E0041]");
+    for (const std::string_view bad : {"\x80", "\xff", "\xe8", "\xf5"})
+        EXPECT_EQ(escaped(std::string(bad) + "<"), "&#xfffd;&lt;");
+    EXPECT_EQ(escaped("\xc0\xbc"), "&#xfffd;&#xfffd;");              // '<' in too many bytes
+    EXPECT_EQ(escaped("\xed\xa0\x80"), "&#xfffd;&#xfffd;&#xfffd;");  // a surrogate
+}
+
+TEST(Frame, EndsALongTextAfterACharacter) {
+    EXPECT_EQ(escaped("账本", 6), "账本");
+    EXPECT_EQ(escaped("账本", 5), "账...");
+    EXPECT_EQ(escaped(std::string(10'000, 'x')).size(), shown_bytes_max + 3);
+}
+
+TEST(Frame, NamesFurtherFilesAndOnlyALabOnThisMachine) {
+    const auto page = [] {
+        return framed(
+            {.title = "", .main = "", .foot = "", .styles = {"a.css"}, .scripts = {"b.js"}},
+            Words::in("en"), Links(""));
+    };
+    EXPECT_TRUE(page().contains(R"(<link rel="stylesheet" href="/console/a.css">)"));
+    EXPECT_TRUE(page().contains(R"(<script type="module" src="/console/b.js">)"));
+    link_to_lab("http://127.0.0.1:8000/lab");
+    EXPECT_TRUE(page().contains(R"(<a href="http://127.0.0.1:8000/lab?lang=en">Break it)"));
+    for (const std::string_view url :
+         {"http://127.0.0.1:1@example.org/", "http://127.0.0.1.example.org:1", "javascript:x",
+          "http://localhost:1/\"", "http://localhost:", ""}) {
+        link_to_lab(url);
+        EXPECT_FALSE(page().contains("Break it")) << url;
+    }
+}
+
+TEST(Words, LeaveValuesAsTheyAre) {
+    EXPECT_EQ(Words::in("en").say("foot", {"{1}", "{0}"}), "Node {1} of ledger {0}");
+}
+
 TEST(Words, AreTheSameInAllLanguages) {
     const Words &english = Words::in("en-GB,en;q=0.9"), &chinese = Words::in("zh-CN,zh;q=0.9,en");
     ASSERT_NE(&english, &chinese);

@@ -2,12 +2,15 @@
 // which the pages' policy would refuse.
 #include "console/frame.h"
 
+#include <algorithm>
+#include <array>
+
 #include <fmt/format.h>
 
 namespace holdfast::console {
 namespace {
 
-constexpr size_t shown_max = 400, value_max = 256;
+constexpr size_t value_max = 256;
 
 /// Empty: there is none, or it has characters that neither a language nor a pass has.
 std::string value_in(std::string_view query, std::string_view key) {
@@ -25,25 +28,130 @@ std::string value_in(std::string_view query, std::string_view key) {
     return {};
 }
 
+struct Character {
+    char32_t code = 0;
+    size_t bytes = 0;  ///< 0: the text does not start with a character
+};
+/// [RFC 3629]
+Character first_character(std::string_view text) {
+    const auto lead = static_cast<unsigned char>(text.front());
+    if (lead < 0x80) return {.code = lead, .bytes = 1};
+    const size_t bytes = lead >= 0xf0 ? 4 : lead >= 0xe0 ? 3 : 2;
+    if (lead < 0xc0 || lead > 0xf4 || text.size() < bytes) return {};
+    char32_t code = lead & (0x7fU >> bytes);
+    for (const char c : text.substr(1, bytes - 1)) {
+        const auto next = static_cast<unsigned char>(c);
+        if ((next & 0xc0U) != 0x80) return {};
+        code = code << 6U | (next & 0x3fU);
+    }
+    constexpr std::array<char32_t, 3> lowest{0x80, 0x800, 0x10000};
+    const bool is_surrogate = code >= 0xd800 && code <= 0xdfff;
+    if (code < lowest[bytes - 2] || code > 0x10ffff || is_surrogate) return {};
+    return {.code = code, .bytes = bytes};
+}
+
+/// Control characters, separators of lines, and Unicode's default ignorable code points, except for
+/// the two that choose the look of an emoji.
+bool is_invisible(char32_t code) {
+    static constexpr auto ranges =
+        std::to_array<std::pair<char32_t, char32_t>>({{0, 0x1f},
+                                                      {0x7f, 0x9f},
+                                                      {0xad, 0xad},
+                                                      {0x34f, 0x34f},
+                                                      {0x61c, 0x61c},
+                                                      {0x115f, 0x1160},
+                                                      {0x17b4, 0x17b5},
+                                                      {0x180b, 0x180f},
+                                                      {0x200b, 0x200f},
+                                                      {0x2028, 0x202e},
+                                                      {0x2060, 0x206f},
+                                                      {0x3164, 0x3164},
+                                                      {0xfe00, 0xfe0d},
+                                                      {0xfeff, 0xfeff},
+                                                      {0xffa0, 0xffa0},
+                                                      {0xfff0, 0xfffb},
+                                                      {0x1bca0, 0x1bca3},
+                                                      {0x1d173, 0x1d17a},
+                                                      {0xe0000, 0xe0fff}});
+    for (const auto& [first, last] : ranges)
+        if (code <= last) return code >= first;
+    return false;
+}
+
+std::string& lab_url() {
+    static std::string url;
+    return url;
+}
+
+std::string tabs_of(const Frame& frame, const Words& words, const Links& links) {
+    std::string tabs;
+    const auto tab = [&](Place place, const std::string& link, std::string_view name) {
+        tabs += fmt::format(R"(<a href="{}"{}>{}</a>)", link,
+                            frame.place == place ? R"( aria-current="page")" : "", words.say(name));
+    };
+    const std::string node = escaped(frame.node);
+    tab(Place::health, node + links.to("/console"), "health");
+    tab(Place::blocks, node + links.to("/console/blocks"), "explorer");
+    const std::string language = "?lang=" + words.say("code");
+    if (frame.place == Place::lab || !lab_url().empty())
+        tab(Place::lab, lab_url() + language, "lab");
+    return tabs;
+}
+
+std::string files_of(const Frame& frame) {
+    std::string tags = R"(<link rel="stylesheet" href="/console/style.css">)";
+    for (const std::string& name : frame.styles)
+        tags += fmt::format(R"(<link rel="stylesheet" href="/console/{}">)", escaped(name));
+    tags += R"(<script type="module" src="/console/live.js"></script>)";
+    for (const std::string& name : frame.scripts)
+        tags += fmt::format(R"(<script type="module" src="/console/{}"></script>)", escaped(name));
+    return tags;
+}
+
 }  // namespace
 
-std::string escaped(std::string_view raw) {
+std::string escaped(std::string_view raw, size_t bytes_max) {
     std::string safe;
-    for (const char c : raw.substr(0, shown_max)) {
-        if (c == '&')
-            safe += "&amp;";
-        else if (c == '<')
-            safe += "&lt;";
-        else if (c == '>')
-            safe += "&gt;";
-        else if (c == '"')
-            safe += "&quot;";
-        else if (static_cast<unsigned char>(c) < ' ' || c == '\x7f')
+    safe.reserve(std::min(raw.size(), bytes_max));
+    for (size_t at = 0; at < raw.size();) {
+        const auto [code, bytes] = first_character(raw.substr(at));
+        const size_t step = std::max<size_t>(bytes, 1);
+        if (at + step > bytes_max) return safe + "...";
+        if (bytes == 0)
             safe += "&#xfffd;";
+        else if (code == '&')
+            safe += "&amp;";
+        else if (code == '<')
+            safe += "&lt;";
+        else if (code == '>')
+            safe += "&gt;";
+        else if (code == '"')
+            safe += "&quot;";
+        else if (is_invisible(code))
+            safe += fmt::format("[U+{:04X}]", static_cast<uint32_t>(code));
         else
-            safe += c;
+            safe += raw.substr(at, bytes);
+        at += step;
     }
-    return raw.size() > shown_max ? safe + "..." : safe;
+    return safe;
+}
+
+bool is_loopback_url(std::string_view url) {
+    constexpr std::string_view in_path =
+        "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ./-_";
+    for (const std::string_view start :
+         {"http://127.0.0.1:", "http://localhost:", "http://[::1]:"}) {
+        if (!url.starts_with(start) || url.size() > value_max) continue;
+        const std::string_view rest = url.substr(start.size());
+        const std::string_view port = rest.substr(0, rest.find('/'));
+        return !port.empty() && port.find_first_not_of("0123456789") == std::string_view::npos &&
+               rest.find_first_not_of(in_path) == std::string_view::npos;
+    }
+    return false;
+}
+
+void link_to_lab(std::string_view url) {
+    lab_url() = is_loopback_url(url) ? url : "";
 }
 
 Links::Links(std::string_view query)
@@ -70,25 +178,26 @@ std::string Links::hidden(std::string_view name) const {
 }
 
 std::string framed(const Frame& frame, const Words& words, const Links& links) {
-    const auto tab = [&](Place place, std::string_view path, std::string_view name) {
-        return fmt::format(R"(<a href="{}"{}>{}</a>)", links.to(path),
-                           frame.place == place ? R"( aria-current="page")" : "", words.say(name));
-    };
     const std::string code = words.say("code"), other = words.say("other.code");
+    const std::string node = escaped(frame.node);
+    // The policy of a page allows forms only to its own server.
+    const std::string search =
+        !node.empty()
+            ? ""
+            : fmt::format(R"(<form action="/console/find" role="search"><input type="search" )"
+                          R"(name="q" aria-label="{0}" placeholder="{0}" autocomplete="off" )"
+                          R"(spellcheck="false">{1}{2}</form>)",
+                          words.say("find"), links.hidden("lang"), links.hidden("pass"));
     return fmt::format(
         R"(<!doctype html><html lang="{0}"><head><meta charset="utf-8">)"
         R"(<meta name="viewport" content="width=device-width, initial-scale=1">)"
-        R"(<title>{1} Holdfast</title><link rel="icon" href="/console/mark.svg">)"
-        R"(<link rel="stylesheet" href="/console/style.css">)"
-        R"(<script src="/console/live.js" defer></script></head><body><header>)"
-        R"(<a class="mark" href="{2}"><img src="/console/mark.svg" alt="" width="28" height="28">)"
-        R"(Holdfast</a><nav>{3}{4}</nav><form action="/console/find"><input type="search" name="q" )"
-        R"(aria-label="{5}" placeholder="{5}" autocomplete="off" spellcheck="false">{6}{7}</form>)"
-        R"(<a class="language" href="{8}" lang="{9}" hreflang="{9}">{10}</a></header>)"
-        "<main{11}>{12}</main><footer>{13}</footer></body></html>",
-        code, escaped(frame.title), links.to("/console"), tab(Place::health, "/console", "health"),
-        tab(Place::blocks, "/console/blocks", "blocks"), words.say("find"), links.hidden("lang"),
-        links.hidden("pass"), links.in_language(other), other, words.say("other"),
+        R"(<title>{1} Holdfast</title><link rel="icon" href="/console/mark.svg">{2}</head><body>)"
+        R"(<header><a class="mark" href="{3}">)"
+        R"(<img src="/console/mark.svg" alt="" width="28" height="28">Holdfast</a><nav>{4}</nav>{5})"
+        R"(<a class="language" href="{6}" lang="{7}" hreflang="{7}">{8}</a></header>)"
+        "<main{9}>{10}</main><footer>{11}</footer></body></html>",
+        code, escaped(frame.title), files_of(frame), node + links.to("/console"),
+        tabs_of(frame, words, links), search, links.in_language(other), other, words.say("other"),
         frame.is_live ? " data-live" : "", frame.main, frame.foot);
 }
 

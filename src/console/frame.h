@@ -2,14 +2,24 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "console/words.h"
 
 namespace holdfast::console {
 
-/// As HTML. Control characters become visible, and long texts end. Users and other machines name
-/// things, so whatever they wrote goes through this.
-std::string escaped(std::string_view raw);
+inline constexpr size_t shown_bytes_max = 400;
+
+/// As HTML, for texts and attributes. Users and other machines name things, so whatever they wrote
+/// goes through this. A character that is invisible or turns the direction of the text becomes
+/// its number, and a byte that is not UTF-8 becomes U+FFFD. A long text ends after a character.
+std::string escaped(std::string_view raw, size_t bytes_max = shown_bytes_max);
+
+/// Whether it is "http://HOST:PORT" with a host on the browser's own machine, and perhaps a path.
+bool is_loopback_url(std::string_view url);
+/// From now on, all pages of this process have the tab "Break it", unless `url` is not a loopback
+/// URL. Call it while no page is written.
+void link_to_lab(std::string_view url);
 
 /// Links keep what the browser's address has: the language, and a pass.
 class Links {
@@ -31,13 +41,17 @@ class Links {
     std::string language_, pass_, typed_;
 };
 
-enum class Place : uint8_t { health, blocks, other };
+enum class Place : uint8_t { health, blocks, lab, other };
 
 struct Frame {
     Place place = Place::other;
     std::string title;
     std::string main, foot;  ///< HTML
     bool is_live = false;    ///< renewed every second
+    /// Names of further files under /console/. The scripts are modules.
+    std::vector<std::string> styles = {}, scripts = {};
+    /// For a page that no node serves: "http://HOST:PORT" of the node with the other tabs.
+    std::string node = {};
 };
 /// A whole HTML document.
 std::string framed(const Frame& frame, const Words& words, const Links& links);

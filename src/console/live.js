@@ -24,31 +24,46 @@ function ask() {
 }
 
 /**
- * Changes only what differs, so that a selection and the keyboard's place stay.
+ * Whether it is the same part of the page, perhaps with other content.
+ * @param {Node} now
+ * @param {Node} next
+ */
+function is_same_part(now, next) {
+    if (now.nodeName !== next.nodeName) return false;
+    if (!(now instanceof Element && next instanceof Element)) return true;
+    const is_kept = now.hasAttribute("data-keep");
+    return now.id === next.id && (next.hasAttribute("data-keep") ? is_kept : !is_kept || !!now.id);
+}
+
+/**
+ * Changes only what differs, so that a selection and the keyboard's place stay. An element with
+ * data-keep belongs to another script. It stays as long as the node writes one like it there.
  * @param {Node} now
  * @param {Node} next
  */
 function renew(now, next) {
-    if (now instanceof Element && now.id === "lost") return renew_texts(now, next);
-    if (now.nodeName !== next.nodeName || now.childNodes.length !== next.childNodes.length) {
-        const fresh = document.importNode(next, true);
-        now.parentNode?.replaceChild(fresh, now);
-        if (fresh instanceof Element) show_buttons(fresh);
+    if (!is_same_part(now, next)) {
+        now.parentNode?.replaceChild(document.importNode(next, true), now);
         return;
     }
-    if (now.nodeType === Node.TEXT_NODE) {
+    if (!(now instanceof Element && next instanceof Element)) {
         if (now.nodeValue !== next.nodeValue) now.nodeValue = next.nodeValue;
         return;
     }
+    if (now.id === "lost") return renew_texts(now, next);
     // A button may say for a moment that it has copied.
-    if (now instanceof HTMLButtonElement) return;
-    if (now instanceof Element && next instanceof Element) {
-        for (const { name } of [...now.attributes])
-            if (!next.hasAttribute(name)) now.removeAttribute(name);
-        for (const { name, value } of next.attributes)
-            if (now.getAttribute(name) !== value) now.setAttribute(name, value);
-    }
-    [...now.childNodes].forEach((child, index) => renew(child, next.childNodes[index]));
+    if (now.matches("[data-keep], button[data-copied]")) return;
+    for (const { name } of [...now.attributes])
+        if (!next.hasAttribute(name) && name !== "open") now.removeAttribute(name);
+    for (const { name, value } of next.attributes)
+        if (now.getAttribute(name) !== value) now.setAttribute(name, value);
+    const children = [...now.childNodes];
+    next.childNodes.forEach((child, index) =>
+        index < children.length
+            ? renew(children[index], child)
+            : now.append(document.importNode(child, true)),
+    );
+    for (const child of children.slice(next.childNodes.length)) child.remove();
 }
 
 /**
@@ -110,6 +125,8 @@ function show(next) {
         const fresh = next.querySelector(part);
         if (now && fresh) renew(now, fresh);
     }
+    show_buttons(document);
+    document.dispatchEvent(new Event("renewed"));
 }
 
 async function look() {
@@ -119,8 +136,13 @@ async function look() {
         } catch {
             if (++unanswered >= lost_after) tell(true);
         }
-    setTimeout(look, every_ms);
+    look_later();
+}
+
+/** A page that can no longer change has no data-live. */
+function look_later() {
+    if (document.querySelector("main[data-live]")) setTimeout(look, every_ms);
 }
 
 show_buttons(document);
-if (document.querySelector("main[data-live]")) setTimeout(look, every_ms);
+look_later();

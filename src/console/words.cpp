@@ -31,13 +31,18 @@ const Words& Words::in(std::string_view accepted) {
 std::string Words::say(std::string_view key, const std::vector<std::string>& values) const {
     const auto found = texts_.find(key);
     CHECK(found != texts_.end(), "the page has words for everything that it says");
-    std::string text = found->second;
-    for (size_t i = 0; i < values.size(); ++i) {
-        const std::string place = fmt::format("{{{}}}", i);
-        if (const size_t at = text.find(place); at != std::string::npos)
-            text.replace(at, place.size(), values[i]);
+    // One pass over the text, since a value may look like a place.
+    std::string_view rest = found->second;
+    std::string text;
+    for (size_t at = rest.find('{'); at != std::string_view::npos; at = rest.find('{')) {
+        const bool is_place = at + 2 < rest.size() && rest[at + 2] == '}';
+        const size_t index = is_place ? static_cast<size_t>(rest[at + 1] - '0') : values.size();
+        const bool has_value = index < values.size();
+        text += rest.substr(0, has_value ? at : at + 1);
+        if (has_value) text += values[index];
+        rest.remove_prefix(at + (has_value ? 3 : 1));
     }
-    return text;
+    return text.append(rest);
 }
 
 std::string Words::list(const std::vector<NodeId>& ids) const {
