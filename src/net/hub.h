@@ -8,6 +8,8 @@
 #include <mutex>
 #include <thread>
 
+#include <boost/asio/posix/stream_descriptor.hpp>
+
 #include "net/listener.h"
 
 namespace holdfast::net {
@@ -34,6 +36,8 @@ class Hub final : public Network {
     [[nodiscard]] std::vector<PeerInfo> peers() const override;
     [[nodiscard]] uint16_t port() const override { return port_; }
     void stop() override;
+    /// See net/detours.h.
+    void follow_detours(int input);
 
   private:
     struct Outgoing {
@@ -51,6 +55,8 @@ class Hub final : public Network {
     bool make_room_for_stranger();
     void dial_addresses();
     void own_key_seen(Connection& connection, const Peer* called);
+    void read_detours();
+    void take_detours(const Detours& detours);
     void close_all();
     [[nodiscard]] std::vector<PeerInfo> collect() const;
 
@@ -67,6 +73,8 @@ class Hub final : public Network {
     std::map<NodeId, Peer> strangers_;  ///< connected nodes that are no known peers
     std::vector<std::shared_ptr<Link>> address_links_;
     std::deque<ClientRandom> own_dials_;
+    boost::asio::posix::stream_descriptor detour_input_{shared_.io};
+    std::string detour_text_;
     bool is_closed_ = false;
 
     mutable std::mutex inbox_mutex_;

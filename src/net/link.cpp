@@ -89,6 +89,19 @@ void Link::move_to(const std::string& endpoint) {
     dial();
 }
 
+void Link::reconnect() {
+    if (blocks_) blocks_->start_over();
+    start_over();
+}
+
+void Link::start_over() {
+    stop_dialing();
+    backoff_.reset();
+    if (!current_) return dial_after(Duration{0});
+    current_->close();
+    lost("its detour has changed");
+}
+
 // Dialing.
 
 Link& Link::blocks() {
@@ -125,6 +138,8 @@ void Link::dial() {
     if (!answered_.is_zero() && shared_.is_connected(answered_))
         return dial_after(address_dial_interval);
     auto endpoint = parse_endpoint(peer_.endpoint);
+    if (const auto detour = shared_.detours.find(peer_.id); detour != shared_.detours.end())
+        endpoint = Endpoint{.host = "127.0.0.1", .port = detour->second};
     if (endpoint && endpoint->host.empty())
         endpoint = fail(errc::bad_endpoint, "an endpoint to call needs a host");
     if (!endpoint) {

@@ -16,6 +16,7 @@
 #include "base/log_gate.h"
 #include "base/retry.h"
 #include "net/connection.h"
+#include "net/detours.h"
 #include "net/network.h"
 #include "session/session.h"
 
@@ -33,6 +34,7 @@ struct Shared {
     boost::asio::io_context io{1};
     boost::asio::ip::tcp::resolver resolver{io};
     std::unique_ptr<Tls> tls;
+    Detours detours;
     /// A dialed endpoint has this node's own key: it is a copy of this node, or this process.
     std::function<void(Connection&, const Peer& called)> own_key_answered;
     /// A new link to a peer remembers nothing of the last one, but the peer may still have its half
@@ -61,6 +63,8 @@ class Link final : public Connection::Handler, public std::enable_shared_from_th
     /// A connection from the peer, which proved the peer's key.
     void adopt(const std::shared_ptr<Connection>& connection);
     void move_to(const std::string& endpoint);
+    /// Closes the connection, and dials at once.
+    void reconnect();
     void send(env::Priority priority, Buffer message);
     /// Writes pending frames, if the connection has room.
     void pump();
@@ -84,6 +88,7 @@ class Link final : public Connection::Handler, public std::enable_shared_from_th
     /// For a link for blocks: whether it can send now. If not, it dials.
     [[nodiscard]] bool can_send_now();
     void write_due();
+    void start_over();
     void dial();
     void dial_after(Duration delay);
     void dial_resolved(const tcp::resolver::results_type& endpoints);
