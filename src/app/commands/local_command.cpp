@@ -3,12 +3,14 @@
 #include <memory>
 
 #include <fmt/format.h>
+#include <pthread.h>
 
 #include "app/begin/init.h"
-#include "app/commands/local_cluster.h"
 #include "app/commands/local_parts.h"
-#include "app/commands/local_private.h"
 #include "app/commands/verbs.h"
+#include "app/lab/lab.h"
+#include "app/lab/local_cluster.h"
+#include "app/lab/local_private.h"
 
 namespace holdfast::app {
 namespace {
@@ -71,39 +73,67 @@ void print_group(const std::vector<PrivateNodes>& group) {
     std::fflush(stdout);
 }
 
+/// Null if the ledger cannot have one: it runs all the same.
+std::unique_ptr<Lab> open_lab(const Clusters& clusters, std::string& why_not) {
+    std::vector<LocalCluster*> all;
+    for (const auto& cluster : clusters) all.push_back(cluster.get());
+    auto lab = Lab::open(all, [main = pthread_self()] { pthread_kill(main, SIGUSR1); });
+    if (!lab) why_not = lab.error().detail;
+    return lab ? std::move(*lab) : nullptr;
+}
+
+/// Prints which nodes have ended, and returns how many of the clusters still run.
+size_t report_ended(const Clusters& clusters, const std::vector<PrivateNodes>& group) {
+    size_t running = 0;
+    for (const auto& cluster : clusters) {
+        for (const auto& [id, how] : cluster->take_ended())
+            fmt::print(stderr, "node {} ended with {}: {}\n", id, how, cluster->last_words(id));
+        running += cluster->running();
+    }
+    for (const auto& member : group)
+        for (const auto& [id, how] : member->take_ended())
+            fmt::print(stderr, "the private ledger's node {} ended with {}: {}\n", id, how,
+                       member->last_words(id));
+    return running;
+}
+
 Result<ExitCode> run_local(const LocalArguments& options) {
     // Only the loop below waits for these signals. So block them before any child or thread starts.
     sigset_t signals;
     sigemptyset(&signals);
     sigaddset(&signals, SIGINT);
     sigaddset(&signals, SIGTERM);
+    sigaddset(&signals, SIGUSR1);  // the lab has work for this thread
     sigprocmask(SIG_BLOCK, &signals, nullptr);
 
     auto clusters = TRY(make_once(options));
+    std::string why_no_lab;
+    auto lab = open_lab(clusters, why_no_lab);
     TRY(start(clusters));
     const auto group = TRY(start_private(*clusters.front(), options.private_members));
     size_t nodes = 0;
     for (const auto& cluster : clusters) nodes += cluster->nodes().size();
     fmt::print("Holdfast is running, with {} nodes. See how they are: http://{}\n", nodes,
                clusters.front()->endpoints().front());
+    if (lab) {
+        lab->serve();
+        fmt::print("Break it, and watch it survive: {}\n", lab->address());
+    } else {
+        fmt::print("There is no page to break it: {}.\n", why_no_lab);
+    }
     print_overview(options, clusters);
     print_group(group);
 
     const timespec second{.tv_sec = 1, .tv_nsec = 0};
-    while (sigtimedwait(&signals, nullptr, &second) < 0) {
-        size_t running = 0;
-        for (const auto& cluster : clusters) {
-            for (const auto& [id, how] : cluster->take_ended())
-                fmt::print(stderr, "node {} ended with {}: {}\n", id, how, cluster->last_words(id));
-            running += cluster->running();
-        }
-        for (const auto& member : group)
-            for (const auto& [id, how] : member->take_ended())
-                fmt::print(stderr, "the private ledger's node {} ended with {}: {}\n", id, how,
-                           member->last_words(id));
-        if (running == 0) return ExitCode::failed;
+    for (int signal = 0; signal != SIGINT && signal != SIGTERM;) {
+        if (lab) lab->work();
+        // The page that has killed all nodes can start them again.
+        if (report_ended(clusters, group) == 0 && !(lab && lab->has_killed()))
+            return ExitCode::failed;
+        signal = sigtimedwait(&signals, nullptr, &second);
     }
     fmt::print("\nStopping ...\n");
+    lab.reset();
     bool is_clean = true;
     for (const auto& member : group) is_clean &= member->stop_all();
     for (const auto& cluster : clusters) is_clean &= cluster->stop_all();

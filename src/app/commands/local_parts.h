@@ -4,7 +4,7 @@
 #include <memory>
 
 #include "app/begin/init.h"
-#include "app/commands/local_cluster.h"
+#include "app/lab/local_cluster.h"
 
 namespace holdfast::app {
 

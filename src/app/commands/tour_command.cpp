@@ -1,22 +1,20 @@
 // holdfast tour: starts the smallest ledger that survives the loss of a node, kills its leader
 // under load, restarts it, and audits every disk.
 #include <chrono>
-#include <cstdlib>
 #include <memory>
 #include <thread>
 
 #include <CLI/CLI.hpp>
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/ip/tcp.hpp>
 #include <fmt/format.h>
 
 #include "app/backup/verify.h"
 #include "app/begin/init.h"
 #include "app/commands/commands.h"
-#include "app/commands/load.h"
-#include "app/commands/local_cluster.h"
 #include "app/folder/data_folder.h"
 #include "app/folder/development.h"
+#include "app/lab/load.h"
+#include "app/lab/local_cluster.h"
+#include "app/lab/scratch.h"
 #include "storage/rocks_store.h"
 
 namespace holdfast::app {
@@ -32,49 +30,6 @@ constexpr uint16_t ports_needed = 4 * 10;  // up to four nodes, with ten ports e
 constexpr uint64_t ready_patience_ms = 30'000;
 constexpr uint64_t catch_up_patience_ms = 60'000;
 constexpr size_t window = 2;  // transfers in flight of each account: a load to watch
-
-bool is_free(uint16_t port) {
-    boost::asio::io_context io;
-    boost::asio::ip::tcp::acceptor acceptor(io);
-    boost::system::error_code error;
-    const boost::asio::ip::tcp::endpoint endpoint(boost::asio::ip::address_v4::loopback(), port);
-    return !acceptor.open(endpoint.protocol(), error) && !acceptor.bind(endpoint, error);
-}
-
-/// The ports are below the kernel's range for outgoing connections, so that a killed node finds its
-/// port free when it restarts, and above those of the functional tests.
-uint16_t free_port_base() {
-    constexpr uint16_t first = 30'000, last = 32'700;
-    for (int attempt = 0; attempt < 200; ++attempt) {
-        std::array<uint8_t, 2> bytes{};
-        crypto::random_bytes(bytes);
-        const auto base =
-            static_cast<uint16_t>(first + (bytes[0] * 256 + bytes[1]) % (last - first));
-        bool all = true;
-        for (uint16_t port = base; all && port < base + ports_needed; ++port) all = is_free(port);
-        if (all) return base;
-    }
-    return first;
-}
-
-/// A folder that is deleted at the end of the tour, even after an error.
-class TemporaryFolder {
-  public:
-    TemporaryFolder() {
-        std::string pattern = (fs::temp_directory_path() / "holdfast-tour-XXXXXX").string();
-        if (mkdtemp(pattern.data()) != nullptr) path_ = pattern;
-    }
-    ~TemporaryFolder() {
-        std::error_code error;
-        if (!path_.empty()) fs::remove_all(path_, error);
-    }
-    TemporaryFolder(const TemporaryFolder&) = delete;
-    TemporaryFolder& operator=(const TemporaryFolder&) = delete;
-    [[nodiscard]] const fs::path& path() const { return path_; }
-
-  private:
-    fs::path path_;
-};
 
 class Tour {
   public:
@@ -104,10 +59,11 @@ class Tour {
     }
 
     Status begin() {
-        const fs::path home = folder_.path() / "ledger";
+        folder_ = TRY(TemporaryFolder::create("holdfast-tour"));
+        const fs::path home = folder_->path() / "ledger";
         ledger_.out = home;
         ledger_.dev = true;
-        ledger_.port_base = free_port_base();
+        ledger_.port_base = free_port_base(ports_needed);
         TRY(init_ledger(ledger_));
         cluster_.emplace(home);
         TRY(cluster_->start_all());
@@ -273,7 +229,7 @@ class Tour {
 
     InitOptions ledger_;
     Clock::time_point started_ = Clock::now();
-    TemporaryFolder folder_;
+    std::unique_ptr<TemporaryFolder> folder_;
     std::optional<LocalCluster> cluster_;
     std::optional<Load> load_;
     LoadReport report_;

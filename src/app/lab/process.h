@@ -16,13 +16,23 @@ namespace errc {
 inline constexpr Errc cannot_start{"process.cannot_start"};
 }  // namespace errc
 
+struct ProcessOptions {
+    std::vector<std::string> environment = {};  ///< "NAME=VALUE", in addition to the parent's
+    bool has_input = false;                     ///< `tell` writes to its standard input
+    bool is_disposable = false;  ///< it is killed when the parent ends, and not asked to stop
+};
+
 /// A child in its own process group, so that Ctrl-C reaches only the parent. It ends with the
-/// parent at the latest.
+/// thread that started it at the latest.
 class Process {
   public:
     /// Starts this program with other arguments. Appends its output to `log`.
     static Result<Process> start(const std::vector<std::string>& arguments,
-                                 const std::filesystem::path& log);
+                                 const std::filesystem::path& log,
+                                 const ProcessOptions& options = {});
+    /// Starts a shell that runs `script` with `argument` as $1 if this process ends before the
+    /// result is destroyed: that cleans up even after SIGKILL.
+    static Result<Process> last_will(const std::string& script, const std::string& argument);
     Process(Process&& other) noexcept;
     Process& operator=(Process&& other) noexcept;
     Process(const Process&) = delete;
@@ -33,14 +43,19 @@ class Process {
     /// The wait status of an ended child; null while it runs.
     std::optional<int> ended();
     void send_signal(int signal) const;
+    /// Never blocks. False if the child has no input, or does not read it.
+    [[nodiscard]] bool tell(std::string_view text) const;
     /// False if it had to be killed after `patience_ms`.
     bool stop(uint64_t patience_ms);
     void kill();
     [[nodiscard]] pid_t pid() const { return pid_; }
 
   private:
-    explicit Process(pid_t pid) : pid_(pid) {}
+    struct Plan;
+    Process(pid_t pid, int input) : pid_(pid), input_(input) {}
+    static Result<Process> spawn(Plan plan);
     pid_t pid_ = -1;
+    int input_ = -1;
     std::optional<int> status_;
 };
 

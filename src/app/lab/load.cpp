@@ -1,10 +1,11 @@
 // The workers of the load. Each keeps a window of one account's transfers in flight, at any
 // endpoint that answers.
-#include "app/commands/load.h"
+#include "app/lab/load.h"
 
 #include <algorithm>
 #include <deque>
 
+#include "app/client/json_at.h"
 #include "app/folder/keys.h"
 
 namespace holdfast::app {
@@ -41,7 +42,7 @@ class Load::Worker {
         if (!begin()) return;
         progress_ = Clock::now();
         Clock::time_point give_up = Clock::time_point::max();
-        for (;;) {
+        while (has_turn()) {
             if (load_.stopping_) {
                 if (give_up == Clock::time_point::max())
                     give_up = Clock::now() + std::chrono::milliseconds(load_.options_.drain_ms);
@@ -66,8 +67,12 @@ class Load::Worker {
         Signed transaction;
         Clock::time_point sent_at;
         bool offered = false;  ///< to the current endpoint
+        bool was_in_block = false;
     };
 
+    [[nodiscard]] bool has_turn() const {
+        return !load_.options_.wait_turn || load_.options_.wait_turn();
+    }
     void connect() {
         client_ = std::make_unique<RpcClient>(load_.options_.endpoints[endpoint_],
                                               load_.options_.timeout_ms);
@@ -84,7 +89,7 @@ class Load::Worker {
     }
     /// Gets chain id and nonce from any endpoint that answers.
     bool begin() {
-        while (!load_.stopping_) {
+        while (!load_.stopping_ && has_turn()) {
             const auto chain_id = ask_number(*client_, "eth_chainId");
             const auto nonce = ask_number(*client_, "eth_getTransactionCount",
                                           {to_hex0x(self_.view()), "pending"});
@@ -122,6 +127,7 @@ class Load::Worker {
             if (!signed_one) return;
             flying_.push_back({.transaction = std::move(*signed_one), .sent_at = Clock::now()});
             ++sent_;
+            if (load_.options_.wait_turn) return;
         }
     }
     bool offer() {
@@ -146,7 +152,15 @@ class Load::Worker {
         }
         return true;
     }
+    /// Ask before the receipts: a block at this height may still be replaced until then.
+    Result<uint64_t> final_height() {
+        if (!load_.options_.needs_final) return UINT64_MAX;
+        const auto block = TRY(client_->call("eth_getBlockByNumber", {"finalized", false}));
+        return quantity_at(block, "/number");
+    }
     bool collect() {
+        const auto final = final_height();
+        if (!final) return failed(final.error());
         std::vector<boost::json::array> params;
         params.reserve(flying_.size());
         for (const Flying& flying : flying_)
@@ -156,11 +170,16 @@ class Load::Worker {
         std::deque<Flying> still;
         for (size_t i = 0; i < answers->size(); ++i) {
             const auto& answer = (*answers)[i];
-            if (answer && answer->is_object()) {
-                progress_ = Clock::now();
-                load_.note_acknowledged(flying_[i].transaction.hash,
+            const bool is_in_block = answer && answer->is_object();
+            const uint64_t height = is_in_block ? quantity_at(*answer, "/blockNumber") : 0;
+            if (is_in_block) progress_ = Clock::now();
+            if (is_in_block && height <= *final) {
+                load_.note_acknowledged(flying_[i].transaction.hash, height,
                                         progress_ - flying_[i].sent_at);
             } else {
+                // Its block was taken back.
+                if (std::exchange(flying_[i].was_in_block, is_in_block) && !is_in_block)
+                    flying_[i].offered = false;
                 still.push_back(std::move(flying_[i]));
             }
         }
@@ -222,7 +241,8 @@ void Load::note_gap(Clock::time_point now) {
     last_ = now;
 }
 
-void Load::note_acknowledged(const Hash32& hash, Clock::duration latency) {
+void Load::note_acknowledged(const Hash32& hash, uint64_t height, Clock::duration latency) {
+    if (options_.on_acknowledged) return options_.on_acknowledged(hash, height);
     const std::lock_guard lock(mutex_);
     if (!stopping_) note_gap(Clock::now());
     latencies_ms_.push_back(static_cast<uint32_t>(in_ms(latency)));

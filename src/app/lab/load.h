@@ -7,6 +7,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <functional>
 #include <mutex>
 #include <thread>
 #include <vector>
@@ -21,6 +22,12 @@ struct LoadOptions {
     size_t window = 64;                    ///< transfers in flight of each worker
     uint64_t timeout_ms = 2'000;           ///< of one request; then another endpoint is used
     uint64_t drain_ms = 30'000;            ///< for transfers in flight when the load ends
+    /// For a light load without an end. A worker calls it before each round, and then adds one
+    /// transfer at most. It may block; false ends the worker. Null: as fast as the nodes allow.
+    std::function<bool()> wait_turn = {};
+    /// Takes each transfer with the height of its block, in place of the report.
+    std::function<void(const Hash32&, uint64_t)> on_acknowledged = {};
+    bool needs_final = false;  ///< a receipt counts only in a final block
 };
 
 struct LoadReport {
@@ -54,7 +61,7 @@ class Load {
   private:
     using Clock = std::chrono::steady_clock;
     class Worker;
-    void note_acknowledged(const Hash32& hash, Clock::duration latency);
+    void note_acknowledged(const Hash32& hash, uint64_t height, Clock::duration latency);
     void note_gap(Clock::time_point now);
 
     LoadOptions options_;

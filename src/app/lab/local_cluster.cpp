@@ -1,5 +1,5 @@
 // Runs nodes as child processes.
-#include "app/commands/local_cluster.h"
+#include "app/lab/local_cluster.h"
 
 #include <chrono>
 #include <csignal>
@@ -39,9 +39,14 @@ const ClusterNode& LocalCluster::node(uint64_t id) const {
     return *found;
 }
 
+Process* LocalCluster::process(uint64_t id) {
+    const auto found = processes_.find(id);
+    return found == processes_.end() || found->second.ended() ? nullptr : &found->second;
+}
+
 Status LocalCluster::start(uint64_t id) {
-    auto process =
-        TRY(Process::start({"node", "--config", node(id).config_file.string()}, log_of(node(id))));
+    auto process = TRY(Process::start({"node", "--config", node(id).config_file.string()},
+                                      log_of(node(id)), options_));
     processes_.insert_or_assign(id, std::move(process));
     return {};
 }
@@ -59,7 +64,10 @@ void LocalCluster::kill(uint64_t id) {
 }
 
 bool LocalCluster::stop_all() {
-    for (const auto& [id, process] : processes_) process.send_signal(SIGTERM);
+    for (const auto& [id, process] : processes_) {
+        process.send_signal(SIGTERM);
+        process.send_signal(SIGCONT);  // it may be paused
+    }
     bool all_clean = true;
     for (auto& [id, process] : processes_) {
         // The signal has been sent. A second one would end the node at once.

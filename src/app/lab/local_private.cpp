@@ -1,10 +1,11 @@
 // Does what the operators of these members would do, one after the other.
-#include "app/commands/local_private.h"
+#include "app/lab/local_private.h"
 
 #include <algorithm>
 
 #include <fmt/format.h>
 
+#include "app/begin/new_node.h"
 #include "app/private/membership.h"
 
 namespace holdfast::app {
@@ -21,20 +22,21 @@ Result<PrivateMember> member_of(const LocalCluster& cluster, uint64_t id) {
 }
 
 /// Creates it, or joins it, or finds that this was done before.
-Status take_part(PrivateMember& member, const std::vector<uint64_t>& members) {
+Status take_part(PrivateMember& member, const std::vector<uint64_t>& members, uint16_t port) {
     for (const PrivateMember::Found& one : TRY(member.list())) {
         if (one.name != group_name) continue;
-        if (!one.is_joined) TRY(member.join(group_name, 0));
+        if (!one.is_joined) TRY(member.join(group_name, port));
         return {};
     }
-    TRY(member.create({.name = std::string(group_name), .others = members}));
+    TRY(member.create({.name = std::string(group_name), .others = members, .port = port}));
     return {};
 }
 
 }  // namespace
 
 Result<std::vector<PrivateNodes>> start_private(const LocalCluster& cluster,
-                                                const std::vector<uint64_t>& members) {
+                                                const std::vector<uint64_t>& members,
+                                                const PrivateStart& how) {
     for (const uint64_t id : members) {
         auto member = TRY(member_of(cluster, id));
         TRY(member.publish());
@@ -42,8 +44,10 @@ Result<std::vector<PrivateNodes>> start_private(const LocalCluster& cluster,
     std::vector<PrivateNodes> all;
     for (const uint64_t id : members) {
         auto member = TRY(member_of(cluster, id));
-        TRY(take_part(member, members));
+        const size_t port = how.port_base == 0 ? 0 : how.port_base + all.size() * ports_per_node;
+        TRY(take_part(member, members, static_cast<uint16_t>(port)));
         all.push_back(std::make_unique<LocalCluster>(member.folder()));
+        all.back()->set_options(how.processes);
         TRY(all.back()->start_all());
         TRY(all.back()->wait_ready(start_patience_ms));
     }

@@ -4,8 +4,8 @@
 #include <map>
 
 #include "app/client/rpc_client.h"
-#include "app/commands/process.h"
 #include "app/folder/cluster_folder.h"
+#include "app/lab/process.h"
 
 namespace holdfast::app {
 
@@ -16,6 +16,11 @@ class LocalCluster {
     [[nodiscard]] const std::filesystem::path& folder() const { return folder_; }
     [[nodiscard]] const std::vector<ClusterNode>& nodes() const { return nodes_; }
     [[nodiscard]] std::vector<std::string> endpoints() const;
+
+    /// For the nodes that start from now on.
+    void set_options(ProcessOptions options) { options_ = std::move(options); }
+    /// Null unless the node runs as a child of this process.
+    Process* process(uint64_t id);
 
     Status start_all();
     Status start(uint64_t id);
@@ -49,6 +54,7 @@ class LocalCluster {
     }
     std::filesystem::path folder_;
     std::vector<ClusterNode> nodes_;
+    ProcessOptions options_;
     std::map<uint64_t, Process> processes_;
 };
 

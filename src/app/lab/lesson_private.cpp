@@ -1,0 +1,171 @@
+// A text in a private ledger, and a search for it: through the API of each node, and in each file
+// of each member. The search at the group's members shows that it can find the text.
+#include <fstream>
+
+#include <fmt/format.h>
+
+#include "app/client/contract_client.h"
+#include "app/client/json_at.h"
+#include "app/folder/development.h"
+#include "app/folder/genesis_file.h"
+#include "app/lab/errors.h"
+#include "app/lab/lesson.h"
+
+namespace holdfast::app {
+namespace {
+
+constexpr uint64_t private_timeout_ms = 3'000, secret_patience_ms = 15'000;
+constexpr std::chrono::milliseconds secret_pause{50};
+constexpr uint64_t searched_blocks_max = 5'000;
+constexpr size_t search_step_bytes = 1 << 20, shown_post_bytes = 32;
+
+struct FileSearch {
+    uint64_t files = 0, bytes = 0;
+    bool is_found = false;
+};
+
+FileSearch search_files(const std::filesystem::path& folder, const std::string& text) {
+    FileSearch search;
+    std::string step(search_step_bytes, '\0');
+    std::error_code error, gone;
+    for (std::filesystem::recursive_directory_iterator at(folder, error), end; !error && at != end;
+         at.increment(error)) {
+        if (!at->is_regular_file(gone)) continue;
+        ++search.files;
+        std::ifstream file(at->path(), std::ios::binary);
+        // The text may begin in one step and end in the next.
+        for (std::string window; file;) {
+            file.read(step.data(), static_cast<std::streamsize>(step.size()));
+            window.erase(0, window.size() - std::min(window.size(), text.size()));
+            window.append(step, 0, static_cast<size_t>(file.gcount()));
+            search.bytes += static_cast<uint64_t>(file.gcount());
+            search.is_found = search.is_found || window.contains(text);
+        }
+    }
+    return search;
+}
+
+std::string input_of(const boost::json::value& transaction) {
+    const Bytes bytes = from_hex(text_at(transaction, "/input")).value_or(Bytes{});
+    return {bytes.begin(), bytes.end()};
+}
+
+class PrivatePlot final : public Plot {
+  public:
+    PrivatePlot(World& world, const LocalCluster& shared, std::vector<ClusterNode> group)
+        : log_(*world.log()), shared_(shared.nodes()), group_(std::move(group)) {}
+
+    Status act(const LabCommand& command) override {
+        if (command.verb == LabVerb::write) return write(command.text);
+        if (command.verb != LabVerb::read || !secret_)
+            return fail(errc::lab_bad_command, "this lesson writes a text, and then reads it");
+        for (const ClusterNode& node : group_) read(node, 1);
+        for (const ClusterNode& node : shared_) {
+            if (std::ranges::find(group_, node.id, &ClusterNode::id) == group_.end()) {
+                read(node, 0);
+                TRY(search_blocks(node));
+            }
+            const FileSearch search = search_files(node.folder, secret_->text);
+            fact("searched", {{"member", node.id},
+                              {"files", search.files},
+                              {"bytes", search.bytes},
+                              {"found", search.is_found}});
+        }
+        return {};
+    }
+
+  private:
+    /// The post is in a block of the shared ledger above `after`, up to `upto`.
+    struct Secret {
+        std::string text;
+        Hash32 transaction;
+        uint64_t after = 0, upto = 0;
+    };
+
+    void fact(std::string_view name, boost::json::object event) {
+        event["type"] = "fact";
+        event["name"] = name;
+        log_.add(std::move(event));
+    }
+
+    Status write(const std::string& text) {
+        RpcClient shared(shared_.front().api, private_timeout_ms);
+        RpcClient group(group_.front().api, private_timeout_ms);
+        const uint64_t after = TRY(ask_number(shared, "eth_blockNumber"));
+        const DevelopmentAccount& writer = development_accounts().back();
+        const auto done = TRY(execute(group, writer.key,
+                                      {.to = writer.address,
+                                       .value = {},
+                                       .data = to_bytes(text),
+                                       .wait_ms = secret_patience_ms}));
+        const uint64_t upto = TRY(ask_number(shared, "eth_blockNumber"));
+        secret_ = {.text = text, .transaction = done.transaction, .after = after, .upto = upto};
+        for (const ClusterNode& node : group_) wait_for_block(node, done.height());
+        for (const ClusterNode& node : shared_) wait_for_block(node, upto);
+        fact("secret", {{"ledger", 1}, {"text", text}});
+        return {};
+    }
+
+    /// Otherwise a node would not find the text only because it is late.
+    static void wait_for_block(const ClusterNode& node, uint64_t height) {
+        RpcClient client(node.api, private_timeout_ms);
+        const auto end = RunLog::Clock::now() + std::chrono::milliseconds(private_timeout_ms);
+        while (ask_number(client, "eth_blockNumber").value_or(height) < height &&
+               RunLog::Clock::now() < end)
+            std::this_thread::sleep_for(secret_pause);
+    }
+
+    void read(const ClusterNode& node, size_t ledger) {
+        RpcClient client(node.api, private_timeout_ms);
+        const auto found =
+            client.call("eth_getTransactionByHash", {to_hex0x(secret_->transaction.view())});
+        const std::string text = found ? input_of(*found) : std::string(found.error().code.name);
+        fact("read", {{"ledger", ledger},
+                      {"member", node.id},
+                      {"found", found && text == secret_->text},
+                      {"text", text}});
+    }
+
+    Status search_blocks(const ClusterNode& outsider) {
+        const auto genesis = TRY(read_genesis(group_.front().folder / "genesis.json"));
+        RpcClient client(outsider.api, private_timeout_ms);
+        const uint64_t head = TRY(ask_number(client, "eth_blockNumber"));
+        std::vector<boost::json::array> params;
+        for (uint64_t height = head - std::min(head, searched_blocks_max); height <= head; ++height)
+            params.push_back({fmt::format("{:#x}", height), true});
+        const auto blocks = TRY(client.batch("eth_getBlockByNumber", params));
+        std::string post;
+        bool is_found = false;
+        for (const auto& block : blocks) {
+            if (!block || !block->is_object()) continue;
+            const uint64_t height = quantity_at(*block, "/number");
+            for (const auto& transaction : block->at("transactions").as_array()) {
+                const std::string input = input_of(transaction);
+                is_found = is_found || input.contains(secret_->text);
+                if (post.empty() && height > secret_->after && height <= secret_->upto &&
+                    text_at(transaction, "/to") == to_hex0x(genesis.hosted.inbox.view()))
+                    post = input;
+            }
+        }
+        // The beginning of a post only says what kind it is.
+        const std::string middle = post.substr(post.size() / 2, shown_post_bytes);
+        fact("sealed", {{"member", outsider.id},
+                        {"bytes", post.size()},
+                        {"text", to_hex(view_of(middle))},
+                        {"found", is_found}});
+        return {};
+    }
+
+    RunLog& log_;
+    std::vector<ClusterNode> shared_, group_;
+    std::optional<Secret> secret_;
+};
+
+}  // namespace
+
+std::unique_ptr<Plot> private_plot(World& world, const LocalCluster& shared,
+                                   std::vector<ClusterNode> group) {
+    return std::make_unique<PrivatePlot>(world, shared, std::move(group));
+}
+
+}  // namespace holdfast::app

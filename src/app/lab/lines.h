@@ -1,0 +1,39 @@
+// The faults on the lines of one ledger. Only a line with a fault goes through the relay: all
+// others stay as fast as without a lab, and a killed member refuses connections as it does
+// anywhere.
+#pragma once
+
+#include <set>
+
+#include "app/lab/local_cluster.h"
+#include "app/lab/relay.h"
+
+namespace holdfast::app {
+
+class Lines {
+  public:
+    /// From one member to another.
+    using Way = std::pair<uint64_t, uint64_t>;
+
+    explicit Lines(LocalCluster& cluster) : cluster_(cluster) {}
+
+    /// `awake`: the members that can connect now. Errors: errc::lab_failed.
+    Status set(const std::vector<Way>& ways, LineState state, const std::set<uint64_t>& awake);
+    /// The directions whose state has changed since the last call.
+    std::map<Way, LineState> take_changes() { return std::exchange(changes_, {}); }
+    /// Tells a member its detours. Call it after each start.
+    void tell(uint64_t member);
+
+  private:
+    Status add_detour(const Way& way);
+    /// A cut that came during the handshake would cut both directions, and at once.
+    void wait_until_carried(const std::vector<Way>& ways) const;
+
+    LocalCluster& cluster_;
+    std::unique_ptr<LineRelay> relay_;  ///< null: not needed so far
+    std::map<Way, LineState> states_;   ///< without the open ones
+    std::map<Way, LineState> changes_;
+    std::map<Way, uint16_t> detours_;
+};
+
+}  // namespace holdfast::app

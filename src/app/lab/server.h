@@ -1,0 +1,44 @@
+// HTTP for the lab, on the loopback address only. It applies the guards and the limits, and knows
+// no route.
+#pragma once
+
+#include <functional>
+#include <memory>
+
+#include "app/lab/guards.h"
+
+namespace holdfast::app {
+
+inline constexpr size_t lab_connections_max = 64;
+inline constexpr size_t lab_body_bytes_max = 4 << 10;
+
+struct LabAnswer {
+    std::string body;
+    std::string_view content_type = "application/json";
+};
+/// Call it once, on any thread, while the server exists.
+using LabReply = std::function<void(Result<LabAnswer>)>;
+/// Runs on the server's thread, and must not block.
+using LabHandler = std::function<void(const LabRequest&, LabReply)>;
+
+class LabServer {
+  public:
+    /// At `port`, or at any free one if that is 0 or in use. Errors: errc::lab_off.
+    static Result<std::unique_ptr<LabServer>> listen(uint16_t port);
+    LabServer();
+    ~LabServer();
+    LabServer(const LabServer&) = delete;
+    LabServer& operator=(const LabServer&) = delete;
+
+    [[nodiscard]] uint16_t port() const;
+    /// Starts its thread. Connections wait until then.
+    void serve(LabHandler handler);
+    /// The handler is not called after this.
+    void stop();
+
+  private:
+    struct Inner;
+    std::unique_ptr<Inner> inner_;
+};
+
+}  // namespace holdfast::app
