@@ -36,7 +36,7 @@ LEVELS = {
     # The program around a node, room above room.
     "app_folder": 6, "app_dev": 6.1, "app_client": 6.1, "app_links": 6.2, "app_private": 6.2,
     "app_gateway": 6.3,
-    "app_node": 6.4, "app_backup": 6.5, "app_begin": 6.5, "app_commands": 6.6,
+    "app_node": 6.4, "app_backup": 6.5, "app_begin": 6.5, "app_lab": 6.55, "app_commands": 6.6,
     "app": 6.7,
 }
 IO_LEVEL = 5  # below it: no threads, clocks, files, sockets, global randomness

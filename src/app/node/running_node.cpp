@@ -2,6 +2,8 @@
 // objects that its events use.
 #include "app/node/running_node.h"
 
+#include <unistd.h>
+
 #include "app/client/recovery_file.h"
 #include "app/client/version.h"
 #include "app/folder/data_folder.h"
@@ -17,6 +19,7 @@
 #include "base/check.h"
 #include "ledger/continuations.h"
 #include "ledger/queries/followers.h"
+#include "net/detours.h"
 #include "node/engines/engines.h"
 #include "node/reader_engine.h"
 #include "pkcs11/errors.h"
@@ -316,6 +319,8 @@ Status RunningNode::open_network() {
                  stop_for({.code = errc::node_duplicate, .detail = "seen at " + where});
              }},
         logger_));
+    if (genesis_.dev && std::getenv(net::detours_variable) != nullptr)
+        net::follow_detours(*network_, STDIN_FILENO);
     return {};
 }
 
