@@ -1,9 +1,11 @@
-// Finds the transactions of an address. There is no index, so this reads one block after the other,
-// up to a limit for each request. If that does not settle the question, it returns an error.
+// Finds the transactions of an address. This reads each block that the index of accounts does not
+// rule out, up to a limit for each request. If that does not settle the question, it is an error.
 #include "api/call_tracer.h"
 #include "api/eth_values.h"
+#include "api/log_places.h"
 #include "api/methods.h"
 #include "chain/contract_address.h"
+#include "ledger/queries/account_history.h"
 #include "ledger/simulate/replay.h"
 
 namespace holdfast::api::method {
@@ -13,12 +15,22 @@ constexpr uint64_t searched_blocks_max = 10'000;
 constexpr size_t searched_transactions_max = 100'000;
 constexpr uint64_t found_max = 255;  ///< on one page
 
+const ledger::AccountIndex* index_of(const Service& service) {
+    const LogPlaces* places = service.config().log_places;
+    return places == nullptr ? nullptr : places->accounts();
+}
+
 class BlockSearch {
   public:
-    BlockSearch(Service& service, const ledger::Reader& reader)
+    BlockSearch(Service& service, const ledger::Reader& reader, const Address& account)
         : blocks_(service.blocks()),
           reader_(reader),
-          lowest_(service.backend().reader().lowest_block()) {}
+          lowest_(service.backend().reader().lowest_block()),
+          candidates_(index_of(service), account) {}
+
+    /// The next block that may concern the account, from `height` on.
+    Height down_from(Height height) { return candidates_.at_or_below(height); }
+    Height up_from(Height height) { return candidates_.at_or_above(height); }
 
     /// Null if it has no transactions.
     BlockPtr look_at(Height height) {
@@ -39,6 +51,7 @@ class BlockSearch {
     BlockCache& blocks_;
     const ledger::Reader& reader_;
     Height lowest_;
+    ledger::AccountBlocks candidates_;
     uint64_t seen_ = 0;
     size_t transactions_ = 0;
 };
@@ -144,8 +157,9 @@ std::expected<std::optional<PlacedTransaction>, RpcError> find_by_nonce(
     if (!has_used(reader.head())) return std::nullopt;
     const Height oldest = reader.oldest_state();
     Height height = has_used(oldest) ? oldest : first_where(oldest, reader.head(), has_used);
-    BlockSearch search(service, reader);
-    for (; height.value > 0 && search.may_look_at(height); height = height.previous()) {
+    BlockSearch search(service, reader, *sender);
+    for (; height.value > 0 && search.may_look_at(height);
+         height = search.down_from(height.previous())) {
         const BlockPtr block = search.look_at(height);
         if (block == nullptr) continue;
         const auto& transactions = block->block.transactions;
@@ -165,13 +179,13 @@ Answer search_before(Service& service, const Call& call, const ledger::Reader& r
     if (!asked) return std::unexpected(asked.error());
     const Height head = reader.head();
     const bool is_first = asked->block == 0 || asked->block > head.value;
-    Height height = is_first ? head : Height(asked->block - 1);
-    BlockSearch search(service, reader);
+    BlockSearch search(service, reader, asked->who);
+    Height height = search.down_from(is_first ? head : Height(asked->block - 1));
     std::vector<PlacedTransaction> found;
     // Genesis has no transactions.
     while (height.value > 0 && found.size() < asked->size && search.may_look_at(height)) {
         add_found(search.look_at(height), asked->who, found);
-        height = height.previous();
+        height = search.down_from(height.previous());
     }
     if (found.empty() && height.value > 0) return not_found_so_far(height);
     return found_page(found, is_first, height.value == 0);
@@ -181,14 +195,15 @@ Answer search_after(Service& service, const Call& call, const ledger::Reader& re
     const auto asked = read_search(call);
     if (!asked) return std::unexpected(asked.error());
     const Height head = reader.head();
-    BlockSearch search(service, reader);
-    Height height = std::max(Height(std::min(asked->block, head.value) + 1), search.lowest());
+    BlockSearch search(service, reader, asked->who);
+    Height height =
+        search.up_from(std::max(Height(std::min(asked->block, head.value) + 1), search.lowest()));
     std::vector<PlacedTransaction> found;
     while (height <= head && found.size() < asked->size && search.may_look_at(height)) {
         std::vector<PlacedTransaction> here;
         add_found(search.look_at(height), asked->who, here);
         found.insert(found.begin(), here.begin(), here.end());
-        height = height.next();
+        height = search.up_from(height.next());
     }
     if (found.empty() && height <= head) return not_found_so_far(height);
     const bool is_last = asked->block == 0 && search.lowest().value <= 1;
@@ -223,8 +238,9 @@ Answer contract_creator(Service& service, const Call& call, const ledger::Reader
                               *contract);
     // If another contract created it then, only a trace would show it, but that state is gone.
     Height height = oldest;
-    BlockSearch search(service, reader);
-    for (; height.value > 0 && search.may_look_at(height); height = height.previous()) {
+    BlockSearch search(service, reader, *contract);
+    for (; height.value > 0 && search.may_look_at(height);
+         height = search.down_from(height.previous())) {
         const BlockPtr block = search.look_at(height);
         if (block == nullptr) continue;
         for (const auto& made : block->block.transactions)

@@ -3,6 +3,8 @@
 #include "log_index/log_index.h"
 
 #include <algorithm>
+#include <ranges>
+#include <set>
 
 #include "storage/files.h"
 
@@ -28,7 +30,16 @@ std::optional<IndexedRange> read(const ledger::Reader& reader, Height from, Heig
     for (Height height = from; height <= upto; ++height) {
         const auto receipts = reader.receipts(height);
         if (!receipts) return std::nullopt;
+        if (receipts->empty()) continue;
+        const auto block = reader.block(height);
+        if (!block || block->transactions.size() != receipts->size()) return std::nullopt;
+        std::vector<Address> accounts;
+        for (size_t i = 0; i < receipts->size(); ++i)
+            ledger::add_accounts(*block->transactions[i], (*receipts)[i], accounts);
         std::vector<uint64_t> block_entries;
+        block_entries.reserve(accounts.size());
+        for (const Address& account : accounts)
+            block_entries.push_back(mark_of(account) << place_bits | (height - from));
         for (const chain::Receipt& receipt : *receipts)
             for (const chain::Log& log : receipt.logs) add(block_entries, log, height - from);
         sort_unique(block_entries);
@@ -70,7 +81,8 @@ Status LogIndex::open(const ledger::Reader& reader) {
         const bool fits = section && file == file_of((*section)->from()) &&
                           reader.block_hash((*section)->upto()) == (*section)->last() &&
                           (before == nullptr || before->upto() < (*section)->from());
-        if (!fits) {
+        // A file without accounts is rebuilt, unless some of its blocks have left the store.
+        if (!fits || (!(*section)->has_accounts() && (*section)->from() >= reader.lowest_block())) {
             std::filesystem::remove(file, error);
             continue;
         }
@@ -88,7 +100,8 @@ Result<bool> LogIndex::go_on(const ledger::Reader& reader) {
     if (reader.finalized() < upto) return false;
     const auto stretch = read(reader, from, upto);
     if (!stretch) return false;
-    const bool has_room = last != nullptr && from == next && upto - last->from() < blocks_max &&
+    const bool has_room = last != nullptr && last->has_accounts() && from == next &&
+                          upto - last->from() < blocks_max &&
                           last->entries().size() + stretch->entries.size() <= limits_.entries_max;
     if (auto done = put(has_room ? join(*last, *stretch) : *stretch); !done)
         return std::unexpected(done.error());
@@ -118,7 +131,8 @@ LogIndex::SectionPtr LogIndex::section_with(Height height) const {
     return height <= section->upto() ? section : nullptr;
 }
 
-std::optional<LogIndex::Found> LogIndex::find(const api::LogFilter& filter, Height from) const {
+std::optional<api::LogPlaces::Found> LogIndex::find(const api::LogFilter& filter,
+                                                    Height from) const {
     const SectionPtr section = section_with(from);
     if (section == nullptr) return std::nullopt;
     std::vector<std::vector<uint64_t>> groups;
@@ -130,9 +144,45 @@ std::optional<LogIndex::Found> LogIndex::find(const api::LogFilter& filter, Heig
     add_group(0, filter.addresses);
     for (size_t i = 0; i < filter.topics.size(); ++i) add_group(i + 1, filter.topics[i]);
     if (groups.empty()) return std::nullopt;
-    Found found{.upto = section->upto(), .blocks = section->find(groups)};
+    LogPlaces::Found found{.upto = section->upto(), .blocks = section->find(groups)};
     std::erase_if(found.blocks, [from](Height height) { return height < from; });
     return found;
+}
+
+std::optional<ledger::AccountIndex::Found> LogIndex::blocks_of(const Address& account,
+                                                               Height height) const {
+    const SectionPtr section = section_with(height);
+    if (section == nullptr || !section->has_accounts()) return std::nullopt;
+    const std::vector<uint64_t> marks{mark_of(account)};
+    return AccountIndex::Found{section->from(), section->upto(), section->find({&marks, 1})};
+}
+
+std::vector<Height> LogIndex::blocks_with(const Prefix& prefix, size_t count_max) const {
+    std::vector<SectionPtr> sections;
+    {
+        const std::lock_guard lock(mutex_);
+        for (const auto& [first, section] : sections_)
+            if (section->has_accounts()) sections.push_back(section);
+    }
+    Address first;
+    std::ranges::copy(prefix, first.bytes.begin());
+    const uint64_t start = mark_of(first) >> half_mark_bits;
+    constexpr unsigned below_start = half_mark_bits + place_bits;
+    std::set<uint64_t> marks;
+    std::vector<Height> blocks;
+    for (const SectionPtr& section : std::views::reverse(sections)) {
+        auto rest = section->entries();
+        auto entry = std::ranges::lower_bound(rest, start << below_start);
+        while (entry != rest.end() && *entry >> below_start == start && marks.size() < count_max) {
+            entry = std::upper_bound(entry, rest.end(), *entry | (blocks_max - 1));
+            const uint64_t newest = *std::prev(entry);
+            if (marks.insert(newest >> place_bits).second)
+                blocks.push_back(section->from() + newest % blocks_max);
+        }
+    }
+    std::ranges::sort(blocks, std::greater{});
+    blocks.erase(std::ranges::unique(blocks).begin(), blocks.end());
+    return blocks;
 }
 
 uint64_t LogIndex::count_unknown(Height from, Height to) const {

@@ -1,10 +1,11 @@
-// Which blocks have which logs, in files next to the ledger's store.
+// Which blocks have which logs and concern which accounts, in files next to the ledger's store.
 #pragma once
 
 #include <map>
 #include <mutex>
 
 #include "api/log_places.h"
+#include "ledger/queries/account_history.h"
 #include "ledger/reader.h"
 #include "log_index/section.h"
 
@@ -16,7 +17,7 @@ struct Limits {
 };
 
 /// Any thread may search it; one thread opens and extends it.
-class LogIndex final : public api::LogPlaces {
+class LogIndex final : public api::LogPlaces, public ledger::AccountIndex {
   public:
     explicit LogIndex(std::filesystem::path folder, const Limits& limits = {})
         : folder_(std::move(folder)), limits_(limits) {}
@@ -27,9 +28,16 @@ class LogIndex final : public api::LogPlaces {
     Result<bool> go_on(const ledger::Reader& reader);
 
     // LogPlaces
-    [[nodiscard]] std::optional<Found> find(const api::LogFilter& filter,
-                                            Height from) const override;
+    [[nodiscard]] std::optional<LogPlaces::Found> find(const api::LogFilter& filter,
+                                                       Height from) const override;
     [[nodiscard]] uint64_t count_unknown(Height from, Height to) const override;
+    [[nodiscard]] const ledger::AccountIndex* accounts() const override { return this; }
+
+    // AccountIndex
+    [[nodiscard]] std::optional<AccountIndex::Found> blocks_of(const Address& account,
+                                                               Height height) const override;
+    [[nodiscard]] std::vector<Height> blocks_with(const Prefix& prefix,
+                                                  size_t count_max) const override;
 
   private:
     using SectionPtr = std::shared_ptr<const Section>;

@@ -5,6 +5,7 @@
 #include <fstream>
 
 #include "base/random.h"
+#include "crypto/hash.h"
 #include "ledger/testing/test_code.h"
 #include "storage/testing/test_support.h"
 
@@ -158,6 +159,88 @@ TEST_F(LogIndexTest, BlocksOfAnotherPastAreNotFound) {
     ASSERT_TRUE(index.open(chain_.reader()));
     EXPECT_EQ(follow(index), 3);
     expect_all_is_found(index, Height(24));
+}
+
+class AccountIndexTest : public LogIndexTest {
+  protected:
+    /// In each block, account 1 pays one of five others. `rare` is paid in the first block only.
+    void pay(uint64_t blocks) {
+        for (; blocks > 0; --blocks, ++paid_) {
+            const Address to = paid_ == 0 ? rare : ledger::testing::plain_address(paid_ % 5);
+            chain_.execute({ledger::testing::send(1, paid_, to, {}, 1)});
+        }
+    }
+    /// Down to genesis, and up again.
+    std::vector<uint64_t> candidates(const LogIndex& index, const Address& account) {
+        ledger::AccountBlocks blocks(&index, account);
+        const Height head = chain_.reader().head();
+        std::vector<uint64_t> down, up;
+        for (Height at = blocks.at_or_below(head); at > Height{}; at = blocks.at_or_below(at - 1))
+            down.insert(down.begin(), at.value);
+        for (Height at = blocks.at_or_above(Height(1)); at <= head; at = blocks.at_or_above(at + 1))
+            up.push_back(at.value);
+        EXPECT_EQ(down, up);
+        return up;
+    }
+    /// Gives each file the version of the release before accounts.
+    void make_files_old() {
+        constexpr size_t head_bytes = 56, first_entry = head_bytes + Hash32::size_bytes;
+        for (const auto& file : std::filesystem::directory_iterator(folder_.path())) {
+            Bytes bytes = storage::read_file(file.path(), 1 << 20).value();
+            bytes[7] = '1';
+            Bytes summed = to_bytes(ByteView(bytes).first(head_bytes));
+            append(summed, crypto::sha256(ByteView(bytes).subspan(first_entry)).view());
+            std::ranges::copy(crypto::sha256(summed).view(), bytes.begin() + head_bytes);
+            std::ofstream(file.path(), std::ios::binary) << text_of(bytes);
+        }
+    }
+    using Blocks = std::vector<uint64_t>;
+    const Address rare = ledger::testing::account_address(99);
+    static constexpr Limits one_step_a_file{.blocks_at_once = 8, .entries_max = 1};
+    uint64_t paid_ = 0;
+};
+
+TEST_F(AccountIndexTest, SkipsAllIndexedBlocksThatDoNotConcernTheAccount) {
+    pay(42);
+    LogIndex index(folder_.path(), small);
+    ASSERT_TRUE(index.open(chain_.reader()));
+    follow(index);
+    EXPECT_GT(files(), 1U);
+    EXPECT_EQ(candidates(index, rare), (Blocks{1, 41, 42}));
+    EXPECT_EQ(candidates(index, ledger::testing::plain_address(3)),
+              (Blocks{4, 9, 14, 19, 24, 29, 34, 39, 41, 42}));
+    EXPECT_EQ(candidates(index, ledger::testing::account_address(1)).size(), 42U);
+    EXPECT_EQ(candidates(index, Address{}), (Blocks{41, 42}));
+}
+
+TEST_F(AccountIndexTest, FindsOneBlockForEachAccountWithAPrefix) {
+    pay(40);
+    LogIndex index(folder_.path(), small);
+    ASSERT_TRUE(index.open(chain_.reader()));
+    follow(index);
+    EXPECT_EQ(index.blocks_with({rare.bytes[0], rare.bytes[1], rare.bytes[2]}, 9),
+              std::vector{Height(1)});
+    EXPECT_EQ(index.blocks_with({0xaa, 0, 0}, 9),
+              (std::vector{Height(40), Height(39), Height(38), Height(37), Height(36)}));
+    EXPECT_EQ(index.blocks_with({0xaa, 0, 0}, 2).size(), 2U);
+    EXPECT_TRUE(index.blocks_with({0xaa, 0, 1}, 9).empty());
+}
+
+TEST_F(AccountIndexTest, RebuildsTheFilesOfAnEarlierReleaseIfTheirBlocksAreHere) {
+    pay(24);
+    {
+        LogIndex before(folder_.path(), one_step_a_file);
+        ASSERT_TRUE(before.open(chain_.reader()));
+        follow(before);
+    }
+    make_files_old();
+    chain_.certify_all();
+    chain_.ledger().prune(Height(4));
+    LogIndex index(folder_.path(), small);
+    ASSERT_TRUE(index.open(chain_.reader()));
+    EXPECT_EQ(follow(index), 2);
+    EXPECT_EQ(index.count_unknown(Height(1), Height(24)), 0U) << "the old logs are still found";
+    EXPECT_EQ(candidates(index, Address{}), (Blocks{1, 2, 3, 4, 5, 6, 7, 8}));
 }
 
 }  // namespace

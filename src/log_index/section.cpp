@@ -18,7 +18,7 @@ namespace {
 
 static_assert(std::endian::native == std::endian::little, "entries are read as they lie there");
 
-constexpr std::string_view magic = "HFLOGS01";
+constexpr std::string_view magic = "HFLOGS02", magic_without_accounts = "HFLOGS01";
 constexpr size_t head_bytes = 8 + 8 + 8 + Hash32::size_bytes;  ///< before the checksum
 constexpr size_t first_entry = head_bytes + Hash32::size_bytes;
 static_assert(first_entry % sizeof(uint64_t) == 0);
@@ -35,6 +35,13 @@ uint64_t mark_of(size_t place, ByteView value) {
     Bytes named{static_cast<uint8_t>(place)};
     append(named, value);
     return Reader(crypto::sha256(named).view()).u64() >> place_bits;
+}
+
+uint64_t mark_of(const Address& account) {
+    constexpr size_t account_place = 0xff;
+    uint64_t start = 0;
+    for (const uint8_t byte : account.view().first(half_mark_bits / 8)) start = start << 8 | byte;
+    return start << half_mark_bits | mark_of(account_place, account.view()) >> half_mark_bits;
 }
 
 Status Section::write(const std::filesystem::path& file, const IndexedRange& stretch) {
@@ -67,7 +74,9 @@ Result<std::shared_ptr<const Section>> Section::open(const std::filesystem::path
     section->mapped_ = {static_cast<const uint8_t*>(mapped), size};
     const ByteView entries = section->mapped_.subspan(first_entry);
     Reader in(section->mapped_.first(first_entry));
-    const bool is_one = equal(in.raw(magic.size()), view_of(magic));
+    const std::string_view version = text_of(in.raw(magic.size()));
+    section->has_accounts_ = version == magic;
+    const bool is_one = version == magic || version == magic_without_accounts;
     section->from_ = in.ordinal<Height>();
     section->upto_ = in.ordinal<Height>();
     section->last_ = in.fixed<Hash32>();

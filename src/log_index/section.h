@@ -1,5 +1,5 @@
-// A file of the index: the addresses and topics in the logs of a range of blocks, as sorted
-// numbers. Each has 48 bits of a hash, then the block's place in the range.
+// A file of the index: the accounts of a range of blocks, and the addresses and topics in its logs,
+// as sorted numbers. Each has a mark of 48 bits, then the block's place in the range.
 #pragma once
 
 #include <filesystem>
@@ -15,6 +15,10 @@ namespace holdfast::log_index {
 
 /// The mark of a log's address, at place 0, or of a topic, from place 1 on.
 uint64_t mark_of(size_t place, ByteView value);
+/// The mark of an account. Its upper half is the start of the address, so that a part of an address
+/// can be searched.
+uint64_t mark_of(const Address& account);
+inline constexpr unsigned half_mark_bits = 24;
 
 struct IndexedRange {
     Height from, upto;
@@ -37,6 +41,8 @@ class Section {
     [[nodiscard]] Height from() const { return from_; }
     [[nodiscard]] Height upto() const { return upto_; }
     [[nodiscard]] const Hash32& last() const { return last_; }
+    /// False: an earlier release wrote the file, with logs only.
+    [[nodiscard]] bool has_accounts() const { return has_accounts_; }
     [[nodiscard]] std::span<const uint64_t> entries() const { return entries_; }
     /// The blocks with at least one mark of each group, ascending. A few may be false positives.
     [[nodiscard]] std::vector<Height> find(std::span<const std::vector<uint64_t>> groups) const;
@@ -46,6 +52,7 @@ class Section {
 
     Height from_, upto_;
     Hash32 last_;
+    bool has_accounts_ = false;
     std::span<const uint64_t> entries_;
     ByteView mapped_;
 };

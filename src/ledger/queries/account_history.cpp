@@ -1,0 +1,72 @@
+// The index is built from `add_accounts`: after a change there, its files need a new version.
+#include "ledger/queries/account_history.h"
+
+#include "chain/contract_address.h"
+#include "ledger/contracts/abi.h"
+
+namespace holdfast::ledger {
+namespace {
+
+std::optional<Address> address_in(const Hash32& word) {
+    const Address address = *Address::from(word.view().last(Address::size_bytes));
+    return abi::word_of(address) == word ? std::optional(address) : std::nullopt;
+}
+
+}  // namespace
+
+std::optional<TokenTransfer> token_transfer(const chain::Log& log) {
+    static const Hash32 topic = abi::topic("Transfer(address,address,uint256)");
+    if (log.topics.size() < 3 || log.topics[0] != topic) return std::nullopt;
+    const bool is_item = log.topics.size() == 4;
+    const auto from = address_in(log.topics[1]), to = address_in(log.topics[2]);
+    if (!from || !to || log.data.size() != (is_item ? 0 : abi::word_bytes)) return std::nullopt;
+    const ByteView amount = is_item ? log.topics[3].view() : ByteView(log.data);
+    return TokenTransfer{log.address, *from, *to, *U256::from_big_endian(amount), is_item};
+}
+
+void add_accounts(const chain::RecoveredTransaction& transaction, const chain::Receipt& receipt,
+                  std::vector<Address>& accounts) {
+    const chain::Transaction& fields = transaction.transaction;
+    accounts.push_back(transaction.sender);
+    accounts.push_back(fields.to ? *fields.to
+                                 : chain::contract_address(transaction.sender, fields.nonce));
+    for (const chain::Log& log : receipt.logs) {
+        accounts.push_back(log.address);
+        if (const auto transfer = token_transfer(log))
+            accounts.insert(accounts.end(), {transfer->from, transfer->to});
+    }
+}
+
+bool concerns(const chain::RecoveredTransaction& transaction, const chain::Receipt& receipt,
+              const Address& account) {
+    std::vector<Address> accounts;
+    add_accounts(transaction, receipt, accounts);
+    return std::ranges::find(accounts, account) != accounts.end();
+}
+
+bool AccountBlocks::is_indexed(Height height) {
+    if (index_ == nullptr) return false;
+    if (!found_ || height < found_->from || height > found_->upto)
+        found_ = index_->blocks_of(account_, height);
+    return found_.has_value();
+}
+
+Height AccountBlocks::at_or_below(Height height) {
+    while (height > Height{} && is_indexed(height)) {
+        const auto after = std::ranges::upper_bound(found_->blocks, height);
+        if (after != found_->blocks.begin()) return *std::prev(after);
+        height = std::max(found_->from, Height(1)).previous();
+    }
+    return height;
+}
+
+Height AccountBlocks::at_or_above(Height height) {
+    while (is_indexed(height)) {
+        const auto next = std::ranges::lower_bound(found_->blocks, height);
+        if (next != found_->blocks.end()) return *next;
+        height = found_->upto.next();
+    }
+    return height;
+}
+
+}  // namespace holdfast::ledger
