@@ -3,6 +3,7 @@
 
 #include "api/console_routes.h"
 #include "api/eth_values.h"
+#include "api/explorer_routes.h"
 #include "api/methods.h"
 #include "api/params_scalar.h"
 #include "api/rest.h"
@@ -293,17 +294,20 @@ std::span<const RestRoute> rest_routes() {
         {"GET", "/live", &get_live, Effect::other, Trust::anyone},
         {"GET", "/metrics", &get_metrics, Effect::other, Trust::anyone},
         {"GET", "/console", &get_console, Effect::other, Trust::anyone},
-        {"GET", "/console/blocks", &get_console_blocks},
-        {"GET", "/console/blocks/{before}", &get_console_blocks},
-        {"GET", "/console/block/{block}", &get_console_entry},
-        {"GET", "/console/transaction/{hash}", &get_console_entry},
-        {"GET", "/console/account/{address}", &get_console_entry},
-        {"GET", "/console/find", &get_console_find},
+        {"GET", "/console/blocks", &get_blocks_page},
+        {"GET", "/console/blocks/{before}", &get_blocks_page},
+        {"GET", "/console/block/{block}", &get_found_page},
+        {"GET", "/console/transaction/{hash}", &get_found_page},
+        {"GET", "/console/account/{address}", &get_found_page},
+        {"GET", "/console/contract/{address}", &get_contract_page},
+        {"GET", "/console/ledgers", &get_ledgers_page},
+        {"GET", "/console/find", &get_found_page},
         {"GET", "/console/{file}", &get_console_file, Effect::other, Trust::anyone},
         {"GET", "/openapi.json", &get_openapi, Effect::other, Trust::anyone},
         {"GET", "/v1/chain", &get_chain, Effect::reads},
         {"GET", "/v1/blocks/{block}", &get_block, Effect::reads},
         {"GET", "/v1/accounts/{address}", &get_account, Effect::reads},
+        {"GET", "/v1/contracts/{address}", &get_contract, Effect::reads},
         {"GET", "/v1/transactions/{hash}", &get_transaction, Effect::reads},
         {"POST", "/v1/transactions", &post_transaction, Effect::other, Trust::anyone},
         {"GET", "/mine", &get_mine, Effect::other, Trust::operators},

@@ -9,6 +9,10 @@
 #include "api/backend.h"
 #include "base/log.h"
 
+namespace holdfast::solidity {
+class Sources;
+}
+
 namespace holdfast::api {
 
 namespace errc {
@@ -49,6 +53,7 @@ struct ServerConfig {
     bool is_for_one = false;
     const OwnMethods* own_methods = nullptr;  ///< outlives the server; null: none [rpc.h]
     const LogPlaces* log_places = nullptr;    ///< the same [log_places.h]
+    solidity::Sources* sources = nullptr;     ///< the same: of verified contracts
     std::string config_file;  ///< the node's settings, as commands name them; empty: none
     std::shared_ptr<ServerTls> tls = {};  ///< null: plain HTTP for all [server_tls.h]
 };

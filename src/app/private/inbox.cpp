@@ -2,6 +2,7 @@
 #include "app/private/inbox.h"
 
 #include "crypto/hash.h"
+#include "sealing/post_event.h"
 
 namespace holdfast::app {
 namespace {
@@ -39,7 +40,7 @@ Bytes card_code() {
 }  // namespace
 
 const Hash32& post_topic() {
-    static const Hash32 topic = crypto::keccak256(view_of("holdfast private post"));
+    static const Hash32 topic = crypto::keccak256(view_of(sealing::post_event));
     return topic;
 }
 

@@ -1,0 +1,134 @@
+// The page of an account or a contract, with its transactions. The first page never waits for the
+// archive, so the balance is shown even if the archive is out of reach.
+#include <fmt/format.h>
+
+#include "console/explorer/history.h"
+#include "console/explorer/progress.h"
+#include "console/explorer/sentence.h"
+#include "console/format.h"
+#include "console/proof_section.h"
+#include "crypto/typed_address.h"
+
+namespace holdfast::console::explorer {
+namespace {
+
+constexpr size_t tokens_shown = 8;
+
+/// The contract whose code an account has chosen to run. [EIP-7702]
+std::optional<Address> delegate_in(ByteView code) {
+    constexpr std::array<uint8_t, 3> prefix{0xef, 0x01, 0x00};
+    if (code.size() < prefix.size() || !equal(code.first(prefix.size()), prefix))
+        return std::nullopt;
+    return Address::from(code.subspan(prefix.size()));
+}
+
+std::string history_panel(const Context& context, Names& names, const Address& address,
+                          const History& past) {
+    using End = History::End;
+    std::string items, remark, links;
+    for (const Executed& one : past.found)
+        items += list_item(
+            names, *one.transaction, one.receipt,
+            names.say("explorer.block.at", {names.block(one.height), time_text(one.timestamp)}),
+            address);
+    if (past.end == End::genesis && items.empty())
+        remark = names.say(context.asked.from ? "explorer.end.no_more" : "explorer.end.none");
+    if (past.end == End::exhausted)
+        remark = names.say("explorer.end.searched", {grouped(past.next.value + 1)});
+    if (past.end == End::archive) remark = names.say("explorer.end.archive");
+    if (past.end == End::deleted) remark = names.say("explorer.end.deleted");
+    if (context.asked.from)
+        links += names.link(account_path(address), names.say("explorer.page.newest"));
+    if (past.end != End::genesis && past.end != End::deleted)
+        links +=
+            names.link(account_path(address), names.say("explorer.page.older"),
+                       fmt::format("from={}{}", past.next,
+                                   past.index ? fmt::format("&amp;index={}", *past.index) : ""));
+    return names.panel("explorer.transactions",
+                       list_of(items) + (remark.empty() ? "" : paragraph(remark)) + pager(links));
+}
+
+/// No index lists what an account holds. So these are the tokens in the transactions shown.
+std::string tokens_panel(Names& names, const Address& address, const History& past) {
+    std::map<Address, bool> has_items;
+    for (const Executed& one : past.found)
+        for (const chain::Log& log : one.receipt.logs) {
+            const auto transfer = ledger::token_transfer(log);
+            if (transfer && (transfer->from == address || transfer->to == address) &&
+                has_items.size() < tokens_shown)
+                has_items.emplace(transfer->token, transfer->is_item);
+        }
+    std::string items;
+    for (const auto& [token, is_item] : has_items)
+        if (const auto balance = names.balance_in(token, address))
+            items += fmt::format(
+                "<li>{}</li>", is_item ? names.say("explorer.tokens.items",
+                                                   {amount_text(*balance, 0), names.account(token)})
+                                       : names.amount(token, *balance, false));
+    if (items.empty()) return {};
+    return names.panel("explorer.tokens", R"(<ul class="lines">)" + items + "</ul>" +
+                                              paragraph(names.say("explorer.tokens.text")));
+}
+
+std::string contract_panel(Names& names, const Address& address, size_t code_bytes) {
+    if (!names.native(address).empty())
+        return names.panel("explorer.contract", paragraph(names.say("explorer.native.text")));
+    const Token& token = names.token(address);
+    std::string facts;
+    if (!token.name.empty()) facts += names.row("explorer.token.name", user_text(token.name));
+    if (!token.symbol.empty()) facts += names.row("explorer.token.symbol", user_text(token.symbol));
+    if (token.decimals) facts += names.row("explorer.token.decimals", grouped(*token.decimals));
+    const std::string caution = facts.empty() ? "" : paragraph(names.say("explorer.token.text"));
+    const solidity::Verified* source = names.verified(address);
+    facts += names.row("explorer.code", size_text(code_bytes)) +
+             names.row("explorer.source",
+                       names.link("/console/contract/" + to_hex0x(address.view()),
+                                  names.say(source == nullptr ? "explorer.source.none"
+                                                              : "explorer.source.verified")));
+    return names.panel("explorer.contract", rows(facts) + caution);
+}
+
+std::string figure(const std::string& name, const std::string& value) {
+    return fmt::format("<li><small>{}</small><b>{}</b></li>", name, value);
+}
+
+}  // namespace
+
+Page account_page(const Context& context, const Address& address) {
+    Names names(context);
+    const Height head = context.reader.head();
+    const chain::Account account = context.reader.account_at_head(address);
+    const Bytes code = context.reader.code(address, head).value_or(Bytes{});
+    const auto delegate = delegate_in(code);
+    const bool is_contract = !code.empty() && !delegate;
+    const History past =
+        history(context, {.from = Height(context.asked.from.value_or(head.value)),
+                          .index = context.asked.index,
+                          .account = address,
+                          .ranges_max = context.asked.from ? ArchiveBudget::ranges_max : 0});
+    std::string narrow = is_contract ? contract_panel(names, address, code.size()) : "";
+    if (delegate)
+        narrow += names.panel("explorer.code", paragraph(names.say("explorer.code.delegated",
+                                                                   {names.account(*delegate)})));
+    const std::string wide = history_panel(context, names, address, past);
+    narrow += tokens_panel(names, address, past);
+    const std::string whole = crypto::with_checksum(address);
+    if (has_proofs(context))
+        narrow += proof_section(ProofKind::account, to_hex0x(address.view()), context.words,
+                                {head, account.balance, account.nonce, {}, {}, {}});
+    std::string figures = figure(names.say("explorer.balance"), names.ether(account.balance));
+    if (!is_contract) figures += figure(names.say("explorer.nonce.next"), grouped(account.nonce));
+    figures += figure(names.say("explorer.as_of"), grouped(head.value));
+    const std::string kind = names.say(is_contract ? "explorer.contract" : "explorer.account");
+    const std::string name = names.name(address);
+    Page page = page_of(kind + " " + shortened(whole),
+                        fmt::format(R"({}<h1>{} {}</h1><p class="lead"><code>{}</code></p>)"
+                                    R"(<ul class="figures">{}</ul>{})",
+                                    names.trail({kind}), name.empty() ? kind : name,
+                                    shortened(whole), whole, figures, columns(wide, narrow)));
+    page.frame.styles.emplace_back("proof.css");
+    page.frame.scripts.emplace_back("proof.js");
+    return page;
+}
+
+}  // namespace holdfast::console::explorer

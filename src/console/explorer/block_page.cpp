@@ -1,0 +1,104 @@
+// The page of a block: its transactions in pages, its proposer, and its certificate.
+#include <fmt/format.h>
+
+#include "console/explorer/progress.h"
+#include "console/explorer/sentence.h"
+#include "console/format.h"
+
+namespace holdfast::console::explorer {
+namespace {
+
+constexpr size_t transactions_shown = 50, signers_shown = 32;
+
+std::string transactions_panel(const Context& context, Names& names, const chain::Block& block,
+                               const std::vector<chain::Receipt>& receipts) {
+    const size_t count = std::min(block.transactions.size(), receipts.size());
+    const Height height = block.header.number;
+    if (count == 0)
+        return names.panel("explorer.transactions",
+                           paragraph(names.say(height == Height{} ? "explorer.block.genesis"
+                                                                  : "explorer.block.empty")));
+    const size_t first = std::min<size_t>(context.asked.from.value_or(0), count - 1);
+    const size_t end = std::min(first + transactions_shown, count);
+    std::string items, links;
+    for (size_t i = first; i < end; ++i)
+        items += list_item(names, *block.transactions[i], receipts[i], "");
+    const auto link = [&](std::string_view key, size_t from) {
+        links += names.link(fmt::format("/console/block/{}", height), names.say(key),
+                            fmt::format("from={}", from));
+    };
+    if (first > 0) link("explorer.page.previous", first - std::min(first, transactions_shown));
+    if (end < count) link("explorer.page.next", end);
+    const std::string part =
+        links.empty()
+            ? grouped(count)
+            : names.say("explorer.page.part", {grouped(first + 1), grouped(end), grouped(count)});
+    return names.panel("explorer.transactions", list_of(items) + pager(links), soft(part));
+}
+
+std::string certificate_panel(const Context& context, Height height) {
+    const Html html(context);
+    const auto certificate = height == Height{} ? std::nullopt : context.reader.certificate(height);
+    if (!certificate) return {};
+    std::vector<NodeId> signers;
+    for (const auto& [signer, signature] : certificate->signatures) signers.push_back(signer);
+    const std::string listed =
+        signers.size() > signers_shown ? grouped(signers.size()) : context.words.list(signers);
+    const bool is_majority = context.genesis.quorum_rule() == chain::QuorumRule::majority;
+    return html.panel(
+        "explorer.certificate",
+        rows(html.row(signers.size() > signers_shown ? "explorer.signatures" : "explorer.signers",
+                      listed) +
+             html.row("explorer.quorum", html.say(is_majority ? "explorer.quorum.half"
+                                                              : "explorer.quorum.two_thirds"))) +
+            paragraph(html.say("explorer.certificate.text")));
+}
+
+std::string hashes_panel(const Html& html, const chain::Block& block) {
+    const chain::Header& header = block.header;
+    return html.panel(
+        "explorer.details",
+        rows(html.row("explorer.hash", hex_code(block.hash.view())) +
+             html.row("explorer.parent", hex_code(header.parent_hash.view())) +
+             html.row("explorer.state_root", hex_code(header.state_root.view())) +
+             html.row("explorer.also",
+                      html.link(fmt::format("/v1/blocks/{}", header.number), "JSON"))));
+}
+
+}  // namespace
+
+Page block_page(const Context& context, Height height) {
+    Names names(context);
+    const Height head = context.reader.head();
+    if (height > head) return names.nothing(names.say("explorer.nothing.yet", {names.block(head)}));
+    const auto block = context.reader.block(height);
+    const auto receipts = block ? context.reader.receipts(height) : std::nullopt;
+    if (!receipts) return names.nothing(names.say("explorer.nothing.deleted"));
+    const chain::Header& header = block->header;
+    const std::string title = names.say("explorer.block.number", {grouped(height.value)});
+    const std::string by = proposer(context, header);
+    std::string facts =
+        (by.empty() ? "" : names.row("explorer.proposer", by)) +
+        names.row("explorer.gas", names.say("explorer.gas.of", {grouped(header.gas_used),
+                                                                grouped(header.gas_limit)})) +
+        names.row("explorer.base_fee",
+                  amount_text(header.base_fee_per_gas, gwei_decimals) + " gwei");
+    if (height < context.here_from && height > Height{})
+        facts += names.row("explorer.stored", names.say("explorer.stored.archive"));
+    const std::string steps = step(names, Reached::yes, names.say("explorer.step.executed"),
+                                   time_text(header.timestamp) + " UTC") +
+                              last_steps(context, height);
+    const bool replaces = context.was_replaced && context.was_replaced(height);
+    return page_of(
+        title,
+        fmt::format(
+            R"({}{}<div class="top"><h1>{}</h1>{}</div>{}{})", names.trail({grouped(height.value)}),
+            notice(replaces ? names.say("explorer.rolled_back.block") : ""), title,
+            names.neighbours(height, head), height == Height{} ? "" : steps_line(steps),
+            columns(
+                transactions_panel(context, names, *block, *receipts) + hashes_panel(names, *block),
+                names.panel("explorer.block", rows(facts)) + certificate_panel(context, height))),
+        !is_settled(context, height));
+}
+
+}  // namespace holdfast::console::explorer

@@ -1,0 +1,214 @@
+// Tokens are asked at the newest block, with a limit of gas: their code may never end.
+#include "console/explorer/names.h"
+
+#include <fmt/format.h>
+
+#include "console/explorer/known_abi.h"
+#include "console/format.h"
+#include "crypto/typed_address.h"
+#include "ledger/contracts/abi.h"
+#include "ledger/simulate/simulate.h"
+
+namespace holdfast::console::explorer {
+namespace {
+
+constexpr size_t name_bytes_shown = 48, symbol_bytes_shown = 16, text_bytes_max = 1024;
+constexpr size_t decimals_max = 77, word_bytes = ledger::abi::word_bytes;
+
+Bytes call_of(std::string_view signature) {
+    return to_bytes(ByteView(ledger::abi::selector(signature)));
+}
+
+std::optional<U256> number_answered(const std::optional<Bytes>& output) {
+    return output && output->size() == word_bytes ? U256::from_big_endian(*output) : std::nullopt;
+}
+
+/// A string, or one word padded with zeros, as early tokens return it.
+std::string text_answered(const std::optional<Bytes>& output) {
+    if (!output) return {};
+    const std::string_view all = text_of(*output);
+    if (all.size() == word_bytes) return std::string(all.substr(0, all.find('\0')));
+    if (all.size() < 2 * word_bytes) return {};
+    ledger::abi::Decoder head(ByteView(*output).first(2 * word_bytes));
+    head.expect(word_bytes);
+    const uint64_t length = head.number64();
+    if (!head.done() || length > all.size() - 2 * word_bytes) return {};
+    return std::string(all.substr(2 * word_bytes, std::min<size_t>(length, text_bytes_max)));
+}
+
+std::string chosen(std::string_view raw, size_t bytes_max) {
+    return fmt::format(R"(<span class="chosen">{}</span>)", user_text(raw, bytes_max));
+}
+
+}  // namespace
+
+std::optional<Bytes> Names::ask(const Address& contract, Bytes data) {
+    if (gas_left_ < call_gas_max) return std::nullopt;
+    ledger::Call call;
+    call.to = contract;
+    call.data = std::move(data);
+    call.gas_limit = std::min(call_gas_max, context_.genesis.gas_limit);
+    auto result = ledger::simulate(context_.reader, context_.genesis, context_.reader.head(), call);
+    gas_left_ -= result ? std::min(result->gas_most, call_gas_max) : call_gas_max;
+    if (!result || !result->success) return std::nullopt;
+    return std::move(result->output);
+}
+
+const Token& Names::token(const Address& address) {
+    const auto [place, is_new] = tokens_.try_emplace(address);
+    Token& token = place->second;
+    if (!is_new) return token;
+    if (const auto decimals = number_answered(ask(address, call_of("decimals()"))))
+        if (*decimals <= U256(decimals_max)) token.decimals = decimals->low64();
+    token.symbol = text_answered(ask(address, call_of("symbol()")));
+    token.name = text_answered(ask(address, call_of("name()")));
+    return token;
+}
+
+std::optional<U256> Names::balance_in(const Address& token, const Address& owner) {
+    Bytes data = call_of("balanceOf(address)");
+    append(data, ledger::abi::word_of(owner).view());
+    return number_answered(ask(token, std::move(data)));
+}
+
+const solidity::Verified* Names::verified(const Address& address) {
+    static const Hash32 no_code = chain::new_account().code_hash;
+    if (context_.sources == nullptr) return nullptr;
+    const auto [place, is_new] = verified_.try_emplace(address);
+    if (!is_new) return place->second.get();
+    const Hash32 code = context_.reader.account_at_head(address).code_hash;
+    if (code != no_code) place->second = context_.sources->find(code);
+    return place->second.get();
+}
+
+std::string Names::native(const Address& address) const {
+    const std::string_view key = native_name(address);
+    if (key.empty()) return {};
+    const bool exists =
+        context_.reader.account_at_head(address).code_hash != chain::new_account().code_hash;
+    return exists ? say(key) : "";
+}
+
+std::string Names::name(const Address& address) {
+    if (std::string own = native(address); !own.empty()) return own;
+    if (const auto known = tokens_.find(address);
+        known != tokens_.end() && !known->second.name.empty())
+        return chosen(known->second.name, name_bytes_shown);
+    const solidity::Verified* source = verified(address);
+    return source == nullptr ? "" : chosen(source->name, name_bytes_shown);
+}
+
+std::string Names::address(const Address& address) const {
+    const std::string whole = crypto::with_checksum(address);
+    return fmt::format(R"(<a class="address" href="{}" title="{}">{}</a>)",
+                       href(account_path(address)), whole, shortened(whole));
+}
+
+std::string Names::account(const Address& address) {
+    const std::string named = name(address);
+    return named.empty() ? this->address(address) : named + " " + this->address(address);
+}
+
+std::string Names::whole_account(const Address& address) {
+    const std::string named = name(address);
+    return (named.empty() ? "" : named + " ") +
+           link(account_path(address), "<code>" + crypto::with_checksum(address) + "</code>");
+}
+
+std::string Names::amount(const Address& token, const U256& amount, bool is_item) {
+    const Token& about = this->token(token);
+    const std::string number =
+        is_item ? amount.to_decimal() : amount_text(amount, about.decimals.value_or(0));
+    const std::string unit =
+        fmt::format(R"({} <span class="of">{}</span>)",
+                    about.symbol.empty() ? say("explorer.token.unnamed")
+                                         : chosen(about.symbol, symbol_bytes_shown),
+                    address(token));
+    return say(is_item          ? "explorer.amount.item"
+               : about.decimals ? "explorer.amount"
+                                : "explorer.amount.units",
+               {number, unit});
+}
+
+std::string Names::ledger_name(const Hash32& ledger) const {
+    if (ledger == context_.reader.genesis()) return say("explorer.ledger.this");
+    const std::string whole = to_hex0x(ledger.view());
+    return say("explorer.ledger.other",
+               {fmt::format(R"(<code title="{}">{}</code>)", whole, shortened(whole))});
+}
+
+std::string Names::moves(const chain::Bundle& bundle) const {
+    const auto party = [this](const Hash32& ledger, const Address& account) {
+        const bool is_here = ledger == context_.reader.genesis();
+        return say("explorer.move.party",
+                   {is_here ? address(account)
+                            : "<code>" + shortened(crypto::with_checksum(account)) + "</code>",
+                    ledger_name(ledger)});
+    };
+    std::string items;
+    for (const chain::Move& move : bundle.moves)
+        items += fmt::format("<li>{}</li>",
+                             say("explorer.move", {ether(move.amount), ledger_name(move.asset),
+                                                   party(move.from_ledger, move.from),
+                                                   party(move.to_ledger, move.to)}));
+    return fmt::format(R"(<ul class="lines">{}</ul>)", items);
+}
+
+const solidity::Abi* Names::own_abi(const Address& contract) {
+    if (!native(contract).empty()) return &native_abi();
+    const solidity::Verified* source = verified(contract);
+    return source == nullptr ? nullptr : &source->abi;
+}
+
+std::optional<solidity::Decoded> Names::call(const Address& contract, ByteView data) {
+    const solidity::Abi* own = own_abi(contract);
+    auto decoded = own == nullptr ? std::nullopt : own->call(data);
+    return decoded ? decoded : standard_abi().call(data);
+}
+
+std::optional<solidity::Decoded> Names::error(const Address& contract, ByteView data) {
+    const solidity::Abi* own = own_abi(contract);
+    auto decoded = own == nullptr ? std::nullopt : own->error(data);
+    return decoded ? decoded : standard_abi().error(data);
+}
+
+std::optional<solidity::Decoded> Names::event(const chain::Log& log) {
+    const solidity::Abi* own = own_abi(log.address);
+    auto decoded = own == nullptr ? std::nullopt : own->event(log.topics, log.data);
+    return decoded ? decoded : standard_abi().event(log.topics, log.data);
+}
+
+std::string Names::name_of(const solidity::Decoded& decoded) {
+    return fmt::format(R"(<code class="member">{}</code>)",
+                       user_text(decoded.name, name_bytes_shown));
+}
+
+std::string Names::value(const solidity::Value& value) const {
+    using solidity::Kind;
+    if (value.kind == Kind::address) return address(*Address::from(value.bytes));
+    if (value.kind == Kind::string) return "<q>" + user_text(text_of(value.bytes)) + "</q>";
+    if (value.kind == Kind::list) return "<code>[]</code>";
+    if (value.kind == Kind::fixed_bytes) return hex_code(value.bytes);
+    if (value.kind == Kind::bytes) {
+        constexpr size_t bytes_shown = 32;
+        if (value.size <= bytes_shown) return hex_code(value.bytes);
+        return fmt::format("<code>{}…</code> {}",
+                           to_hex0x(ByteView(value.bytes).first(bytes_shown)),
+                           soft(size_text(value.size)));
+    }
+    const U256 number = *U256::from_big_endian(value.bytes);
+    if (value.kind == Kind::boolean) return number.is_zero() ? "false" : "true";
+    const bool is_negative = value.kind == Kind::signed_number && value.bytes.front() >= 0x80;
+    return is_negative ? "-" + amount_text(U256{} - number, 0) : amount_text(number, 0);
+}
+
+std::string Names::values(const solidity::Decoded& decoded) const {
+    std::string items;
+    for (const solidity::Value& one : decoded.values)
+        items += fmt::format("<li>{} {}</li>", soft(user_text(one.name, 2 * name_bytes_shown)),
+                             value(one));
+    if (decoded.has_more) items += "<li>" + soft(say("explorer.values.more")) + "</li>";
+    return items.empty() ? "" : fmt::format(R"(<ul class="lines">{}</ul>)", items);
+}
+
+}  // namespace holdfast::console::explorer

@@ -1,0 +1,39 @@
+// The pages that show nothing of the ledger: it needs a pass, or the node cannot read it now.
+#include <fmt/format.h>
+
+#include "console/explorer/html.h"
+
+namespace holdfast::console::explorer {
+
+Page refusal_page(const Words& words, const Links& links) {
+    const std::string title = words.say("explorer.refused");
+    Page page = page_of(
+        title,
+        fmt::format(
+            R"(<h1>{}</h1><p class="lead">{}</p><form class="pass"><label>{} )"
+            R"(<input name="pass" autocomplete="off" required></label>{}<button>{}</button>)"
+            "</form>",
+            title,
+            words.say(links.pass().empty() ? "explorer.refused.why" : "explorer.refused.again"),
+            words.say("explorer.pass"), links.hidden("lang") + links.hidden("q"),
+            words.say("explorer.pass.show")));
+    page.status = 401;
+    return page;
+}
+
+Page failure_page(const Error& error, const Words& words, const Links& links) {
+    const Html html(words, links);
+    const bool is_archive = error.code.name.starts_with("archive.");
+    const std::string title =
+        html.say(is_archive ? "explorer.failure.archive" : "explorer.failure");
+    Page page = page_of(
+        title, fmt::format(
+                   R"({}<h1>{}</h1><p class="lead">{}</p><p class="lead"><code>{}</code></p>)",
+                   html.trail({}), title,
+                   html.say(is_archive ? "explorer.failure.archive.text" : "explorer.failure.text"),
+                   user_text(describe(error))));
+    page.status = 503;
+    return page;
+}
+
+}  // namespace holdfast::console::explorer

@@ -1,0 +1,256 @@
+// The page of a transaction: executed, pending, dropped, or in a block that was rolled back. It is
+// renewed until nothing can change, and keeps its structure meanwhile.
+#include <fmt/format.h>
+
+#include "chain/contract_address.h"
+#include "console/explorer/calls.h"
+#include "console/explorer/progress.h"
+#include "console/explorer/sentence.h"
+#include "console/format.h"
+#include "console/proof_section.h"
+#include "ledger/contracts/contract.h"
+#include "ledger/queries/link_proof.h"
+
+namespace holdfast::console::explorer {
+namespace {
+
+constexpr size_t events_max = 50, transfers_max = 50;
+
+/// The rows that the transaction alone determines.
+std::string request_rows(Names& names, const chain::RecoveredTransaction& recovered) {
+    const chain::Transaction& it = recovered.transaction;
+    std::string all = names.row("explorer.from", names.whole_account(recovered.sender));
+    if (it.to)
+        all += names.row(it.data.empty() ? "explorer.to" : "explorer.contract",
+                         names.whole_account(*it.to));
+    if (!it.value.is_zero() || it.data.empty())
+        all += names.row("explorer.value", names.ether(it.value));
+    if (const auto call = it.to ? names.call(*it.to, it.data) : std::nullopt)
+        all += names.row("explorer.function", Names::name_of(*call) + names.values(*call));
+    return all;
+}
+
+std::string result_rows(Names& names, const chain::RecoveredTransaction& recovered,
+                        const chain::Receipt& receipt) {
+    std::string all, transfers;
+    if (!recovered.transaction.to && receipt.success)
+        all += names.row("explorer.created", names.whole_account(chain::contract_address(
+                                                 recovered.sender, recovered.transaction.nonce)));
+    size_t count = 0;
+    for (const chain::Log& log : receipt.logs) {
+        if (const auto transfer = ledger::token_transfer(log); transfer && ++count <= transfers_max)
+            transfers += "<li>" + transfer_text(names, *transfer) + "</li>";
+        if (log.address != ledger::links_address()) continue;
+        if (const auto bundle = ledger::bundle_in(log.data); bundle && ++count <= transfers_max)
+            all += names.row("explorer.bundle", names.moves(*bundle));
+    }
+    if (count > transfers_max)
+        transfers +=
+            "<li>" + names.say("explorer.more", {grouped(count - transfers_max)}) + "</li>";
+    if (!transfers.empty())
+        all += names.row("explorer.tokens", R"(<ul class="lines">)" + transfers + "</ul>");
+    return all;
+}
+
+std::string sealed_panel(Names& names, const chain::RecoveredTransaction& recovered,
+                         const chain::Receipt& receipt) {
+    const chain::Log* log = post_log(receipt);
+    if (log == nullptr || post_kind(*log) == sealing::PostKind::card) return {};
+    const Bytes& data = recovered.transaction.data;
+    return names.panel("explorer.sealed",
+                       paragraph(names.say("explorer.sealed.text")) +
+                           rows(names.row("explorer.inbox", names.whole_account(log->address)) +
+                                names.row("explorer.size", size_text(data.size())) +
+                                names.row("explorer.sealed.bytes", hex_code(data))));
+}
+
+std::string event_row(Names& names, const chain::Log& log) {
+    const std::string emitter = soft(names.say("explorer.event.by", {names.account(log.address)}));
+    if (const auto event = names.event(log))
+        return row_of(Names::name_of(*event), emitter + names.values(*event));
+    if (post_kind(log)) return names.row("explorer.event.post", emitter);
+    std::string items;
+    for (const Hash32& topic : log.topics) items += "<li>" + hex_code(topic.view()) + "</li>";
+    if (!log.data.empty())
+        items +=
+            fmt::format("<li>{} {}</li>", soft(names.say("explorer.data")), hex_code(log.data));
+    return names.row("explorer.event.unknown", emitter + R"(<ul class="lines">)" + items + "</ul>");
+}
+
+std::string events_panel(Names& names, const chain::Receipt& receipt) {
+    if (receipt.logs.empty()) return {};
+    std::string all;
+    const size_t shown = std::min(receipt.logs.size(), events_max);
+    for (const chain::Log& log : std::span(receipt.logs).first(shown)) all += event_row(names, log);
+    const size_t rest = receipt.logs.size() - shown;
+    return names.panel(
+        "explorer.events",
+        rows(all) + (rest == 0 ? "" : paragraph(names.say("explorer.more", {grouped(rest)}))),
+        soft(grouped(receipt.logs.size())));
+}
+
+std::string details_panel(Names& names, const chain::RecoveredTransaction& recovered,
+                          const std::string& fee_row, bool offers_calls) {
+    const chain::Transaction& it = recovered.transaction;
+    std::string all = names.row("explorer.hash", hex_code(recovered.hash.view())) + fee_row +
+                      names.row("explorer.nonce", grouped(it.nonce));
+    if (!it.data.empty())
+        all +=
+            names.row("explorer.data", fmt::format("<details><summary>{}</summary>{}</details>",
+                                                   size_text(it.data.size()), hex_code(it.data)));
+    std::string more = names.link("/v1/transactions/" + to_hex0x(recovered.hash.view()), "JSON");
+    if (offers_calls)
+        more.insert(0, names.link(transaction_path(recovered.hash), names.say("explorer.calls"),
+                                  "show=calls"));
+    all += names.row("explorer.also", R"(<span class="links">)" + more + "</span>");
+    return names.panel("explorer.details", rows(all));
+}
+
+std::string block_panel(const Context& context, const chain::Block& block) {
+    const Html html(context);
+    const Height height = block.header.number;
+    const std::string by = proposer(context, block.header);
+    const std::string hash = "<code>" + shortened(to_hex0x(block.hash.view())) + "</code>";
+    return panel_of(
+        html.say("explorer.block.number", {grouped(height.value)}),
+        rows((by.empty() ? "" : html.row("explorer.proposer", by)) +
+             html.row("explorer.transactions", grouped(block.transactions.size())) +
+             html.row("explorer.hash", html.link(fmt::format("/console/block/{}", height), hash))),
+        html.neighbours(height, context.reader.head()));
+}
+
+Page with_proof_files(Page page) {
+    page.frame.styles.emplace_back("proof.css");
+    page.frame.scripts.emplace_back("proof.js");
+    return page;
+}
+
+std::string title_of(const Html& html, const Hash32& hash) {
+    return html.say("explorer.transaction.number", {shortened(to_hex0x(hash.view()))});
+}
+
+Page executed_page(const Context& context, const chain::Block& block,
+                   const std::vector<chain::Receipt>& receipts, uint32_t index,
+                   std::optional<Height> rolled_back) {
+    Names names(context);
+    const Height height = block.header.number;
+    const chain::RecoveredTransaction& recovered = *block.transactions[index];
+    const chain::Transaction& it = recovered.transaction;
+    const chain::Receipt& receipt = receipts[index];
+    const std::string said = sentence(names, recovered, &receipt);
+    const auto again = !receipt.success || context.asked.shows_calls
+                           ? replayed(context, names, {height, index}, receipt)
+                           : std::nullopt;
+    std::string did = request_rows(names, recovered) + result_rows(names, recovered, receipt);
+    if (!receipt.success)
+        did.insert(0, names.row("explorer.reason",
+                                again ? again->reason : soft(names.say("explorer.replay.gone"))));
+    const uint64_t gas =
+        receipt.cumulative_gas_used - (index == 0 ? 0 : receipts[index - 1].cumulative_gas_used);
+    const U256 price =
+        chain::effective_gas_price(it, block.header.base_fee_per_gas).value_or(U256{});
+    const std::string fee =
+        names.ether(price * U256(gas)) + " " +
+        soft(names.say("explorer.fee.gas", {grouped(gas), amount_text(price, gwei_decimals)}));
+    std::string wide = names.panel(receipt.success ? "explorer.did" : "explorer.asked", rows(did)) +
+                       sealed_panel(names, recovered, receipt) + events_panel(names, receipt);
+    if (context.asked.shows_calls)
+        wide += names.panel("explorer.calls",
+                            again ? again->calls : paragraph(names.say("explorer.replay.gone")));
+    wide += details_panel(names, recovered, names.row("explorer.fee", fee), !it.data.empty());
+    const std::string proof =
+        !has_proofs(context)
+            ? ""
+            : proof_section(ProofKind::receipt, to_hex0x(recovered.hash.view()), context.words,
+                            {height, it.value, it.nonce, receipt.success, recovered.sender, it.to});
+    const std::string steps =
+        step(names, receipt.success ? Reached::yes : Reached::failed,
+             names.say(receipt.success ? "explorer.step.executed" : "explorer.failed"),
+             names.say(receipt.success ? "explorer.step.succeeded" : "explorer.step.undone")) +
+        step(names, Reached::yes, names.say("explorer.step.block", {grouped(height.value)}),
+             time_text(block.header.timestamp) + " UTC") +
+        last_steps(context, height);
+    const std::string moved = rolled_back
+                                  ? names.say("explorer.rolled_back.again",
+                                              {grouped(rolled_back->value), grouped(height.value)})
+                                  : "";
+    return page_of(
+        title_of(names, recovered.hash),
+        fmt::format("{}{}<h1>{}</h1>{}{}",
+                    names.trail({names.block(height),
+                                 names.say("explorer.transaction.number", {grouped(index)})}),
+                    notice(moved),
+                    receipt.success ? said : names.say("explorer.was.failed", {said}),
+                    steps_line(steps), columns(wide, proof + block_panel(context, block))),
+        !is_settled(context, height));
+}
+
+std::string why_it_waits(const Context& context, const chain::RecoveredTransaction& recovered) {
+    const uint64_t next = context.reader.account_at_head(recovered.sender).nonce;
+    if (next < recovered.transaction.nonce)
+        return context.words.say("explorer.waits.nonce", {grouped(next)});
+    const auto head = context.reader.header(context.reader.head());
+    const bool is_cheap = head && recovered.transaction.max_fee_per_gas <
+                                      chain::next_base_fee(*head, context.genesis.fees);
+    return context.words.say(is_cheap ? "explorer.waits.fee" : "explorer.waits.block");
+}
+
+std::string why_dropped(const Html& html, const Error& error) {
+    const auto other = fixed_from_hex<Hash32>(error.detail);
+    if (other && error.code.name == "transaction.replaced")
+        return html.say("explorer.dropped.replaced", {html.transaction(*other)});
+    return html.say("explorer.dropped.why", {"<code>" + user_text(describe(error)) + "</code>"});
+}
+
+/// The node keeps only the hash of a transaction that is neither in a block nor in the pool.
+Page unconfirmed_page(const Context& context, const Hash32& hash, const Unconfirmed& known) {
+    Names names(context);
+    const bool is_dropped = known.pending == nullptr && known.dropped;
+    std::string heading, wide, first_step;
+    if (known.pending != nullptr) {
+        const chain::Transaction& it = known.pending->transaction;
+        heading = names.say("explorer.was.pending", {sentence(names, *known.pending, nullptr)});
+        const std::string fee =
+            names.say("explorer.fee.most", {names.ether(it.max_fee_per_gas * U256(it.gas_limit))});
+        wide = names.panel("explorer.asked", rows(request_rows(names, *known.pending))) +
+               details_panel(names, *known.pending, names.row("explorer.fee", fee), false);
+        first_step = why_it_waits(context, *known.pending);
+    } else {
+        heading = names.say(is_dropped ? "explorer.dropped" : "explorer.rolled_back");
+        const std::string why = is_dropped ? why_dropped(names, *known.dropped)
+                                           : names.say("explorer.rolled_back.text");
+        wide =
+            names.panel("explorer.details",
+                        paragraph(why) + rows(names.row("explorer.hash", hex_code(hash.view()))));
+    }
+    const std::string steps =
+        step(names, is_dropped ? Reached::failed : Reached::no,
+             names.say(is_dropped ? "explorer.step.dropped" : "explorer.step.executed"),
+             first_step) +
+        step(names, Reached::no, names.say("explorer.step.some_block"), "") +
+        last_steps(context, std::nullopt);
+    const std::string moved = known.rolled_back ? names.say("explorer.rolled_back.from",
+                                                            {grouped(known.rolled_back->value)})
+                                                : "";
+    return page_of(title_of(names, hash),
+                   fmt::format("{}{}<h1>{}</h1>{}{}", names.trail({title_of(names, hash)}),
+                               notice(moved), heading, steps_line(steps), columns(wide, "")),
+                   true);
+}
+
+}  // namespace
+
+Page transaction_page(const Context& context, const Hash32& hash, const Unconfirmed& unconfirmed) {
+    const auto place = context.reader.place_of(hash);
+    const auto block = place ? context.reader.block(place->height) : std::nullopt;
+    const auto receipts = block ? context.reader.receipts(place->height) : std::nullopt;
+    if (receipts && place->index < std::min(receipts->size(), block->transactions.size()))
+        return with_proof_files(
+            executed_page(context, *block, *receipts, place->index, unconfirmed.rolled_back));
+    if (unconfirmed.pending != nullptr || unconfirmed.dropped || unconfirmed.rolled_back)
+        return with_proof_files(unconfirmed_page(context, hash, unconfirmed));
+    const Html html(context);
+    return html.nothing(html.say("explorer.nothing.hash"));
+}
+
+}  // namespace holdfast::console::explorer
