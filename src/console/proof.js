@@ -175,10 +175,13 @@ function remembered(name, value) {
     }
 }
 
-/** The node accepts the cookie only for pages, so calls send it as a token. */
-const pass_of_page = () =>
-    new URLSearchParams(location.search).get("pass")?.trim() ||
-    /(?:^|; )holdfast_pass=([^;]+)/.exec(document.cookie)?.[1];
+/** A reader's pass, and an operator's key. Their cookies count only for pages, not for calls. */
+function secrets_of_page() {
+    const kept = (/** @type {string} */ name) =>
+        new RegExp(`(?:^|; )holdfast_${name}=([^;]+)`).exec(document.cookie)?.[1];
+    const pass = new URLSearchParams(location.search).get("pass")?.trim() || kept("pass");
+    return [pass ?? "", kept("key") ?? ""].filter((secret) => /^[\w.]+$/.test(secret));
+}
 
 class Section {
     /** What the page claimed when the proof was checked. */
@@ -191,8 +194,7 @@ class Section {
         this.subject = `${element.dataset.subject}`.toLowerCase();
         this.place = part(element, ".outcome");
         this.button = part(element, ".actions button");
-        const pass = pass_of_page();
-        this.source = new ProofSource("/", pass ? { Authorization: `Bearer ${pass}` } : {});
+        this.source = new ProofSource("/", secrets_of_page());
         part(element, ".plain").hidden = true;
         this.button.addEventListener("click", () => this.run(true));
         if (element.dataset.checker !== undefined) this.accept_files(part(element, "details"));

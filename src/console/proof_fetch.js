@@ -19,22 +19,30 @@ export class NoAnswer extends Error {
 const quantity = (number) => `0x${number.toString(16)}`;
 
 export class ProofSource {
-    /** @param {string} url @param {Record<string, string>} [headers] */
-    constructor(url, headers = {}) {
+    /** @param {string} url @param {string[]} [tokens] the next is tried if one is refused */
+    constructor(url, tokens = []) {
         this.url = url;
-        this.headers = { ...headers, "Content-Type": "application/json" };
+        this.tokens = tokens;
+    }
+
+    /** @param {string} body @returns {Promise<Response>} */
+    async post(body) {
+        const [token, ...others] = this.tokens;
+        const headers = new Headers({ "Content-Type": "application/json" });
+        if (token) headers.set("Authorization", `Bearer ${token}`);
+        const signal = AbortSignal.timeout(patience_ms);
+        const response = await fetch(this.url, { method: "POST", headers, body, signal });
+        if (![401, 403].includes(response.status) || others.length === 0) return response;
+        this.tokens = others;
+        return this.post(body);
     }
 
     /** @param {string} method @param {unknown[]} params */
     async call(method, params = [], bytes_max = proof_bytes_max) {
         let answer;
         try {
-            const response = await fetch(this.url, {
-                method: "POST",
-                headers: this.headers,
-                body: JSON.stringify({ jsonrpc: "2.0", id: 1, method, params }),
-                signal: AbortSignal.timeout(patience_ms),
-            });
+            const request = { jsonrpc: "2.0", id: 1, method, params };
+            const response = await this.post(JSON.stringify(request));
             if (Number(response.headers.get("Content-Length")) > bytes_max) {
                 await response.body?.cancel();
                 throw new Refusal("proof.too_large", `${method} returns over ${bytes_max} bytes`);

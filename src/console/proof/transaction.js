@@ -60,13 +60,14 @@ function sender_of(type, items, genesis) {
     const [v, r, s] = items.slice(-3).map((item, index) => rlp_number(item, index ? 32 : 8));
     let parity = v;
     if (type !== 0) {
-        need(rlp_number(items[0]) === genesis.chain_id, "another chain id", "transaction.chain_id");
+        const chain_id = rlp_number(items[0]);
+        need(chain_id === genesis.chain_id, "another chain id", "transaction.wrong_chain_id");
     } else if (v === 27n || v === 28n) {
         need(genesis.allows_unprotected, "no chain id", "transaction.unprotected");
         parity = v - 27n;
     } else {
         parity = v - 35n - 2n * genesis.chain_id; // [EIP-155]
-        need(parity === 0n || parity === 1n, "another chain id", "transaction.chain_id");
+        need(parity === 0n || parity === 1n, "another chain id", "transaction.wrong_chain_id");
         signed.push(...[genesis.chain_id, 0n, 0n].map(to_rlp_number));
     }
     const message = joined([Uint8Array.from(type === 0 ? [] : [type]), to_rlp_list(signed)]);

@@ -1,0 +1,3 @@
+// The comparison of the page's checker with the program's, with enough rounds to meet each flaw.
+process.env.HOLDFAST_PROOF_ROUNDS ??= "800";
+await import("../proof_checker.test.mjs");
