@@ -1,5 +1,9 @@
 # Read by CPack once for each kind of package. A Debian package belongs below /usr, and has files
 # below /etc as well; an archive is unpacked wherever its user wants it.
+if(NOT CPACK_HOLDFAST_HAS_CHECKER)
+    message(FATAL_ERROR "This build lacks the console's checker of proofs, which packages have. "
+                        "Install npm, and configure with -DHOLDFAST_CONSOLE=on.")
+endif()
 if(CPACK_GENERATOR STREQUAL "DEB")
     set(CPACK_SET_DESTDIR ON)
     set(CPACK_INSTALL_PREFIX /usr)
