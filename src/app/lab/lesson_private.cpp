@@ -1,5 +1,5 @@
 // A text in a private ledger, and a search for it: through the API of each node, and in each file
-// of each member. The search at the group's members shows that it can find the text.
+// of each outsider. The same search for the encrypted post shows that it looks in the right place.
 #include <fstream>
 
 #include <fmt/format.h>
@@ -61,15 +61,15 @@ class PrivatePlot final : public Plot {
             return fail(errc::lab_bad_command, "this lesson writes a text, and then reads it");
         for (const ClusterNode& node : group_) read(node, 1);
         for (const ClusterNode& node : shared_) {
-            if (std::ranges::find(group_, node.id, &ClusterNode::id) == group_.end()) {
-                read(node, 0);
-                TRY(search_blocks(node));
-            }
+            if (std::ranges::find(group_, node.id, &ClusterNode::id) != group_.end()) continue;
+            read(node, 0);
+            const std::string sealed = TRY(search_blocks(node));
             const FileSearch search = search_files(node.folder, secret_->text);
             fact("searched", {{"member", node.id},
                               {"files", search.files},
                               {"bytes", search.bytes},
-                              {"found", search.is_found}});
+                              {"found", search.is_found},
+                              {"post", search_files(node.folder, sealed).is_found}});
         }
         return {};
     }
@@ -126,7 +126,8 @@ class PrivatePlot final : public Plot {
                       {"text", text}});
     }
 
-    Status search_blocks(const ClusterNode& outsider) {
+    /// Returns some bytes of the encrypted post.
+    Result<std::string> search_blocks(const ClusterNode& outsider) {
         const auto genesis = TRY(read_genesis(group_.front().folder / "genesis.json"));
         RpcClient client(outsider.api, private_timeout_ms);
         const uint64_t head = TRY(ask_number(client, "eth_blockNumber"));
@@ -147,13 +148,16 @@ class PrivatePlot final : public Plot {
                     post = input;
             }
         }
+        if (post.empty())
+            return fail(errc::lab_failed,
+                        fmt::format("member {} does not have the post yet", outsider.id));
         // The beginning of a post only says what kind it is.
-        const std::string middle = post.substr(post.size() / 2, shown_post_bytes);
+        std::string middle = post.substr(post.size() / 2, shown_post_bytes);
         fact("sealed", {{"member", outsider.id},
                         {"bytes", post.size()},
                         {"text", to_hex(view_of(middle))},
                         {"found", is_found}});
-        return {};
+        return middle;
     }
 
     RunLog& log_;
