@@ -52,9 +52,12 @@ Result<uint64_t> cursor_of(std::string_view query) {
 Result<std::string> record_dishonest_run() {
     const auto folder = TRY(TemporaryFolder::create("holdfast-lesson"));
     const auto file = folder->path() / "run.json";
-    auto process = TRY(Process::start(
-        {"sim", "--engine", "bft", "--liars", "1", "--seed", "1", "--record", file.string()},
-        folder->path() / "log", {.is_disposable = true}));
+    // This seed has a round that the lesson can explain.
+    const std::vector<std::string> arguments{
+        "sim",      "--engine", "bft",          "--nodes", "4",        "--liars",    "1",
+        "--policy", "poa",      "--weight-max", "1",       "--faults", "none",       "--minutes",
+        "0.05",     "--seed",   "55",           "--quiet", "--record", file.string()};
+    auto process = TRY(Process::start(arguments, folder->path() / "log", {.is_disposable = true}));
     const auto end = RunLog::Clock::now() + recording_patience;
     while (!process.ended() && RunLog::Clock::now() < end)
         std::this_thread::sleep_for(recording_poll);
