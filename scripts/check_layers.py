@@ -16,6 +16,8 @@ LEVELS = {
     # The host of contracts, which an interpreter will see the ledger through, is below them.
     "ledger_state": 2.1, "evm": 2.2, "ledger_contracts": 2.2,
     "sealing": 2.1,
+    "solidity": 1.1, "solidity_folder": 5.1,  # contracts' interfaces and sources; their files
+    "console_explorer": 4.6,
     "ethereum": 2.1,  # how a chain of Ethereum's is written
     "pow_headers": 2.1,  # what a chain of work is judged by, for whoever follows one
     "crash_faults": 2.1,  # what the engines share that trust their members

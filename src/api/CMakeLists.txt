@@ -1,11 +1,5 @@
 find_package(Boost 1.81 REQUIRED COMPONENTS json)
 find_package(OpenSSL REQUIRED)
-foreach(room solidity console/explorer)
-    string(REPLACE / _ name ${room})
-    if(NOT TARGET holdfast_${name})  # unless src/CMakeLists.txt lists it
-        add_subdirectory(../${room} ${PROJECT_BINARY_DIR}/src/${room})
-    endif()
-endforeach()
 holdfast_module(api DEPS base crypto chain ethereum ledger_state evm ledger_contracts ledger mempool
                 archive ledger_queries ledger_simulate links node_shared solidity console
                 console_explorer

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <unordered_map>
 
+#include "api/explorer_routes.h"
 #include "api/methods.h"
 #include "api/parity_methods.h"
 
@@ -108,6 +109,7 @@ const std::vector<Method>& table() {
             {"holdfast_genesis", 0, &method::genesis, other},
             {"holdfast_genesisHash", 0, &method::genesis_hash, other, anyone},
             {"holdfast_home", 1, &method::home},
+            {"holdfast_keepSource", 2, &method::keep_source, other, operators},
             {"holdfast_linkedLedgers", 0, &method::linked_ledgers},
             {"holdfast_memberHistory", 1, &method::member_history},
             {"holdfast_memberSteps", 1, &method::member_steps},

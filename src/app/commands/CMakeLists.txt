@@ -1,5 +1,5 @@
 find_package(Boost 1.81 REQUIRED COMPONENTS json)
-holdfast_module(app_commands DEPS base crypto mnemonic placement chain sealing ethereum
+holdfast_module(app_commands DEPS base crypto mnemonic solidity placement chain sealing ethereum
                 ledger_contracts journal ledger group pow session ledger_queries ethereum_chain
                 node_shared node_engines node_members api net storage log_index dev_fork dev
                 ethereum_explore sim_plan sim_run sim_private sim_campaign sim_report app_folder

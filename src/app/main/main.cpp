@@ -9,6 +9,7 @@
 #include "app/client/https_caller.h"
 #include "app/client/version.h"
 #include "app/commands/commands.h"
+#include "app/commands/contract_command.h"
 #include "app/commands/help_text.h"
 #include "app/commands/repeated_options.h"
 #include "app/commands/rights_command.h"
@@ -43,6 +44,7 @@ int run(int argc, char** argv) {
     holdfast::app::add_backup_command(app, chosen);
     holdfast::app::add_restore_command(app, chosen);
     holdfast::app::add_archive_command(app, chosen);
+    holdfast::app::add_contract_command(app, chosen);
     holdfast::app::add_recover_command(app, chosen);
     holdfast::app::add_verify_command(app, chosen);
     holdfast::app::add_proof_command(app, chosen);

@@ -424,6 +424,7 @@ Status RunningNode::open_api() {
     log_places_.emplace(config_.path(config_.data) / "log_index");
     log_follower_.emplace(*log_places_, [this] { return adapter_->reader(); }, logger_);
     settings.log_places = &*log_places_;
+    settings.sources = &sources_.emplace(config_.path(config_.data) / "contracts");
     if (certificate_) settings.tls = certificate_->tls();
     server_ = TRY(api::Server::start(settings, *adapter_, logger_));
     links_ = TRY(start_links(config_, genesis_, adapter_->own_ledger(), logger_));

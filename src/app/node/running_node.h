@@ -21,6 +21,7 @@
 #include "chain/genesis.h"
 #include "log_index/follower.h"
 #include "node/members/recovery.h"
+#include "solidity/folder/source_folder.h"
 #include "storage/files.h"
 
 namespace holdfast::app {
@@ -119,6 +120,7 @@ class RunningNode {
     std::unique_ptr<ThreadMiner> miner_;  ///< with proof of work
     std::set<NodeId> connected_;          ///< only for the core thread
     std::unique_ptr<NodeAdapter> adapter_;
+    std::optional<solidity::SourceFolder> sources_;
     std::optional<log_index::LogIndex> log_places_;
     std::optional<log_index::Follower> log_follower_;
     std::unique_ptr<net::Network> network_;
