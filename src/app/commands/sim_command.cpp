@@ -5,6 +5,7 @@
 #include <fstream>
 #include <iterator>
 #include <memory>
+#include <system_error>
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
@@ -21,6 +22,7 @@
 #include "sim/plan/linked_plans.h"
 #include "sim/plan/private_plans.h"
 #include "sim/private/private_run.h"
+#include "sim/report/record.h"
 #include "sim/report/report.h"
 #include "sim/run/linked.h"
 
@@ -45,7 +47,7 @@ struct SimArguments {
     uint64_t private_ledgers = 0;
     size_t jobs = 0;  ///< 0: as many as the machine has cores
     size_t tries = 2'000;
-    std::string report, scenario, save;
+    std::string report, record, scenario, save;
     bool seed_given = false, engine_given = false;
     bool drill = false, minimize = false, keep_going = false, quiet = false, trace = false;
 };
@@ -123,6 +125,8 @@ class Simulation {
 
     Result<ExitCode> run() {
         TRY(find_plans());
+        // Before the campaign, which may take hours.
+        if (!options_.record.empty()) TRY(write_file(options_.record, ""));
         announce_engine();
         auto result = sim::run_campaign(pool_, campaign());
         progress_.clear();
@@ -137,6 +141,7 @@ class Simulation {
         TRY(save());
         if (held || options_.keep_going) say_table();
         TRY(draw());
+        TRY(record());
         return exit_of(shown_.verdict);
     }
 
@@ -203,6 +208,11 @@ class Simulation {
             text += fmt::format(" --weight-max {}", *options_.plan.weight_max);
         if (options_.plan.liars) text += fmt::format(" --liars {}", *options_.plan.liars);
         return text;
+    }
+
+    [[nodiscard]] std::string command_of_shown() const {
+        if (minimized_.empty() || options_.save.empty()) return command(shown_.seed);
+        return "holdfast sim --scenario " + options_.save;
     }
 
     void say_violations() {
@@ -297,13 +307,28 @@ class Simulation {
                          .recorder = std::move(finished.recorder),
                          .campaign = {},
                          .version = version_line,
-                         .command = command(shown_.seed),
+                         .command = command_of_shown(),
                          .minimized = minimized_};
-        if (!minimized_.empty() && !options_.save.empty())
-            page.command = "holdfast sim --scenario " + options_.save;
         if (options_.seeds > 1) page.campaign = sim::rows(summary_.tally, marks_to_pass());
         TRY(write_file(options_.report, sim::html(page)));
         fmt::print("report: {}\n", options_.report);
+        return {};
+    }
+
+    /// Repeats the run for the page "Break it". The child that runs it writes the file.
+    Status record() {
+        const std::string& path = options_.record;
+        if (path.empty()) return {};
+        const auto save = [&path](const std::string& json) {
+            if (!write_file(path, json)) throw std::system_error(errno, std::generic_category());
+        };
+        sim::Pool pool({.run = sim::recording(runner_of(options_),
+                                              {.command = command_of_shown(), .save = save}),
+                        .waiting = {}});
+        const sim::Outcome outcome = pool.run_one({.plan = plan_}).outcome;
+        if (outcome.verdict == sim::Verdict::crash && outcome.violations.front().checker != "CHECK")
+            return fail(errc::cannot_save, path + ": " + outcome.violations.front().what);
+        fmt::print("recorded: {}\n", path);
         return {};
     }
 
@@ -399,14 +424,17 @@ void add_sim_command(CLI::App& app, Run& chosen) {
     command->add_option("--save", options->save, "Write the plan to this file, for --scenario");
     command->add_option("--scenario", options->scenario, "Run the plan in this file");
     command->add_option("--report", options->report, "Draw the run as an HTML page, in this file");
+    command->add_option("--record", options->record,
+                        "Write the run to this file, for the page \"Break it\" of holdfast local");
     command->add_flag("--trace", options->trace, "Print a hash of all events of each run");
     command->add_flag("--quiet", options->quiet, "Print no progress and no table");
     for (const char* other : {"--ledgers", "--drill", "--scenario"})
         private_ledgers->excludes(command->get_option(other));
     // These options are for a single ledger.
-    for (const char* other :
-         {"--engine", "--nodes", "--drill", "--minimize", "--save", "--scenario", "--report"})
+    for (const char* other : {"--engine", "--nodes", "--drill", "--minimize", "--save",
+                              "--scenario", "--report", "--record"})
         ledgers->excludes(command->get_option(other));
+    command->get_option("--record")->excludes(command->get_option("--drill"));
     command->footer(
         "Exit codes: 0 all rules held, 1 a node crashed, 2 a safety rule was broken, 3 no "
         "progress, 64 nothing was simulated.");

@@ -1,1 +1,2 @@
-holdfast_module(sim_report DEPS sim_plan sim_campaign TEST_DEPS base EXCEPTIONS)
+holdfast_module(sim_report DEPS base chain consensus bft ledger node_shared sim_plan sim_run
+                sim_campaign EXCEPTIONS)

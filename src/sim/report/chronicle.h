@@ -1,0 +1,29 @@
+// Watches a run like a checker, and notes what the page shows: members, lines, blocks and the
+// transfers that were acknowledged. It reports no broken rule.
+#pragma once
+
+#include <map>
+#include <set>
+
+#include "sim/plan/observer.h"
+#include "sim/report/stories.h"
+#include "sim/report/timeline.h"
+
+namespace holdfast::sim {
+
+/// Outlives the run, which may end at any event.
+struct Chronicle {
+    struct Transfer {
+        Duration at{};  ///< when it was acknowledged
+        Hash32 hash;
+        Height height;
+        std::optional<bool> is_found;  ///< at the end; empty if no node could be asked
+    };
+    Timeline timeline;
+    Stories stories = {};
+    std::vector<Transfer> transfers = {};
+};
+
+std::unique_ptr<Checker> make_chronicler(const Stage& stage, Chronicle& chronicle);
+
+}  // namespace holdfast::sim
