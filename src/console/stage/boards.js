@@ -15,6 +15,7 @@ import { plain } from "./words.js";
 const rows_max = 12;
 const blocks_shown_max = 12;
 const cell_letters_max = 48;
+const cipher_digits_max = 14;
 
 /**
  * @param {string} title
@@ -82,13 +83,13 @@ function secrets({ run, words, t }) {
     const fact = (name, id) => run.between(name, -1, t).findLast((it) => it.member === id);
     if (!run.last("read", t)) return undefined;
     const rows = run.head.ledgers[0].members.map((id) => {
-        const [read, sealed, searched] = ["read", "sealed", "searched"].map((it) => fact(it, id));
-        const cipher = sealed ? h("code", {}, plain(sealed.text, 16)) : "–";
-        const found = searched?.found ? "board.found" : "board.not_found";
-        const seen = read?.found ? foreign(read.text) : cipher;
-        return [`${id}`, seen, searched ? words.say(found) : "–"];
+        const [read, sealed] = [fact("read", id), fact("sealed", id)];
+        if (read?.found) return [`${id}`, h("b", {}, foreign(read.text))];
+        if (!sealed) return [`${id}`, "–"];
+        const start = h("code", {}, plain(sealed.text, cipher_digits_max));
+        return [`${id}`, h("span", {}, words.say("board.sealed"), start)];
     });
-    const columns = [words.say("board.member"), words.say("board.sees"), words.say("board.disk")];
+    const columns = [words.say("board.member"), words.say("board.sees")];
     return table(words.say("board.secret"), columns, rows);
 }
 

@@ -49,8 +49,9 @@ function clear_round(run, name) {
     const is_plain =
         ledger.total === 4 && honest.length === 3 && told.length === 3 && votes.length === 3 &&
         winner.told.length === 2 && winner.votes.includes(member) &&
+        told.every((it) => it.height === height) &&
         told.every((it) => votes.some((vote) => vote.member === it.to && vote.hash === it.hash));
-    if (!is_plain || told[2].t >= votes[0].t || votes[2].t >= decided.t) return undefined;
+    if (!is_plain || votes[2].t >= decided.t || run.last("proven", told[0].t)) return undefined;
     const heads = honest.flatMap(
         (id) => run.track(`head ${round.ledger} ${id}`).find((it) => it.height === height) ?? [],
     );
@@ -124,6 +125,8 @@ export const conditions = {
 
     balances: ({ run, now }) =>
         new Set(balances_at(run, now).map((it) => it.ledger)).size > 1 && {},
+    new_block: ({ run, since, now, ledger }) =>
+        run.between(`block ${ledger}`, since, now).length > 0 && {},
     ledger_down: ({ run, now, ledger }) =>
         ledger_at(run, ledger, now).members.every((it) => it.state === "down") && {},
     held({ run, now, ledger }) {
@@ -141,8 +144,10 @@ export const conditions = {
         const repaired = run.last(`repaired 0 ${member}`, now);
         const [struck] = run.between("fault", since, now);
         if (!struck || !damaged || !repaired || repaired.t < damaged.t) return false;
+        const states = run.between(`member 0 ${member}`, since, now);
         return {
-            damaged_at: damaged.t,
+            // The repair can be over between two looks at the node.
+            damaged_at: states.find((it) => it.state === "repairing")?.t ?? damaged.t - 1,
             repaired_at: repaired.t,
             seconds: ((repaired.t - struck.t) / 1000).toFixed(1),
             transfers: run.acknowledged(repaired.t) - run.acknowledged(struck.t),
@@ -159,12 +164,13 @@ export const conditions = {
         const [shared, inner] = run.head.ledgers;
         /** @type {(name: string, id: number) => any} */
         const fact = (name, id) => run.between(name, since, now).findLast((it) => it.member === id);
+        const secret = run.last("secret", now)?.text;
         const is_kept = shared.members.every((id) => {
-            const is_inside = inner.members.includes(id);
-            const found = ["read", "searched"].map((name) => fact(name, id)?.found);
-            if (is_inside) return found.every((it) => it) && fact("read", id).text ===
-                run.last("secret", now)?.text;
-            return found.every((it) => it === false) && fact("sealed", id)?.found === false;
+            const [read, sealed, searched] =
+                ["read", "sealed", "searched"].map((it) => fact(it, id));
+            if (inner.members.includes(id)) return read?.found && read.text === secret;
+            // The search proves something only if it does find the encrypted bytes.
+            return [read, sealed, searched].every((it) => it?.found === false) && searched.post;
         });
         return is_kept && { bytes: run.last("sealed", now)?.bytes ?? 0 };
     },

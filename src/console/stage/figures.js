@@ -25,7 +25,24 @@ export function clients({ run, words, t }) {
             h("span.dots", {}, dots),
             h("small", {}, words.say(is_waiting ? "clients.wait" : "clients.rate", { rate })),
         ),
+        h("svg", { viewBox: "0 0 64 32", "aria-hidden": "true" },
+            h("path", { d: "M2 9h60l-7-6M62 23H2l7 6" })),
     );
+}
+
+/**
+ * How far the payment between two ledgers has got.
+ * @param {Scene} scene
+ */
+export function way_of_payment({ run, words, t }) {
+    if (run.track("balance").length === 0) return undefined;
+    const state = run.last("payment", t)?.state;
+    const states = ["sent", "held", state === "returned" ? state : "paid"];
+    const reached = states.indexOf(state);
+    const items = states.map((it, at) =>
+        h("li", { class: at <= reached && "is-done", "aria-current": at === reached && "step" },
+            words.say(`way.${it}`)));
+    return h("ol.way", { "aria-label": words.say("way") }, items);
 }
 
 /** @param {Scene} scene */

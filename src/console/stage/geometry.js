@@ -40,4 +40,5 @@ export const degrees = (from, to) =>
  * Points of a circle, in its order, are their own convex hull. A broad stroke rounds it.
  * @param {Point[]} points
  */
-export const outline = (points) => `M${points.map((it) => `${it.x} ${it.y}`).join("L")}Z`;
+export const outline = (points) =>
+    points.length === 0 ? "" : `M${points.map((it) => `${it.x} ${it.y}`).join("L")}Z`;

@@ -87,6 +87,8 @@ export function headline(run, ledgers, t, has_tools) {
         return [{ key: "head.all_run" }, outcome];
     const members = ledgers[0].members.filter((it) => it.is_dishonest).map((it) => it.name);
     if (members.length > 0) return [{ key: "head.dishonest", values: { members } }, outcome];
+    const inner = run.head.ledgers.find((it) => it.host !== undefined);
+    if (inner && !has_tools) return [{ key: "head.private", values: { members: inner.members } }];
     const count = ledgers.flatMap((it) => it.groups.flat()).length;
     if (run.has_several) return [{ key: "head.all_well" }];
     return [{ key: has_tools ? "head.well" : "head.well_here", values: { count } }];

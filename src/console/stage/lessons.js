@@ -88,7 +88,11 @@ export const lessons = [
             {
                 say: "payment.held",
                 button: "payment.wait",
-                until: [["lasted", { ms: 3_000 }], ["held", { ledger: 1 }]],
+                until: [
+                    ["lasted", { ms: 3_000 }],
+                    ["new_block", { ledger: 1 }],
+                    ["held", { ledger: 1 }],
+                ],
             },
             {
                 say: "payment.still",

@@ -10,7 +10,6 @@
  * @property {number} weight
  * @property {string} state
  * @property {string | undefined} trouble its state, or what is wrong with all its lines
- * @property {number} since when its state began
  * @property {boolean} is_dishonest
  * @property {Event | undefined} head
  * @typedef {{from: Member, to: Member, forth: string, back: string}} Line
@@ -29,12 +28,22 @@ export function quorum_of(engine, total) {
     return Math.floor(engine === "bft" ? (2 * total) / 3 : total / 2) + 1;
 }
 
+/** @type {(run: Run, ledger: number, t: number) => (from: number, to: number) => string} */
+const lines_at = (run, ledger, t) => (from, to) =>
+    run.last(`line ${ledger} ${from} ${to}`, t)?.state ?? "open";
+
 /**
  * What all lines of a member have in common, if they are not open.
- * @param {string[]} out
- * @param {string[]} inward
+ * @param {Run} run
+ * @param {number} ledger
+ * @param {number} id
+ * @param {number} t
  */
-function trouble_of_lines(out, inward) {
+export function trouble_of_lines(run, ledger, id, t) {
+    const line = lines_at(run, ledger, t);
+    const others = run.head.ledgers[ledger].members.filter((other) => other !== id);
+    const out = others.map((other) => line(id, other));
+    const inward = others.map((other) => line(other, id));
     if (out.length === 0) return undefined;
     if (out.every((it) => it === "cut")) return inward.every((it) => it === "cut") ? "cut" : "mute";
     if (inward.every((it) => it === "cut")) return "deaf";
@@ -83,25 +92,18 @@ function spare_of(group, needed) {
 export function ledger_at(run, index, t) {
     const { name, engine, members: ids, weights } = run.head.ledgers[index];
     const seats = run.last(`seats ${index}`, t) ?? { members: ids, weights };
-    /** @type {(from: number, to: number) => string} */
-    const line = (from, to) => run.last(`line ${index} ${from} ${to}`, t)?.state ?? "open";
+    const line = lines_at(run, index, t);
     /** @type {Member[]} */
     const members = ids.map((id) => {
         const event = run.last(`member ${index} ${id}`, t);
         const state = event?.state ?? "starting";
-        const others = ids.filter((other) => other !== id);
-        const of_lines = trouble_of_lines(
-            others.map((other) => line(id, other)),
-            others.map((other) => line(other, id)),
-        );
         const of_state = state === "down" && event?.why === "killed" ? "killed" : state;
         return {
             id,
             name: run.name_of(index, id),
             weight: seats.weights[seats.members.indexOf(id)] ?? 0,
             state,
-            trouble: state === "up" ? of_lines : of_state,
-            since: event?.t ?? run.start,
+            trouble: state === "up" ? trouble_of_lines(run, index, id, t) : of_state,
             is_dishonest: run.last(`dishonest ${index} ${id}`, t) !== undefined,
             head: run.last(`head ${index} ${id}`, t),
         };

@@ -89,7 +89,8 @@ export class Notes {
         if (struck === undefined || (it.made ?? it.t) <= struck || !it.member) return undefined;
         this.#struck.delete(it.ledger);
         const seconds = (((it.made ?? it.t) - struck) / 1000).toFixed(2);
-        return ["note.block", { height: it.height, seconds }];
+        const is_mined = this.run.head.ledgers[it.ledger].engine === "pow";
+        return [is_mined ? "note.mined" : "note.block", { height: it.height, seconds }];
     }
 
     /**

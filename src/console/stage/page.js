@@ -2,7 +2,7 @@
 // The whole page as a tree, from the state that main.js keeps.
 import { boards } from "./boards.js";
 import { does, h } from "./dom.js";
-import { clients, notes, score } from "./figures.js";
+import { clients, notes, score, way_of_payment } from "./figures.js";
 import { headline } from "./headline.js";
 import { lessons } from "./lessons.js";
 import { ledgers_at } from "./moment.js";
@@ -115,13 +115,14 @@ function toolbar({ words, tool }) {
 function stage(scene) {
     const { run, words, ledgers, tool, is_moving } = scene;
     const has_load = run.head.clients > 0;
-    return h("div.split", { class: ledgers.length > 1 ? "has-several" : "" },
+    return h("div.split", {},
         h("section.card.picture", { "aria-label": words.say("picture") },
             tool !== undefined && toolbar(scene),
             h("div.scene", { class: is_moving ? "is-moving" : "" },
                 has_load && clients(scene),
                 ledgers.map((it) => picture(scene, it)),
             ),
+            way_of_payment(scene),
         ),
         h("div.side", {}, boards(scene), has_load && score(scene), notes(scene)),
     );

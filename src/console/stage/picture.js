@@ -88,11 +88,13 @@ function member_of(drawing, member) {
         member.weight === 0 && "is-spare",
     ];
     const transform = `translate(${x} ${y})`;
-    return h("g.member", { class: looks.filter(Boolean).join(" "), transform, ...role },
-        h("circle.halo", { r: member_radius + 6 }),
-        h("circle.disc", { r: member_radius }),
-        mark ? h("path.sign", { d: mark }) : h("text.name", { y: 7 }, member.name),
-        h("text.caption", { y: y < 0 ? -member_radius - 11 : member_radius + 21 },
+    return h("g.member", { class: looks.filter(Boolean).join(" "), transform },
+        h("g", role,
+            h("circle.halo", { r: member_radius + 5 }),
+            h("circle.disc", { r: member_radius }),
+            mark ? h("path.sign", { d: mark }) : h("text.name", { y: 7 }, member.name),
+        ),
+        h("text.caption", { y: y < 0 ? -40 : 49, "aria-hidden": "true" },
             mark ? words.say("member.marked", values) : caption),
     );
 }
@@ -144,6 +146,20 @@ function handles_of({ words, tool, place, ledger }, line) {
             is_whole && h("path", { d: tool === "oneway" ? "M-2-4 2 0-2 4" : "M0-4v8" }),
         );
     });
+}
+
+/**
+ * @param {Scene["words"]} words
+ * @param {Point[]} points of the members of a private ledger
+ */
+function private_of(words, points) {
+    const mean = (/** @type {"x" | "y"} */ axis) =>
+        points.reduce((sum, it) => sum + it[axis], 0) / points.length;
+    return h("g", {},
+        h("path.shape.is-private", { d: outline(points) }),
+        points.length > 1 &&
+            h("text.private-name", { x: mean("x"), y: mean("y") + 5 }, words.say("ledger.private")),
+    );
 }
 
 /** @param {Drawing} drawing */
@@ -222,15 +238,16 @@ export function picture(scene, ledger) {
     const drawing = { ...scene, ledger, place, round, proposer };
     const { shapes, sentence, is_enough } = agreement_of(drawing);
     const inner = run.head.ledgers.filter((it) => it.host === ledger.index);
-    const around = (/** @type {number[]} */ some) =>
-        outline(ids.filter((id) => some.includes(id)).map(place));
+    const points_of = (/** @type {number[]} */ some) =>
+        ids.filter((id) => some.includes(id)).map(place);
     const title = words.say("ledger.title", { ledger: ledger.name, engine: ledger.engine });
     return h("div.ring", {},
         run.has_several && h("p.ring-name", {}, title),
         h("svg", { viewBox: view_box, role: "group", "aria-label": title },
-            h("g", {}, shapes.map((it) => h("path.shape", { class: it.look, d: around(it.ids) }))),
-            h("g", {}, inner.map((it) => h("path.shape.is-private", { d: around(it.members) }))),
+            h("g", {}, shapes.map((it) =>
+                h("path.shape", { class: it.look, d: outline(points_of(it.ids)) }))),
             h("g", {}, ledger.lines.map((it) => line_of(drawing, it))),
+            h("g", {}, inner.map((it) => private_of(words, points_of(it.members)))),
             h("g", { "aria-hidden": "true" }, stories_of(drawing)),
             h("g", {}, ledger.members.map((it) => member_of(drawing, it))),
             h("g", {}, ledger.lines.map((it) => h("g", {}, handles_of(drawing, it)))),

@@ -2,6 +2,7 @@
 // A part of the run from left to right: a lane for each member, with a tick for each block that it
 // proposed, and the acknowledged transfers below. Above it are the controls of time.
 import { does, h } from "./dom.js";
+import { trouble_of_lines } from "./moment.js";
 import { stopwatch } from "./words.js";
 
 /**
@@ -37,16 +38,28 @@ const x_at = ({ from, to, left, right }, t) =>
     Math.round(left + ((right - left) * (Math.min(Math.max(t, from), to) - from)) / (to - from));
 
 /**
- * The stretches of the window in which a track was not in its good state.
+ * The stretches of the window in which a member had trouble, with at most one change a pixel.
  * @param {Run} run
- * @param {string} track
+ * @param {number} ledger
+ * @param {number} id
  * @param {Scale} scale
  */
-function spans_of(run, track, { from, to }) {
-    const changes = [run.last(track, from) ?? [], run.between(track, from, to)].flat();
-    return changes
-        .map((it, at) => ({ state: it.state, from: it.t, to: changes[at + 1]?.t ?? run.end }))
-        .filter((it) => it.state !== "up" && it.state !== "open");
+function spans_of(run, ledger, id, scale) {
+    const own = `member ${ledger} ${id}`;
+    const changes = run.head.ledgers[ledger].members
+        .flatMap((other) => [`line ${ledger} ${id} ${other}`, `line ${ledger} ${other} ${id}`])
+        .concat(own)
+        .flatMap((track) => run.between(track, scale.from, scale.to).map((it) => it.t))
+        .concat(scale.from)
+        .sort((a, b) => a - b);
+    return [...new Map(changes.map((t) => [x_at(scale, t), t])).values()]
+        .map((t) => {
+            const state = run.last(own, t)?.state ?? "up";
+            return { t, state: state === "up" ? trouble_of_lines(run, ledger, id, t) : state };
+        })
+        .filter((it, at, all) => it.state !== all[at - 1]?.state)
+        .map(({ t, state }, at, all) => ({ state, from: t, to: all[at + 1]?.t ?? run.end }))
+        .filter((it) => it.state);
 }
 
 /**
@@ -57,24 +70,19 @@ function spans_of(run, track, { from, to }) {
  */
 function lane_of({ run, words }, scale, { ledger, id, ticks }, y) {
     const name = run.name_of(ledger, id);
-    const bands = spans_of(run, `member ${ledger} ${id}`, scale).map(({ state, from, to }) => {
+    const bands = spans_of(run, ledger, id, scale).map(({ state, from, to }) => {
         const [x, width] = [x_at(scale, from), x_at(scale, to) - x_at(scale, from)];
         return h("g.band", { class: `is-${state}` },
             h("rect", { x, y: y - 9, width: Math.max(width, 2), height: 18, rx: 3 }),
-            width > band_label_px &&
+            width > band_label_px && !ticks.some((t) => t > from && t < to) &&
                 h("text", { x: x + width / 2, y: y + 4 }, words.say(`is.${state}`)),
         );
     });
-    const faults = run.head.ledgers[ledger].members
-        .flatMap((other) => [`line ${ledger} ${id} ${other}`, `line ${ledger} ${other} ${id}`])
-        .flatMap((track) => spans_of(run, track, scale))
-        .map((it) => `M${x_at(scale, it.from)} ${y}H${x_at(scale, it.to)}`);
     const marks = new Set(ticks.map((t) => `M${x_at(scale, t)} ${y - 7}v14`));
     return h("g", {},
         h("text.lane-name", { y: y + 4 },
             scale.is_narrow ? name : words.say("member", { member: name })),
         h("path.rule", { d: `M${scale.left} ${y}H${scale.right}` }),
-        h("path.hindered", { d: [...new Set(faults)].join("") }),
         h("g", {}, bands),
         h("path.ticks", { d: [...marks].join("") }),
     );
