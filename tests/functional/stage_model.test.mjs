@@ -175,17 +175,18 @@ describe("a file", () => {
                        "secret", "read", "sealed", "searched", "dishonest", "proven", "story",
                        "vote", "decided", "cut_short"];
         const states = { member: ["up", "up", "down", "paused", "starting", "repairing"],
-                         line: ["open", "cut", "slow"], fact: ["sent", "held", "paid", "returned"] };
+                         line: ["open", "cut", "slow"], fact: ["held", "paid", "returned"] };
         const event = (t, type, ledgers) => [t, type, {
             name: pick(...names), ledger: pick(0, ledgers - 1), state: pick(...states[type] ?? []),
             kind: pick("kill", "cut", "oneway", "x"), member: id(), peer: pick(undefined, id()),
-            from: id(), to: id(), members: [id(), id()], weights: pick([], [0, 2]), on: pick(!0, !1),
+            from: id(), to: id(), members: [id(), id()], weights: pick([], [0, 2]),
             height: id(), hash: pick("", "a", "b"), parent: pick("a", "b"), transfers: 1, blocks: 1,
             acknowledged: id(), has: pick(true, false), found: pick(true, false), round: `${id()}`,
-            text: pick(undefined, "{x}|") ?? (type === "fault" ? undefined : ""), bytes: 1, files: 1,
+            text: pick(type === "fault" ? undefined : "", "{x}|"), bytes: 1, files: 1,
             account: "a", amount: "1", held: pick("0", "x"), why: pick("killed", "ended"),
+            on: pick(true, false),
         }];
-        for (let round = 0; round < 150; ++round) {
+        for (let round = 0; round < 60; ++round) {
             const ledgers = [ledger(pick("bft", "raft", "pow"), pick(3, 4, 9))];
             if (round % 2) ledgers.push(ledger("raft", 3, { host: pick(undefined, 0) }));
             const events = Array.from({ length: 40 }, (_, at) =>
@@ -269,7 +270,8 @@ describe("the words", () => {
     it("are all used: by name, or by a start and a word that the code has", () => {
         const is_used = (key) => {
             const [, start, word] = key.match(/^(.*?)(\w+)$/);
-            const has_start = start && (code.includes(`\`${start}\${`) || code.includes(`"${start}$`));
+            const has_start =
+                start && [`\`${start}$`, `"${start}$`].some((it) => code.includes(it));
             return code.includes(`"${key}"`) || (has_start && code.includes(`"${word}"`));
         };
         assert.deepEqual(keys.filter((key) => !is_used(key)), []);

@@ -105,12 +105,17 @@ export function read_head(it) {
     if (!Array.isArray(it.events)) throw bad_head("events");
     if (!Array.isArray(it.ledgers) || it.ledgers.length === 0) throw bad_head("ledgers");
     if (it.ledgers.length > ledgers_max) throw new Problem("file.ledgers", { most: ledgers_max });
+    /** @type {Ledger[]} */
+    const ledgers = it.ledgers.map(read_ledger);
+    for (const { host, members } of ledgers)
+        if (host !== undefined && !members.every((id) => member(id, ledgers[host])))
+            throw bad_head("members");
     return {
         source: it.source === "sim" ? "sim" : "local",
         started: count(it.started) && it.started < date_max_ms ? it.started : undefined,
         command: text(it.command) ? plain(it.command) : undefined,
         clients: count(it.clients) ? it.clients : 0,
-        ledgers: it.ledgers.map(read_ledger),
+        ledgers,
     };
 }
 

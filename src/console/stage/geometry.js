@@ -6,6 +6,7 @@
 export const member_radius = 28;
 const ring_radius_min = 124;
 const ring_radius_per_member = 19;
+const bend_depth = 124;
 const margin = 66; // for the shape, and the captions
 
 /** @param {number} count */
@@ -37,8 +38,15 @@ export const degrees = (from, to) =>
     Math.round((Math.atan2(to.y - from.y, to.x - from.x) * 180) / Math.PI);
 
 /**
- * Points of a circle, in its order, are their own convex hull. A broad stroke rounds it.
- * @param {Point[]} points
+ * A path through some points of a ring, which a broad stroke makes into a round shape. In a crowded
+ * ring it bends inwards at the others, or the stroke would cover them too.
+ * @param {Point[]} all
+ * @param {Point[]} some
  */
-export const outline = (points) =>
-    points.length === 0 ? "" : `M${points.map((it) => `${it.x} ${it.y}`).join("L")}Z`;
+export function outline(all, some) {
+    const bends = all.length > 4 && some.length > all.length / 2;
+    const inwards = (/** @type {Point} */ it) =>
+        along(it, { x: 0, y: 0 }, bend_depth / Math.hypot(it.x, it.y));
+    const points = all.flatMap((it) => (some.includes(it) ? it : bends ? inwards(it) : []));
+    return points.length === 0 ? "" : `M${points.map((it) => `${it.x} ${it.y}`).join("L")}Z`;
+}

@@ -74,6 +74,7 @@ export class Notes {
         const before = track.at(-1)?.state;
         if (it.state === before) return undefined;
         if (it.state === "down" && it.why === "ended") return ["note.ended"];
+        if (it.state === "down" && it.why === undefined) return ["note.down"];
         if (it.state === "repairing") return ["note.abstains"];
         const is_first_start = track.length <= 1 && (before ?? "starting") === "starting";
         return it.state === "up" && !is_first_start ? ["note.back"] : undefined;

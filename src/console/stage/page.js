@@ -84,7 +84,7 @@ function lesson_card({ teacher }, words) {
  * @param {Scene} scene
  */
 function subtitle({ file_name }, { run, words, tool, ledgers }) {
-    const count = ledgers.flatMap((it) => it.members).length;
+    const count = ledgers.flatMap((it) => it.members).filter((it) => it.weight > 0).length;
     const engines = [...new Set(ledgers.map((it) => words.say(`engine.${it.engine}`)))];
     const about = words.say("about", { count, engines });
     if (file_name === undefined) {
@@ -191,9 +191,8 @@ export function page(session, words, lanes_px) {
     const scene = scene_of(session, words);
     const waiting = teacher ? `title.${teacher.lesson.world}` : "title";
     const sentences = scene && headline(scene.run, scene.ledgers, scene.t, Boolean(scene.tool));
-    const title = (sentences ?? [{ key: waiting }])
-        .map((it) => words.say(it.key, it.values))
-        .join(words.say("space"));
+    const said = (sentences ?? [{ key: waiting }]).map((it) => words.say(it.key, it.values));
+    const space = words.say("space");
     const is_past = player?.is_live && player.mode !== "live";
     const parts = [
         h("div", { id: "lost", role: "alert", hidden: !outage },
@@ -201,7 +200,8 @@ export function page(session, words, lanes_px) {
                 words.say(outage.key, outage.values),
                 player && words.say("gone.since", { time: stopwatch(player.run.end, 0) }))),
         h("div.heading", {},
-            h("h1", { tabindex: -1 }, title),
+            h("h1", { tabindex: -1 },
+                said.flatMap((it, at) => [at > 0 && space, h("span", {}, it)])),
             is_past && h("span.label", {}, words.say("time.past", { time: stopwatch(player.t) })),
         ),
         teacher ? lesson_card(session, words) : scene && subtitle(session, scene),
@@ -213,5 +213,5 @@ export function page(session, words, lanes_px) {
         scene && player && timeline(scene, player, lanes_px),
         offers(session, words),
     ];
-    return { title, parts };
+    return { title: said.join(space), parts };
 }

@@ -150,13 +150,14 @@ function handles_of({ words, tool, place, ledger }, line) {
 
 /**
  * @param {Scene["words"]} words
+ * @param {Point[]} all
  * @param {Point[]} points of the members of a private ledger
  */
-function private_of(words, points) {
+function private_of(words, all, points) {
     const mean = (/** @type {"x" | "y"} */ axis) =>
         points.reduce((sum, it) => sum + it[axis], 0) / points.length;
     return h("g", {},
-        h("path.shape.is-private", { d: outline(points) }),
+        h("path.shape.is-private", { d: outline(all, points) }),
         points.length > 1 &&
             h("text.private-name", { x: mean("x"), y: mean("y") + 5 }, words.say("ledger.private")),
     );
@@ -238,16 +239,14 @@ export function picture(scene, ledger) {
     const drawing = { ...scene, ledger, place, round, proposer };
     const { shapes, sentence, is_enough } = agreement_of(drawing);
     const inner = run.head.ledgers.filter((it) => it.host === ledger.index);
-    const points_of = (/** @type {number[]} */ some) =>
-        ids.filter((id) => some.includes(id)).map(place);
     const title = words.say("ledger.title", { ledger: ledger.name, engine: ledger.engine });
     return h("div.ring", {},
         run.has_several && h("p.ring-name", {}, title),
         h("svg", { viewBox: view_box, role: "group", "aria-label": title },
             h("g", {}, shapes.map((it) =>
-                h("path.shape", { class: it.look, d: outline(points_of(it.ids)) }))),
+                h("path.shape", { class: it.look, d: outline(points, it.ids.map(place)) }))),
             h("g", {}, ledger.lines.map((it) => line_of(drawing, it))),
-            h("g", {}, inner.map((it) => private_of(words, points_of(it.members)))),
+            h("g", {}, inner.map((it) => private_of(words, points, it.members.map(place)))),
             h("g", { "aria-hidden": "true" }, stories_of(drawing)),
             h("g", {}, ledger.members.map((it) => member_of(drawing, it))),
             h("g", {}, ledger.lines.map((it) => h("g", {}, handles_of(drawing, it)))),

@@ -139,6 +139,7 @@ export class Session {
             });
             this.#clear();
             this.player = new Player(run, false);
+            this.player.seek(run.track("violated")[0]?.t ?? run.start);
             this.file_name = file.name;
         });
     }
