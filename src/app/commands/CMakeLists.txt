@@ -5,6 +5,3 @@ holdfast_module(app_commands DEPS base crypto mnemonic solidity placement chain 
                 ethereum_explore sim_plan sim_run sim_private sim_campaign sim_report app_folder
                 app_dev app_client app_links app_private app_node app_backup app_begin app_lab
                 LIBRARIES Boost::headers Boost::json Threads::Threads EXCEPTIONS)
-if(NOT TARGET holdfast_app_lab)
-    add_subdirectory(../lab ../lab)
-endif()

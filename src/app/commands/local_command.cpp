@@ -76,6 +76,7 @@ void print_group(const std::vector<PrivateNodes>& group) {
 /// Null if the ledger cannot have one: it runs all the same.
 std::unique_ptr<Lab> open_lab(const Clusters& clusters, std::string& why_not) {
     std::vector<LocalCluster*> all;
+    all.reserve(clusters.size());
     for (const auto& cluster : clusters) all.push_back(cluster.get());
     auto lab = Lab::open(all, [main = pthread_self()] { pthread_kill(main, SIGUSR1); });
     if (!lab) why_not = lab.error().detail;
