@@ -19,8 +19,11 @@ constexpr size_t content_bytes_max = sealing::content_bytes_max / 4;
 
 void Words::add(Instant now, Buffer word) {
     if (word->size() + 2 * length_bytes > content_bytes_max) return;
-    std::erase_if(said_, [now](const auto& one) { return now >= one.second + said_for; });
-    if (!said_.emplace(crypto::sha256(*word), now).second) return;
+    for (; !said_at_.empty() && now >= said_at_.front().first + said_for; said_at_.pop_front())
+        said_.erase(said_at_.front().second);
+    const Hash32 hash = crypto::sha256(*word);
+    if (!said_.insert(hash).second) return;
+    said_at_.emplace_back(now, hash);
     if (!since_) since_ = now;
     bytes_ += length_bytes + word->size();
     waiting_.push_back(std::move(word));

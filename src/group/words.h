@@ -3,8 +3,9 @@
 #pragma once
 
 #include <deque>
-#include <map>
 #include <optional>
+#include <set>
+#include <utility>
 #include <vector>
 
 #include "base/bytes.h"
@@ -31,7 +32,8 @@ class Words {
     std::deque<Buffer> waiting_;
     size_t bytes_ = 0;
     std::optional<Instant> since_;
-    std::map<Hash32, Instant> said_;
+    std::set<Hash32> said_;
+    std::deque<std::pair<Instant, Hash32>> said_at_;  ///< the same, the oldest first
 };
 
 }  // namespace holdfast::group
