@@ -59,9 +59,21 @@ Result<json::value> SharedNode::call(std::string_view method, json::array params
         if (result || result.error().code != errc::rpc_unreachable) return result;
         last.detail = result.error().detail;
         client_.reset();
+        asks_for_headers_ = true;  // the node may come back with a newer program
         used_ = (used_ + 1) % nodes_.size();
     }
     return std::unexpected(last);
+}
+
+// A block comes with the hashes of all its transactions, which cost both nodes more than the posts.
+// But older releases lack the method for headers, and only blocks are fetched from the archive.
+Result<json::value> SharedNode::header(std::string_view block) {
+    if (asks_for_headers_) {
+        auto answer = call("eth_getHeaderByNumber", {block});
+        if (answer ? !answer->is_null() : answer.error().code != errc::rpc_refused) return answer;
+        asks_for_headers_ = answer || !is_unknown_method(answer.error());
+    }
+    return call("eth_getBlockByNumber", {block, false});
 }
 
 Result<group::HostBlock> SharedNode::newest(bool surely) {
@@ -70,13 +82,13 @@ Result<group::HostBlock> SharedNode::newest(bool surely) {
         TRY(call("eth_chainId"));
         client_->read_surely(true);
     }
-    auto answer = call("eth_getBlockByNumber", {"finalized", false});
+    auto answer = header("finalized");
     if (client_) client_->read_surely(false);
     return block_from(TRY(std::move(answer)));
 }
 
 Result<std::optional<group::HostBlock>> SharedNode::block(uint64_t number) {
-    const auto answer = TRY(call("eth_getBlockByNumber", {hex(number), false}));
+    const auto answer = TRY(header(hex(number)));
     if (answer.is_null()) return std::nullopt;
     return TRY(block_from(answer));
 }
@@ -172,7 +184,7 @@ Result<std::vector<group::Post>> SharedNode::key_posts(const group::Place& after
 }
 
 Result<uint64_t> SharedNode::latest_time_s() {
-    const auto block = TRY(call("eth_getBlockByNumber", {"latest", false}));
+    const auto block = TRY(header("latest"));
     return quantity_at(block, "/timestamp");
 }
 

@@ -48,6 +48,7 @@ class SharedNode final : public group::Host {
     };
 
     Result<boost::json::value> call(std::string_view method, boost::json::array params = {});
+    Result<boost::json::value> header(std::string_view block);
     static Result<std::vector<Log>> read_logs(std::span<const boost::json::value> logs);
     Result<std::vector<group::Post>> read(std::span<const Log> logs);
     [[nodiscard]] bool is_own(const Log& log) const;
@@ -58,6 +59,7 @@ class SharedNode final : public group::Host {
     std::vector<std::string> nodes_;
     size_t used_ = 0;
     std::unique_ptr<RpcClient> client_;
+    bool asks_for_headers_ = true;
     Address inbox_;
     crypto::AccountKey key_;
     Address account_;
