@@ -22,11 +22,11 @@ int digit_value(char digit) {
 
 std::string to_hex(ByteView view) {
     static constexpr std::string_view digits = "0123456789abcdef";
-    std::string text;
-    text.reserve(view.size() * 2);
+    std::string text(view.size() * 2, '0');
+    char* next = text.data();
     for (const uint8_t byte : view) {
-        text.push_back(digits[byte >> 4]);
-        text.push_back(digits[byte & 15]);
+        *next++ = digits[byte >> 4];
+        *next++ = digits[byte & 15];
     }
     return text;
 }

@@ -38,14 +38,14 @@ std::string words_of(const json::value& error) {
     return words;
 }
 
-Result<json::value> result_of(const json::value& answer) {
-    const json::object* object = answer.if_object();
+Result<json::value> result_of(json::value answer) {
+    json::object* object = answer.if_object();
     if (object == nullptr) return fail(errc::rpc_malformed, "the answer is not an object");
     if (const json::value* error = object->if_contains("error"))
         return fail(errc::rpc_refused, words_of(*error));
-    const json::value* result = object->if_contains("result");
+    json::value* result = object->if_contains("result");
     if (result == nullptr) return fail(errc::rpc_malformed, "the answer has no result");
-    return *result;
+    return std::move(*result);
 }
 
 std::string request_of(uint64_t id, std::string_view method, json::array params) {
