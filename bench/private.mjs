@@ -4,7 +4,7 @@
 // each engine runs in a new process.
 import { execFileSync } from "node:child_process";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
-import { loadavg } from "node:os";
+import { cpus, loadavg } from "node:os";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { Cluster } from "../tests/functional/lib/cluster.mjs";
@@ -22,61 +22,94 @@ import {
     seconds,
     whole,
 } from "./figures.mjs";
-import { run } from "./systems.mjs";
+import { cpu_of, run } from "./systems.mjs";
 
 const engines = { raft: 3, bft: 4 };
 const many = 512;
 const beside_per_second = 1_000;
+/** So many keep that pace while a receipt takes less than a second. */
+const paced_clients = 1_024;
+const cores = cpus().length;
+const all_cores = `0-${cores - 1}`;
+/** Where the shared ledger and the group run, each with its clients. */
+const layouts = {
+    apart: { name: "the group has a core of its own", shared: `1-${cores - 1}`, group: "0" },
+    together: { name: "all share the same cores", shared: all_cores, group: all_cores },
+};
 const tool = path.join(process.env.BENCH_TOOLS, "holdfast_load");
 const door = (node) => `127.0.0.1:${node.rpc_port}`;
 
 /** The figures of `clients` transfers in flight at these nodes. */
-async function load(ledger, nodes, clients, { for_s = seconds, per_second = 0 } = {}) {
+async function load(ledger, nodes, clients, settings = {}) {
+    const { for_s = seconds, per_second = 0, on = all_cores } = settings;
+    const share_of_cores = on === all_cores ? 1 : (cores - 1) / cores;
+    const expected = per_second || (clients === 1 ? 2_000 : 4_000 * cores * share_of_cores);
     const options = {
         "--chain-id": ledger.chain_id,
         "--clients": clients,
         "--seconds": for_s,
         "--warm": 1,
-        "--transfers-max": clients === 1 ? 10_000 : 40_000,
+        "--transfers-max": expected * (for_s + 1) + 2 * clients,
         "--per-second": per_second,
     };
     const endpoints = nodes.flatMap((node) => ["--endpoint", door(node)]);
-    const args = ["run", ...Object.entries(options).flat(), ...endpoints];
-    return JSON.parse(await run(tool, args.map(String)));
+    const args = ["-c", on, tool, "run", ...Object.entries(options).flat(), ...endpoints];
+    return JSON.parse(await run("taskset", args.map(String)));
+}
+
+const pin = (ledger, on) =>
+    Promise.all(ledger.nodes.map((node) => run("taskset", ["-a", "-p", "-c", on, `${node.pid}`])));
+const cpu_s = (ledger) => ledger.nodes.reduce((sum, node) => sum + cpu_of(node.pid), 0);
+
+/** Each turn is compared with the runs before and after it, since the ledger grows meanwhile. */
+async function measure_beside(shared, group, layout) {
+    await Promise.all([pin(shared, layout.shared), pin(group, layout.group)]);
+    const public_rate = async () =>
+        (await load(shared, shared.nodes, many, { on: layout.shared })).per_second;
+    const turns = [];
+    let before = await public_rate();
+    for (let turn = 0; turn < repetitions; turn++) {
+        // It begins earlier and ends later: the public load has more to sign before it starts.
+        const for_s = seconds + 4;
+        const used_s = cpu_s(group);
+        const settings = { for_s, per_second: beside_per_second, on: layout.group };
+        const running = load(group, group.nodes, paced_clients, settings);
+        const beside = await public_rate();
+        const { per_second, p99_us } = await running;
+        const group_cores = (cpu_s(group) - used_s) / (for_s + 1);
+        const after = await public_rate();
+        turns.push({ alone: (before + after) / 2, beside, per_second, p99_us, group_cores });
+        before = after;
+    }
+    return turns;
 }
 
 async function measure(engine) {
     const home = path.join(folder, `private_${engine}`);
     rmSync(home, { recursive: true, force: true });
     mkdirSync(home, { recursive: true });
-    const list = await run(tool, ["accounts", "--count", String(many)]);
+    const list = await run(tool, ["accounts", "--count", String(paced_clients)]);
     const alloc = list.trim().split("\n").map((address) => [address, 1_000_000]);
     const money = alloc.flatMap(([address, sum]) => ["--alloc", `${address}=${sum}`]);
     const shared = await Cluster.create(null, { nodes: engines[engine], alloc, folder: home });
     const group = await PrivateGroup.create(null, shared.nodes.slice(0, 2), { options: money });
-    const turns = [];
+    const results = { lone: [], most: [] };
     try {
         await group.start();
-        for (let turn = 0; turn < repetitions; turn++) {
-            const [own, ...others] = shared.nodes;
-            const lone_shared = (await load(shared, [own], 1)).p50_us;
-            const lone_private = (await load(group, [group.nodes[0]], 1)).p50_us;
-            const alone = (await load(shared, [own, ...others], many)).per_second;
-            // It begins earlier and ends later.
-            const private_load = load(group, group.nodes, many, {
-                for_s: seconds + 3,
-                per_second: beside_per_second,
+        for (let turn = 0; turn < repetitions; turn++)
+            results.lone.push({
+                shared_us: (await load(shared, [shared.nodes[0]], 1)).p50_us,
+                private_us: (await load(group, [group.nodes[0]], 1)).p50_us,
             });
-            const beside = (await load(shared, [own, ...others], many)).per_second;
-            const private_rate = (await private_load).per_second;
-            const most = (await load(group, group.nodes, many)).per_second;
-            turns.push({ lone_shared, lone_private, alone, beside, private_rate, most });
-        }
+        results.apart = await measure_beside(shared, group, layouts.apart);
+        results.together = await measure_beside(shared, group, layouts.together);
+        for (let turn = 0; turn < repetitions; turn++)
+            results.most.push(await load(group, group.nodes, many));
     } finally {
         await group.destroy();
         await shared.destroy();
     }
-    return turns;
+    return results;
 }
 
 function measure_apart(engine) {
@@ -90,24 +123,32 @@ function measure_apart(engine) {
 }
 
 function report(results, busy) {
-    const rows = (cells) =>
-        Object.entries(results).map(([engine, turns]) => {
-            const of = (figure) => middle(turns.map(figure));
-            return `| ${[engine, ...cells(of)].join(" | ")} |`;
+    const rows = (part, cells) =>
+        Object.entries(results).map(([engine, parts]) => {
+            const of = (figure) => middle(parts[part].map(figure));
+            return `| ${[engine, ...cells(of, parts[part])].join(" | ")} |`;
         });
-    const lone = rows((of) => [
-        ms(of((turn) => turn.lone_shared)),
-        ms(of((turn) => turn.lone_private)),
-        of((turn) => turn.lone_private / turn.lone_shared).toFixed(1),
+    const lone = rows("lone", (of) => [
+        ms(of((turn) => turn.shared_us)),
+        ms(of((turn) => turn.private_us)),
+        of((turn) => turn.private_us / turn.shared_us).toFixed(1),
     ]);
-    const beside = rows((of) => [
-        whole(of((turn) => turn.alone)),
-        whole(of((turn) => turn.beside)),
-        whole(of((turn) => turn.private_rate)),
-        `${Math.round(100 * of((turn) => turn.beside / turn.alone))} %`,
-        `${Math.round(100 * of((turn) => 1 - turn.private_rate / turn.most))} %`,
-    ]);
-    const most = rows((of) => [whole(of((turn) => turn.most))]);
+    const beside = Object.entries(layouts).flatMap(([part, layout]) =>
+        rows(part, (of, turns) => {
+            const shares = turns.map((turn) => Math.round((100 * turn.beside) / turn.alone));
+            const taken = part === "apart" ? 0 : of((turn) => turn.group_cores) / cores;
+            return [
+                layout.name,
+                whole(of((turn) => turn.alone)),
+                whole(of((turn) => turn.beside)),
+                `${middle(shares)} % (${Math.min(...shares)} to ${Math.max(...shares)})`,
+                `${Math.round(100 * (1 - taken))} %`,
+                whole(of((turn) => turn.per_second)),
+                whole(of((turn) => turn.p99_us) / 1000),
+            ];
+        }),
+    );
+    const most = rows("most", (of) => [whole(of((turn) => turn.per_second))]);
     return `# Private ledgers, measured by bench/run --private
 
 Transfers on a private ledger of two members, compared with transfers on its shared ledger. A
@@ -115,7 +156,7 @@ transfer counts when the client has its receipt.
 
 ${facts([
     command(" --private"),
-    ["machine", `${machine()}; all nodes and clients share these cores`],
+    ["machine", `${machine()}, for all nodes and clients`],
     ["other work", `load average before the runs: ${busy.toFixed(1)}`],
     runs(),
     ["shared ledger", "3 nodes with `raft`, 4 with `bft`"],
@@ -134,12 +175,17 @@ ${lone.join("\n")}
 
 ## Next to a private ledger
 
-${many} transfers are in flight on the shared ledger: first alone, then while clients of the private
-one send up to ${whole(beside_per_second)} a second. All of it shares these cores, so the limit is
-what the private transfers leave of them, by the most that are possible below.
+${many} transfers are in flight on the shared ledger. Clients of the private one send
+${whole(beside_per_second)} a second, at even intervals. Each turn is compared with a run before and a run
+after it, in which the group is idle. The target is a share of 85 %.
 
-| shared ledger | a second, alone | next to it | private, a second | share (target: 85 %) | limit |
-| --- | --- | --- | --- | --- | --- |
+- With a core of its own for the group's two nodes and their clients, the share shows what posts
+  and their readers cost the shared ledger.
+- On the same cores, the shared ledger also loses the processor time that the group needs to
+  execute its transfers. The limit is what the group's nodes leave, without their clients.
+
+| shared ledger | cores | alone | next to it | share | limit | private | its p99, ms |
+| --- | --- | --- | --- | --- | --- | --- | --- |
 ${beside.join("\n")}
 
 ## The most private transfers
