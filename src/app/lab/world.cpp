@@ -11,6 +11,7 @@
 #include "app/folder/data_folder.h"
 #include "app/lab/errors.h"
 #include "net/detours.h"
+#include "storage/files.h"
 
 namespace holdfast::app {
 namespace {
@@ -44,6 +45,8 @@ boost::json::object event_of(std::string_view type, const LabCommand& command) {
 /// Flips a bit in the middle of what the newest file of the journal holds.
 Status damage_journal(const ClusterNode& node) {
     const auto config = TRY(read_config(node.config_file));
+    // The operator may have started the node by hand since the lab last saw it.
+    const auto lock = TRY(storage::FolderLock::take(config.path(config.data)));
     std::filesystem::path newest;
     std::error_code error;
     for (const auto& entry :
