@@ -137,8 +137,8 @@ class GatewayToTwo : public ::testing::Test {
     FakePart own, other;
     std::unique_ptr<Gateway> gateway;
     std::unique_ptr<api::testing::Socket> http;
-    const Address somebody = led::plain_address(7);
-    const std::string someone = fmt::format(R"("{}")", to_hex0x(somebody.view()));
+    const Address payee = led::plain_address(7);
+    const std::string someone = fmt::format(R"("{}")", to_hex0x(payee.view()));
 };
 
 TEST_F(GatewayToTwo, AddsUpWhatLiesOnAllAndTellsTheHighestBlock) {
@@ -182,8 +182,8 @@ TEST_F(GatewayToTwo, BringsATransactionWhereItWasSignedFor) {
     lives(own_hash);
     own.tell("eth_sendRawTransaction", R"("0x01")");
     other.tell("eth_sendRawTransaction", R"("0x02")");
-    EXPECT_EQ(ask("eth_sendRawTransaction", payment(4, somebody)), R"("0x01")");
-    const std::string far = payment((uint64_t{1} << 40) + 4, somebody);
+    EXPECT_EQ(ask("eth_sendRawTransaction", payment(4, payee)), R"("0x01")");
+    const std::string far = payment((uint64_t{1} << 40) + 4, payee);
     EXPECT_EQ(ask("eth_sendRawTransaction", far), R"("0x02")");
 }
 
@@ -198,7 +198,7 @@ TEST_F(GatewayToTwo, CallsAContractWhereItIsAndLetsNobodyPayItFromElsewhere) {
         << estimated;
     EXPECT_TRUE(estimated.contains("`holdfast link home other`")) << estimated;
     own.take_asked();
-    const std::string sent = ask("eth_sendRawTransaction", payment(0, somebody));
+    const std::string sent = ask("eth_sendRawTransaction", payment(0, payee));
     EXPECT_TRUE(sent.contains("gateway.contract_elsewhere")) << sent;
     for (const std::string& method : own.take_asked()) EXPECT_NE(method, "eth_sendRawTransaction");
 }
@@ -237,9 +237,8 @@ TEST_F(GatewayToTwo, GoesOnWithoutOneThatDoesNotAnswer) {
     EXPECT_EQ(ask("eth_getBalance", someone), R"("0x7")");
     other.stop();
     EXPECT_EQ(ask("eth_getBalance", someone), R"("0x3")") << "what was on its way is missing";
-    EXPECT_EQ(ask("eth_sendRawTransaction", payment(0, somebody)), R"("0x01")");
-    const std::string unknown =
-        ask("eth_sendRawTransaction", payment((uint64_t{1} << 40), somebody));
+    EXPECT_EQ(ask("eth_sendRawTransaction", payment(0, payee)), R"("0x01")");
+    const std::string unknown = ask("eth_sendRawTransaction", payment((uint64_t{1} << 40), payee));
     EXPECT_TRUE(unknown.contains("gateway.ledger_silent")) << unknown;
     EXPECT_TRUE(unknown.contains("ledger other at 127.0.0.1:")) << unknown;
     lives(other_hash);
