@@ -176,8 +176,8 @@ ${lone.join("\n")}
 ## Next to a private ledger
 
 ${many} transfers are in flight on the shared ledger. Clients of the private one send
-${whole(beside_per_second)} a second, at even intervals. Each turn is compared with a run before and a run
-after it, in which the group is idle. The target is a share of 85 %.
+${whole(beside_per_second)} a second, at even intervals. Each turn is compared with a run before
+and a run after it, in which the group is idle. The target is a share of 85 %.
 
 - With a core of its own for the group's two nodes and their clients, the share shows what posts
   and their readers cost the shared ledger.
