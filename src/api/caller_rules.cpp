@@ -2,10 +2,41 @@
 #include "api/caller_rules.h"
 
 #include "api/access.h"
+#include "api/console_access.h"
+#include "api/console_routes.h"
 
 namespace holdfast::api {
 
 namespace http = boost::beast::http;
+
+namespace {
+
+/// The console's files have no data, and the page that asks for the key needs them. Scripts of its
+/// pages send the key with their calls.
+bool may_see_console(const RequestHead& head, const ServerConfig& config) {
+    const std::string_view path = target_of(head).path;
+    const bool is_page = is_get(head) && is_console_path(path);
+    if (is_page && is_console_file(path)) return true;
+    const bool is_call = head.method() == http::verb::post && path == "/";
+    if (!config.has_console || config.operator_token.empty() || (!is_page && !is_call))
+        return false;
+    return is_same_secret(is_page ? cookie_in(field(head, http::field::cookie), key_cookie)
+                                  : bearer_token(field(head, http::field::authorization)),
+                          console_key(config.operator_token));
+}
+
+RestResponse refuse_non_operator(const RequestHead& head, const ServerConfig& config) {
+    if (config.operator_token.empty())
+        return rest_error(401, "api.unauthorized", "wants an operator's certificate");
+    const Target target = target_of(head);
+    if (config.has_console && is_get(head) &&
+        (target.path == "/" || is_console_path(target.path)) &&
+        field(head, http::field::accept).contains("text/html"))
+        return console_key_refusal(target.query, field(head, http::field::accept_language));
+    return rest_error(401, "api.unauthorized", "wants the operator's bearer token");
+}
+
+}  // namespace
 
 std::optional<RestResponse> CallerRules::refuse_connection(const RequestHead& head) const {
     const auto& tls = service.config().tls;
@@ -45,6 +76,10 @@ bool CallerRules::is_operator(const RequestHead& head) const {
     return token_allowed(field(head, http::field::authorization), config.operator_token);
 }
 
+Trust CallerRules::trust_of(const RequestHead& head) const {
+    return trust == Trust::operators && !is_operator(head) ? Trust::anyone : trust;
+}
+
 std::optional<RestResponse> CallerRules::refuse_caller(const RequestHead& head) const {
     const ServerConfig& config = service.config();
     const Target target = target_of(head);
@@ -69,11 +104,11 @@ std::optional<RestResponse> CallerRules::refuse_caller(const RequestHead& head) 
                                          "lists those that may. `holdfast dev` and `explore` have "
                                          "the option --allow-origin",
                                          field(head, http::field::origin).substr(0, shown_max)));
+    } else if (!config.has_console && is_console_path(target.path)) {
+        return rest_error(404, "api.no_such_route", "this node has api.console = false");
     } else if (trust == Trust::operators && head.method() != http::verb::options &&
-               !is_operator(head)) {
-        refusal = rest_error(401, "api.unauthorized",
-                             config.operator_token.empty() ? "wants an operator's certificate"
-                                                           : "wants the operator's bearer token");
+               !is_operator(head) && !may_see_console(head, config)) {
+        refusal = refuse_non_operator(head, config);
     }
     if (refusal) ++service.metrics().requests_forbidden;
     return refusal;

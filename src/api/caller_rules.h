@@ -21,6 +21,8 @@ struct CallerRules {
     /// Whether web pages of the request's origin may call. The operator's listener can do more than
     /// read and send signed transactions. So extensions may use it only if they are listed.
     [[nodiscard]] bool may_call(const RequestHead& head) const;
+    /// Of a call that is allowed. The console's key gives no more rights than a reader has.
+    [[nodiscard]] Trust trust_of(const RequestHead& head) const;
 
   private:
     [[nodiscard]] bool is_known_host(std::string_view host) const;

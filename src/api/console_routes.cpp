@@ -3,9 +3,10 @@
 #include "api/console_routes.h"
 
 #include <array>
-#include <charconv>
 
-#include "console/ledger_pages.h"
+#include "api/chronicle.h"
+#include "api/overview_methods.h"
+#include "console/explorer/pages.h"
 #include "console/page.h"
 #include "console/resources.h"
 
@@ -19,56 +20,58 @@ const console::Words& words_for(const RestRequest& request, const console::Links
 
 constexpr std::string_view html_type = "text/html; charset=utf-8";
 
-RestResponse as_response(const console::LedgerPage& page, unsigned status_if_not,
-                         const console::Words& words, const console::Links& links) {
-    return {.status = page.is_found ? 200U : status_if_not,
-            .body = console::framed(page.frame, words, links),
+RestResponse refusal_response(const console::Frame& frame, const console::Words& words,
+                              const console::Links& links) {
+    return {.status = 401,
+            .body = console::framed(frame, words, links),
             .content_type = html_type,
             .policy = std::string(console::plain_policy)};
 }
 
-using MakePage = std::function<console::LedgerPage(
-    const ledger::Reader& reader, const console::Words& words, const console::Links& links)>;
+RestResponse health_response(console::HealthPage page) {
+    return {
+        .body = std::move(page.html), .content_type = html_type, .policy = std::move(page.policy)};
+}
 
-void read_page(Service& service, const RestRequest& request, const RestReply& reply,
-               MakePage make) {
+/// All that the first page depends on in a request.
+std::string variant_of(const RestRequest& request) {
+    const std::string code = words_for(request, console::Links(request.query)).say("code");
+    return fmt::format("{} {} {} {}", code, !request.caller.refusal, request.query, request.host);
+}
+
+console::HealthPage write_health_page(Service& service, const RestRequest& request,
+                                      const node::NodeStatus& status) {
     const console::Links links(request.query);
-    service.read(
-        [&words = words_for(request, links), links, make = std::move(make),
-         reply](const ledger::Reader& reader) {
-            return [reply, response = as_response(make(reader, words, links), 404, words, links)] {
-                reply(response);
-            };
-        },
-        [reply](const Error& error) {
-            reply(rest_error(503, error.code.name, message_of(error)));
-        });
+    const auto& chronicle = service.config().chronicle;
+    console::PageFacts facts{.status = status,
+                             .genesis = service.backend().genesis(),
+                             .version = service.client_version(),
+                             .config = service.config().config_file,
+                             .api = request.host,
+                             .contacts = contacts_of(service),
+                             .is_for_reader = !request.caller.refusal};
+    if (chronicle) facts.past = chronicle->past(console::plot_range(links.range()));
+    console::HealthPage page = console::health_page(facts, words_for(request, links), links);
+    if (chronicle) chronicle->keep_page(variant_of(request), page);
+    return page;
 }
 
 }  // namespace
 
 void get_console(Service& service, const RestRequest& request, std::string_view /*argument*/,
                  const RestReply& reply) {
-    std::vector<console::Contact> contacts;
-    for (PeerStatus& peer : service.backend().peers())
-        contacts.push_back({.id = peer.id, .last_error = std::move(peer.last_error)});
-    const console::Links links(request.query);
+    if (const auto& chronicle = service.config().chronicle)
+        if (auto page = chronicle->recent_page(variant_of(request)))
+            return reply(health_response(std::move(*page)));
+    // The status comes on the node's own thread, which has more urgent work than a page.
     service.backend().status(
-        [&words = words_for(request, links), &genesis = service.backend().genesis(),
-         version = service.client_version(), config = service.config().config_file,
-         host = request.host, is_reader = !request.caller.refusal, contacts = std::move(contacts),
-         links, reply](const node::NodeStatus& status) {
-            const console::PageFacts facts{.status = status,
-                                           .genesis = genesis,
-                                           .version = version,
-                                           .config = config,
-                                           .api = host,
-                                           .contacts = contacts,
-                                           .is_for_reader = is_reader};
-            console::HealthPage page = console::health_page(facts, words, links);
-            reply({.body = std::move(page.html),
-                   .content_type = html_type,
-                   .policy = std::move(page.policy)});
+        [weak = service.weak_from_this(), request, reply](const node::NodeStatus& status) {
+            const auto self = weak.lock();
+            if (self == nullptr) return;
+            self->post([weak, request, reply, status] {
+                if (const auto late = weak.lock())
+                    reply(health_response(write_health_page(*late, request, status)));
+            });
         });
 }
 
@@ -89,34 +92,19 @@ void get_console_file(Service& /*service*/, const RestRequest& /*request*/, std:
     reply(rest_error(404, "api.no_such_route", "the console has no such file"));
 }
 
-void get_console_blocks(Service& service, const RestRequest& request, std::string_view before,
-                        const RestReply& reply) {
-    std::optional<Height> upto;
-    uint64_t number = 0;
-    const auto [end, error] = std::from_chars(before.data(), before.data() + before.size(), number);
-    if (error == std::errc{} && end == before.data() + before.size()) upto = Height(number);
-    read_page(service, request, reply, [upto](const auto& reader, const auto& words, auto& links) {
-        return console::blocks_page(reader, upto, words, links);
-    });
-}
-
-void get_console_entry(Service& service, const RestRequest& request, std::string_view name,
-                       const RestReply& reply) {
-    read_page(service, request, reply,
-              [name = std::string(name)](const auto& reader, const auto& words, auto& links) {
-                  return console::found_page(reader, name, words, links);
-              });
-}
-
-void get_console_find(Service& service, const RestRequest& request, std::string_view /*argument*/,
-                      const RestReply& reply) {
-    get_console_entry(service, request, console::Links(request.query).typed(), reply);
-}
-
 RestResponse console_refusal(const RestRequest& request) {
     const console::Links links(request.query);
     const console::Words& words = words_for(request, links);
-    return as_response(console::refusal_page(words, links), 401, words, links);
+    console::Frame frame = console::explorer::refusal_page(words, links).frame;
+    console::offer_wallet(frame, words);
+    return refusal_response(frame, words, links);
+}
+
+RestResponse console_key_refusal(std::string_view query, std::string_view language) {
+    const console::Links links(query);
+    const console::Words& words =
+        console::Words::in(links.language().empty() ? language : links.language());
+    return refusal_response(console::operator_page(words), words, links);
 }
 
 }  // namespace holdfast::api

@@ -12,16 +12,9 @@ void get_console(Service& service, const RestRequest& request, std::string_view 
 void get_console_file(Service& service, const RestRequest& request, std::string_view name,
                       const RestReply& reply);
 
-/// GET /console/blocks, and /console/blocks/{before}.
-void get_console_blocks(Service& service, const RestRequest& request, std::string_view before,
-                        const RestReply& reply);
-/// A block, transaction or account, by what identifies it.
-void get_console_entry(Service& service, const RestRequest& request, std::string_view name,
-                       const RestReply& reply);
-/// GET /console/find?q=...
-void get_console_find(Service& service, const RestRequest& request, std::string_view argument,
-                      const RestReply& reply);
 /// For a browser whose user may not read the ledger.
 RestResponse console_refusal(const RestRequest& request);
+/// For a browser at the operator's listener that has not shown the console's key.
+RestResponse console_key_refusal(std::string_view query, std::string_view language);
 
 }  // namespace holdfast::api

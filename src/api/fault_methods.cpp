@@ -2,16 +2,17 @@
 // and which of them were proven dishonest.
 #include "api/json.h"
 #include "api/methods.h"
+#include "api/overview_methods.h"
 #include "ledger/contracts/evidence_contract.h"
 #include "ledger/queries/member_faults.h"
 #include "ledger/simulate/simulate.h"
 
-namespace holdfast::api::method {
+namespace holdfast::api {
 namespace {
 
 /// Empty: these rules, or this engine, have no such function.
-Bytes ask(const ledger::Reader& reader, const chain::Genesis& genesis, const Address& to,
-          Bytes call) {
+Bytes ask_contract(const ledger::Reader& reader, const chain::Genesis& genesis, const Address& to,
+                   Bytes call) {
     auto answer =
         ledger::simulate(reader, genesis, reader.head(), {.to = to, .data = std::move(call)});
     return answer && answer->success ? std::move(answer->output) : Bytes{};
@@ -19,11 +20,23 @@ Bytes ask(const ledger::Reader& reader, const chain::Genesis& genesis, const Add
 
 }  // namespace
 
-Answer faults(Service& service, const Call& /*call*/) {
+std::map<NodeId, uint64_t> proven_lies(const ledger::Reader& reader,
+                                       const chain::Genesis& genesis) {
+    std::map<NodeId, uint64_t> lies;
+    const auto members = reader.members(reader.head()).value_or(chain::MemberSet{});
+    for (const chain::Member& member : members.members) {
+        const Bytes guilts = ask_contract(reader, genesis, ledger::faults_address(),
+                                          ledger::encode_guilts_call(member.id));
+        lies[member.id] = U256::from_big_endian(guilts).value_or(U256{}).low64();
+    }
+    return lies;
+}
+
+Answer method::faults(Service& service, const Call& /*call*/) {
     const ledger::Reader reader = service.backend().reader();
     const chain::Genesis& genesis = service.backend().genesis();
     const auto all = ledger::read_faults(
-        ask(reader, genesis, ledger::validators_address(), ledger::encode_faults_call()));
+        ask_contract(reader, genesis, ledger::validators_address(), ledger::encode_faults_call()));
     JsonOut out;
     out.object().key("reports").array();
     for (const ledger::Fault& one : all.value_or(std::vector<ledger::Fault>{})) {
@@ -35,20 +48,16 @@ Answer faults(Service& service, const Call& /*call*/) {
         out.key("timeMs").number(extra.value_or(chain::Extra{}).time_ms).end_object();
     }
     out.end_array().key("members").array();
-    const auto members = reader.members(reader.head()).value_or(chain::MemberSet{});
-    for (const chain::Member& member : members.members) {
-        const ledger::MemberFaults said = ledger::faults_of(reader, member.id);
-        const Bytes guilts =
-            ask(reader, genesis, ledger::faults_address(), ledger::encode_guilts_call(member.id));
-        out.object().key("id").number(member.id.value).key("silentSince");
+    for (const auto& [id, lies] : proven_lies(reader, genesis)) {
+        const ledger::MemberFaults said = ledger::faults_of(reader, id);
+        out.object().key("id").number(id.value).key("silentSince");
         if (said.silent_since == Height{})
             out.null();
         else
             out.number(said.silent_since.value);
-        out.key("lies").number(U256::from_big_endian(guilts).value_or(U256{}).low64());
-        out.end_object();
+        out.key("lies").number(lies).end_object();
     }
     return out.end_array().end_object().take();
 }
 
-}  // namespace holdfast::api::method
+}  // namespace holdfast::api

@@ -5,6 +5,7 @@
 #include <fmt/chrono.h>
 
 #include "api/access.h"
+#include "api/console_access.h"
 #include "api/pass.h"
 
 namespace holdfast::api {
@@ -35,8 +36,12 @@ Target target_of(const RequestHead& head) {
 }
 
 std::string_view pass_in(const RequestHead& head) {
-    const std::string_view in_url = token_in(target_of(head).query);
-    return in_url.empty() ? bearer_token(field(head, http::field::authorization)) : in_url;
+    const Target target = target_of(head);
+    std::string_view pass = token_in(target.query);
+    if (pass.empty()) pass = bearer_token(field(head, http::field::authorization));
+    if (pass.empty() && is_get(head) && is_console_path(target.path))
+        pass = cookie_in(field(head, http::field::cookie), pass_cookie);
+    return pass;
 }
 
 std::optional<Error> refuse_reader(Service& service, const RequestHead& head, Trust trust,

@@ -258,7 +258,7 @@ void HttpSession::route() {
     if (request_.method() != http::verb::post || target_of(request_).path != "/")
         return route_rest(*consistency);
 
-    const Caller caller{.trust = trust_,
+    const Caller caller{.trust = rules().trust_of(request_),
                         .consistency = *consistency,
                         .subscriber = nullptr,
                         .refusal = refuse_reader(*service_, request_, trust_, proof_),
@@ -280,7 +280,8 @@ void HttpSession::route_rest(Consistency consistency) {
     request.body = std::move(request_.body());
     request.host = target.host;
     request.language = field(request_, http::field::accept_language);
-    request.wants_page = field(request_, http::field::accept).contains("text/html");
+    request.wants_page = service_->config().has_console &&
+                         field(request_, http::field::accept).contains("text/html");
     request.caller = {.trust = trust_,
                       .consistency = consistency,
                       .subscriber = nullptr,

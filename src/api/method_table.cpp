@@ -4,6 +4,7 @@
 
 #include "api/explorer_routes.h"
 #include "api/methods.h"
+#include "api/overview_methods.h"
 #include "api/parity_methods.h"
 
 namespace holdfast::api {
@@ -106,8 +107,10 @@ const std::vector<Method>& table() {
             {"holdfast_bundle", 2, &method::bundle},
             {"holdfast_certificate", 1, &method::certificate},
             {"holdfast_encodedGenesis", 0, &method::encoded_genesis, other},
+            {"holdfast_events", 1, &method::events, other},
             {"holdfast_genesis", 0, &method::genesis, other},
             {"holdfast_genesisHash", 0, &method::genesis_hash, other, anyone},
+            {"holdfast_history", 2, &method::history, other},
             {"holdfast_home", 1, &method::home},
             {"holdfast_keepSource", 2, &method::keep_source, other, operators},
             {"holdfast_linkedLedgers", 0, &method::linked_ledgers},
@@ -117,6 +120,7 @@ const std::vector<Method>& table() {
             {"holdfast_mine", 1, &method::mine, other, operators},
             {"holdfast_oldBlocks", 2, &method::old_blocks, other, operators},
             {"holdfast_openBundles", 2, &method::open_bundles},
+            {"holdfast_overview", 0, &method::overview, other, anyone},
             {"holdfast_parameters", 0, &method::parameters},
             {"holdfast_parts", 0, &method::parts},
             {"holdfast_peers", 0, &method::peers, other},

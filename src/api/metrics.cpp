@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "api/chronicle.h"
 #include "api/methods.h"
 #include "api/process_metrics.h"
 #include "api/rpc.h"
@@ -185,6 +186,23 @@ void render_tls(Text& text, const ServerTls& tls) {
     text.counter("tls_handshakes_failed_total", "those that failed", tls.handshakes_failed);
 }
 
+/// `counts`: of each bucket alone, and last of what is above all.
+void render_histogram(Text& text, std::string_view name, std::string_view help,
+                      std::span<const std::atomic<uint64_t>> counts, uint64_t sum_us) {
+    text.metric(name, "histogram", help);
+    uint64_t total = 0;
+    for (size_t i = 0; i < counts.size(); ++i) {
+        total += counts[i];
+        const std::string bound =
+            i < latency_buckets_us.size()
+                ? fmt::format("{}", static_cast<double>(latency_buckets_us[i]) / 1e6)
+                : "+Inf";
+        text.line(fmt::format("holdfast_{}_bucket{{le=\"{}\"}} {}", name, bound, total));
+    }
+    text.line(fmt::format("holdfast_{}_sum {}", name, static_cast<double>(sum_us) / 1e6));
+    text.line(fmt::format("holdfast_{}_count {}", name, total));
+}
+
 }  // namespace
 
 Metrics::Metrics() : per_method_(std::make_unique<PerMethod[]>(methods().size() + 1)) {}
@@ -243,20 +261,12 @@ std::string Metrics::render(Service& service, const node::NodeStatus& status) co
         }
     }
 
-    text.metric("rpc_duration_seconds", "histogram", "from the body's arrival to the answer");
-    uint64_t total = 0;
-    for (size_t i = 0; i < latency_.size(); ++i) {
-        total += latency_[i];
-        const std::string bound =
-            i < latency_buckets_us.size()
-                ? fmt::format("{}", static_cast<double>(latency_buckets_us[i]) / 1e6)
-                : "+Inf";
-        text.line(
-            fmt::format("holdfast_rpc_duration_seconds_bucket{{le=\"{}\"}} {}", bound, total));
-    }
-    text.line(fmt::format("holdfast_rpc_duration_seconds_sum {}",
-                          static_cast<double>(latency_sum_us_.load()) / 1e6));
-    text.line(fmt::format("holdfast_rpc_duration_seconds_count {}", total));
+    render_histogram(text, "rpc_duration_seconds", "from the body's arrival to the answer",
+                     latency_, latency_sum_us_);
+    if (const auto& chronicle = service.config().chronicle)
+        render_histogram(text, "acknowledged_seconds",
+                         "from a transaction's admission at this node to its receipt",
+                         chronicle->receipts().buckets(), chronicle->receipts().sum_us());
     return text.take() + process_metrics();
 }
 

@@ -27,6 +27,7 @@ inline constexpr Errc pool_too_large{"api.pool_too_large"};  ///< for one respon
 }  // namespace errc
 
 struct OwnMethods;
+class Chronicle;
 class LogPlaces;
 class ServerTls;
 
@@ -56,6 +57,8 @@ struct ServerConfig {
     solidity::Sources* sources = nullptr;     ///< the same: of verified contracts
     std::string config_file;  ///< the node's settings, as commands name them; empty: none
     std::shared_ptr<ServerTls> tls = {};  ///< null: plain HTTP for all [server_tls.h]
+    bool has_console = true;
+    std::shared_ptr<Chronicle> chronicle = {};  ///< null: no past is kept [chronicle.h]
 };
 
 /// Has its own threads: one for sockets, and workers.

@@ -2,6 +2,7 @@
 // can change the page.
 #include <gtest/gtest.h>
 
+#include "console/checks.h"
 #include "console/page.h"
 #include "console/steps.h"
 #include "console/verdict.h"
@@ -27,11 +28,20 @@ class Console : public ::testing::Test {
     void lose(uint64_t id) {
         status.missing.push_back({.id = NodeId(id), .since_ms = status.clock_ms - 5'000});
     }
+    /// What member `id` has reported just now.
+    node::Vitals& report_of(uint64_t id) {
+        contacts.push_back({.id = NodeId(id),
+                            .vitals = node::Vitals{.api = "https://bank.example",
+                                                   .config = "/srv/bank/node.toml",
+                                                   .data = "/mnt/data"},
+                            .heard_ms = status.clock_ms});
+        return *contacts.back().vitals;
+    }
     std::string title() { return verdict_of(overview(), status, words).title; }
     std::string said() { return verdict_of(overview(), status, words).text; }
     std::vector<std::string> commands(const std::string& config = "node1/config.toml") {
         std::vector<std::string> all;
-        for (const Step& step : steps_of(overview(), status, config, words))
+        for (const Step& step : steps_of(overview(), status.self, config))
             all.push_back(step.command);
         return all;
     }
@@ -79,6 +89,11 @@ TEST_F(Console, SaysWhichMemberToStart) {
     EXPECT_EQ(commands()[0], "holdfast node --config node4/config.toml");
     EXPECT_EQ(commands("/etc/holdfast/config.toml")[0], "systemctl start holdfast");
     EXPECT_EQ(commands("/etc/holdfast/bank/config.toml")[0], "systemctl start holdfast@bank");
+    EXPECT_EQ(commands("/etc/holdfast/config.toml")[2],
+              "runuser -u holdfast -- holdfast init --rejoin --config /etc/holdfast/config.toml && "
+              "systemctl start holdfast");
+    EXPECT_EQ(commands("/it's/node1/a.toml")[0],
+              R"(holdfast node --config '/it'\''s/node4/a.toml')");
     status.missing[0].is_connected = true;  // it may have stopped itself, so no restart
     EXPECT_EQ(commands(), Commands{"holdfast doctor --config node4/config.toml"});
     lose(5);
@@ -94,6 +109,98 @@ TEST_F(Console, SaysHowManyHaveToComeBack) {
     EXPECT_TRUE(said().contains("as soon as 2 of them are back"));
     EXPECT_EQ(commands().back(), "holdfast recover plan --config node1/config.toml --lost 2,3,4,5");
     EXPECT_EQ(overview().level, Level::stopped);
+    EXPECT_EQ(commands().front(), "");  // this node may be the one that is cut off
+    for (const uint64_t id : {2U, 3U, 4U})
+        contacts.push_back({.id = NodeId(id), .last_error = "Connection refused"});
+    EXPECT_EQ(title(), "The ledger has stopped.");
+    status.has_quorum = status.is_ready = true;  // the node still waits for its leader
+    EXPECT_EQ(title(), "The ledger has stopped.");
+    EXPECT_EQ(commands().front(), "holdfast node --config node2/config.toml");
+}
+
+TEST_F(Console, TellsAFullDiskOfAnotherMemberApart) {
+    const std::string largest = R"sh(du -axh "$(stat -c %m /mnt/data)" | sort -rh | head -20)sh";
+    node::Vitals& report = report_of(3);
+    report.is_disk_low = true;
+    EXPECT_EQ(title(), "The disk of member 3 is almost full.");
+    EXPECT_EQ(commands(), Commands{largest});
+    report.leaving = node::Leaving::disk_full;
+    lose(3);
+    EXPECT_TRUE(page().contains("The disk of member 3 is full"));
+    EXPECT_EQ(commands(), (Commands{largest, "holdfast node --config /srv/bank/node.toml"}));
+    report.leaving = node::Leaving::failed;
+    EXPECT_EQ(commands(), Commands{"holdfast doctor --config /srv/bank/node.toml"});
+    contacts.back().heard_ms -= 3'600'000;  // it has run since, with a program that reports nothing
+    EXPECT_EQ(overview().members[2].cause, Cause::unknown);
+    EXPECT_EQ(commands()[0], "holdfast node --config node3/config.toml");
+}
+
+TEST_F(Console, PutsNoTextOfAMemberIntoACommandOrThePolicy) {
+    lose(3);
+    node::Vitals& report = report_of(3);
+    for (const std::string path : {"/a; reboot", "/$(reboot)", "--discard", "/a\nreboot", "/a'b"}) {
+        report.config = path;
+        EXPECT_EQ(commands()[0], "holdfast node --config node3/config.toml") << path;
+    }
+    EXPECT_TRUE(whole_page().policy.contains(" https://bank.example;"));
+    for (const std::string url :
+         {"https://a; script-src *", "javascript:a", "http://a/b", "http://", "http://a@b",
+          "http://a:99999", "http://127.0.0.1:1"}) {
+        report.api = url;
+        EXPECT_EQ(other_nodes(overview(), "10.0.0.1:8545").size(), 1U) << url;
+    }
+}
+
+TEST_F(Console, NamesWhatElseNeedsALook) {
+    EXPECT_TRUE(page().contains("All else is well"));
+    report_of(2).clock_ahead_ms = -60'000;
+    status.archive.ranges = status.archive.at_risk = 2;
+    std::vector<std::string> found;
+    for (const Check& check :
+         checks_of(overview(), status, {{NodeId(1), 0}, {NodeId(3), 1}}, words))
+        if (!check.is_well) found.push_back(check.name + ": " + check.text);
+    ASSERT_EQ(found.size(), 3U);
+    EXPECT_TRUE(found[0].starts_with("Clocks: wrong at member 2"));
+    EXPECT_TRUE(found[1].starts_with("Proven lies: by member 3"));
+    EXPECT_TRUE(found[2].starts_with("Archive: one more lost node"));
+    EXPECT_FALSE(page().contains("All else is well"));
+}
+
+TEST_F(Console, FindsEachChangeOnce) {
+    EventFinder finder;
+    const auto look = [&](uint64_t lies = 0) {
+        status.members_in_touch = 3 - status.missing.size();
+        std::string all;
+        for (const Event& event : finder.look(status, contacts, {{NodeId(2), lies}}))
+            all += sentence_of(event, words) + "|";
+        return all;
+    };
+    status.phase = node::Phase::starting;
+    lose(2);
+    EXPECT_EQ(look(), "");
+    status.phase = node::Phase::degraded;
+    EXPECT_EQ(look(), "Member 2 is away. In touch: 2 of 3.|");
+    EXPECT_EQ(look(), "");
+    report_of(3).leaving = node::Leaving::disk_full;
+    lose(3);
+    status.has_quorum = false;
+    status.head = Height(1'234);
+    EXPECT_EQ(look(),
+              "Member 3 stopped with a full disk. In touch: 1 of 3.|No quorum after block 1,234.|");
+    status.missing.pop_back();
+    status.has_quorum = true;
+    EXPECT_EQ(look(), "Member 3 is back. In touch: 2 of 3.|The quorum is back at block 1,234.|");
+    status.rules.number = 7;
+    EXPECT_EQ(look(1), "Rules 7 came into force.|Member 2 was proven dishonest.|");
+}
+
+TEST(Events, HaveWordsAndSurviveAFile) {
+    for (uint8_t what = 0; what <= static_cast<uint8_t>(Happening::archive_safe); ++what) {
+        const Event event{.number = 9, .time_ms = 8, .what = Happening{what}, .args = {1, 2, 3}};
+        EXPECT_EQ(decoded<Event>(encoded(event)).value(), event);
+        for (const std::string_view language : {"en", "zh"})
+            EXPECT_FALSE(sentence_of(event, Words::in(language)).contains('{'));
+    }
 }
 
 TEST_F(Console, SaysWhatIsWrongWithThisNode) {
@@ -118,22 +225,33 @@ TEST_F(Console, SaysWhatIsWrongWithThisNode) {
 // For a ledger that demands passes: anyone can open this page.
 TEST_F(Console, ShowsStrangersNoAddresses) {
     lose(2);
+    report_of(2);
+    status.trouble = "journal.damaged: /secret/journal, seen at 10.0.0.3";
     EXPECT_TRUE(page().contains("10.0.0.2:8546"));
     const HealthPage shown = health_page({.status = status,
                                           .genesis = genesis,
                                           .version = "test",
                                           .config = "/secret/config.toml",
                                           .api = "localhost:8545",
-                                          .contacts = {},
+                                          .contacts = contacts,
                                           .is_for_reader = false},
                                          words, Links(""));
     const std::string& html = shown.html;
     EXPECT_TRUE(html.contains("without member 2"));
     EXPECT_FALSE(html.contains("10.0.0.2:8546"));
     EXPECT_FALSE(html.contains("secret"));
+    EXPECT_FALSE(html.contains("bank"));
+    EXPECT_FALSE(shown.policy.contains("bank"));
+    EXPECT_TRUE(html.contains("journal.damaged"));
     EXPECT_TRUE(page().contains("10.0.0.3:8545"));
     EXPECT_FALSE(html.contains("10.0.0.3"));
     EXPECT_FALSE(shown.policy.contains("10.0.0.3"));
+    for (const std::string note :
+         {"/secret/key.pem: gone", "10.0.0.3:1 is silent", "no pkcs11:a"}) {
+        Overview noted{.reason = note};
+        hide_places(noted);
+        EXPECT_EQ(noted.reason, "") << note;
+    }
 }
 
 TEST_F(Console, CountsThisNodeAsLostIfItHasNoVoice) {
@@ -165,7 +283,7 @@ TEST_F(Console, GuessesWhereOtherNodesAnswer) {
     std::vector<std::string> found;
     for (const OtherNode& place : other_nodes(overview(), "10.0.0.1:8545"))
         found.push_back(place.api);
-    EXPECT_EQ(found, (std::vector<std::string>{"10.0.0.2:8545", "10.0.0.3:8545"}));
+    EXPECT_EQ(found, (std::vector<std::string>{"//10.0.0.2:8545", "//10.0.0.3:8545"}));
     EXPECT_TRUE(other_nodes(overview(), "name").empty());
 }
 

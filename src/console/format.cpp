@@ -2,6 +2,7 @@
 #include "console/format.h"
 
 #include <array>
+#include <cmath>
 
 #include <fmt/format.h>
 
@@ -29,6 +30,18 @@ std::string moment(WallMillis time, WallMillis now) {
     const std::string all = utc_text(time);
     return now < time + day_ms ? all.substr(date_length, time_length)
                                : all.substr(0, minute_length);
+}
+
+std::string wait_text(uint64_t microseconds) {
+    const double ms = static_cast<double>(microseconds) / 1e3;
+    return ms < 999.5 ? rate_text(ms) + " ms" : rate_text(ms / 1e3) + " s";
+}
+
+std::string rate_text(double rate) {
+    if (rate >= 9.95) return grouped(static_cast<uint64_t>(std::llround(rate)));
+    std::string digits = fmt::format("{:.1f}", rate);
+    if (digits.ends_with(".0")) digits.resize(digits.size() - 2);
+    return digits;
 }
 
 std::string ether_text(const U256& wei) {

@@ -157,7 +157,9 @@ void link_to_lab(std::string_view url) {
 Links::Links(std::string_view query)
     : language_(value_in(query, "lang=")),
       pass_(value_in(query, "pass=")),
-      typed_(value_in(query, "q=")) {}
+      typed_(value_in(query, "q=")),
+      range_(value_in(query, "range=")),
+      drawn_(value_in(query, "drawn=")) {}
 
 std::string Links::to(std::string_view path) const {
     std::string link(path);
@@ -167,8 +169,9 @@ std::string Links::to(std::string_view path) const {
 }
 
 std::string Links::in_language(std::string_view code) const {
-    return fmt::format("?lang={}{}{}", code, pass_.empty() ? "" : "&amp;pass=" + pass_,
-                       typed_.empty() ? "" : "&amp;q=" + typed_);
+    return fmt::format("?lang={}{}{}{}", code, pass_.empty() ? "" : "&amp;pass=" + pass_,
+                       typed_.empty() ? "" : "&amp;q=" + typed_,
+                       range_.empty() ? "" : "&amp;range=" + range_);
 }
 
 std::string Links::hidden(std::string_view name) const {

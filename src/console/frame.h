@@ -34,11 +34,14 @@ class Links {
     [[nodiscard]] std::string hidden(std::string_view name) const;
     [[nodiscard]] const std::string& language() const { return language_; }
     [[nodiscard]] const std::string& pass() const { return pass_; }
+    /// The time that plots show, and which plots the browser has already.
+    [[nodiscard]] const std::string& range() const { return range_; }
+    [[nodiscard]] const std::string& drawn() const { return drawn_; }
     /// What was searched.
     [[nodiscard]] const std::string& typed() const { return typed_; }
 
   private:
-    std::string language_, pass_, typed_;
+    std::string language_, pass_, typed_, range_, drawn_;
 };
 
 enum class Place : uint8_t { health, blocks, lab, other };

@@ -1,6 +1,6 @@
 // @ts-check
 // Renews the page every second, as the node writes it. Without this script, the page is complete
-// but stands still. If the node no longer answers, the page says so, and offers another node.
+// but stands still. If the node no longer answers, the page turns grey.
 
 const every_ms = 1_000;
 const patience_ms = 5_000; // the way to the node may be slow
@@ -8,11 +8,43 @@ const lost_after = 2; // requests without an answer
 
 let unanswered = 0;
 
+/**
+ * Keeps a reader's pass or an operator's key until the browser ends, and loads the page with it. An
+ * address would bring it into logs.
+ * @param {string} name
+ * @param {string} secret
+ */
+export function keep_secret(name, secret) {
+    const secure = location.protocol === "https:" ? "; Secure" : "";
+    const value = encodeURIComponent(secret);
+    document.cookie = `holdfast_${name}=${value}; Path=/console; SameSite=Strict${secure}`;
+    const here = own_url();
+    here.searchParams.delete(name);
+    history.replaceState(null, "", here);
+    location.reload();
+}
+
+export const kept_pass = () => /(?:^|; )holdfast_pass=([^;]*)/.exec(document.cookie)?.[1];
+
+function take_secret() {
+    const [, name, secret] = /^#(pass|key)=([\w.]+)$/.exec(location.hash) ?? [];
+    if (name) keep_secret(name, secret);
+}
+
+function own_url() {
+    const path = location.pathname === "/" ? "/console" : location.pathname;
+    return new URL(location.origin + path + location.search);
+}
+
 /** @returns {Promise<Document>} */
 function ask() {
     return new Promise((resolve, reject) => {
+        const url = own_url();
+        // The node leaves out the plots until it has a new sample.
+        const drawn = document.getElementById("plots")?.dataset.drawn;
+        if (drawn) url.searchParams.set("drawn", drawn);
         const request = new XMLHttpRequest();
-        request.open("GET", location.href);
+        request.open("GET", url);
         request.setRequestHeader("Accept", "text/html");
         request.responseType = "document"; // its scripts do not run
         request.timeout = patience_ms;
@@ -50,7 +82,7 @@ function renew(now, next) {
         if (now.nodeValue !== next.nodeValue) now.nodeValue = next.nodeValue;
         return;
     }
-    if (now.id === "lost") return renew_texts(now, next);
+    if (next.hasAttribute("data-same")) return;
     // A button may say for a moment that it has copied.
     if (now.matches("[data-keep], button[data-copied]")) return;
     for (const { name } of [...now.attributes])
@@ -64,17 +96,6 @@ function renew(now, next) {
             : now.append(document.importNode(child, true)),
     );
     for (const child of children.slice(next.childNodes.length)) child.remove();
-}
-
-/**
- * What is shown there is decided here.
- * @param {Element} now
- * @param {Node} next
- */
-function renew_texts(now, next) {
-    const sentence = now.querySelector("p");
-    const fresh = next instanceof Element ? next.querySelector("p") : null;
-    if (sentence && fresh) sentence.textContent = fresh.textContent;
 }
 
 /** @param {ParentNode} part */
@@ -95,24 +116,12 @@ document.addEventListener("click", (event) => {
     setTimeout(() => (button.textContent = name), 2 * every_ms);
 });
 
-/** Shows the nodes that answer. */
-async function offer_others() {
-    for (const link of document.querySelectorAll("#lost a")) {
-        if (!(link instanceof HTMLAnchorElement) || !link.dataset.live) continue;
-        const signal = AbortSignal.timeout(every_ms);
-        fetch(link.dataset.live, { mode: "no-cors", signal }).then(
-            () => (link.hidden = false),
-            () => (link.hidden = true),
-        );
-    }
-}
-
 /** @param {boolean} is_lost */
 function tell(is_lost) {
     document.querySelector("main")?.classList.toggle("old", is_lost);
     const note = document.getElementById("lost");
     if (note) note.hidden = !is_lost;
-    if (is_lost) offer_others();
+    if (is_lost) document.dispatchEvent(new Event("lost"));
 }
 
 /** @param {Document} next */
@@ -144,5 +153,7 @@ function look_later() {
     if (document.querySelector("main[data-live]")) setTimeout(look, every_ms);
 }
 
+take_secret();
+addEventListener("hashchange", take_secret);
 show_buttons(document);
 look_later();

@@ -1,35 +1,42 @@
-// Everything follows from the node's own judgement (node/members/readiness.h): the page never has
-// another opinion than /health.
+// Everything follows from the node's own judgement (node/members/readiness.h): the page has the
+// opinion of /health. It is only some seconds earlier if too many members are known not to run.
 #include "console/overview.h"
 
 #include <algorithm>
-#include <charconv>
+#include <array>
 #include <set>
 
 #include <fmt/format.h>
 
 #include "chain/tolerance.h"
+#include "console/api_url.h"
+#include "node/shared/context.h"
 
 namespace holdfast::console {
 namespace {
 
-constexpr int64_t clock_off_ms = 500;
 constexpr uint64_t disk_full_soon_s = 86'400;
+/// A node reports why it ends just before it does. An older report is about another run.
+constexpr uint64_t last_report_ms = 30'000;
+/// So that the policy of the page stays short.
+constexpr size_t other_nodes_max = 16;
 
-Finding find(const node::NodeStatus& status) {
+Finding find(const node::NodeStatus& status, const Overview& all) {
     if (status.state == node::NodeState::stopped || status.phase == node::Phase::stopping)
         return Finding::halted;
     if (status.phase == node::Phase::starting) return Finding::starting;
     if (status.state == node::NodeState::syncing) return Finding::behind;
-    if (!status.has_quorum) return Finding::standstill;
+    if (!status.has_quorum || all.is_stopped_everywhere) return Finding::standstill;
     if (!status.sheds.empty()) return Finding::overloaded;
     if (!status.is_ready) return Finding::outsider;
     if (!status.missing.empty()) return Finding::weakened;
-    if (status.phase == node::Phase::degraded && std::abs(status.clock_ahead_ms) >= clock_off_ms)
-        return Finding::clock;
-    if (status.room && status.room->full_in_seconds.value_or(UINT64_MAX) < disk_full_soon_s)
+    if (is_clock_wrong(status.clock_ahead_ms)) return Finding::clock;
+    const auto here = std::ranges::find(all.members, true, &MemberView::is_here);
+    if (status.room && (status.room->full_in_seconds.value_or(UINT64_MAX) < disk_full_soon_s ||
+                        (here != all.members.end() && here->is_disk_low())))
         return Finding::disk;
-    return status.agreement.note.empty() && status.trouble.empty() ? Finding::well : Finding::noted;
+    if (!all.disks_low.empty()) return Finding::member_disk;
+    return all.reason.empty() ? Finding::well : Finding::noted;
 }
 
 Level level_of(Finding finding) {
@@ -38,12 +45,39 @@ Level level_of(Finding finding) {
     return is_stopped ? Level::stopped : Level::attention;
 }
 
-Cause cause_of(const node::MissingMember& one, std::span<const Contact> contacts) {
-    if (one.is_connected) return Cause::silent;
-    const auto contact = std::ranges::find(contacts, one.id, &Contact::id);
-    if (contact == contacts.end() || contact->last_error.empty()) return Cause::unknown;
-    return contact->last_error.contains("Connection refused") ? Cause::no_program
-                                                              : Cause::no_answer;
+/// An operator pastes it into a shell, so it may not be more than the name of a file.
+bool is_plain_path(std::string_view path) {
+    return path.starts_with('/') && path.find_first_not_of(
+                                        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
+                                        "0123456789/._@+- ") == std::string_view::npos;
+}
+
+MemberView member_view(const chain::Member& member, const node::NodeStatus& status,
+                       std::span<const Contact> contacts) {
+    MemberView view{
+        .id = member.id, .endpoint = member.endpoint, .is_here = member.id == status.self};
+    const auto missing = std::ranges::find(status.missing, member.id, &node::MissingMember::id);
+    if (missing != status.missing.end()) {
+        view.away_since = std::max<WallMillis>(missing->since_ms, 1);
+        view.cause = cause_of(*missing, contacts);
+        view.is_announced = missing->away_until * 1000 > status.clock_ms;
+    }
+    const auto contact = std::ranges::find(contacts, member.id, &Contact::id);
+    const WallMillis last_seen = view.away_since == 0 ? status.clock_ms : view.away_since;
+    if (contact != contacts.end() && contact->heard_ms + last_report_ms >= last_seen)
+        view.vitals = contact->vitals;
+    if (view.is_here) {
+        if (!view.vitals) view.vitals.emplace();
+        view.vitals->head = status.head;
+        view.vitals->is_catching_up = status.state == node::NodeState::syncing;
+        view.vitals->clock_ahead_ms = status.clock_ahead_ms;
+        if (status.room) view.vitals->disk_free_bytes = status.room->free_bytes;
+    }
+    if (!view.vitals) return view;
+    if (!host_of_url(view.vitals->api)) view.vitals->api.clear();
+    for (std::string* path : {&view.vitals->config, &view.vitals->data})
+        if (!view.is_here && !is_plain_path(*path)) path->clear();
+    return view;
 }
 
 /// The worst cases: the heaviest are lost, and the lightest come back.
@@ -55,26 +89,6 @@ std::vector<NodeId> by_weight(const chain::MemberSet& members, bool heaviest_fir
     ids.reserve(all.size());
     for (const chain::Member& member : all) ids.push_back(member.id);
     return ids;
-}
-
-struct HostAndPort {
-    std::string_view host;
-    int port = 0;
-};
-/// A member names its endpoint itself, and the page's policy contains it: so only what a host
-/// needs.
-std::optional<HostAndPort> split(std::string_view endpoint) {
-    constexpr std::string_view allowed =
-        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-:[]";
-    const size_t colon = endpoint.rfind(':');
-    if (colon == std::string_view::npos ||
-        endpoint.find_first_not_of(allowed) != std::string_view::npos)
-        return std::nullopt;
-    uint16_t port = 0;
-    const std::string_view digits = endpoint.substr(colon + 1);
-    const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), port);
-    if (error != std::errc{} || end != digits.data() + digits.size()) return std::nullopt;
-    return HostAndPort{.host = endpoint.substr(0, colon), .port = port};
 }
 
 size_t more_losses(const chain::MemberSet& members, chain::EngineKind engine,
@@ -98,26 +112,80 @@ size_t needed_back(const chain::MemberSet& members, chain::EngineKind engine,
     return count;
 }
 
+/// Empty: this browser cannot reach it.
+std::string url_of(const MemberView& member, const std::optional<HostAndPort>& typed,
+                   const std::optional<HostAndPort>& own) {
+    if (member.vitals) {
+        const auto told = host_of_url(member.vitals->api);
+        const bool is_reached = told && (!told->is_loopback() || (typed && typed->is_loopback()));
+        return is_reached ? member.vitals->api : "";
+    }
+    const auto there = host_and_port(member.endpoint);
+    if (!typed || !own || !there) return {};
+    const int port = there->port + typed->port - own->port;
+    if (port <= 0 || port > UINT16_MAX) return {};
+    return fmt::format("//{}:{}", there->host == own->host ? typed->host : there->host, port);
+}
+
 }  // namespace
+
+std::string_view name_of(Level level) {
+    constexpr std::array<std::string_view, 3> names{"well", "attention", "stopped"};
+    return names.at(static_cast<size_t>(level));
+}
+
+std::string_view name_of(Finding finding) {
+    constexpr auto names = std::to_array<std::string_view>(
+        {"well", "weakened", "standstill", "halted", "starting", "behind", "outsider", "clock",
+         "disk", "member_disk", "overloaded", "noted"});
+    static_assert(names.size() == static_cast<size_t>(Finding::noted) + 1);
+    return names[static_cast<size_t>(finding)];
+}
+
+std::string_view name_of(Cause cause) {
+    constexpr auto names = std::to_array<std::string_view>(
+        {"unknown", "no_program", "silent", "no_answer", "stopped", "disk_full", "failed"});
+    static_assert(names.size() == static_cast<size_t>(Cause::failed) + 1);
+    return names[static_cast<size_t>(cause)];
+}
+
+Cause cause_of(const node::MissingMember& member, std::span<const Contact> contacts) {
+    const auto contact = std::ranges::find(contacts, member.id, &Contact::id);
+    const bool is_known = contact != contacts.end();
+    if (is_known && contact->vitals && contact->heard_ms + last_report_ms >= member.since_ms) {
+        const node::Leaving leaving = contact->vitals->leaving;
+        if (leaving == node::Leaving::disk_full) return Cause::disk_full;
+        if (leaving == node::Leaving::failed) return Cause::failed;
+        if (leaving == node::Leaving::asked) return Cause::stopped;
+    }
+    if (member.is_connected) return Cause::silent;
+    if (!is_known || contact->last_error.empty()) return Cause::unknown;
+    return contact->last_error.contains("Connection refused") ? Cause::no_program
+                                                              : Cause::no_answer;
+}
+
+bool is_clock_wrong(int64_t ahead_ms) {
+    return std::abs(ahead_ms) > node::Context::clock_apart_max_ms;
+}
 
 Overview overview_of(const node::NodeStatus& status, chain::EngineKind engine,
                      std::span<const Contact> contacts) {
-    Overview all{.finding = find(status)};
-    all.level = level_of(all.finding);
+    Overview all{.reason = status.trouble.empty() ? status.agreement.note : status.trouble};
+    std::set<NodeId> down;
     for (const chain::Member& member : status.members.members) {
-        MemberView view{
-            .id = member.id, .endpoint = member.endpoint, .is_here = member.id == status.self};
-        const auto missing = std::ranges::find(status.missing, member.id, &node::MissingMember::id);
-        if (missing != status.missing.end()) {
-            view.away_since = std::max<WallMillis>(missing->since_ms, 1);
-            view.cause = cause_of(*missing, contacts);
-            view.is_announced = missing->away_until * 1000 > status.clock_ms;
-            all.away.push_back(member.id);
-        }
-        all.members.push_back(std::move(view));
+        const MemberView& view = all.members.emplace_back(member_view(member, status, contacts));
+        if (view.away_since != 0)
+            all.away.push_back(view.id);
+        else if (!view.is_here && view.is_disk_low())
+            all.disks_low.push_back(view.id);
+        if (view.cause == Cause::no_program || view.cause >= Cause::stopped) down.insert(view.id);
     }
     all.is_watching = status.is_member && engine != chain::EngineKind::pow &&
                       engine != chain::EngineKind::hosted && !all.members.empty();
+    all.is_stopped_everywhere =
+        all.is_watching && !chain::goes_on_without(down, status.members, engine);
+    all.finding = find(status, all);
+    all.level = level_of(all.finding);
     if (!all.is_watching) return all;
     std::set<NodeId> gone(all.away.begin(), all.away.end());
     const std::string& role = status.agreement.role;
@@ -134,19 +202,31 @@ Overview overview_of(const node::NodeStatus& status, chain::EngineKind engine,
     return all;
 }
 
+// A reason may name a file, a device or an address anywhere in its text. Only the name of its error
+// is free of them.
+void hide_places(Overview& overview) {
+    for (MemberView& member : overview.members) {
+        member.endpoint.clear();
+        if (member.vitals) member.vitals->api = member.vitals->config = member.vitals->data = "";
+    }
+    std::string& reason = overview.reason;
+    reason.resize(std::min(reason.find(':'), reason.size()));
+    if (!reason.contains('.') ||
+        reason.find_first_not_of("abcdefghijklmnopqrstuvwxyz._") != std::string::npos)
+        reason.clear();
+}
+
 std::vector<OtherNode> other_nodes(const Overview& overview, std::string_view api) {
     const auto here = std::ranges::find(overview.members, true, &MemberView::is_here);
-    const auto typed = split(api);
-    const auto own = here == overview.members.end() ? std::nullopt : split(here->endpoint);
-    if (!typed || !own) return {};
+    const auto typed = host_and_port(api);
+    const auto own = here == overview.members.end() ? std::nullopt : host_and_port(here->endpoint);
     std::vector<OtherNode> places;
     for (const MemberView& member : overview.members) {
-        const auto there = split(member.endpoint);
-        if (member.is_here || member.away_since != 0 || !there) continue;
-        const int port = there->port + typed->port - own->port;
-        if (port <= 0 || port > UINT16_MAX) continue;
-        const std::string_view host = there->host == own->host ? typed->host : there->host;
-        places.push_back({.id = member.id, .api = fmt::format("{}:{}", host, port)});
+        if (member.is_here || places.size() == other_nodes_max) continue;
+        std::string url = url_of(member, typed, own);
+        // A policy cannot name an IPv6 address.
+        if (!url.empty() && !url.contains('['))
+            places.push_back({.id = member.id, .api = std::move(url)});
     }
     return places;
 }

@@ -1,4 +1,4 @@
-// What an operator needs to know first: whether the ledger is well, and if not, what to do.
+// What an operator needs to know first: whether the ledger is well, and how each member is.
 #pragma once
 
 #include <optional>
@@ -8,6 +8,7 @@
 
 #include "chain/genesis.h"
 #include "node/shared/status.h"
+#include "node/shared/vitals.h"
 
 namespace holdfast::console {
 
@@ -24,9 +25,10 @@ enum class Finding : uint8_t {
     halted,      ///< this node has stopped by itself
     starting,
     behind,
-    outsider,  ///< this node has no vote
-    clock,     ///< this machine's clock differs from those of the members
-    disk,      ///< the disk is full soon
+    outsider,     ///< this node has no vote
+    clock,        ///< this machine's clock differs from those of the members
+    disk,         ///< the disk is full soon
+    member_disk,  ///< that of another member
     overloaded,
     noted,  ///< anything else that the node reports
 };
@@ -37,13 +39,27 @@ enum class Cause : uint8_t {
     no_program,  ///< its machine answers, but nothing listens there
     silent,      ///< it is connected, and says nothing
     no_answer,   ///< its machine, or the network
+    // By its own last report.
+    stopped,  ///< by its operator
+    disk_full,
+    failed,
 };
 
-/// A connection of this node.
+/// Codes for programs, and for the keys of words.
+std::string_view name_of(Level level);
+std::string_view name_of(Finding finding);
+std::string_view name_of(Cause cause);
+
+/// What this node knows of a peer, or of itself.
 struct Contact {
     NodeId id;
-    std::string last_error;  ///< of the last attempt; empty: none
+    std::string last_error = {};  ///< of the last attempt to connect; empty: none
+    std::optional<node::Vitals> vitals = {};
+    WallMillis heard_ms = 0;  ///< when these came
 };
+Cause cause_of(const node::MissingMember& member, std::span<const Contact> contacts);
+/// By the node's own rule: from here on, it no longer uses its clock for blocks.
+bool is_clock_wrong(int64_t ahead_ms);
 
 struct MemberView {
     NodeId id;
@@ -52,6 +68,10 @@ struct MemberView {
     WallMillis away_since = 0;  ///< 0: in touch
     Cause cause = Cause::unknown;
     bool is_announced = false;  ///< its operator has said that it would be away
+    /// Its last report, without texts that are unfit for a link or a command. Null: none.
+    std::optional<node::Vitals> vitals = {};
+
+    [[nodiscard]] bool is_disk_low() const { return vitals && vitals->is_disk_low; }
 };
 
 struct Overview {
@@ -59,25 +79,32 @@ struct Overview {
     Level level = Level::well;
     std::vector<MemberView> members;
     std::vector<NodeId> away;
+    std::vector<NodeId> disks_low;  ///< of the other members in touch
     /// This node watches the others. Without this, none of them is away, and none is in touch.
     bool is_watching = false;
     /// So many more members may be lost, whichever they are. Null: not known, or none are needed.
     std::optional<size_t> may_lose;
     /// Without a quorum: so many of `away` have to come back.
     size_t wanted = 0;
+    /// Too many members are known not to run. Otherwise, only this node may be cut off.
+    bool is_stopped_everywhere = false;
     /// So many members have to be in touch. Null: their votes differ, or none are needed.
     std::optional<size_t> needed;
+    /// What the node itself reports, in English; empty: nothing.
+    std::string reason;
 };
 Overview overview_of(const node::NodeStatus& status, chain::EngineKind engine,
                      std::span<const Contact> contacts);
+/// Removes all addresses and names of files, for a client that may not read the ledger.
+void hide_places(Overview& overview);
 
 /// Where a browser can probably reach another node.
 struct OtherNode {
     NodeId id;
-    std::string api;  ///< "host:port"
+    std::string api;  ///< "https://host:port", or "//host:port" if it is a guess
 };
-/// `api`: where it has reached this one. All nodes are taken to have the same distance between
-/// their two ports; the page asks a node before it offers it.
+/// `api`: the "host:port" where it has reached this one. A member that reports no address is taken
+/// to have the same distance between its two ports. The page asks a node before it offers it.
 std::vector<OtherNode> other_nodes(const Overview& overview, std::string_view api);
 
 }  // namespace holdfast::console

@@ -1,54 +1,82 @@
 // Users and other machines name things here, so everything is escaped.
 #include "console/page.h"
 
+#include <ranges>
+
 #include <fmt/format.h>
 
+#include "console/checks.h"
 #include "console/format.h"
 #include "console/picture.h"
+#include "console/plots.h"
 #include "console/steps.h"
 #include "console/verdict.h"
 
 namespace holdfast::console {
 namespace {
 
+std::string command_box(const std::string& command, const Words& words) {
+    constexpr size_t command_bytes_max = 16'384;  // half a command must not be run
+    // Browsers would also break a line inside of "--config".
+    std::string spans;
+    for (const char c : escaped(command, command_bytes_max))
+        spans += c == ' ' ? std::string_view("</span> <span>") : std::string_view(&c, 1);
+    return fmt::format(R"(<div class="command"><code translate="no"><span>{}</span></code>)"
+                       R"(<button type="button" data-copied="{}" hidden>{}</button></div>)",
+                       spans, words.say("copied"), words.say("copy"));
+}
+
 class Page {
   public:
-    Page(const PageFacts& facts, const Words& words)
+    Page(const PageFacts& facts, const Words& words, const Links& links)
         : facts_(facts),
           status_(facts.status),
           words_(words),
+          links_(links),
           overview_(overview_of(facts.status, facts.genesis.engine, facts.contacts)),
-          verdict_(verdict_of(overview_, facts.status, words)) {
-        if (!facts.is_for_reader)
-            for (MemberView& member : overview_.members) member.endpoint.clear();
+          verdict_(verdict_of(overview_, facts.status, words)),
+          self_(fmt::format("{}", facts.status.self)) {
+        if (!facts.is_for_reader) hide_places(overview_);
         others_ = other_nodes(overview_, facts.api);
     }
 
-    std::string policy() const {
+    [[nodiscard]] std::string policy() const {
         std::string others;
-        for (const OtherNode& place : others_) others += " " + place.api;
+        for (const OtherNode& place : others_)
+            others += " " + (place.api.starts_with("//") ? place.api.substr(2) : place.api);
         constexpr std::string_view here = "connect-src 'self'";
         std::string policy(plain_policy);
         return policy.insert(policy.find(here) + here.size(), others);
     }
 
-    std::string whole(const Links& links) {
+    std::string whole() {
+        const bool has_past = facts_.is_for_reader && facts_.past;
         lost();
         head();
         steps();
+        if (has_past) html_ += plots_of(facts_.past->steps, facts_.past->until_ms, words_, links_);
         members();
-        node();
-        const std::string foot = fmt::format(
-            "<span>{}</span><span>{}</span><span>{}</span>",
-            say("foot", {fmt::format("{}", status_.self), std::to_string(facts_.genesis.chain_id)}),
-            escaped(facts_.version),
-            say("foot.time", {moment(status_.clock_ms, status_.clock_ms)}));
+        if (facts_.is_for_reader) {
+            add(R"(<div class="pair">)");
+            if (has_past) events();
+            checks();
+            add("</div>");
+        } else {
+            add(R"(<p id="stranger">{} <a href="{}">{}</a></p>)", say("stranger"),
+                links_.to("/console/blocks"), say("stranger.link"));
+        }
+        const std::string foot =
+            fmt::format("<span>{}</span><span>{}</span><span>{}</span>",
+                        say("foot", {self_, std::to_string(facts_.genesis.chain_id)}),
+                        escaped(facts_.version), say("foot.time", {time(status_.clock_ms)}));
         return framed({.place = Place::health,
                        .title = verdict_.title,
                        .main = std::move(html_),
                        .foot = foot,
-                       .is_live = true},
-                      words_, links);
+                       .is_live = true,
+                       .styles = {"health.css"},
+                       .scripts = {"health.js"}},
+                      words_, links_);
     }
 
   private:
@@ -56,105 +84,160 @@ class Page {
     void add(fmt::format_string<Args...> format, Args&&... args) {
         fmt::format_to(std::back_inserter(html_), format, std::forward<Args>(args)...);
     }
+    /// The values are HTML.
     [[nodiscard]] std::string say(std::string_view key,
                                   const std::vector<std::string>& values = {}) const {
-        return escaped(words_.say(key, values));
+        return words_.say(key, values);
     }
+    [[nodiscard]] std::string time(WallMillis then) const { return moment(then, status_.clock_ms); }
 
-    /// Shown by live.js when this node no longer answers.
+    /// Shown by the scripts when this node no longer answers.
     void lost() {
         add(R"(<div id="lost" role="alert" hidden><p>{}</p>)",
-            say("live.lost",
-                {fmt::format("{}", status_.self), moment(status_.clock_ms, status_.clock_ms)}));
-        for (const OtherNode& place : others_)
-            add(R"(<a href="//{0}/console?lang={1}" data-live="//{0}/live" hidden>{2}</a>)",
-                escaped(place.api), words_.say("code"),
-                say("live.other", {fmt::format("{}", place.id)}));
+            say("live.lost", {self_, time(status_.clock_ms)}));
+        std::vector<NodeId> tried;
+        for (const OtherNode& place : others_) {
+            const std::string id = fmt::format("{}", place.id);
+            add(R"(<a href="{0}/console?lang={1}" data-live="{0}/live" data-going="{2}" hidden>{3}</a>)",
+                escaped(place.api), say("code"), say("live.going", {id}), say("live.other", {id}));
+            tried.push_back(place.id);
+        }
+        if (!tried.empty())
+            add(R"(<span id="going" hidden></span><button id="stay" type="button" hidden>{}</button>)"
+                R"(<span id="alone" hidden>{}</span>)",
+                say("live.stay"), say("live.alone", {words_.list(tried)}));
         add("</div>");
     }
 
     void head() {
         add(R"(<div class="verdict {}"><div><div role="status"><p class="label">{}{}</p>)"
             "<h1>{}</h1></div><p>{}</p>",
-            name_of(overview_.level), icon(overview_.level), escaped(verdict_.label),
-            escaped(verdict_.title), escaped(verdict_.text));
-        const std::string& said =
-            status_.trouble.empty() ? status_.agreement.note : status_.trouble;
-        add(R"(<p class="said"{}><span>{}</span> <bdi lang="en">{}</bdi></p>)",
-            said.empty() ? " hidden" : "", say("node.says"), escaped(said));
+            name_of(overview_.level), icon(overview_.level), verdict_.label, verdict_.title,
+            verdict_.text);
+        // Without a quorum, the node's reason only repeats the verdict.
+        const bool is_said = !overview_.reason.empty() && !overview_.is_stopped_everywhere;
+        if (is_said)
+            add(R"(<p class="said"><span>{}</span> <bdi lang="en">{}</bdi></p>)", say("node.says"),
+                escaped(overview_.reason));
         add("</div>");
-        if (overview_.may_lose && overview_.members.size() > 1)
-            add("<figure><figcaption>{} <b>{}</b></figcaption>{}</figure>", say("bears"),
-                *overview_.may_lose == 0 ? say("bears.none") : std::to_string(*overview_.may_lose),
+        if (overview_.may_lose && overview_.members.size() > 1) {
+            const bool is_short = overview_.wanted != 0;
+            const size_t count = is_short ? overview_.wanted : *overview_.may_lose;
+            add("<figure><figcaption>{} <b>{}</b></figcaption>{}</figure>",
+                say(is_short ? "bears.wanted" : "bears"),
+                count == 0 ? say("bears.none") : std::to_string(count),
                 picture_of(overview_, words_));
+        }
         add("</div>");
     }
 
     void steps() {
         const auto all =
-            steps_of(overview_, status_, facts_.is_for_reader ? facts_.config : "", words_);
+            steps_of(overview_, status_.self, facts_.is_for_reader ? facts_.config : "");
         // Always there, so that live.js changes nothing else when it appears.
-        add(R"(<section{}><h2>{}</h2><ol class="card steps">)", all.empty() ? " hidden" : "",
-            say("steps"));
+        add(R"(<section id="steps"{}><h2>{}</h2>)", all.empty() ? " hidden" : "", say("steps"));
+        add(" <small>{}</small>", overview_.away.size() == 1 ? absence() : "");
+        add(R"(<ol class="card steps">)");
         for (const Step& step : all) {
-            add("<li><span>{}</span>", escaped(step.what));
-            if (!step.command.empty())
-                add(R"(<div class="command"><code>{}</code>)"
-                    R"(<button type="button" data-copied="{}" hidden>{}</button></div>)",
-                    escaped(step.command), say("copied"), say("copy"));
-            add("</li>");
+            const std::string key = fmt::format("step.{}", step.code);
+            const std::vector<std::string> about{words_.list(step.members)};
+            add(R"(<li data-step="{}"><span><b>{}</b>{}</span>{}</li>)", step.code, say(key, about),
+                say(key + ".more"), step.command.empty() ? "" : command_box(step.command, words_));
         }
         add("</ol></section>");
     }
+    /// Of the only member that is away.
+    [[nodiscard]] std::string absence() const {
+        const MemberView& member =
+            *std::ranges::find(overview_.members, overview_.away.front(), &MemberView::id);
+        const uint64_t ms = status_.clock_ms - std::min(member.away_since, status_.clock_ms);
+        return say("away.for",
+                   {fmt::format("{}", member.id), words_.duration(ms / 1000), why(member)});
+    }
+    [[nodiscard]] std::string why(const MemberView& member) const {
+        if (member.cause == Cause::unknown) return {};
+        return say(fmt::format("cause.{}", name_of(member.cause)));
+    }
 
     void members() {
-        add(R"(<section><h2>{}</h2> <small>{}</small><table class="card"><thead><tr><th>{}</th>)"
-            R"(<th>{}</th><th class="wide">{}</th></tr></thead><tbody>)",
-            say("members"), say("members.seen", {fmt::format("{}", status_.self)}), say("member"),
-            say("state"), say("address"));
+        add(R"(<section id="members"><h2>{}</h2> <small>{}</small><table class="card"><thead><tr>)"
+            R"(<th>{}<th>{}<th class="number">{}<th class="number wide">{}<th class="number wide">{})"
+            "<tbody>",
+            say("members"),
+            say("members.seen", {self_, words_.duration(status_.head_age_ms / 1000)}),
+            say("member"), say("state"), say("member.block"), say("member.disk"),
+            say("member.clock"));
         for (const MemberView& member : overview_.members) {
-            const bool is_in_order =
-                member.is_here ? overview_.level != Level::stopped : member.away_since == 0;
-            const Level level = is_in_order ? Level::well : overview_.level;
-            const bool is_known = overview_.is_watching || member.is_here;
-            add(R"(<tr class="{}"><td><b>{}</b>{}</td><td>{}{}</td><td class="wide"><bdi>{}</bdi>)"
-                "</td></tr>",
-                name_of(level), member.id, member.is_here ? " " + say("here") : "",
-                is_known ? icon(level) : "", is_known ? state_of(member) : say("not.watched"),
-                escaped(member.endpoint));
+            const auto [level, state] = state_of(member);
+            add(R"(<tr class="{}"><td><b>{}</b> <bdi class="wide">{}</bdi>{}<td>{})",
+                name_of(level), member.id, escaped(member.endpoint),
+                member.is_here ? fmt::format(R"( <span class="wide tag">{}</span>)", say("here"))
+                               : "",
+                state);
+            const auto& vitals = member.vitals;
+            const bool is_new = vitals && member.away_since == 0;
+            const bool has_disk =
+                vitals && vitals->disk_free_bytes && (is_new || vitals->is_disk_low);
+            add(R"(<td class="number">{}<td class="number wide">{}<td class="number wide">{})",
+                vitals ? grouped(vitals->head.value) : "–",
+                has_disk ? size_text(*vitals->disk_free_bytes) : "–",
+                is_new && overview_.is_watching ? fmt::format("{} ms", vitals->clock_ahead_ms)
+                                                : "–");
         }
-        add("</tbody></table></section>");
+        add("</table></section>");
     }
-    [[nodiscard]] std::string state_of(const MemberView& member) const {
-        if (member.is_here) return say(overview_.level == Level::stopped ? "here.down" : "here.up");
-        if (member.away_since == 0) return say("in.touch");
-        const std::string since = say("away.since", {moment(member.away_since, status_.clock_ms)});
-        const std::string_view why = member.cause == Cause::no_program  ? "cause.no_program"
-                                     : member.cause == Cause::silent    ? "cause.silent"
-                                     : member.cause == Cause::no_answer ? "cause.no_answer"
-                                                                        : "";
-        return why.empty() ? since : fmt::format("{}<small>{}</small>", since, say(why));
+    [[nodiscard]] std::pair<Level, std::string> state_of(const MemberView& member) const {
+        const auto state = [](Level level, const std::string& html) {
+            return std::pair(level, icon(level) + html);
+        };
+        if (member.away_since != 0)
+            return state(std::max(overview_.level, Level::attention),
+                         fmt::format("{}<small>{}</small>",
+                                     say("away.since", {time(member.away_since)}), why(member)));
+        if (member.is_here && overview_.finding == Finding::halted)
+            return state(Level::stopped, say("here.down"));
+        if (!overview_.is_watching && !member.is_here) return {Level::well, say("not.watched")};
+        if (member.is_disk_low()) return state(Level::attention, say("disk.low"));
+        if (member.vitals && member.vitals->is_catching_up)
+            return state(Level::attention, say("catching.up"));
+        return state(Level::well, say(member.is_here ? "here.up" : "in.touch"));
     }
 
-    void node() {
-        add(R"(<section><h2>{}</h2><dl class="card">)", say("node"));
-        row("node.block", say("node.block.age", {grouped(status_.head.value),
-                                                 words_.duration(status_.head_age_ms / 1000)}));
-        row("node.waiting", say("node.waiting.count", {grouped(status_.pending_transactions)}));
-        if (status_.room) row("node.disk", size_text(status_.room->free_bytes));
-        if (overview_.may_lose && overview_.members.size() > 1)
-            row("node.clock", say("node.clock.off", {std::to_string(status_.clock_ahead_ms)}));
-        add("</dl></section>");
+    void events() {
+        add(R"(<section id="events"><h2>{}</h2><div class="card"><ol>)", say("events"));
+        size_t count = 0;
+        for (const Event& event : facts_.past->events | std::views::reverse) {
+            if (count++ == events_shown)
+                add("</ol><details><summary>{}</summary><ol>", say("events.earlier"));
+            add(R"(<li class="{}"><time>{}</time>{})", name_of(name_of(event.what).level),
+                time(event.time_ms), sentence_of(event, words_));
+        }
+        add("</ol>{}</div></section>", count > events_shown ? "</details>" : "");
     }
-    void row(std::string_view key, const std::string& html) {
-        add("<div><dt>{}</dt><dd>{}</dd></div>", say(key), html);
+
+    void checks() {
+        const auto all =
+            checks_of(overview_, status_,
+                      facts_.past ? facts_.past->lies : std::map<NodeId, uint64_t>{}, words_);
+        const bool is_well = std::ranges::all_of(all, &Check::is_well);
+        add(R"(<section id="checks"><h2>{}</h2><dl class="card">)",
+            say(!is_well                            ? "checks.look"
+                : overview_.level == Level::stopped ? "checks.other"
+                                                    : "checks.well"));
+        for (const Check& check : all)
+            add("<div><dt>{}</dt><dd{}>{}{}</dd></div>", check.name,
+                check.is_well ? "" : R"( class="attention")",
+                check.is_well ? "" : icon(Level::attention), check.text);
+        add("</dl></section>");
     }
 
     const PageFacts& facts_;
     const node::NodeStatus& status_;
     const Words& words_;
+    const Links& links_;
     Overview overview_;
     Verdict verdict_;
+    std::string self_;
     std::vector<OtherNode> others_;
     std::string html_;
 };
@@ -162,9 +245,25 @@ class Page {
 }  // namespace
 
 HealthPage health_page(const PageFacts& facts, const Words& words, const Links& links) {
-    Page page(facts, words);
+    Page page(facts, words, links);
     std::string policy = page.policy();
-    return {.html = page.whole(links), .policy = std::move(policy)};
+    return {.html = page.whole(), .policy = std::move(policy)};
+}
+
+Frame operator_page(const Words& words) {
+    return {.title = words.say("operator"),
+            .main = fmt::format(R"(<h1>{}</h1><p class="sentence">{}</p>{})", words.say("operator"),
+                                words.say("operator.how"),
+                                command_box("holdfast console --config FILE", words)),
+            .foot = ""};
+}
+
+void offer_wallet(Frame& frame, const Words& words) {
+    frame.main += fmt::format(
+        R"(<p class="pass"><button id="wallet" type="button" hidden>{}</button>)"
+        R"(<span id="pass-said" role="status" data-refused="{}" data-failed="{}"></span></p>)",
+        words.say("wallet"), words.say("wallet.refused"), words.say("wallet.failed"));
+    frame.scripts.emplace_back("pass.js");
 }
 
 }  // namespace holdfast::console

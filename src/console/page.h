@@ -3,11 +3,23 @@
 
 #include <string>
 
+#include "console/events.h"
 #include "console/frame.h"
+#include "console/history.h"
 #include "console/overview.h"
 #include "console/words.h"
 
 namespace holdfast::console {
+
+/// What a node has kept of its past.
+struct Past {
+    WallMillis until_ms = 0;    ///< where the newest sample ends
+    std::vector<Sample> steps;  ///< of the range that the query names (plots.h)
+    std::vector<Event> events;  ///< the oldest first
+    std::map<NodeId, uint64_t> lies;
+};
+/// So many events are on the page, and so many more when the reader asks for them.
+inline constexpr size_t events_shown = 6, events_folded = 24;
 
 struct PageFacts {
     const node::NodeStatus& status;
@@ -16,13 +28,19 @@ struct PageFacts {
     std::string config;   ///< this node's settings, as in commands; empty: not known
     std::string api;      ///< "host:port" where the browser has reached this node
     std::vector<Contact> contacts;
-    bool is_for_reader = true;  ///< false: no addresses and no names of files
+    bool is_for_reader = true;  ///< false: no addresses, no names of files, and no past
+    std::optional<Past> past = {};
 };
 struct HealthPage {
     std::string html;    ///< a whole document
     std::string policy;  ///< plain_policy, but the page may ask the other nodes if they are there
 };
 HealthPage health_page(const PageFacts& facts, const Words& words, const Links& links);
+
+/// For a browser at the operator's listener that has not shown the console's key.
+Frame operator_page(const Words& words);
+/// Lets a page that asks for a pass get one from a wallet, and keep it out of its address.
+void offer_wallet(Frame& frame, const Words& words);
 
 /// Only files of this node, and nothing inline.
 inline constexpr std::string_view plain_policy =

@@ -5,18 +5,6 @@
 
 namespace holdfast::console {
 
-std::string_view name_of(Level level) {
-    switch (level) {
-        case Level::well:
-            return "well";
-        case Level::attention:
-            return "attention";
-        case Level::stopped:
-            return "stopped";
-    }
-    return "";
-}
-
 std::string icon(Level level) {
     const std::string_view shape =
         level == Level::well ? R"(<circle cx="8" cy="8" r="8"/><path d="m4.5 8.2 2.4 2.4 4.6-5"/>)"

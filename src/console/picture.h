@@ -8,7 +8,6 @@
 
 namespace holdfast::console {
 
-std::string_view name_of(Level level);
 /// As SVG.
 std::string icon(Level level);
 /// The members, and how many of them are needed. Empty if there are too many to draw, or if their

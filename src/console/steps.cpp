@@ -1,80 +1,143 @@
 // The commands are those of docs/operations.md, with the names of files on that machine.
 #include "console/steps.h"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 namespace holdfast::console {
 namespace {
 
-constexpr std::string_view services = "/etc/holdfast/";
 /// More would hide what is below.
-constexpr size_t members_max = 4;
+constexpr size_t advised_max = 4;
 
-/// `init` gives each node a folder with its number. Services have the same path everywhere.
-std::string config_of(const std::string& own, NodeId self, NodeId member) {
-    std::string config = own.empty() ? "config.toml" : own;
-    const std::string mine = fmt::format("node{}/", self);
-    const size_t at = config.rfind(mine);
-    if (at != std::string::npos && (at == 0 || config[at - 1] == '/'))
-        config.replace(at, mine.size(), fmt::format("node{}/", member));
-    return config;
+std::string shell_word(const std::string& text) {
+    constexpr std::string_view plain =
+        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._@+-";
+    if (text.find_first_not_of(plain) == std::string::npos) return text;
+    std::string word = "'";
+    for (const char c : text) word += c == '\'' ? std::string(R"('\'')") : std::string(1, c);
+    return word + "'";
 }
 
-std::string start_command(const std::string& config) {
-    if (!config.starts_with(services)) return "holdfast node --config " + config;
-    const size_t end = config.rfind('/');
-    const std::string name =
-        end > services.size() ? "@" + config.substr(services.size(), end - services.size()) : "";
-    return "systemctl start holdfast" + name;
-}
+/// How a node is installed.
+class Installation {
+  public:
+    Installation(std::string config, std::string data)
+        : config_(config.empty() ? "config.toml" : std::move(config)), data_(std::move(data)) {}
+
+    [[nodiscard]] std::string start() const {
+        if (!is_service()) return run("node");
+        const size_t end = config_.rfind('/');
+        const std::string name = end > services.size()
+                                     ? "@" + config_.substr(services.size(), end - services.size())
+                                     : "";
+        return "systemctl start " + shell_word("holdfast" + name);
+    }
+    /// If root ran it, the user of the service could not open the new files.
+    [[nodiscard]] std::string run(std::string_view what) const {
+        return fmt::format("{}holdfast {} --config {}",
+                           is_service() ? "runuser -u holdfast -- " : "", what,
+                           shell_word(config_));
+    }
+    [[nodiscard]] std::string largest_files() const {
+        if (data_.empty()) return "df -h";
+        return fmt::format(R"sh(du -axh "$(stat -c %m {})" | sort -rh | head -20)sh",
+                           shell_word(data_));
+    }
+
+  private:
+    static constexpr std::string_view services = "/etc/holdfast/";
+    [[nodiscard]] bool is_service() const { return config_.starts_with(services); }
+
+    std::string config_, data_;
+};
+
+class Advisor {
+  public:
+    Advisor(const Overview& overview, NodeId self, const std::string& config)
+        : overview_(overview), self_(self), config_(config) {}
+
+    std::vector<Step> all() {
+        const Finding finding = overview_.finding;
+        if (finding == Finding::overloaded) return {};
+        if (finding == Finding::halted || finding == Finding::outsider || finding == Finding::noted)
+            return {doctor()};
+        if (finding == Finding::clock) add("clock", self_, "timedatectl set-ntp true");
+        const bool is_standstill = finding == Finding::standstill;
+        if (is_standstill && !overview_.is_stopped_everywhere) add("look", self_, "");
+        bring_back();
+        size_t shown = 0;
+        for (const MemberView& member : overview_.members)
+            if (member.away_since == 0 && member.is_disk_low() && ++shown <= advised_max)
+                add("room", member.id, of(member.id).largest_files());
+        if (finding == Finding::disk && shown == 0) add("room", self_, of(self_).largest_files());
+        if (is_standstill && overview_.away.empty()) steps_.push_back(doctor());
+        if (is_standstill && !overview_.away.empty())
+            steps_.push_back({"recover", overview_.away,
+                              fmt::format("{} --lost {}", of(self_).run("recover plan"),
+                                          fmt::join(overview_.away, ","))});
+        return std::move(steps_);
+    }
+
+  private:
+    void add(std::string_view code, NodeId id, std::string command) {
+        steps_.push_back({code, {id}, std::move(command)});
+    }
+    [[nodiscard]] Step doctor() const { return {"doctor", {self_}, of(self_).run("doctor")}; }
+
+    /// Without a report, it is taken to be installed like this node. `init` gives each node a
+    /// folder with its number, and services have the same path everywhere.
+    [[nodiscard]] Installation of(NodeId id) const {
+        const auto member = std::ranges::find(overview_.members, id, &MemberView::id);
+        if (member != overview_.members.end() && member->vitals && !member->vitals->config.empty())
+            return {member->vitals->config, member->vitals->data};
+        std::string config = config_;
+        const std::string mine = fmt::format("node{}/", self_);
+        const size_t at = config.rfind(mine);
+        if (at != std::string::npos && (at == 0 || config[at - 1] == '/'))
+            config.replace(at, mine.size(), fmt::format("node{}/", id));
+        return {config, ""};
+    }
+
+    void bring_back() {
+        std::optional<NodeId> unexplained;
+        size_t shown = 0;
+        for (const MemberView& member : overview_.members) {
+            if (member.away_since == 0 || ++shown > advised_max) continue;
+            const Installation theirs = of(member.id);
+            if (member.cause == Cause::disk_full) {
+                add("room", member.id, theirs.largest_files());
+                add("restart", member.id, theirs.start());
+            } else if (member.is_announced) {
+                add("expected", member.id, "");
+            } else if (member.cause == Cause::silent || member.cause == Cause::failed) {
+                // It may have stopped itself, and then a restart can do harm.
+                add("diagnose", member.id, theirs.run("doctor"));
+            } else {
+                if (member.is_disk_low()) add("room", member.id, theirs.largest_files());
+                add(member.cause == Cause::no_answer ? "reach" : "start", member.id,
+                    theirs.start());
+                if (!unexplained) unexplained = member.id;
+            }
+        }
+        if (!unexplained) return;
+        const Installation theirs = of(*unexplained);
+        add("ask", *unexplained, theirs.run("doctor"));
+        add("rejoin", *unexplained, theirs.run("init --rejoin") + " && " + theirs.start());
+    }
+
+    const Overview& overview_;
+    NodeId self_;
+    const std::string& config_;
+    std::vector<Step> steps_;
+};
 
 }  // namespace
 
-std::vector<Step> steps_of(const Overview& overview, const node::NodeStatus& status,
-                           const std::string& config, const Words& words) {
-    const std::string own = config.empty() ? "config.toml" : config;
-    const Step doctor{words.say("step.doctor"), "holdfast doctor --config " + own};
-    const Finding finding = overview.finding;
-    if (finding == Finding::clock) return {{words.say("step.clock"), "timedatectl set-ntp true"}};
-    if (finding == Finding::disk) return {{words.say("step.room"), "df -h"}, doctor};
-    if (finding == Finding::overloaded) return {};
-    if (finding == Finding::halted || finding == Finding::outsider || finding == Finding::noted)
-        return {doctor};
-    std::vector<Step> steps;
-    if (finding == Finding::standstill) steps.push_back({words.say("step.look"), ""});
-    std::optional<NodeId> first;
-    size_t shown = 0;
-    for (const MemberView& member : overview.members) {
-        if (member.away_since == 0 || ++shown > members_max) continue;
-        const std::string name = member.endpoint.empty()
-                                     ? fmt::format("{}", member.id)
-                                     : fmt::format("{} ({})", member.id, member.endpoint);
-        const std::string theirs = config_of(own, status.self, member.id);
-        if (member.is_announced) {
-            steps.push_back({words.say("step.expected", {name}), ""});
-        } else if (member.cause == Cause::silent) {
-            // It may have stopped itself, and then a restart can do harm.
-            steps.push_back(
-                {words.say("step.ask.silent", {name}), "holdfast doctor --config " + theirs});
-        } else {
-            steps.push_back(
-                {words.say(member.cause == Cause::no_answer ? "step.reach" : "step.start", {name}),
-                 start_command(theirs)});
-            if (!first) first = member.id;
-        }
-    }
-    if (first) {
-        const std::string theirs = config_of(own, status.self, *first);
-        steps.push_back({words.say("step.ask"), "holdfast doctor --config " + theirs});
-        steps.push_back({words.say("step.rejoin"), "holdfast init --rejoin --config " + theirs});
-    }
-    if (finding != Finding::standstill) return steps;
-    if (overview.away.empty()) return {steps[0], doctor};
-    steps.push_back(
-        {words.say("step.recover"), fmt::format("holdfast recover plan --config {} --lost {}", own,
-                                                fmt::join(overview.away, ","))});
-    return steps;
+std::vector<Step> steps_of(const Overview& overview, NodeId self, const std::string& config) {
+    return Advisor(overview, self, config).all();
 }
 
 }  // namespace holdfast::console

@@ -2,16 +2,15 @@
 #pragma once
 
 #include "console/overview.h"
-#include "console/words.h"
 
 namespace holdfast::console {
 
 struct Step {
-    std::string what;
-    std::string command;  ///< empty: none
+    std::string_view code;        ///< its words are "step.CODE" and "step.CODE.more"
+    std::vector<NodeId> members;  ///< that it is about
+    std::string command;          ///< empty: none
 };
-/// `config`: the settings of this node, as in commands.
-std::vector<Step> steps_of(const Overview& overview, const node::NodeStatus& status,
-                           const std::string& config, const Words& words);
+/// `config`: the settings of this node, as in commands; empty: not known.
+std::vector<Step> steps_of(const Overview& overview, NodeId self, const std::string& config);
 
 }  // namespace holdfast::console

@@ -1,6 +1,7 @@
 // The sentences are in words/*.json. Here is which of them fits.
 #include "console/verdict.h"
 
+#include <algorithm>
 #include <cstdlib>
 
 #include <fmt/format.h>
@@ -27,8 +28,11 @@ Verdict well(const Overview& it, const Words& words) {
 Verdict weakened(const Overview& it, const Words& words) {
     const bool is_one = it.away.size() == 1;
     const size_t spare = it.may_lose.value_or(0);
-    return {is_one ? words.say("label.weakened.one")
-                   : words.say("label.weakened.many", {count(it.away.size())}),
+    const bool is_disk =
+        is_one && std::ranges::count(it.members, Cause::disk_full, &MemberView::cause) != 0;
+    return {is_disk  ? words.say("label.weakened.disk", {words.list(it.away)})
+            : is_one ? words.say("label.weakened.one")
+                     : words.say("label.weakened.many", {count(it.away.size())}),
             words.say(is_one ? "title.weakened.one" : "title.weakened.many", {words.list(it.away)}),
             spare == 0 ? words.say("text.weakened.last")
                        : words.say("text.weakened.spare", {count(spare)})};
@@ -39,8 +43,10 @@ Verdict standstill(const Overview& it, const node::NodeStatus& status, const Wor
                                  : it.away.size() == 1             ? "text.standstill.one"
                                  : it.wanted == 1                  ? "text.standstill.any"
                                                                    : "text.standstill.some";
-    return {words.say("label.standstill"),
-            words.say("title.standstill", {fmt::format("{}", status.self)}),
+    return {words.say("label.standstill", {moment(status.head_time_ms, status.clock_ms)}),
+            it.is_stopped_everywhere
+                ? words.say("title.standstill.all")
+                : words.say("title.standstill", {fmt::format("{}", status.self)}),
             words.say(key, {words.list(it.away), count(it.wanted)})};
 }
 
@@ -49,6 +55,23 @@ Verdict behind(const node::NodeStatus& status, const Words& words) {
     return {words.say("label.behind"), words.say("title.behind"),
             is_known ? words.say("text.behind", {count(status.sync_target - status.head)})
                      : words.say("text.behind.unknown")};
+}
+
+Verdict own_disk(const node::DiskRoom& room, const Words& words) {
+    constexpr uint64_t soon_s = 86'400;
+    const uint64_t seconds = room.full_in_seconds.value_or(UINT64_MAX);
+    return {words.say("label.disk"),
+            seconds < soon_s ? words.say("title.disk", {words.duration(seconds)})
+                             : words.say("title.disk.low"),
+            words.say("text.disk", {size_text(room.free_bytes)})};
+}
+
+Verdict member_disk(const Overview& it, const Words& words) {
+    const bool is_one = it.disks_low.size() == 1;
+    return {words.say("label.member_disk"),
+            words.say(is_one ? "title.member_disk.one" : "title.member_disk.many",
+                      {words.list(it.disks_low)}),
+            words.say("text.member_disk")};
 }
 
 Verdict clock(const node::NodeStatus& status, const Words& words) {
@@ -83,10 +106,9 @@ Verdict verdict_of(const Overview& overview, const node::NodeStatus& status, con
         case Finding::clock:
             return clock(status, words);
         case Finding::disk:
-            return {
-                words.say("label.disk"),
-                words.say("title.disk", {words.duration(status.room->full_in_seconds.value_or(0))}),
-                words.say("text.disk", {size_text(status.room->free_bytes)})};
+            return own_disk(*status.room, words);
+        case Finding::member_disk:
+            return member_disk(overview, words);
         case Finding::overloaded:
             return {words.say("label.overloaded"), words.say("title.overloaded"),
                     words.say("text.overloaded")};

@@ -14,6 +14,7 @@
 #include "app/folder/node_address.h"
 #include "base/saved_text.h"
 #include "chain/member.h"
+#include "console/api_url.h"
 #include "crypto/typed_address.h"
 #include "storage/files.h"
 
@@ -255,6 +256,11 @@ Status check_config(const Config& config) {
                     fmt::format("fee_recipient = \"{}\" is not an address", config.fee_recipient));
     TRY(check_bootstrap(config.bootstrap));
     TRY(check_tls(config.tls));
+    if (!config.api.public_url.empty() && !console::host_of_url(config.api.public_url))
+        return fail(errc::config_invalid,
+                    fmt::format("api.public_url = \"{}\": write it as \"https://host:port\", "
+                                "without a path",
+                                config.api.public_url));
     const std::array endpoints{std::pair{"listen.peers", &config.listen.peers},
                                std::pair{"listen.api", &config.listen.api},
                                std::pair{"listen.operator", &config.listen.operators},
@@ -330,6 +336,7 @@ Result<Config> read_config(const std::filesystem::path& file) {
         return fail(config.error().code,
                     fmt::format("{}: {}", file.string(), config.error().detail));
     config->folder = file.has_parent_path() ? file.parent_path() : std::filesystem::path(".");
+    config->file_name = file.filename().string();
     return config;
 }
 

@@ -62,6 +62,8 @@ struct Config {
         uint64_t subscriptions_max = 64;
         uint64_t filters_max = 4096;
         uint64_t request_timeout_ms = 30'000;
+        bool console = true;
+        std::string public_url;  ///< where browsers reach this node; empty: at listen.api
     } api;
 
     /// HTTPS for clients, at all listeners except that for peers.
@@ -124,6 +126,7 @@ struct Config {
 
     /// The folder of the file that was read: relative paths start there.
     std::filesystem::path folder = ".";
+    std::string file_name = "config.toml";
 
     [[nodiscard]] std::filesystem::path path(const std::string& relative) const {
         return (folder / relative).lexically_normal();

@@ -84,6 +84,10 @@ void visit_clients(AnyConfig& c, Visitor& v) {
             "Filters over HTTP, of all clients together.");
     v.field("request_timeout_ms", c.api.request_timeout_ms, Bounds{100, 600'000},
             "After this time, a call gets an error as its answer.");
+    v.field("console", c.api.console, "Serve the web console at /console.");
+    v.field("public_url", c.api.public_url,
+            "Where browsers reach this API, as \"https://host:port\". The consoles of the other\n"
+            "members link to it. Empty: at the address of listen.api.");
 
     v.section("tls");
     v.field(

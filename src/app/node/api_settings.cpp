@@ -1,10 +1,13 @@
 // One place for API and gateway, so that they allow the same.
 #include "app/node/api_settings.h"
 
+#include <cstdlib>
+
 #include <fmt/format.h>
 
 #include "app/folder/keys.h"
 #include "app/folder/node_address.h"
+#include "console/frame.h"
 
 namespace holdfast::app {
 
@@ -26,7 +29,13 @@ Result<api::ServerConfig> api_settings(const Config& config) {
                              .subscriptions_max = config.api.subscriptions_max,
                              .filters_max = config.api.filters_max,
                              .request_timeout_ms = config.api.request_timeout_ms,
-                             .config_file = config.path("config.toml").lexically_normal()};
+                             .config_file = config.path(config.file_name),
+                             .has_console = config.api.console};
+}
+
+void offer_lab(const chain::Genesis& genesis) {
+    const char* url = std::getenv("HOLDFAST_LAB");
+    if (url != nullptr && genesis.dev) console::link_to_lab(url);
 }
 
 // A listener on all addresses also answers on the loopback address.

@@ -11,4 +11,8 @@ Result<api::ServerConfig> api_settings(const Config& config);
 /// The address of this process's own API at that port, with a token that lets it read.
 std::string own_api(const api::ServerConfig& settings, uint16_t port);
 
+/// On a development ledger, the console links to the page that `holdfast local` names in the
+/// environment.
+void offer_lab(const chain::Genesis& genesis);
+
 }  // namespace holdfast::app

@@ -17,12 +17,14 @@ Error overloaded() {
 }  // namespace
 
 NodeAdapter::NodeAdapter(const chain::Genesis& genesis, const Config& config,
-                         env::StateStore& store, CoreLoop& core, Logger logger)
+                         env::StateStore& store, CoreLoop& core, api::ReceiptTimes& receipts,
+                         Logger logger)
     : genesis_hash_(chain::genesis_hash(genesis)),
       genesis_file_(config.path(config.genesis)),
       bootstrap_(config.bootstrap),
       store_(store),
       core_(core),
+      receipts_(receipts),
       logger_(std::move(logger)),
       backups_(store, core, clock_,
                [this](Height height, std::function<void(Result<Buffer>)> done) {
@@ -68,7 +70,12 @@ void NodeAdapter::submit_all(std::vector<Submission> submissions) {
     const auto all = std::make_shared<const std::vector<Submission>>(std::move(submissions));
     const bool posted = core_.post(Source::call, [this, all] {
         node_->together([&] {
-            for (const Submission& one : *all) one.done(node_->submit(one.transaction, one.admit));
+            const Instant now = clock_.now();
+            for (const Submission& one : *all) {
+                Status admitted = node_->submit(one.transaction, one.admit);
+                if (admitted) receipts_.on_admitted(one.transaction->hash, now);
+                one.done(std::move(admitted));
+            }
         });
     });
     if (posted) return;
@@ -180,23 +187,24 @@ void NodeAdapter::recall(Height height, std::function<void(Result<Buffer>)> done
     if (!posted) done(std::unexpected(overloaded()));
 }
 
+node::NodeStatus NodeAdapter::status_now() {
+    node::NodeStatus status = node_->status();
+    status.work = work_status(status);
+    {
+        const std::scoped_lock lock(room_mutex_);
+        status.room = room_;
+    }
+    status.sheds = core_.sheds();
+    if (!status.sheds.empty() && status.phase == node::Phase::serving)
+        status.phase = node::Phase::degraded;
+    for (const auto& depth : core_.depths()) status.queues.push_back(depth);
+    status.queues.emplace_back("core_messages_dropped", core_.dropped(Source::message));
+    status.queues.emplace_back("core_calls_dropped", core_.dropped(Source::call));
+    return status;
+}
+
 void NodeAdapter::status(std::function<void(node::NodeStatus)> done) {
-    const bool posted = core_.post(Source::call, [this, done] {
-        node::NodeStatus status = node_->status();
-        status.work = work_status(status);
-        {
-            const std::scoped_lock lock(room_mutex_);
-            status.room = room_;
-        }
-        status.sheds = core_.sheds();
-        if (!status.sheds.empty() && status.phase == node::Phase::serving)
-            status.phase = node::Phase::degraded;
-        for (const auto& depth : core_.depths()) status.queues.push_back(depth);
-        status.queues.emplace_back("core_messages_dropped", core_.dropped(Source::message));
-        status.queues.emplace_back("core_calls_dropped", core_.dropped(Source::call));
-        done(std::move(status));
-    });
-    if (posted) return;
+    if (core_.post(Source::call, [this, done] { done(status_now()); })) return;
     node::NodeStatus status;
     status.phase = node::Phase::degraded;
     status.is_ready = false;
@@ -274,6 +282,9 @@ void NodeAdapter::transfer_leadership(NodeId to, std::function<void(Status)> don
 
 void NodeAdapter::on_block(const std::shared_ptr<const ledger::Executed>& executed) {
     backups_.on_block();
+    const Instant now = clock_.now();
+    for (const auto& transaction : executed->block.transactions)
+        receipts_.on_executed(transaction->hash, now);
     const std::lock_guard lock(listeners_mutex_);
     for (const api::BlockListener& listener : listeners_) listener(executed);
 }

@@ -6,6 +6,7 @@
 #include <mutex>
 
 #include "api/backend.h"
+#include "api/receipt_times.h"
 #include "app/client/bootstrap.h"
 #include "app/links/link_service.h"
 #include "app/node/backup_source.h"
@@ -18,7 +19,7 @@ namespace holdfast::app {
 class NodeAdapter final : public api::Backend, public node::Events {
   public:
     NodeAdapter(const chain::Genesis& genesis, const Config& config, env::StateStore& store,
-                CoreLoop& core, Logger logger);
+                CoreLoop& core, api::ReceiptTimes& receipts, Logger logger);
 
     /// Before the loop runs. Events of the node's start come earlier, and reach no listener.
     void attach(node::Node& node, net::Network& network, const ThreadMiner* miner);
@@ -52,6 +53,8 @@ class NodeAdapter final : public api::Backend, public node::Events {
     void old_blocks(Height height, uint64_t at, const BackupSource::PartDone& done) override {
         backups_.old_blocks(height, at, done);
     }
+    /// On the core thread.
+    [[nodiscard]] node::NodeStatus status_now();
     BackupSource& backups() { return backups_; }
     /// For relayers. Lives as long as this adapter.
     [[nodiscard]] OwnLedger own_ledger();
@@ -98,6 +101,7 @@ class NodeAdapter final : public api::Backend, public node::Events {
     Config::Bootstrap bootstrap_;
     env::StateStore& store_;
     CoreLoop& core_;
+    api::ReceiptTimes& receipts_;
     Logger logger_;
     node::Node* node_ = nullptr;
     net::Network* network_ = nullptr;

@@ -19,7 +19,8 @@ TEST(NodeAdapter, DoesNotGuessWhatThePoolHoldsWhenItCannotAsk) {
     chain::Genesis genesis;
     genesis.alloc[Address{}].nonce = 5;
     ASSERT_TRUE(ledger::Ledger::create(store, genesis));
-    NodeAdapter adapter(genesis, {}, store, full, {});
+    api::ReceiptTimes receipts;
+    NodeAdapter adapter(genesis, {}, store, full, receipts, {});
     int refused = 0;
     const auto look = [&](const auto& answer) {
         ASSERT_FALSE(answer);
@@ -51,7 +52,8 @@ TEST(NodeAdapter, ReadsTheAccountsOfGenesisAgainForWhoeverAsks) {
     const SystemClock clock;
     CoreLoop core(clock, {});
     env::MemoryStore store;
-    const NodeAdapter adapter(chain::without_accounts(whole), config, store, core, {});
+    api::ReceiptTimes receipts;
+    const NodeAdapter adapter(chain::without_accounts(whole), config, store, core, receipts, {});
     EXPECT_TRUE(adapter.genesis().alloc.empty());
     EXPECT_EQ(adapter.whole_genesis(), whole);
 

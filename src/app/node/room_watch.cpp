@@ -6,7 +6,6 @@
 
 #include <pthread.h>
 
-#include "app/node/core_loop.h"
 #include "storage/room.h"
 
 namespace holdfast::app {
@@ -27,31 +26,29 @@ Status RoomWatch::check(const std::filesystem::path& folder, uint64_t bytes) {
 }
 
 RoomWatch::RoomWatch(std::filesystem::path folder, uint64_t bytes, Hooks hooks)
-    : folder_(std::move(folder)),
-      bytes_(bytes),
-      hooks_(std::move(hooks)),
-      thread_([this](const std::stop_token& stop) { watch(stop); }) {
+    : folder_(std::move(folder)), bytes_(bytes), hooks_(std::move(hooks)) {
+    look();
+    thread_ = std::jthread([this](const std::stop_token& stop) { watch(stop); });
     ::pthread_setname_np(thread_.native_handle(), "room");
 }
 
-void RoomWatch::look(Instant now) {
+void RoomWatch::look() {
+    constexpr uint64_t low_bytes = 1'000'000'000, low_share = 5, day_s = 86'400;
     const auto room = storage::room_at(folder_);
     if (!room) return;
-    hooks_.room({.free_bytes = room->free_bytes,
-                 .full_in_seconds = trend_.note(now, room->free_bytes, reserve_of(*room, bytes_))});
+    const auto full_in = trend_.note(clock_.now(), room->free_bytes, reserve_of(*room, bytes_));
+    // A store grows and shrinks, so it takes a quarter more to end the warning.
+    const uint64_t quarters = is_low_ ? 5 : 4;
+    is_low_ = room->free_bytes < std::min(low_bytes, room->disk_bytes / low_share) / 4 * quarters ||
+              full_in.value_or(UINT64_MAX) < day_s / 4 * quarters;
+    hooks_.room({.free_bytes = room->free_bytes, .full_in_seconds = full_in}, is_low_);
 }
 
 void RoomWatch::watch(const std::stop_token& stop) {
-    constexpr Duration between_looks = 10s;
-    const SystemClock clock;
-    Instant look_at{};
     std::unique_lock lock(mutex_);
     while (!stop.stop_requested()) {
+        look();
         if (auto room = check(folder_, bytes_); !room) return hooks_.full(room.error());
-        if (const Instant now = clock.now(); now >= look_at) {
-            look(now);
-            look_at = now + between_looks;
-        }
         wake_.wait_for(lock, stop, std::chrono::seconds(1), [] { return false; });
     }
 }

@@ -8,6 +8,7 @@
 #include <mutex>
 #include <thread>
 
+#include "app/node/core_loop.h"
 #include "app/node/room_trend.h"
 #include "base/result.h"
 #include "node/shared/status.h"
@@ -21,20 +22,23 @@ class RoomWatch {
     static Status check(const std::filesystem::path& folder, uint64_t bytes);
 
     struct Hooks {
-        std::function<void(const Error&)> full;           ///< once
-        std::function<void(const node::DiskRoom&)> room;  ///< every ten seconds
+        std::function<void(const Error&)> full;  ///< once
+        /// `is_low`: an operator should free space now.
+        std::function<void(const node::DiskRoom&, bool is_low)> room;
     };
-    /// Checks every second, and calls the hooks on a thread of its own.
+    /// Checks now, and then every second on a thread of its own.
     RoomWatch(std::filesystem::path folder, uint64_t bytes, Hooks hooks);
 
   private:
     void watch(const std::stop_token& stop);
-    void look(Instant now);
+    void look();
 
     std::filesystem::path folder_;
     uint64_t bytes_;
     Hooks hooks_;
+    SystemClock clock_;
     RoomTrend trend_;
+    bool is_low_ = false;
     std::mutex mutex_;
     std::condition_variable_any wake_;
     std::jthread thread_;  ///< last: it ends before what it uses

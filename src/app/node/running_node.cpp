@@ -12,6 +12,7 @@
 #include "app/folder/keys.h"
 #include "app/gateway/gateway.h"
 #include "app/node/api_settings.h"
+#include "app/node/monitor.h"
 #include "app/node/restored.h"
 #include "app/node/service_manager.h"
 #include "app/private/again.h"
@@ -26,6 +27,7 @@
 #include "storage/buffered_store.h"
 #include "storage/piece_folder.h"
 #include "storage/rocks_store.h"
+#include "storage/room.h"
 
 namespace holdfast::app {
 namespace {
@@ -98,7 +100,8 @@ RunningNode::RunningNode(Config config, Logger logger, chain::Genesis genesis, N
       genesis_(std::move(genesis)),
       keys_(keys),
       lock_(std::move(lock)),
-      self_(config_.id) {}
+      self_(config_.id),
+      chronicle_(std::make_shared<api::Chronicle>()) {}
 
 void RunningNode::become_observer(Observer observer) {
     logger_.warn("app",
@@ -188,6 +191,7 @@ Status RunningNode::open_storage() {
         pieces_ = TRY(storage::open_piece_folder(archive_folder(data)));
     }
 
+    monitor_ = std::make_unique<Monitor>(config_, *chronicle_, clock_, logger_);
     core_ = std::make_unique<CoreLoop>(clock_,
                                        CoreLoop::Limits{.messages_max = config_.queues.messages_max,
                                                         .calls_max = config_.queues.calls_max,
@@ -202,7 +206,8 @@ Status RunningNode::open_storage() {
                 core_->run(env::Lane::verify, [] {}, std::move(call));
             });
     }
-    adapter_ = std::make_unique<NodeAdapter>(genesis_, config_, *store_, *core_, logger_);
+    adapter_ = std::make_unique<NodeAdapter>(genesis_, config_, *store_, *core_,
+                                             chronicle_->receipts(), logger_);
     adapter_->backups().set_folder(store_folder(data));
     adapter_->set_on_turn([this](const chain::Continuations& all, journal::Birth birth) {
         if (turn_) return;
@@ -266,6 +271,7 @@ Status RunningNode::open_network() {
             fmt::format("with proof of work, the id follows from the transport key: it must be {}",
                         number));
     const auto received = [this](NodeId from, Buffer message) {
+        if (monitor_->take_message(from, *message)) return;
         const Worth worth = node::can_be_missed(*message) ? Worth::less : Worth::usual;
         core_->post(
             Source::message,
@@ -333,8 +339,9 @@ void RunningNode::on_link_changed(NodeId peer, bool connected) {
 }
 
 // On the thread that watches the disk.
-void RunningNode::on_room(const node::DiskRoom& room) {
+void RunningNode::on_room(const node::DiskRoom& room, bool is_low) {
     adapter_->set_room(room);
+    monitor_->set_disk_low(is_low);
     if (!room.full_in_seconds || *room.full_in_seconds >= disk_soon_full_seconds ||
         !room_gate_.pass(clock_.now()))
         return;
@@ -425,6 +432,8 @@ Status RunningNode::open_api() {
     log_follower_.emplace(*log_places_, [this] { return adapter_->reader(); }, logger_);
     settings.log_places = &*log_places_;
     settings.sources = &sources_.emplace(config_.path(config_.data) / "contracts");
+    settings.chronicle = chronicle_;
+    offer_lab(genesis_);
     if (certificate_) settings.tls = certificate_->tls();
     server_ = TRY(api::Server::start(settings, *adapter_, logger_));
     links_ = TRY(start_links(config_, genesis_, adapter_->own_ledger(), logger_));
@@ -437,17 +446,32 @@ std::optional<Error> RunningNode::run() {
     std::optional<RoomWatch> watch(
         std::in_place, config_.path(config_.data), room_bytes(),
         RoomWatch::Hooks{.full = [this](const Error& full) { stop_for(full); },
-                         .room = [this](const auto& room) { on_room(room); }});
+                         .room = [this](const auto& room, bool is_low) { on_room(room, is_low); }});
+    monitor_->start({.backend = *adapter_,
+                     .transport = *network_,
+                     .lanes = *core_,
+                     .connected = connected_,
+                     .status = [this] { return adapter_->status_now(); },
+                     .api_port = api_port()});
     core_->loop({.on_tick =
                      [this] {
                          node_->on_tick();
                          report_phase();
                          report_load();
+                         if (!reason_) monitor_->on_tick();
                      },
                  .on_idle = [this] { node_->on_idle(); },
-                 .deadline = [this] { return node_->deadline(); },
+                 .deadline =
+                     [this] {
+                         return std::min(node_->deadline().value_or(Instant::max()),
+                                         monitor_->deadline());
+                     },
                  .flush = [this] { network_->flush(); }});
     watch.reset();
+    monitor_->leave(!reason_ ? (turn_ ? node::Leaving::no : node::Leaving::asked)
+                    : reason_->code == storage::errc::no_space ? node::Leaving::disk_full
+                                                               : node::Leaving::failed);
+    network_->flush();
     gateway_.reset();
     server_->stop();
     log_follower_.reset();
@@ -458,6 +482,7 @@ std::optional<Error> RunningNode::run() {
     node::note_ending(*store_, node_->journal_ending());
     // A clean end makes the next start quick: nothing has to be executed again.
     store_->flush();
+    monitor_->write_rest();
     return reason_;
 }
 

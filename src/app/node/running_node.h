@@ -44,6 +44,7 @@ using EngineMaker = std::function<Result<node::EngineFactory>(const chain::Genes
 
 struct Observer;
 class Gateway;
+class Monitor;
 
 class RunningNode {
   public:
@@ -86,7 +87,7 @@ class RunningNode {
     /// Disk space that must stay free: for what the node has in memory, and for the next start.
     [[nodiscard]] uint64_t room_bytes() const { return 2 * config_.store.write_buffer_bytes; }
     void on_link_changed(NodeId peer, bool connected);
-    void on_room(const node::DiskRoom& room);
+    void on_room(const node::DiskRoom& room, bool is_low);
     /// The ledger has other keys for this node.
     void take_keys(const chain::Member& self);
     void use_keys(const Result<NodeKeys>& keys, const chain::Member& self);
@@ -112,6 +113,8 @@ class RunningNode {
     Instant report_phase_at_;
     std::optional<node::Phase> told_;
 
+    std::shared_ptr<api::Chronicle> chronicle_;
+    std::unique_ptr<Monitor> monitor_;
     std::unique_ptr<env::StateStore> store_;
     std::unique_ptr<env::ByteDevice> device_;
     std::unique_ptr<env::PieceStore> pieces_;  ///< of the archive; null: this node keeps none

@@ -1,0 +1,92 @@
+// All of it is in memory. The program around the node writes samples and events to files.
+#include "api/chronicle.h"
+
+namespace holdfast::api {
+
+void Chronicle::add(const console::Sample& sample) {
+    const std::scoped_lock lock(mutex_);
+    if (samples_.size() == console::samples_max) samples_.pop_front();
+    samples_.push_back(sample);
+}
+
+void Chronicle::close(WallMillis until_ms) {
+    const std::scoped_lock lock(mutex_);
+    until_ms_ = until_ms;
+    steps_.clear();
+}
+
+console::Event Chronicle::add(console::Event event) {
+    const std::scoped_lock lock(mutex_);
+    if (event.number == 0) event.number = events_.empty() ? 1 : events_.back().number + 1;
+    if (events_.size() == console::events_max) events_.pop_front();
+    events_.push_back(event);
+    return event;
+}
+
+void Chronicle::hear(NodeId from, node::Vitals vitals, WallMillis now_ms) {
+    const std::scoped_lock lock(mutex_);
+    if (heard_.size() < peers_max || heard_.contains(from))
+        heard_[from] = {.id = from, .vitals = std::move(vitals), .heard_ms = now_ms};
+}
+
+void Chronicle::forget_peers(const std::function<bool(NodeId)>& is_gone) {
+    const std::scoped_lock lock(mutex_);
+    std::erase_if(heard_, [&](const auto& one) { return is_gone(one.first); });
+}
+
+void Chronicle::set_lies(std::map<NodeId, uint64_t> lies) {
+    const std::scoped_lock lock(mutex_);
+    lies_ = std::move(lies);
+}
+
+std::vector<console::Sample> Chronicle::history(const console::Steps& steps) const {
+    const std::scoped_lock lock(mutex_);
+    return console::in_steps(samples_, steps);
+}
+
+std::vector<console::Event> Chronicle::events_after(uint64_t number) const {
+    const std::scoped_lock lock(mutex_);
+    return {std::ranges::upper_bound(events_, number, {}, &console::Event::number), events_.end()};
+}
+
+std::vector<console::Contact> Chronicle::contacts() const {
+    const std::scoped_lock lock(mutex_);
+    std::vector<console::Contact> all;
+    all.reserve(heard_.size());
+    for (const auto& [id, contact] : heard_) all.push_back(contact);
+    return all;
+}
+
+std::map<NodeId, uint64_t> Chronicle::lies() const {
+    const std::scoped_lock lock(mutex_);
+    return lies_;
+}
+
+console::Past Chronicle::past(const console::PlotRange& range) {
+    const std::scoped_lock lock(mutex_);
+    std::vector<console::Sample>& steps = steps_[range.name];
+    if (steps.empty()) steps = console::in_steps(samples_, range.steps(until_ms_));
+    const auto shown = static_cast<ptrdiff_t>(
+        std::min(events_.size(), console::events_shown + console::events_folded));
+    return {.until_ms = until_ms_,
+            .steps = steps,
+            .events = {events_.end() - shown, events_.end()},
+            .lies = lies_};
+}
+
+std::optional<console::HealthPage> Chronicle::recent_page(const std::string& variant) const {
+    const std::scoped_lock lock(mutex_);
+    const auto found = pages_.find(variant);
+    if (found == pages_.end() || Clock::now() - found->second.first > page_age_max)
+        return std::nullopt;
+    return found->second.second;
+}
+
+void Chronicle::keep_page(std::string variant, console::HealthPage page) {
+    const std::scoped_lock lock(mutex_);
+    const auto now = Clock::now();
+    std::erase_if(pages_, [now](const auto& one) { return now - one.second.first > page_age_max; });
+    if (pages_.size() < pages_max) pages_[std::move(variant)] = {now, std::move(page)};
+}
+
+}  // namespace holdfast::api

@@ -1,0 +1,60 @@
+// What a running node has seen, for its operator. No decision depends on it.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <mutex>
+
+#include "api/receipt_times.h"
+#include "console/page.h"
+#include "console/plots.h"
+
+namespace holdfast::api {
+
+/// Thread-safe, except for `receipts`.
+class Chronicle {
+  public:
+    /// The peers whose vitals are kept: all members, and as many nodes without a seat.
+    static constexpr size_t peers_max = 2 * chain::members_max;
+
+    [[nodiscard]] ReceiptTimes& receipts() { return receipts_; }
+
+    void add(const console::Sample& sample);
+    /// No sample before this time will follow.
+    void close(WallMillis until_ms);
+    /// Gives it the next number, unless it has one, and returns it.
+    console::Event add(console::Event event);
+    void hear(NodeId from, node::Vitals vitals, WallMillis now_ms);
+    void forget_peers(const std::function<bool(NodeId)>& is_gone);
+    void set_lies(std::map<NodeId, uint64_t> lies);
+
+    [[nodiscard]] std::vector<console::Sample> history(const console::Steps& steps) const;
+    /// Those with a higher number, the oldest first.
+    [[nodiscard]] std::vector<console::Event> events_after(uint64_t number) const;
+    /// By ascending id, and without the errors of connections.
+    [[nodiscard]] std::vector<console::Contact> contacts() const;
+    [[nodiscard]] std::map<NodeId, uint64_t> lies() const;
+    [[nodiscard]] console::Past past(const console::PlotRange& range);
+
+    /// Many open pages ask for the same, so a page is used again for a moment. `variant`: all that
+    /// it depends on in the request.
+    [[nodiscard]] std::optional<console::HealthPage> recent_page(const std::string& variant) const;
+    void keep_page(std::string variant, console::HealthPage page);
+
+  private:
+    using Clock = std::chrono::steady_clock;
+    static constexpr Duration page_age_max = 500ms;
+    static constexpr size_t pages_max = 32;
+
+    ReceiptTimes receipts_;
+    mutable std::mutex mutex_;
+    std::deque<console::Sample> samples_;
+    WallMillis until_ms_ = 0;
+    std::map<std::string_view, std::vector<console::Sample>> steps_;  ///< by range, until `close`
+    std::deque<console::Event> events_;
+    std::map<NodeId, console::Contact> heard_;
+    std::map<NodeId, uint64_t> lies_;
+    std::map<std::string, std::pair<Clock::time_point, console::HealthPage>> pages_;
+};
+
+}  // namespace holdfast::api

@@ -1,0 +1,210 @@
+// Files are written on the bulk lane, so a slow disk delays no vote.
+#include "app/node/monitor.h"
+
+#include "api/overview_methods.h"
+
+namespace holdfast::app {
+namespace {
+
+constexpr Duration look_interval = 1s, first_look_after = 200ms;
+/// A program that does not know vitals counts each as a refused message. So a peer that sends none
+/// gets them only when it connects, and then rarely.
+constexpr Duration greeting_interval = 10min;
+constexpr uint64_t answered_within_ms = 30'000;
+/// While the disk hangs, further records are kept only in memory.
+constexpr size_t unwritten_max = 1024;
+
+template <class Narrow>
+Narrow at_most(uint64_t value) {
+    return static_cast<Narrow>(std::min<uint64_t>(value, std::numeric_limits<Narrow>::max()));
+}
+
+std::string whole_path(const std::filesystem::path& path) {
+    std::error_code error;
+    const auto whole = std::filesystem::absolute(path, error);
+    return error ? "" : whole.lexically_normal().string();
+}
+
+}  // namespace
+
+Monitor::Monitor(const Config& config, api::Chronicle& chronicle, const env::Clock& clock,
+                 Logger logger)
+    : config_(config),
+      chronicle_(chronicle),
+      clock_(clock),
+      logger_(std::move(logger)),
+      config_file_(whole_path(config.path(config.file_name))),
+      data_folder_(whole_path(config.path(config.data))),
+      samples_file_(config.path(config.data) / "history" / "samples",
+                    encoded(console::Sample{}).size(), console::samples_max),
+      events_file_(config.path(config.data) / "history" / "events",
+                   encoded(console::Event{}).size(), console::events_max) {
+    for (const Bytes& record : samples_file_.read())
+        if (const auto sample = decoded<console::Sample>(record)) chronicle_.add(*sample);
+    for (const Bytes& record : events_file_.read())
+        if (const auto event = decoded<console::Event>(record)) chronicle_.add(*event);
+    close_sample(clock_.wall_millis());
+}
+
+bool Monitor::take_message(NodeId from, ByteView message) {
+    auto vitals = node::decode_vitals(message);
+    if (!vitals) return false;
+    chronicle_.hear(from, std::move(*vitals), clock_.wall_millis());
+    return true;
+}
+
+void Monitor::start(Parts parts) {
+    parts_.emplace(std::move(parts));
+    looked_at_ = clock_.now();
+    look_at_ = looked_at_ + first_look_after;
+    note({.time_ms = clock_.wall_millis(),
+          .what = console::Happening::node_started,
+          .args = {parts_->backend.reader().head().value}});
+    write_later(true);
+}
+
+void Monitor::on_tick() {
+    if (clock_.now() < look_at_) return;
+    look_at_ = clock_.now() + look_interval;
+    const node::NodeStatus status = parts_->status();
+    const bool is_halted = status.state == node::NodeState::stopped;
+    if (is_halted && !std::exchange(has_failed_, true))
+        note({.time_ms = status.clock_ms,
+              .what = console::Happening::node_failed,
+              .args = {status.head.value}});
+    chronicle_.forget_peers([&](NodeId id) {
+        return status.members.find(id) == nullptr && !parts_->connected.contains(id);
+    });
+    report(status, is_halted ? node::Leaving::failed : node::Leaving::no);
+    const auto contacts = chronicle_.contacts();
+    for (const console::Event& event : finder_.look(status, contacts, chronicle_.lies()))
+        note(event);
+    measure(status, contacts);
+    const bool is_over =
+        status.clock_ms / console::sample_ms != sample_.time_ms / console::sample_ms;
+    if (is_over) close_sample(status.clock_ms);
+    if (is_over || !unwritten_.events.empty()) write_later(is_over);
+}
+
+void Monitor::leave(node::Leaving why) {
+    const node::NodeStatus status = parts_->status();
+    measure(status, chronicle_.contacts());
+    close_sample(status.clock_ms);
+    if (why == node::Leaving::no) return;
+    report(status, why);
+    note({.time_ms = status.clock_ms,
+          .what = why == node::Leaving::asked       ? console::Happening::node_stopped
+                  : why == node::Leaving::disk_full ? console::Happening::node_disk_full
+                                                    : console::Happening::node_failed,
+          .args = {status.head.value}});
+}
+
+std::string Monitor::api_url(const node::NodeStatus& status) const {
+    if (!config_.api.console || config_.listen.api.empty()) return {};
+    if (!config_.api.public_url.empty()) return config_.api.public_url;
+    auto place = parse_endpoint(config_.listen.api);
+    if (place && (place->host == "0.0.0.0" || place->host == "::")) {
+        const chain::Member* self = status.members.find(status.self);
+        place = parse_endpoint(self == nullptr ? "" : self->endpoint);
+    }
+    if (!place) return {};
+    return fmt::format("{}://{}:{}", config_.tls.certificate.empty() ? "http" : "https",
+                       place->host.contains(':') ? "[" + place->host + "]" : place->host,
+                       parts_->api_port);
+}
+
+void Monitor::report(const node::NodeStatus& status, node::Leaving leaving) {
+    node::Vitals vitals{
+        .head = status.head,
+        .is_catching_up = status.state == node::NodeState::syncing,
+        .disk_free_bytes = status.room ? std::optional(status.room->free_bytes) : std::nullopt,
+        .is_disk_low = is_disk_low_ || leaving == node::Leaving::disk_full,
+        .clock_ahead_ms = status.clock_ahead_ms,
+        .leaving = leaving,
+        .api = api_url(status),
+        .config = config_file_,
+        .data = data_folder_};
+    const Buffer message = node::encode_vitals(vitals);
+    chronicle_.hear(status.self, std::move(vitals), status.clock_ms);
+    // With proof of work any node may connect, and a private ledger has no connections.
+    const chain::EngineKind engine = parts_->backend.genesis().engine;
+    if (engine == chain::EngineKind::pow || engine == chain::EngineKind::hosted) return;
+
+    if (clock_.now() >= greet_again_at_) {
+        greet_again_at_ = clock_.now() + greeting_interval;
+        greeted_.clear();
+    }
+    for (const console::Contact& peer : chronicle_.contacts())
+        if (peer.heard_ms + answered_within_ms >= status.clock_ms) greeted_.erase(peer.id);
+    for (const NodeId id : parts_->connected)
+        if (!greeted_.contains(id)) parts_->transport.send(id, env::Priority::bulk, message);
+    greeted_ = parts_->connected;
+}
+
+void Monitor::measure(const node::NodeStatus& status, std::span<const console::Contact> contacts) {
+    constexpr uint64_t megabyte = 1'000'000;
+    const uint64_t free_bytes = status.room ? status.room->free_bytes : 0;
+    uint64_t least_bytes = free_bytes;
+    for (const console::Contact& peer : contacts)
+        if (parts_->connected.contains(peer.id) && status.members.find(peer.id) != nullptr)
+            least_bytes = std::min(least_bytes, peer.vitals->disk_free_bytes.value_or(least_bytes));
+    const Instant before = std::exchange(looked_at_, clock_.now());
+    const uint64_t executed = status.counters.transactions_executed;
+    const bool is_any_away = status.phase != node::Phase::starting && !status.missing.empty();
+    sample_.add(
+        {.ran_ms = std::max<uint64_t>(static_cast<uint64_t>((looked_at_ - before) / 1ms), 1),
+         .head = status.head,
+         .transactions = executed - std::exchange(executed_, executed),
+         .waiting = at_most<uint32_t>(status.pending_transactions),
+         .disk_free_mb = at_most<uint32_t>(free_bytes / megabyte),
+         .members_disk_free_mb = at_most<uint32_t>(least_bytes / megabyte),
+         .members_away = at_most<uint16_t>(is_any_away ? status.missing.size() : 0),
+         .away = is_any_away ? status.missing.front().id : NodeId{},
+         .lacked_quorum = !status.has_quorum});
+}
+
+void Monitor::close_sample(WallMillis next_ms) {
+    if (sample_.ran_ms != 0) {
+        const auto receipts = chronicle_.receipts().take();
+        sample_.receipts = receipts.count;
+        sample_.median_us = at_most<uint32_t>(receipts.median_us);
+        sample_.slowest_us = at_most<uint32_t>(receipts.slowest_us);
+        chronicle_.add(sample_);
+        if (unwritten_.samples.size() < unwritten_max)
+            unwritten_.samples.push_back(encoded(sample_));
+    }
+    sample_ = {.time_ms = next_ms - next_ms % console::sample_ms};
+    chronicle_.close(sample_.time_ms);
+}
+
+void Monitor::note(const console::Event& event) {
+    const console::Event numbered = chronicle_.add(event);
+    if (unwritten_.events.size() < unwritten_max) unwritten_.events.push_back(encoded(numbered));
+}
+
+void Monitor::write_later(bool counts_lies) {
+    if (std::exchange(is_writing_, true)) return;
+    parts_->lanes.run(
+        env::Lane::bulk,
+        [this, counts_lies, records = std::exchange(unwritten_, {})] {
+            write(records);
+            const chain::Genesis& genesis = parts_->backend.genesis();
+            if (counts_lies && genesis.engine == chain::EngineKind::bft)
+                chronicle_.set_lies(api::proven_lies(parts_->backend.reader(), genesis));
+        },
+        [this] { is_writing_ = false; });
+}
+
+void Monitor::write_rest() {
+    write(std::exchange(unwritten_, {}));
+}
+
+void Monitor::write(const Unwritten& records) {
+    for (const Status& written :
+         {samples_file_.append(records.samples), events_file_.append(records.events)})
+        if (!written && !std::exchange(is_warned_, true))
+            logger_.warn("app", "the console's history will not survive a restart: {}",
+                         written.error().detail);
+}
+
+}  // namespace holdfast::app

@@ -1,0 +1,76 @@
+// Looks at a running node once a second, for the console: it takes samples, finds events, keeps
+// both in the folder `history`, and exchanges vitals with the peers. It never stops or delays the
+// node.
+#pragma once
+
+#include <atomic>
+#include <set>
+
+#include "api/chronicle.h"
+#include "app/folder/config.h"
+#include "app/node/core_loop.h"
+#include "app/node/ring_file.h"
+
+namespace holdfast::app {
+
+class Monitor {
+  public:
+    /// Reads what earlier runs have kept.
+    Monitor(const Config& config, api::Chronicle& chronicle, const env::Clock& clock,
+            Logger logger);
+
+    /// From any thread. False: the message is not for the monitor.
+    bool take_message(NodeId from, ByteView message);
+    /// From any thread.
+    void set_disk_low(bool is_low) { is_disk_low_ = is_low; }
+
+    // The others are for the core thread.
+    struct Parts {
+        api::Backend& backend;
+        env::Transport& transport;
+        env::Lanes& lanes;
+        const std::set<NodeId>& connected;
+        std::function<node::NodeStatus()> status;
+        uint16_t api_port = 0;
+    };
+    void start(Parts parts);
+    void on_tick();
+    [[nodiscard]] Instant deadline() const { return look_at_; }
+    /// Reports to the peers why the node ends. `Leaving::no`: it starts again at once.
+    void leave(node::Leaving why);
+    /// Call it after the lanes have stopped.
+    void write_rest();
+
+  private:
+    struct Unwritten {
+        std::vector<Bytes> samples, events;
+    };
+    [[nodiscard]] std::string api_url(const node::NodeStatus& status) const;
+    void report(const node::NodeStatus& status, node::Leaving leaving);
+    void measure(const node::NodeStatus& status, std::span<const console::Contact> contacts);
+    void close_sample(WallMillis next_ms);
+    void note(const console::Event& event);
+    void write_later(bool counts_lies);
+    void write(const Unwritten& records);
+
+    const Config& config_;
+    api::Chronicle& chronicle_;
+    const env::Clock& clock_;
+    Logger logger_;
+    std::string config_file_, data_folder_;
+    std::optional<Parts> parts_;
+    std::atomic<bool> is_disk_low_ = false;
+    Instant look_at_, looked_at_, greet_again_at_;
+    std::set<NodeId> greeted_;
+    console::EventFinder finder_;
+    bool has_failed_ = false;
+    console::Sample sample_;
+    uint64_t executed_ = 0;
+    Unwritten unwritten_;
+    bool is_writing_ = false;
+    // Only for the job that writes.
+    RingFile samples_file_, events_file_;
+    bool is_warned_ = false;
+};
+
+}  // namespace holdfast::app
