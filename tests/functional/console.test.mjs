@@ -1,62 +1,45 @@
-// The page at /console, as an operator meets it: on a good day, when members are down, without
-// JavaScript, and when the node that serves it dies.
+// The page at /console, as an operator meets it: on a good day, when members are down, and
+// without JavaScript. The longer journeys are in the folder console.
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { holdfast_ok } from "./lib/binary.mjs";
 import { Browser, check_page, screens } from "./lib/browser.mjs";
-import { Cluster } from "./lib/cluster.mjs";
-
-const seen_within = 3_000;
+import { Cluster, few } from "./lib/cluster.mjs";
+import { console_of, Pages, titles } from "./lib/health_page.mjs";
 
 it("the console says how the ledger is, and what to do", async (t) => {
-    const cluster = await Cluster.create(t, { nodes: 3 });
+    const cluster = await Cluster.create(t, { nodes: few });
     const [one, two, three] = cluster.nodes;
     const browser = await Browser.start(t);
-    const home = (node) => `http://127.0.0.1:${node.rpc_port}/`;
-    const pages = {};
-    for (const [name, screen] of Object.entries(screens))
-        pages[name] = await browser.open(home(one), screen, { expected: /ERR_CONNECTION_REFUSED/ });
-    const says = async (texts, name, within = seen_within) => {
-        for (const [screen, page] of Object.entries(pages)) {
-            await page.getByRole("heading", { name: texts[screen] }).waitFor({ timeout: within });
-            await check_page(page, `${name}-${screen}`);
-        }
-    };
-    const well = { desk: "The ledger is well.", phone: "账本运行正常。" };
-    await says(well, "well", 20_000);
+    const pages = await Pages.open(browser, `http://127.0.0.1:${one.rpc_port}/`);
+    await pages.say(titles.well);
 
     await three.kill();
-    await says(
-        { desk: "The ledger keeps working without member 3.", phone: "成员 3 失联，账本继续运行。" },
-        "weakened",
-    );
-    const command = pages.desk.locator("code").first();
-    assert.equal(await command.textContent(), `holdfast node --config ${three.config}`);
+    await pages.say(titles.without(3), "weakened");
+    const command = await pages.command("start");
+    assert.equal(command, `holdfast node --config ${three.config}`);
     await pages.desk.getByRole("button", { name: "Copy" }).first().click();
-    assert.equal(await pages.desk.evaluate("`${getSelection()}`"), await command.textContent());
+    assert.equal(await pages.desk.evaluate("`${getSelection()}`"), command);
+    const { verdict, members, advice } = await one.rpc.call("holdfast_overview");
+    assert.equal(verdict, "weakened");
+    assert.deepEqual(advice[0], { code: "start", args: { members: [3] }, command });
+    assert.deepEqual([members[2].state, members[2].cause], ["away", "no_program"]);
+    assert.equal(members[1].api, `http://127.0.0.1:${two.rpc_port}`);
+    assert.ok(members[1].head > 0 && members[1].diskFreeBytes > 0);
 
     await two.kill();
-    const stands = {
-        desk: "Node 1 cannot accept transactions.",
-        phone: "节点 1 目前无法接受交易。",
-    };
-    await says(stands, "standstill", 20_000);
-    const plain = await browser.open(home(one), screens.desk, { javaScriptEnabled: false });
-    await plain.getByRole("heading", { name: stands.desk }).waitFor({ timeout: seen_within });
-    assert.match(await plain.locator("main").textContent(), /recover plan --config \S+ --lost 2,3/);
+    await pages.say(titles.stopped, "standstill");
+    await pages.each(async (page) => {
+        const { y, height } = await page.locator("code").first().boundingBox();
+        assert.ok(y + height <= page.viewportSize().height, "a command is on the first screen");
+    });
+    const plain = await Pages.open(browser, console_of(one), { javaScriptEnabled: false });
+    await plain.say(titles.stopped);
+    assert.match(await plain.command("recover"), /recover plan --config \S+ --lost 2,3/);
 
     await Promise.all([two.start(), three.start()]);
-    await says(well, "well-again", 20_000);
-
-    await one.kill();
-    const other = pages.desk.getByRole("link", { name: "Continue at node 2" });
-    await other.waitFor({ timeout: 2 * seen_within });
-    await check_page(pages.desk, "lost-desk");
-    await other.click();
-    await pages.desk
-        .getByRole("heading", { name: "The ledger keeps working without member 1." })
-        .waitFor({ timeout: 20_000 });
-    assert.equal(new URL(pages.desk.url()).port, `${two.rpc_port}`);
+    await pages.say(titles.well, "well");
+    await pages.desk.getByText("Member 3 is back.").first().waitFor();
 });
 
 it("the console finds blocks, transactions and accounts, and says what they are", async (t) => {

@@ -1,0 +1,134 @@
+// Who sees what: strangers, readers with a pass or a wallet, and the operator.
+import assert from "node:assert/strict";
+import path from "node:path";
+import { it } from "node:test";
+import { getBytes, Wallet } from "ethers";
+import { holdfast, holdfast_ok } from "../lib/binary.mjs";
+import { Browser } from "../lib/browser.mjs";
+import { Cluster, few } from "../lib/cluster.mjs";
+import { console_of, Pages, titles, unauthorized, unreachable } from "../lib/health_page.mjs";
+import { until } from "../lib/wait.mjs";
+
+const expected = new RegExp(`${unauthorized.source}|${unreachable.source}`);
+const status_of = async (url, options) => (await fetch(url, options)).status;
+
+async function ledger_for(t, reader) {
+    const alloc = [[reader.address, 10]];
+    const cluster = await Cluster.create(t, { nodes: few, alloc, start: false });
+    const rights = await holdfast_ok(["rights", "alloc", reader.address]);
+    Object.assign(cluster.genesis.alloc, JSON.parse(rights));
+    await cluster.found_again();
+    await cluster.start();
+    const by = ["--rpc", `127.0.0.1:${cluster.node(1).operator_port}`, "--key", reader.privateKey];
+    await holdfast_ok(["rights", "grant", reader.address, "reader", ...by]);
+    await holdfast_ok(["rights", "demand", "reader", ...by]);
+    return { cluster, pass: (await holdfast_ok(["pass", ...by])).trim() };
+}
+
+/** As a wallet in the browser offers itself. [EIP-1193] */
+async function install_wallet(page, wallet) {
+    await page.exposeFunction("ask_wallet", ({ method, params }) =>
+        method === "personal_sign" ? wallet.signMessage(getBytes(params[0])) : [wallet.address],
+    );
+    await page.addInitScript("window.ethereum = { request: (call) => ask_wallet(call) }");
+}
+
+it("shows strangers how the node is, and readers all", async (t) => {
+    const reader = Wallet.createRandom();
+    const { cluster, pass } = await ledger_for(t, reader);
+    const [one, two] = cluster.nodes;
+    const browser = await Browser.start(t);
+    const pages = await Pages.open(browser, console_of(one), { expected });
+    const asked = [];
+    await pages.each((page) => page.on("request", (request) => asked.push(request.url())));
+    await cluster.node(3).kill();
+    await pages.say(titles.without(3), "stranger");
+    const overview = JSON.stringify(await one.rpc.call("holdfast_overview"));
+    for (const text of [overview, await pages.desk.content()])
+        assert.ok(!text.includes("127.0.0.1") && !text.includes(cluster.folder), text);
+    for (const method of ["holdfast_history", "holdfast_events"])
+        await assert.rejects(one.rpc.call(method), /pass/);
+    cluster.node(3).spawn();
+
+    await pages.each((page) => install_wallet(page, reader));
+    await pages.each((page) => page.locator("#stranger a").click());
+    await pages.each(async (page) => {
+        await page.locator("form.pass input").first().fill("1.23");
+        await page.keyboard.press("Enter");
+        await page.locator("#pass-said:not(:empty)").waitFor();
+    });
+    await pages.check("pass");
+    await pages.each(async (page) => {
+        await page.locator("#wallet").click();
+        await page.locator("tbody tr").first().waitFor();
+        await page.locator("header nav a").first().click();
+        await page.locator("#plots").waitFor();
+    });
+
+    const linked = await Pages.open(browser, `http://127.0.0.1:${one.rpc_port}/#pass=${pass}`, {
+        expected,
+    });
+    await linked.each((page) => page.locator("#plots").waitFor());
+    assert.equal(linked.desk.url(), console_of(one));
+    assert.deepEqual(
+        asked.filter((url) => url.includes("pass=")),
+        [],
+    );
+    // The cookie opens pages, and nothing else.
+    const headers = { Cookie: `a=b; holdfast_pass=${pass}` };
+    assert.equal(await status_of(`${console_of(one)}/blocks`, { headers }), 200);
+    assert.equal(await status_of(`http://127.0.0.1:${one.rpc_port}/v1/chain`, { headers }), 401);
+
+    // The pass goes along to another node, here under another name.
+    await two.stop();
+    two.set_config("api", "public_url", `http://localhost:${two.rpc_port}`);
+    two.spawn();
+    await until("its new address", async () => {
+        const page = await fetch(console_of(one), { headers });
+        return page.headers.get("content-security-policy").includes("localhost");
+    });
+    await linked.each((page) => page.reload());
+    await one.kill();
+    await linked.each((page) => page.waitForURL(`http://localhost:${two.rpc_port}/**`));
+    await linked.each((page) => page.locator("#plots").waitFor());
+});
+
+it("lets the operator in with the link of `holdfast console`, and can be off", async (t) => {
+    const cluster = await Cluster.create(t, { nodes: 1, start: false });
+    const [node] = cluster.nodes;
+    await holdfast_ok(["key", "new", path.join(node.folder, "keys/token.key")]);
+    node.set_config("listen", "operator_token", "keys/token.key");
+    await cluster.start();
+    const door = `http://127.0.0.1:${node.operator_port}`;
+    const pages = await Pages.open(await Browser.start(t), `${door}/console`, { expected });
+    await pages.say({ en: "for the operator", zh: "仅供运维人员使用" }, "operator");
+    const link = (await holdfast_ok(["console", "--config", node.config])).trim();
+    await pages.each((page) => page.goto(link));
+    await pages.say(titles.well, "alone");
+    assert.equal(pages.desk.url(), `${door}/console`);
+
+    const key = new URL(link).hash.slice("#key=".length);
+    const headers = { Cookie: `holdfast_key=${key}`, Authorization: `Bearer ${key}` };
+    assert.equal(await status_of(`${door}/console`, { headers }), 200);
+    assert.equal(await status_of(`${door}/console`, { headers: { Cookie: "holdfast_key=" } }), 401);
+    for (const place of ["/", "/mine", "/v1/chain"])
+        assert.equal(await status_of(door + place, { headers }), 401, place);
+    const call = async (method, headers) => {
+        const body = JSON.stringify({ jsonrpc: "2.0", id: 1, method });
+        return (await fetch(door, { method: "POST", headers, body })).json();
+    };
+    assert.equal((await call("holdfast_members", headers)).result.members.length, 1);
+    assert.match((await call("holdfast_transferLeadership", headers)).error.message, /operator/);
+    const { error } = await call("holdfast_members", { Cookie: headers.Cookie });
+    assert.equal(error.code, "api.unauthorized");
+
+    await node.stop();
+    node.set_config("api", "console", false);
+    await node.start();
+    for (const place of ["", "/blocks", "/style.css"])
+        assert.equal(await status_of(console_of(node) + place), 404, place);
+    const root = await fetch(new URL("/", console_of(node)), { headers: { Accept: "text/html" } });
+    assert.equal((await root.json()).chainId, cluster.chain_id);
+    const refused = await holdfast(["console", "--config", node.config]);
+    assert.match(refused.error_out, /api\.console = true/);
+});
