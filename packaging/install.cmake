@@ -45,10 +45,13 @@ put(lib/systemd/system "${HOLDFAST_MADE}/holdfast.service" "${HOLDFAST_MADE}/hol
 file(GLOB plugin "${HOLDFAST_SOURCE}/packaging/hardhat/*.js")
 put(share/holdfast/hardhat ${plugin} "${HOLDFAST_SOURCE}/packaging/hardhat/package.json")
 
-put(share/doc/holdfast "${HOLDFAST_SOURCE}/README.md" "${HOLDFAST_SOURCE}/LICENSE")
+file(GLOB monitoring "${HOLDFAST_SOURCE}/packaging/monitoring/*")
+put(share/holdfast/monitoring ${monitoring})
+
+put(share/doc/holdfast "${HOLDFAST_SOURCE}/README.md" "${HOLDFAST_SOURCE}/LICENSE"
+    "${HOLDFAST_SOURCE}/packaging/copyright")
 file(GLOB pages "${HOLDFAST_SOURCE}/docs/*")
 put(share/doc/holdfast/docs ${pages})
 if(place STREQUAL "/usr")
     put(/etc/logrotate.d "${HOLDFAST_MADE}/logrotate/holdfast")
-    put(share/doc/holdfast "${HOLDFAST_SOURCE}/packaging/copyright")
 endif()

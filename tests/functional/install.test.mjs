@@ -92,6 +92,12 @@ describe("cmake --install", { skip: not_built }, () => {
         assert.match(named, /\/etc\/holdfast\/%i\/config\.toml$/m);
     });
 
+    it("has the alerts and dashboards, and the licences of bundled libraries", () => {
+        for (const file of ["alerts.yml", "prometheus.yml", "ledger.json", "node.json"])
+            assert.match(installed(`share/holdfast/monitoring/${file}`), /holdfast/);
+        assert.match(installed("share/doc/holdfast/copyright"), /@noble\/hashes/);
+    });
+
     it("DESTDIR is honoured", () => {
         const staged = path.join(scratch, "staged");
         const env = { ...process.env, DESTDIR: staged };

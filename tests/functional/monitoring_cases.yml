@@ -1,0 +1,76 @@
+# For `promtool test rules`: what the real faults of console/alerts.test.mjs do not show. These are
+# the true durations, two ledgers in one job, and short troubles that must wake no operator.
+rule_files: [../../packaging/monitoring/alerts.yml]
+evaluation_interval: 1m
+
+tests:
+  - name: a restart of a minute is silent, and a longer absence is not
+    interval: 1m
+    input_series:
+      - series: up{job="holdfast", ledger="main", instance="a"}
+        values: 1 0 0 1 1 0 0 0
+      - series: up{job="holdfast", ledger="main", instance="b"}
+        values: 1+0x7
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[1h])
+        eval_time: 6m
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 7m
+        exp_samples: [{labels: '{alertname="HoldfastNodeDown", instance="a"}', value: 1}]
+
+  - name: a healthy ledger does not hide one without a quorum, nor does an overloaded node
+    interval: 1m
+    input_series:
+      - {series: 'up{job="holdfast", ledger="main", instance="a"}', values: 1+0x5}
+      - {series: 'holdfast_quorum{job="holdfast", ledger="main", instance="a"}', values: 1+0x5}
+      - series: holdfast_engine_role{job="holdfast", ledger="main", instance="a", engine="raft"}
+        values: 1+0x5
+      - {series: 'holdfast_quorum{job="holdfast", ledger="side", instance="b"}', values: 0+0x5}
+      - series: holdfast_engine_role{job="holdfast", ledger="side", instance="b", engine="bft"}
+        values: 1+0x5
+      - {series: 'holdfast_quorum{job="holdfast", ledger="side", instance="c"}', values: 1+0x5}
+      - series: holdfast_engine_role{job="holdfast", ledger="side", instance="c", engine=""}
+        values: 1+0x5
+    promql_expr_test:
+      - expr: count by (alertname, ledger) (ALERTS{alertstate="firing"})
+        eval_time: 1m
+        exp_samples: [{labels: '{alertname="HoldfastNoQuorum", ledger="side"}', value: 1}]
+
+  - name: views of bft are no elections
+    interval: 1m
+    input_series:
+      - {series: 'up{job="holdfast", ledger="b"}', values: 1+0x20}
+      - {series: 'holdfast_quorum{job="holdfast", ledger="b"}', values: 1+0x20}
+      - {series: 'holdfast_engine_view{job="holdfast", ledger="b"}', values: 0+60x20}
+      - {series: 'holdfast_engine_role{job="holdfast", ledger="b", engine="bft"}', values: 1+0x20}
+    promql_expr_test:
+      - expr: ALERTS
+        eval_time: 20m
+
+  - name: a node that is cut off does not put the archive at risk
+    interval: 1m
+    input_series:
+      - {series: 'up{job="holdfast"}', values: 1+0x1}
+      - {series: 'holdfast_quorum{instance="a"}', values: 1+0x1}
+      - {series: 'holdfast_archive_at_risk{instance="a"}', values: 0 1}
+      - {series: 'holdfast_archive_out_of_reach{instance="a"}', values: 0+0x1}
+      - {series: 'holdfast_quorum{instance="b"}', values: 0+0x1}
+      - {series: 'holdfast_archive_at_risk{instance="b"}', values: 0+0x1}
+      - {series: 'holdfast_archive_out_of_reach{instance="b"}', values: 9+0x1}
+    promql_expr_test:
+      - expr: ALERTS
+        eval_time: 0m
+      - expr: count by (alertname) (ALERTS)
+        eval_time: 1m
+        exp_samples: [{labels: '{alertname="HoldfastArchiveAtRisk"}', value: 1}]
+
+  - name: a disk that is full in a month is silent
+    interval: 1m
+    input_series:
+      - {series: 'up{job="holdfast"}', values: 1+0x10}
+      - {series: 'holdfast_disk_full_in_seconds{instance="a"}', values: 2592000+0x10}
+      - {series: 'holdfast_disk_full_in_seconds{instance="b"}', values: 259200+0x10}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples: [{labels: '{alertname="HoldfastDiskFillsUp", instance="b"}', value: 1}]
