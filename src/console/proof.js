@@ -36,12 +36,13 @@ function say(key, ...values) {
     return text.replace(/\{(\d)\}/g, (_, index) => `${values[index]}`);
 }
 
-/** @param {string} hex */
-const short = (hex) => `${hex.slice(0, 8)}…${hex.slice(-4)}`;
+/** No line ends inside it. @param {string} hex */
+const short = (hex) => `${hex.slice(0, 8)}…\u2060${hex.slice(-4)}`;
 /** @param {bigint | number} number */
 const grouped = (number) => number.toLocaleString("en");
 /** @param {bigint[]} ids */
-const listed = (ids) => new Intl.ListFormat(document.documentElement.lang).format(ids.map(String));
+const listed = (ids) =>
+    ids.length > 1 ? say("list", ids.slice(0, -1).join(say("list.next")), ids.at(-1)) : `${ids}`;
 /** @param {bigint} wei */
 const ether = (wei) =>
     grouped(wei / 10n ** 18n) + `.${`${wei % 10n ** 18n}`.padStart(18, "0")}`.replace(/\.?0+$/, "");
