@@ -9,6 +9,7 @@
 #include "app/client/https_caller.h"
 #include "app/client/version.h"
 #include "app/commands/commands.h"
+#include "app/commands/console_command.h"
 #include "app/commands/contract_command.h"
 #include "app/commands/help_text.h"
 #include "app/commands/repeated_options.h"
@@ -49,6 +50,7 @@ int run(int argc, char** argv) {
     holdfast::app::add_verify_command(app, chosen);
     holdfast::app::add_proof_command(app, chosen);
     holdfast::app::add_verify_proof_command(app, chosen);
+    holdfast::app::add_console_command(app, chosen);
     holdfast::app::add_doctor_command(app, chosen);
     holdfast::app::add_config_command(app, chosen);
     holdfast::app::add_key_command(app, chosen);

@@ -69,7 +69,7 @@ std::string steps_line(std::string_view steps) {
 }
 
 bool has_proofs(const Context& context) {
-    return context.is_node && !context.reader.is_pow();
+    return context.is_node;
 }
 
 bool is_settled(const Context& context, Height height) {

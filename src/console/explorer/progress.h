@@ -16,7 +16,7 @@ std::string steps_line(std::string_view steps);
 
 /// Nothing about the block will change any more.
 bool is_settled(const Context& context, Height height);
-/// Whether the ledger has certificates, and so proofs.
+/// Only the ledger of a node has them: by certificates, or by work.
 bool has_proofs(const Context& context);
 /// "member 2", or the account that mined it. Empty: the header does not say.
 std::string proposer(const Context& context, const chain::Header& header);
