@@ -41,27 +41,34 @@ void fill_own_address(Bytes& compiled, ByteView code) {
         std::ranges::copy(code.subspan(1, size), compiled.begin() + 1);
 }
 
-/// The hash of the metadata changes with each comment. A contract that creates others has theirs in
-/// the middle of its code. Only a hash within the compiler's whole frame counts. Frames are
-/// searched in `original`: the creator of the contract chose the bytes that were filled in since.
+/// The hash of the metadata changes with each comment. Only the frame at the end of the code is
+/// known to be no instructions and no constants. `original`: as the compiler wrote it.
 void fill_metadata(ByteView original, Bytes& compiled, ByteView code) {
-    struct Frame {
-        std::string_view before;
+    struct Key {
+        std::string_view text;  ///< in CBOR, with the length of the hash
         size_t hash_bytes;
     };
-    static constexpr std::array frames{Frame{"\144ipfs\x58\x22", 34},
-                                       Frame{"\145bzzr1\x58\x20", 32},
-                                       Frame{"\145bzzr0\x58\x20", 32}};
-    constexpr std::string_view after = "\144solc";
-    const std::string_view text = text_of(original);
-    for (const Frame& frame : frames)
-        for (size_t at = text.find(frame.before); at != std::string_view::npos;
-             at = text.find(frame.before, at + 1)) {
-            const size_t start = at + frame.before.size(), end = start + frame.hash_bytes;
-            if (end <= text.size() && text.substr(end).starts_with(after))
-                std::ranges::copy(code.subspan(start, frame.hash_bytes),
-                                  std::span(compiled).subspan(start).begin());
-        }
+    static constexpr std::array keys{Key{"\144ipfs\x58\x22", 34}, Key{"\145bzzr1\x58\x20", 32},
+                                     Key{"\145bzzr0\x58\x20", 32}};
+    if (original.size() < 2) return;
+    const size_t end = original.size() - 2, length = size_t{original[end]} << 8 | original[end + 1];
+    if (length == 0 || length > end) return;
+    const size_t first_key = end - length + 1;
+    for (const Key& key : keys) {
+        const size_t start = first_key + key.text.size();
+        if (start + key.hash_bytes <= end &&
+            text_of(original).substr(first_key).starts_with(key.text))
+            std::ranges::copy(code.subspan(start, key.hash_bytes),
+                              std::span(compiled).subspan(start).begin());
+    }
+}
+
+/// Otherwise the code ends with bytes that the source chose.
+bool ends_with_metadata(const json::value& contract) {
+    const json::value metadata = parse_json(text_at(contract, "metadata"));
+    const json::value& settings = object_at(object_at(metadata, "settings"), "metadata");
+    const json::value* is_appended = field_at(settings, "appendCBOR");
+    return is_appended == nullptr || *is_appended == true;
 }
 
 /// Libraries that are not linked yet are 40 characters between underscores.
@@ -94,7 +101,7 @@ std::optional<Verified> compare(const json::value& contract, ByteView code) {
         }
     fill_own_address(*compiled, code);
     found.is_exact = equal(*compiled, code);
-    fill_metadata(original, *compiled, code);
+    if (ends_with_metadata(contract)) fill_metadata(original, *compiled, code);
     return equal(*compiled, code) ? std::optional(std::move(found)) : std::nullopt;
 }
 

@@ -19,13 +19,16 @@ std::string metadata_hex(char digit) {
 }
 
 Result<Verified> verified(const std::string& compiled, const std::string& deployed,
-                          std::string_view references = "", std::string_view name = "") {
+                          std::string_view references = "", std::string_view name = "",
+                          const std::string& settings = "") {
+    const std::string metadata =
+        R"({"compiler":{"version":"0.8.2"},"sources":{"A.sol":{}},"settings":{"metadata":{)" +
+        settings + "}}}";
     const std::string output = fmt::format(
         R"(a remark
         {{"errors":[{{"severity":"warning"}}],"contracts":{{"A.sol":{{"A":{{"abi":[],"metadata":{},
         "evm":{{"deployedBytecode":{{{}"object":"{}"}}}}}}}}}}}})",
-        json::serialize(json::value(R"({"compiler":{"version":"0.8.2"},"sources":{"A.sol":{}}})")),
-        references, compiled);
+        json::serialize(json::value(metadata)), references, compiled);
     return verify(compiler_input(build_info).value(), output, from_hex(deployed).value(), name);
 }
 
@@ -86,12 +89,10 @@ TEST(Verify, CallsItPartialIfOnlyTheMetadataDiffers) {
     EXPECT_FALSE(verified("6001" + metadata_hex('1'), "6002" + metadata_hex('2')));
 }
 
-TEST(Verify, TakesNoFrameOfMetadataFromImmutables) {
-    const std::string code(68, '5'), other(68, 'f');
-    EXPECT_FALSE(verified(std::string(14, '0') + code + std::string(10, '0'),
-                          "64697066735822" + other + "64736f6c63",
-                          R"("immutableReferences":{"1":[{"start":0,"length":7}],
-                                                    "2":[{"start":41,"length":5}]},)"));
+TEST(Verify, MasksNoBytesThatOnlyLookLikeMetadata) {
+    const std::string one = metadata_hex('1'), two = metadata_hex('2');
+    EXPECT_FALSE(verified(one + "6001" + one, two + "6001" + one));
+    EXPECT_FALSE(verified("6001" + one, "6001" + two, "", "", R"("appendCBOR":false)"));
 }
 
 }  // namespace

@@ -30,7 +30,9 @@ class SourceFolder final : public Sources {
     [[nodiscard]] std::filesystem::path file_of(const Hash32& code_hash) const;
 
     const std::filesystem::path folder_;
-    mutable std::mutex mutex_;
+    std::mutex writing_;
+    mutable std::mutex mutex_;  ///< of the rest; never held while a file is read or written
+    uint64_t kept_ = 0;
     mutable std::list<Cached> cached_;  ///< the most recently used first
 };
 
