@@ -39,6 +39,7 @@ struct Visit {
     const console::Words* words;
     explorer::Asked asked;
     RestReply reply;
+    bool may_replay = false;  ///< the page of a failed transaction executes its block again
 };
 
 /// Call it on the loop's thread.
@@ -63,7 +64,7 @@ void write_page(Service& service, const Visit& visit, MakeExplorerPage make) {
             };
         },
         [visit](const Error& error) { visit.fail(error); },
-        visit.asked.shows_calls ? Work::long_read : Work::read);
+        visit.asked.shows_calls || visit.may_replay ? Work::long_read : Work::read);
 }
 
 /// The same from any thread.
@@ -90,9 +91,10 @@ void get_blocks_page(Service& service, const RestRequest& request, std::string_v
 
 void get_found_page(Service& service, const RestRequest& request, std::string_view name,
                     const RestReply& reply) {
-    const Visit visit(request, reply);
+    Visit visit(request, reply);
     const std::string typed = name.empty() ? visit.asked.typed : explorer::url_decoded(name);
     const auto hash = explorer::hash_in(typed);
+    visit.may_replay = !hash && !fixed_from_hex<Address>(typed);  // it may be the start of a hash
     if (!hash)
         return write_page(service, visit, [typed](const auto& context) {
             return explorer::search_page(context, typed, {});
@@ -100,12 +102,14 @@ void get_found_page(Service& service, const RestRequest& request, std::string_vi
     look_up(
         service, *hash,
         [weak = service.weak_from_this(), visit, typed, hash](
-            const std::optional<PlacedTransaction>& /*placed*/, const PendingTransaction& pooled) {
+            const std::optional<PlacedTransaction>& placed, const PendingTransaction& pooled) {
             const auto self = weak.lock();
             if (self == nullptr) return;
             const explorer::Unconfirmed known{pooled.transaction, pooled.dropped_because,
                                               self->rolled_back().find(*hash)};
-            write_page_soon(weak, visit, [typed, known](const auto& context) {
+            Visit found = visit;
+            found.may_replay = placed && !placed->block->receipts[placed->index].success;
+            write_page_soon(weak, found, [typed, known](const auto& context) {
                 return explorer::search_page(context, typed, known);
             });
         },

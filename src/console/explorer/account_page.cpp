@@ -12,7 +12,7 @@
 namespace holdfast::console::explorer {
 namespace {
 
-constexpr size_t tokens_shown = 8;
+constexpr size_t tokens_shown = 16;
 
 /// The contract whose code an account has chosen to run. [EIP-7702]
 std::optional<Address> delegate_in(ByteView code) {
@@ -73,7 +73,7 @@ std::string tokens_panel(Names& names, const Address& address, const History& pa
 std::string contract_panel(Names& names, const Address& address, size_t code_bytes) {
     if (!names.native(address).empty())
         return names.panel("explorer.contract", paragraph(names.say("explorer.native.text")));
-    const Token& token = names.token(address);
+    const Token& token = names.token(address, Names::subject_gas_max);
     std::string facts;
     if (!token.name.empty()) facts += names.row("explorer.token.name", user_text(token.name));
     if (!token.symbol.empty()) facts += names.row("explorer.token.symbol", user_text(token.symbol));
@@ -110,8 +110,8 @@ Page account_page(const Context& context, const Address& address) {
     if (delegate)
         narrow += names.panel("explorer.code", paragraph(names.say("explorer.code.delegated",
                                                                    {names.account(*delegate)})));
+    narrow += tokens_panel(names, address, past);  // first, while the page has gas for names
     const std::string wide = history_panel(context, names, address, past);
-    narrow += tokens_panel(names, address, past);
     const std::string whole = crypto::with_checksum(address);
     if (has_proofs(context))
         narrow += proof_section(ProofKind::account, to_hex0x(address.view()), context.words,

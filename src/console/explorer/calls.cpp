@@ -19,6 +19,7 @@ struct SeenCall {
     U256 value;
     Bytes input;
     bool is_creation = false, is_delegated = false, has_failed = false;
+    bool is_undone = false;  ///< it, or a call around it, has failed
 };
 
 class Calls final : public evm::Tracer {
@@ -27,7 +28,8 @@ class Calls final : public evm::Tracer {
     void begin_call(const evm::Message& message) override {
         open_.push_back({count++, message.code_address});
         if (count > calls_max) return;
-        const bool is_delegated = message.kind == evm::CallKind::delegatecall;
+        const bool is_delegated =
+            message.kind == evm::CallKind::delegatecall || message.kind == evm::CallKind::callcode;
         seen.push_back({.depth = open_.size() - 1,
                         .contract = message.code_address,
                         .value = is_delegated ? U256{} : message.value,
@@ -44,6 +46,7 @@ class Calls final : public evm::Tracer {
         }
         exit = result.exit;
         if (result.success()) return;
+        for (size_t inner = number; inner < seen.size(); ++inner) seen[inner].is_undone = true;
         Bytes data = start_of(result.output);
         if (data != output) raised_by = contract;
         output = std::move(data);
@@ -109,6 +112,8 @@ std::string item_of(Names& names, const SeenCall& call) {
     if (call.is_delegated) text += " " + soft(names.say("explorer.call.delegated"));
     if (!call.value.is_zero())
         text = names.say("explorer.call.with", {text, names.ether(call.value)});
+    if (call.is_undone && !call.has_failed)
+        text = fmt::format("<b>{}</b> {}", names.say("explorer.call.undone"), text);
     if (call.has_failed) text = fmt::format("<b>{}</b> {}", names.say("explorer.failed"), text);
     return fmt::format(R"(<li class="depth{}">{}</li>)", std::min(call.depth, indent_max), text);
 }

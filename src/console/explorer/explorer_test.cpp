@@ -9,7 +9,9 @@
 #include "console/explorer/html.h"
 #include "console/explorer/known_abi.h"
 #include "crypto/typed_address.h"
+#include "ledger/contracts/links.h"
 #include "ledger/testing/test_code.h"
+#include "sealing/post_event.h"
 
 namespace holdfast::console::explorer {
 namespace {
@@ -241,6 +243,59 @@ TEST_F(Explorer, NamesNativeContractsAndTheirFunctions) {
     EXPECT_TRUE(says(page, "removeMember of Validators contract"));
     EXPECT_TRUE(says(page, "id 3"));
     EXPECT_TRUE(says(page, "Why it failed"));
+}
+
+TEST_F(Explorer, ShowsNoPaymentInCallsThatMadeNone) {
+    const Address undoing = deploy(
+        led::assemble({0, 0, 0, 0, 1, bob, Opcode::gas, Opcode::call, 0, 0, Opcode::revert}));
+    EXPECT_TRUE(
+        says(find(send(undoing, {1}, 1), "show=calls"), "Undone " + short_name(bob) + " with"));
+    const Address keeping =
+        deploy(led::assemble({0, 0, 0, 0, 1, bob, Opcode::gas, Opcode::callcode}));
+    const Page page = find(send(keeping, {1}, 1), "show=calls");
+    EXPECT_TRUE(says(page, short_name(bob) + " (delegated call)Details"));
+}
+
+TEST_F(Explorer, ShowsTheFateOfABundleNextToItsPayments) {
+    const Hash32 here = chain.reader().genesis();
+    const chain::Bundle bundle{
+        .deadline = chain.genesis().timestamp + 600,
+        .moves = {{Hash32{{1}}, bob, here, alice, here, 1},
+                  {here, alice, here, bob, here, led::ether * U256(1'000'000)}}};
+    const Page page = find(send(ledger::links_address(), ledger::encode_refuse(bundle)));
+    EXPECT_TRUE(says(page, "Proposed paymentsRefused here: nothing was paid"));
+    EXPECT_TRUE(says(page, "1,000,000 ether of this ledger"));
+}
+
+TEST_F(Explorer, CallsOnlyAPostToItsInboxSealed) {
+    const U256 topic = *U256::from_big_endian(ledger::abi::topic(sealing::post_event).view());
+    const auto announcing = [&](int kind) {
+        return deploy(led::assemble({0x100 + kind, topic, 0, 0, static_cast<Opcode>(0xa2)}));
+    };
+    const Address inbox = announcing(0), other = announcing(2);
+    EXPECT_TRUE(says(find(send(inbox, {1, 0, 7})), short_name(inbox) + " with 3 B of sealed data"));
+    EXPECT_FALSE(says(find(send(inbox, {9, 9, 9})), "ealed"));
+    EXPECT_TRUE(says(find(send(other, {1, 2})), "called " + short_name(other) + "Executed"));
+}
+
+TEST_F(Explorer, ShowsAuthorizations) {
+    auto pending = std::make_shared<chain::RecoveredTransaction>(*led::send(0, 0, bob));
+    pending->transaction.authorizations.push_back(
+        {.code_address = bob, .signature = pending->transaction.signature});
+    const Page page = transaction_page(context(), pending->hash, {.pending = pending});
+    EXPECT_TRUE(says(page, "asks to run the code of " + short_name(bob)));
+}
+
+TEST_F(Explorer, ShowsATokenAmongContractsThatBurnAllGas) {
+    const Address good =
+        deploy(answering(transferring(alice, bob), to_bytes(ledger::abi::word_of(2).view())));
+    send(good, {1});
+    // With one byte of data it logs a transfer. With more, it jumps to an invalid place.
+    Bytes burning = led::assemble({1, Opcode::calldatasize, Opcode::sub, 0, Opcode::jumpi});
+    append(burning, transferring(alice, bob));
+    for (int i = 0; i < 15; ++i) send(deploy(burning), {1});
+    EXPECT_TRUE(says(find(bob), "paid 12.5 token " + short_name(good)));
+    EXPECT_TRUE(says(find(bob), "0.02 token " + short_name(good)));
 }
 
 TEST(Amounts, HaveTheDecimalsOfTheirToken) {

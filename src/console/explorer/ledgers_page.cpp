@@ -30,23 +30,6 @@ std::string linked_panel(const Context& context, const Html& html) {
                       soft(grouped(all.size())));
 }
 
-std::string_view fate_words(chain::Fate fate) {
-    switch (fate) {
-        case chain::Fate::held:
-            return "explorer.fate.held";
-        case chain::Fate::refused:
-            return "explorer.fate.refused";
-        case chain::Fate::committed:
-            return "explorer.fate.committed";
-        case chain::Fate::aborted:
-            return "explorer.fate.aborted";
-        case chain::Fate::unknown:
-        case chain::Fate::preparing:
-            break;
-    }
-    return "explorer.fate.preparing";
-}
-
 std::optional<chain::Bundle> bundle_of(const Context& context, const ledger::OpenBundle& open) {
     if (open.record.since < context.here_from) return std::nullopt;
     for (chain::Bundle& bundle : ledger::begun_bundles(context.reader, open.record.since))
@@ -64,7 +47,7 @@ std::string bundles_panel(const Context& context, const Names& names) {
         const auto bundle = bundle_of(context, open);
         lines += row_of(
             names.say("explorer.block.number", {names.block(open.record.since)}),
-            fmt::format("<b>{}</b>{}<p>{}</p>", names.say(fate_words(open.record.fate)),
+            fmt::format("<b>{}</b>{}<p>{}</p>", names.fate(open.record.fate),
                         bundle ? names.moves(*bundle) : "", soft(hex_code(open.name.view()))));
     }
     const auto link = [&](std::string_view key, uint64_t from) {

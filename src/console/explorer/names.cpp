@@ -12,11 +12,27 @@
 namespace holdfast::console::explorer {
 namespace {
 
-constexpr size_t name_bytes_shown = 48, symbol_bytes_shown = 16, text_bytes_max = 1024;
+constexpr size_t name_bytes_shown = 40, symbol_bytes_shown = 16, text_bytes_max = 1024;
 constexpr size_t decimals_max = 77, word_bytes = ledger::abi::word_bytes;
 
 Bytes call_of(std::string_view signature) {
     return to_bytes(ByteView(ledger::abi::selector(signature)));
+}
+
+struct Answered {
+    std::optional<Bytes> output;  ///< null: the call failed
+    uint64_t gas_used = 0;
+};
+
+Answered ask(const Context& context, const Address& contract, Bytes data, uint64_t gas) {
+    ledger::Call call;
+    call.to = contract;
+    call.data = std::move(data);
+    call.gas_limit = std::min(gas, context.genesis.gas_limit);
+    auto result = ledger::simulate(context.reader, context.genesis, context.reader.head(), call);
+    if (!result || !result->halted.empty()) return {.output = {}, .gas_used = gas};
+    return {.output = result->success ? std::optional(std::move(result->output)) : std::nullopt,
+            .gas_used = std::min(result->gas_most, gas)};
 }
 
 std::optional<U256> number_answered(const std::optional<Bytes>& output) {
@@ -40,35 +56,49 @@ std::string chosen(std::string_view raw, size_t bytes_max) {
     return fmt::format(R"(<span class="chosen">{}</span>)", user_text(raw, bytes_max));
 }
 
-}  // namespace
-
-std::optional<Bytes> Names::ask(const Address& contract, Bytes data) {
-    if (gas_left_ < call_gas_max) return std::nullopt;
-    ledger::Call call;
-    call.to = contract;
-    call.data = std::move(data);
-    call.gas_limit = std::min(call_gas_max, context_.genesis.gas_limit);
-    auto result = ledger::simulate(context_.reader, context_.genesis, context_.reader.head(), call);
-    gas_left_ -= result ? std::min(result->gas_most, call_gas_max) : call_gas_max;
-    if (!result || !result->success) return std::nullopt;
-    return std::move(result->output);
+std::string_view fate_words(chain::Fate fate) {
+    switch (fate) {
+        case chain::Fate::held:
+            return "explorer.fate.held";
+        case chain::Fate::refused:
+            return "explorer.fate.refused";
+        case chain::Fate::committed:
+            return "explorer.fate.committed";
+        case chain::Fate::aborted:
+            return "explorer.fate.aborted";
+        case chain::Fate::preparing:
+            return "explorer.fate.preparing";
+        case chain::Fate::unknown:
+            break;
+    }
+    return "explorer.fate.unknown";
 }
 
-const Token& Names::token(const Address& address) {
+}  // namespace
+
+const Token& Names::token(const Address& address, uint64_t gas) {
     const auto [place, is_new] = tokens_.try_emplace(address);
     Token& token = place->second;
     if (!is_new) return token;
-    if (const auto decimals = number_answered(ask(address, call_of("decimals()"))))
+    bool is_given_up = false;
+    const auto answer_to = [&](std::string_view signature) -> std::optional<Bytes> {
+        if (is_given_up || gas_left_ < gas) return std::nullopt;
+        Answered answered = ask(context_, address, call_of(signature), gas);
+        gas_left_ -= answered.gas_used;
+        is_given_up = answered.gas_used == gas;
+        return std::move(answered.output);
+    };
+    if (const auto decimals = number_answered(answer_to("decimals()")))
         if (*decimals <= U256(decimals_max)) token.decimals = decimals->low64();
-    token.symbol = text_answered(ask(address, call_of("symbol()")));
-    token.name = text_answered(ask(address, call_of("name()")));
+    token.symbol = text_answered(answer_to("symbol()"));
+    token.name = text_answered(answer_to("name()"));
     return token;
 }
 
 std::optional<U256> Names::balance_in(const Address& token, const Address& owner) {
     Bytes data = call_of("balanceOf(address)");
     append(data, ledger::abi::word_of(owner).view());
-    return number_answered(ask(token, std::move(data)));
+    return number_answered(ask(context_, token, std::move(data), call_gas_max).output);
 }
 
 const solidity::Verified* Names::verified(const Address& address) {
@@ -135,6 +165,10 @@ std::string Names::ledger_name(const Hash32& ledger) const {
     const std::string whole = to_hex0x(ledger.view());
     return say("explorer.ledger.other",
                {fmt::format(R"(<code title="{}">{}</code>)", whole, shortened(whole))});
+}
+
+std::string Names::fate(chain::Fate fate) const {
+    return say(fate_words(fate));
 }
 
 std::string Names::moves(const chain::Bundle& bundle) const {

@@ -17,13 +17,14 @@ struct Token {
 
 class Names : public Html {
   public:
-    /// For one question to a token, and for all questions of a page.
-    static constexpr uint64_t call_gas_max = 1'000'000, page_gas_max = 8'000'000;
+    /// For one question to a token; for one to the subject of a page; for all names on a page.
+    static constexpr uint64_t call_gas_max = 100'000, subject_gas_max = 1'000'000,
+                              page_gas_max = 8'000'000;
 
     explicit Names(const Context& context) : Html(context), context_(context) {}
 
-    const Token& token(const Address& address);
-    /// Null: the token does not answer.
+    const Token& token(const Address& address, uint64_t gas = call_gas_max);
+    /// Null: the token does not answer. It does not count towards page_gas_max.
     std::optional<U256> balance_in(const Address& token, const Address& owner);
     /// Null: it has no verified source.
     const solidity::Verified* verified(const Address& address);
@@ -42,7 +43,8 @@ class Names : public Html {
     std::string amount(const Address& token, const U256& amount, bool is_item);
     /// "This ledger", or the hash of another one.
     [[nodiscard]] std::string ledger_name(const Hash32& ledger) const;
-    /// The payments of a bundle, as a list.
+    [[nodiscard]] std::string fate(chain::Fate fate) const;
+    /// The payments that a bundle proposes, as a list. Show its fate next to them.
     [[nodiscard]] std::string moves(const chain::Bundle& bundle) const;
 
     std::optional<solidity::Decoded> call(const Address& contract, ByteView data);
@@ -54,7 +56,6 @@ class Names : public Html {
     [[nodiscard]] std::string values(const solidity::Decoded& decoded) const;
 
   private:
-    std::optional<Bytes> ask(const Address& contract, Bytes data);
     const solidity::Abi* own_abi(const Address& contract);
     [[nodiscard]] std::string value(const solidity::Value& value) const;
 

@@ -68,6 +68,12 @@ std::optional<sealing::PostKind> post_kind(const chain::Log& log) {
     return is_known ? std::optional(static_cast<sealing::PostKind>(start[1])) : std::nullopt;
 }
 
+bool is_sealed_post(const chain::Transaction& transaction, const chain::Log& log) {
+    const auto kind = post_kind(log);
+    return kind && kind != sealing::PostKind::card && transaction.to == log.address &&
+           sealing::kind_of(transaction.data) == kind;
+}
+
 const chain::Log* post_log(const chain::Receipt& receipt) {
     const auto found = std::ranges::find_if(
         receipt.logs, [](const chain::Log& log) { return post_kind(log).has_value(); });
@@ -79,19 +85,20 @@ std::string sentence(Names& names, const chain::RecoveredTransaction& transactio
     if (receipt == nullptr || !receipt->success) return request_sentence(names, transaction);
     const chain::Transaction& it = transaction.transaction;
     const std::string signer = names.address(transaction.sender);
-    // A contract could emit this log to hide what else it does.
-    if (receipt->logs.size() == 1 && it.value.is_zero())
-        if (const auto kind = post_kind(receipt->logs.front())) {
-            if (kind == sealing::PostKind::card) return names.say("explorer.did.card", {signer});
-            const std::string inbox = names.account(receipt->logs.front().address);
-            if (kind == sealing::PostKind::key)
-                return names.say("explorer.did.key", {signer, inbox});
-            return names.say("explorer.did.post", {signer, size_text(it.data.size()), inbox});
-        }
-    if (!it.to)
-        return names.say(
-            "explorer.did.create",
-            {signer, names.account(chain::contract_address(transaction.sender, it.nonce))});
+    // Any contract can emit the log of a post, so each sentence names the contract.
+    const chain::Log* only =
+        receipt->logs.size() == 1 && it.value.is_zero() ? &receipt->logs.front() : nullptr;
+    if (only != nullptr && is_sealed_post(it, *only))
+        return post_kind(*only) == sealing::PostKind::key
+                   ? names.say("explorer.did.key", {signer, names.account(*it.to)})
+                   : names.say("explorer.did.post",
+                               {signer, size_text(it.data.size()), names.account(*it.to)});
+    if (!it.to) {
+        const bool is_card = only != nullptr && post_kind(*only) == sealing::PostKind::card;
+        const Address made = chain::contract_address(transaction.sender, it.nonce);
+        return names.say(is_card ? "explorer.did.card" : "explorer.did.create",
+                         {signer, names.account(made)});
+    }
     if (const auto transfer = only_transfer(it, *receipt))
         return transfer_sentence(names, transaction.sender, *transfer);
     if (it.data.empty())

@@ -8,6 +8,8 @@ namespace holdfast::console::explorer {
 
 /// The kind of post that this log announces for a private ledger. Null: it is another log.
 std::optional<sealing::PostKind> post_kind(const chain::Log& log);
+/// The data of the transaction is a sealed post, and went to the contract that announces it.
+bool is_sealed_post(const chain::Transaction& transaction, const chain::Log& log);
 /// The log of its post; null if it has none.
 const chain::Log* post_log(const chain::Receipt& receipt);
 

@@ -8,13 +8,36 @@
 #include "console/explorer/sentence.h"
 #include "console/format.h"
 #include "console/proof_section.h"
-#include "ledger/contracts/contract.h"
+#include "ledger/contracts/links.h"
 #include "ledger/queries/link_proof.h"
+#include "ledger/validators_slots.h"
 
 namespace holdfast::console::explorer {
 namespace {
 
-constexpr size_t events_max = 50, transfers_max = 50;
+constexpr size_t events_max = 50, transfers_max = 50, authorizations_max = 16;
+
+/// They count even if the call fails. [EIP-7702]
+std::string authorizations_row(Names& names, const chain::Transaction& transaction) {
+    const size_t count = transaction.authorizations.size(),
+                 shown = std::min(count, authorizations_max);
+    if (count == 0) return {};
+    std::string items;
+    for (const chain::Authorization& one : std::span(transaction.authorizations).first(shown)) {
+        const auto signer = chain::authority_of(one);
+        items +=
+            fmt::format("<li>{}</li>",
+                        !signer ? names.say("explorer.delegation.invalid")
+                        : one.code_address.is_zero()
+                            ? names.say("explorer.delegation.ends", {names.address(*signer)})
+                            : names.say("explorer.delegation",
+                                        {names.address(*signer), names.account(one.code_address)}));
+    }
+    if (count > shown)
+        items += "<li>" + names.say("explorer.more", {grouped(count - shown)}) + "</li>";
+    return names.row("explorer.delegations", R"(<ul class="lines">)" + items + "</ul>" +
+                                                 soft(names.say("explorer.delegations.text")));
+}
 
 /// The rows that the transaction alone determines.
 std::string request_rows(Names& names, const chain::RecoveredTransaction& recovered) {
@@ -27,10 +50,28 @@ std::string request_rows(Names& names, const chain::RecoveredTransaction& recove
         all += names.row("explorer.value", names.ether(it.value));
     if (const auto call = it.to ? names.call(*it.to, it.data) : std::nullopt)
         all += names.row("explorer.function", Names::name_of(*call) + names.values(*call));
-    return all;
+    return all + authorizations_row(names, it);
 }
 
-std::string result_rows(Names& names, const chain::RecoveredTransaction& recovered,
+/// Any account can propose any payments, if only to refuse them. A bundle that was cleared has no
+/// slot, but this transaction may have decided it.
+chain::Fate fate_of(const ledger::Reader& reader, const chain::Receipt& receipt,
+                    const Hash32& bundle) {
+    const chain::Fate now =
+        ledger::decode_fate(ledger::links_slots(reader)(ledger::fate_slot(bundle))).fate;
+    if (now != chain::Fate::unknown) return now;
+    for (const chain::Fate end :
+         {chain::Fate::refused, chain::Fate::aborted, chain::Fate::committed}) {
+        const std::vector topics{ledger::abi::topic(ledger::bundle_fate_event), bundle,
+                                 ledger::abi::word_of(static_cast<uint64_t>(end))};
+        for (const chain::Log& log : receipt.logs)
+            if (log.address == ledger::links_address() && log.topics == topics) return end;
+    }
+    return now;
+}
+
+std::string result_rows(const Context& context, Names& names,
+                        const chain::RecoveredTransaction& recovered,
                         const chain::Receipt& receipt) {
     std::string all, transfers;
     if (!recovered.transaction.to && receipt.success)
@@ -42,7 +83,9 @@ std::string result_rows(Names& names, const chain::RecoveredTransaction& recover
             transfers += "<li>" + transfer_text(names, *transfer) + "</li>";
         if (log.address != ledger::links_address()) continue;
         if (const auto bundle = ledger::bundle_in(log.data); bundle && ++count <= transfers_max)
-            all += names.row("explorer.bundle", names.moves(*bundle));
+            all += names.row("explorer.bundle",
+                             "<b>" + names.fate(fate_of(context.reader, receipt, bundle->name())) +
+                                 "</b>" + names.moves(*bundle));
     }
     if (count > transfers_max)
         transfers +=
@@ -55,7 +98,7 @@ std::string result_rows(Names& names, const chain::RecoveredTransaction& recover
 std::string sealed_panel(Names& names, const chain::RecoveredTransaction& recovered,
                          const chain::Receipt& receipt) {
     const chain::Log* log = post_log(receipt);
-    if (log == nullptr || post_kind(*log) == sealing::PostKind::card) return {};
+    if (log == nullptr || !is_sealed_post(recovered.transaction, *log)) return {};
     const Bytes& data = recovered.transaction.data;
     return names.panel("explorer.sealed",
                        paragraph(names.say("explorer.sealed.text")) +
@@ -141,7 +184,8 @@ Page executed_page(const Context& context, const chain::Block& block,
     const auto again = !receipt.success || context.asked.shows_calls
                            ? replayed(context, names, {height, index}, receipt)
                            : std::nullopt;
-    std::string did = request_rows(names, recovered) + result_rows(names, recovered, receipt);
+    std::string did =
+        request_rows(names, recovered) + result_rows(context, names, recovered, receipt);
     if (!receipt.success)
         did.insert(0, names.row("explorer.reason",
                                 again ? again->reason : soft(names.say("explorer.replay.gone"))));
