@@ -7,6 +7,7 @@
 #include "base/random.h"
 #include "crypto/hash.h"
 #include "ledger/testing/test_code.h"
+#include "storage/files.h"
 #include "storage/testing/test_support.h"
 
 namespace holdfast::log_index {
@@ -16,7 +17,7 @@ using ledger::testing::TestChain;
 using storage::test::TemporaryFolder;
 
 constexpr auto log_with_two_topics = static_cast<evm::Opcode>(0xa2);
-constexpr Limits small{.blocks_at_once = 8, .entries_max = 60};
+constexpr Limits small{.blocks_at_once = 8, .entries_max = 120};
 
 chain::Genesis with_contracts() {
     chain::Genesis genesis = ledger::testing::make_genesis();
@@ -197,12 +198,13 @@ class AccountIndexTest : public LogIndexTest {
     using Blocks = std::vector<uint64_t>;
     const Address rare = ledger::testing::account_address(99);
     static constexpr Limits one_step_a_file{.blocks_at_once = 8, .entries_max = 1};
+    static constexpr Limits three_steps_a_file{.blocks_at_once = 8, .entries_max = 48};
     uint64_t paid_ = 0;
 };
 
 TEST_F(AccountIndexTest, SkipsAllIndexedBlocksThatDoNotConcernTheAccount) {
     pay(42);
-    LogIndex index(folder_.path(), small);
+    LogIndex index(folder_.path(), three_steps_a_file);
     ASSERT_TRUE(index.open(chain_.reader()));
     follow(index);
     EXPECT_GT(files(), 1U);
@@ -215,7 +217,7 @@ TEST_F(AccountIndexTest, SkipsAllIndexedBlocksThatDoNotConcernTheAccount) {
 
 TEST_F(AccountIndexTest, FindsOneBlockForEachAccountWithAPrefix) {
     pay(40);
-    LogIndex index(folder_.path(), small);
+    LogIndex index(folder_.path(), three_steps_a_file);
     ASSERT_TRUE(index.open(chain_.reader()));
     follow(index);
     EXPECT_EQ(index.blocks_with({rare.bytes[0], rare.bytes[1], rare.bytes[2]}, 9),
@@ -236,7 +238,7 @@ TEST_F(AccountIndexTest, RebuildsTheFilesOfAnEarlierReleaseIfTheirBlocksAreHere)
     make_files_old();
     chain_.certify_all();
     chain_.ledger().prune(Height(4));
-    LogIndex index(folder_.path(), small);
+    LogIndex index(folder_.path(), three_steps_a_file);
     ASSERT_TRUE(index.open(chain_.reader()));
     EXPECT_EQ(follow(index), 2);
     EXPECT_EQ(index.count_unknown(Height(1), Height(24)), 0U) << "the old logs are still found";
