@@ -9,10 +9,24 @@ import { Browser, screens } from "../lib/browser.mjs";
 import { ledger, run_of } from "../lib/runs.mjs";
 import { scratch_folder, Stage, start_local } from "../lib/stage.mjs";
 
+const events_min = 20_000;
 const jumps = 30;
 const jump_ms_max = 100;
 
 const file_of = (name, text) => ({ name, mimeType: "application/json", buffer: Buffer.from(text) });
+
+/** The run again and again, and ten times as fast: to simulate so much would take minutes. */
+function lengthened(run) {
+    const lasts = run.events.at(-1).t;
+    const total = run.events.findLast((it) => it.type === "load").acknowledged;
+    const events = [];
+    for (let turn = 0; events.length < events_min; ++turn)
+        for (const event of run.events) {
+            events.push({ ...event, t: Math.round((turn * lasts + event.t) / 10) });
+            if (event.type === "load") events.at(-1).acknowledged += turn * total;
+        }
+    return { ...run, events };
+}
 
 /** The processor time of the page's thread for the slowest jump: script, layout and paint. */
 async function slowest_jump_ms({ page }, events) {
@@ -68,10 +82,9 @@ async function keeps_text_as_text(stage) {
 
 it("a recorded run opens in the page", async (t) => {
     const file = path.join(scratch_folder(t), "run.json");
-    const plan = "--engine bft --nodes 4 --seed 2 --faults crash --minutes 2 --load 40";
+    const plan = "--engine raft --nodes 5 --seed 5 --minutes 0.5 --load 20";
     await holdfast_ok(["sim", ...plan.split(" "), "--record", file], { within: 600_000 });
-    const { events } = JSON.parse(readFileSync(file, "utf8"));
-    assert.ok(events.length >= 20_000, `${events.length} events`);
+    const long = lengthened(JSON.parse(readFileSync(file, "utf8")));
     const local = await start_local(t, ["--nodes", "1"]);
     const browser = await Browser.start(t);
 
@@ -87,9 +100,6 @@ it("a recorded run opens in the page", async (t) => {
         await page.getByText(say("about.file", { name: "run.json" })).waitFor();
         const requests = [];
         page.on("request", (it) => requests.push(it.url()));
-        const slowest = await slowest_jump_ms(stage, events);
-        t.diagnostic(`${name}: ${events.length} events, slowest jump ${slowest.toFixed(0)} ms`);
-        assert.ok(slowest < jump_ms_max, `${slowest} ms`);
 
         const clock = page.locator(".clock");
         const before = await clock.textContent();
@@ -100,6 +110,12 @@ it("a recorded run opens in the page", async (t) => {
         const stopped = await clock.locator("span").first().textContent();
         await stage.press(stage.button(say("time.play")));
         await clock.filter({ hasNotText: stopped }).waitFor();
+
+        await drop(stage, "long.json", JSON.stringify(long));
+        await page.getByText(say("about.file", { name: "long.json" })).waitFor();
+        const slowest = await slowest_jump_ms(stage, long.events);
+        t.diagnostic(`${name}: ${long.events.length} events, slowest ${slowest.toFixed(0)} ms`);
+        assert.ok(slowest < jump_ms_max, `${slowest} ms`);
 
         await keeps_text_as_text(stage);
         assert.deepEqual(requests, []);
