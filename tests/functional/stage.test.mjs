@@ -24,8 +24,11 @@ it("a member that is killed from the page costs no transfer", async (t) => {
     await stage.press(stage.tool("heal_all"));
     await stage.says(well);
     await stage.page.getByRole("slider").press("Home");
-    while (!(await stage.page.locator(".is-newest").allTextContents())[0]?.includes("proposes"))
+    const first_block = stage.page.locator(".is-newest", { hasText: "after the fault" });
+    for (let steps = 0; (await first_block.count()) === 0; ++steps) {
+        assert.ok(steps < 20, "no note tells of the first block after the fault");
         await stage.press(stage.button("Next event"));
+    }
     await stage.says(...survives);
     await stage.press(stage.button("Live"));
     await stage.says(well);

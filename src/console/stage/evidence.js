@@ -118,9 +118,12 @@ export const conditions = {
         const is_clear = branches.every((it) => it.own >= branch_blocks_min);
         return branches.length === 2 && alone && is_clear && {};
     },
-    taken_back({ run, since, now }) {
+    /** Which side of the fork gave way: the member that was alone, or the others. */
+    taken_back({ run, since, now, member }) {
         const [most] = run.between("taken_back", since, now).sort((a, b) => b.blocks - a.blocks);
-        return most?.blocks >= branch_blocks_min && { member: most.member, count: most.blocks };
+        if (!most || most.blocks < branch_blocks_min) return false;
+        const others = run.head.ledgers[0].members.filter((id) => id !== member);
+        return { losers: most.member === member ? [member] : others, blocks: most.blocks };
     },
 
     balances: ({ run, now }) =>

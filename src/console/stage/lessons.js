@@ -70,7 +70,7 @@ export const lessons = [
                 say: "fork.two",
                 button: "fork.heal",
                 do: [heal_all],
-                until: [["taken_back"], ["one_chain"]],
+                until: [["taken_back", { member: 3 }], ["one_chain"]],
             },
             { say: "fork.end" },
         ],

@@ -11,7 +11,8 @@ const endings = {
     quorum: async (stage) => assert.equal((await stage.score()).lost, 0),
     disk: async (stage) => assert.equal((await stage.score()).lost, 0),
     liar: async (stage) => assert.equal((await stage.score()).lost, 0),
-    fork: (stage) => stage.page.getByText(stage.say("agree.branches", { count: 1 })).waitFor(),
+    fork: ({ page, say }) =>
+        page.getByText(say("agree.branches", { count: 1 }), { exact: true }).waitFor(),
     async payment({ page }) {
         const rows = await page.locator(".board tbody tr").allTextContents();
         assert.deepEqual(rows.sort(), ["Aalice90–", "Abob10–", "Balice4–", "Bbob96–"]);
