@@ -5,13 +5,14 @@ import { it } from "node:test";
 import { conditions } from "../../src/console/stage/evidence.js";
 import { Run } from "../../src/console/stage/run.js";
 import { Browser, screens } from "./lib/browser.mjs";
-import { Stage, start_local } from "./lib/stage.mjs";
+import { start_local } from "./lib/lab.mjs";
+import { Stage } from "./lib/stage.mjs";
 
 it("a member that is killed from the page costs no transfer", async (t) => {
     const local = await start_local(t);
     const browser = await Browser.start(t);
     const expected = /ERR_CONNECTION|ERR_EMPTY_RESPONSE/;
-    const stage = await Stage.open(browser, local.url, "desk", screens.desk, { expected });
+    const stage = await Stage.open(browser, local.lab, "desk", screens.desk, { expected });
     const well = ["head.well", { count: 4 }];
     await stage.says(well);
 
@@ -34,7 +35,7 @@ it("a member that is killed from the page costs no transfer", async (t) => {
     await stage.says(well);
 
     // A change of the simulator changes this run. Then the lesson may need another seed.
-    const run = new Run(await (await fetch(`${local.url}/lab/liar/run`)).json());
+    const run = new Run(await (await fetch(`${local.lab}/lab/liar/run`)).json());
     assert.ok(conditions.two_stories({ run }), "the recorded run has a round to explain");
 
     await local.stop();

@@ -2,7 +2,8 @@
 // acknowledged transfer is lost. The first screen has all combinations; the others each fault once.
 import { it } from "node:test";
 import { Browser, screens } from "../lib/browser.mjs";
-import { Stage, start_local } from "../lib/stage.mjs";
+import { start_local } from "../lib/lab.mjs";
+import { Stage } from "../lib/stage.mjs";
 
 const troubles = { kill: "killed", pause: "paused", cut: "cut", slow: "slow", oneway: "mute" };
 const of_lines = { cut: "head.line_cut", slow: "head.line_slow", oneway: "head.line_oneway" };
@@ -30,7 +31,7 @@ for (const [index, [name, screen]] of Object.entries(screens).entries())
         const local = await start_local(t);
         const browser = await Browser.start(t);
         const options = { expected: /409/, reducedMotion: index % 2 ? "reduce" : "no-preference" };
-        const stage = await Stage.open(browser, local.url, name, screen, options);
+        const stage = await Stage.open(browser, local.lab, name, screen, options);
         await stage.says(well);
         await stage.loses_nothing();
         await stage.check("well");

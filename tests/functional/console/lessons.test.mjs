@@ -4,7 +4,8 @@ import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { lessons } from "../../../src/console/stage/lessons.js";
 import { Browser, screens } from "../lib/browser.mjs";
-import { Stage, start_local } from "../lib/stage.mjs";
+import { start_local } from "../lib/lab.mjs";
+import { Stage } from "../lib/stage.mjs";
 
 /** What the page shows at the end, besides the text. */
 const endings = {
@@ -45,7 +46,7 @@ for (const [name, screen] of Object.entries(screens))
         for (const lesson of lessons)
             it(lesson.world, async (t) => {
                 const local = await start_local(t, ["--nodes", "1"]);
-                const stage = await Stage.open(await Browser.start(t), local.url, name, screen);
+                const stage = await Stage.open(await Browser.start(t), local.lab, name, screen);
                 const waited_ms = await take(stage, lesson).catch(async (error) => {
                     await stage.check(`lesson-${lesson.world}-failed`);
                     throw error;

@@ -6,8 +6,9 @@ import path from "node:path";
 import { it } from "node:test";
 import { holdfast_ok } from "../lib/binary.mjs";
 import { Browser, screens } from "../lib/browser.mjs";
+import { start_local } from "../lib/lab.mjs";
 import { ledger, run_of } from "../lib/runs.mjs";
-import { scratch_folder, Stage, start_local } from "../lib/stage.mjs";
+import { scratch_folder, Stage } from "../lib/stage.mjs";
 
 const events_min = 20_000;
 const jumps = 30;
@@ -89,7 +90,7 @@ it("a recorded run opens in the page", async (t) => {
     const browser = await Browser.start(t);
 
     for (const [name, screen] of Object.entries(screens)) {
-        const stage = await Stage.open(browser, local.url, name, screen);
+        const stage = await Stage.open(browser, local.lab, name, screen);
         const { page, say } = stage;
         await stage.says(["head.well", { count: 1 }]);
         await stage.choose_file(file_of("notes.txt", "not a run"));

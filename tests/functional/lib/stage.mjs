@@ -6,16 +6,12 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { Words } from "../../../src/console/stage/words.js";
-import { find_binary } from "./binary.mjs";
 import { check_page, language_of } from "./browser.mjs";
-import { signal_group, spawn_owned } from "./children.mjs";
-import { free_port_block } from "./ports.mjs";
 import { until } from "./wait.mjs";
 
 const sources = fileURLToPath(new URL("../../../src/console/", import.meta.url));
-const ports = 120;
 const tabs_max = 80;
-export const patience_ms = 60_000;
+const patience_ms = 60_000;
 
 export const words_in = (code) =>
     new Words(code, JSON.parse(readFileSync(`${sources}stage/words-${code}.json`, "utf8")));
@@ -24,27 +20,6 @@ export function scratch_folder(t) {
     const folder = mkdtempSync(path.join(tmpdir(), "holdfast-stage-"));
     t.after(() => rmSync(folder, { recursive: true, force: true }));
     return folder;
-}
-
-/** `holdfast local` with a fresh ledger: the page's address, and a way to end the program. */
-export async function start_local(t, args = []) {
-    const folder = mkdtempSync(path.join(tmpdir(), "holdfast-stage-"));
-    const base = `${await free_port_block(ports)}`;
-    const all = ["local", "--data", path.join(folder, "data"), "--port-base", base, ...args];
-    const child = spawn_owned(find_binary(), all, { stdio: ["ignore", "pipe", "pipe"] });
-    const ended = new Promise((resolve) => child.on("close", resolve));
-    let printed = "";
-    for (const stream of [child.stdout, child.stderr]) stream.on("data", (it) => (printed += it));
-    const stop = () => (signal_group(child, "SIGTERM"), ended);
-    t.after(async () => {
-        await stop();
-        rmSync(folder, { recursive: true, force: true });
-    });
-    const address = () => {
-        assert.equal(child.exitCode, null, printed);
-        return printed.match(/Break it.*(http:\S+)/)?.[1];
-    };
-    return { url: await until("the page's address", address, { within: patience_ms }), stop };
 }
 
 async function serve_from_disk(route) {
