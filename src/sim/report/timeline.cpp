@@ -20,7 +20,7 @@ std::string Timeline::json() const {
     std::vector<const Event*> sorted;
     sorted.reserve(events_.size());
     for (const Event& event : events_) sorted.push_back(&event);
-    std::ranges::stable_sort(sorted, {}, &Event::at);
+    std::ranges::sort(sorted, {}, [](const Event* it) { return std::pair(it->at, it); });
     sorted.resize(std::min(sorted.size(), events_max_));
     std::string text = "[";
     for (const Event* event : sorted) text.append(text.size() > 1 ? ",\n" : "\n") += event->text;
