@@ -1,6 +1,5 @@
 // @ts-check
 // If the node no longer answers, offers the other nodes that do, and moves to one of them.
-import { kept_pass } from "./live.js";
 
 const probe_ms = 2_000;
 const move_after_ms = 5_000;
@@ -32,15 +31,13 @@ function stay() {
 }
 
 /**
- * A pass is valid at every node, so it goes along. The operator's key stays.
+ * No pass goes along: each member names its own address, and may be dishonest.
  * @param {HTMLAnchorElement} link
  */
 function keep_place(link) {
     const there = new URL(link.href);
-    const here = new URLSearchParams(location.search);
-    const [range, pass] = [here.get("range"), here.get("pass") ?? kept_pass()];
+    const range = new URLSearchParams(location.search).get("range");
     if (range) there.searchParams.set("range", range);
-    if (pass) there.hash = `pass=${pass}`;
     link.href = there.href;
 }
 
@@ -64,15 +61,17 @@ async function offer_others() {
         keep_place(link);
         link.hidden = !living[index];
     });
-    const first = links.find((link) => !link.hidden);
-    show("alone", !first);
-    if (!first) return cancel_move();
+    show("alone", !living.includes(true));
+    const next = () => links.find((link) => !link.hidden && link.dataset.going);
+    const first = next();
+    // Browsers send cookies to all ports of a host, so with a pass or a key, the user decides.
+    if (!first || document.cookie.includes("holdfast_")) return cancel_move();
     if (is_staying) return;
     const going = show("going", true);
     if (going && going.textContent !== first.dataset.going)
         going.textContent = first.dataset.going ?? "";
     show("stay", true);
-    move ??= setTimeout(() => links.find((link) => !link.hidden)?.click(), move_after_ms);
+    move ??= setTimeout(() => next()?.click(), move_after_ms);
 }
 
 document.addEventListener("lost", offer_others);

@@ -225,8 +225,12 @@ std::vector<OtherNode> other_nodes(const Overview& overview, std::string_view ap
         if (member.is_here || places.size() == other_nodes_max) continue;
         std::string url = url_of(member, typed, own);
         // A policy cannot name an IPv6 address.
-        if (!url.empty() && !url.contains('['))
-            places.push_back({.id = member.id, .api = std::move(url)});
+        if (url.empty() || url.contains('[')) continue;
+        const auto told = host_of_url(url), named = host_and_port(member.endpoint);
+        const bool is_own_host =
+            !told ||
+            (named && (told->host == named->host || (told->is_loopback() && named->is_loopback())));
+        places.push_back({.id = member.id, .api = std::move(url), .is_own_host = is_own_host});
     }
     return places;
 }

@@ -102,6 +102,8 @@ void hide_places(Overview& overview);
 struct OtherNode {
     NodeId id;
     std::string api;  ///< "https://host:port", or "//host:port" if it is a guess
+    /// The ledger names this host for the member. A dishonest member could report any other.
+    bool is_own_host = false;
 };
 /// `api`: the "host:port" where it has reached this one. A member that reports no address is taken
 /// to have the same distance between its two ports. The page asks a node before it offers it.

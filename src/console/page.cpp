@@ -98,8 +98,10 @@ class Page {
         std::vector<NodeId> tried;
         for (const OtherNode& place : others_) {
             const std::string id = fmt::format("{}", place.id);
-            add(R"(<a href="{0}/console?lang={1}" data-live="{0}/live" data-going="{2}" hidden>{3}</a>)",
-                escaped(place.api), say("code"), say("live.going", {id}), say("live.other", {id}));
+            add(R"(<a href="{0}/console?lang={1}" data-live="{0}/live" data-going="{2}" hidden>)"
+                "{3} ({4})</a>",
+                escaped(place.api), say("code"), place.is_own_host ? say("live.going", {id}) : "",
+                say("live.other", {id}), escaped(place.api.substr(place.api.find("//") + 2)));
             tried.push_back(place.id);
         }
         if (!tried.empty())

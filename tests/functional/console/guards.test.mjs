@@ -79,7 +79,7 @@ it("shows strangers how the node is, and readers all", async (t) => {
     assert.equal(await status_of(`${console_of(one)}/blocks`, { headers }), 200);
     assert.equal(await status_of(`http://127.0.0.1:${one.rpc_port}/v1/chain`, { headers }), 401);
 
-    // The pass goes along to another node, here under another name.
+    // A member names its own address, so the pass does not go there.
     await two.stop();
     two.set_config("api", "public_url", `http://localhost:${two.rpc_port}`);
     two.spawn();
@@ -89,8 +89,13 @@ it("shows strangers how the node is, and readers all", async (t) => {
     });
     await linked.each((page) => page.reload());
     await one.kill();
-    await linked.each((page) => page.waitForURL(`http://localhost:${two.rpc_port}/**`));
-    await linked.each((page) => page.locator("#plots").waitFor());
+    await linked.each(async (page) => {
+        const link = page.getByRole("link", { name: `localhost:${two.rpc_port}` });
+        await link.waitFor();
+        assert.equal(await page.locator("#going").isVisible(), false);
+        await link.click();
+        await page.locator("#stranger").waitFor();
+    });
 });
 
 it("lets the operator in with the link of `holdfast console`, and can be off", async (t) => {
