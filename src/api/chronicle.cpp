@@ -4,9 +4,19 @@
 namespace holdfast::api {
 
 void Chronicle::add(const console::Sample& sample) {
+    {
+        const std::scoped_lock lock(mutex_);
+        fresh_.push_back(sample);
+    }
+    // Otherwise the next reader, or the next sample, takes it along.
+    if (const std::unique_lock lock(samples_mutex_, std::try_to_lock); lock) take_fresh();
+}
+
+void Chronicle::take_fresh() const {
     const std::scoped_lock lock(mutex_);
-    if (samples_.size() == console::samples_max) samples_.pop_front();
-    samples_.push_back(sample);
+    samples_.insert(samples_.end(), fresh_.begin(), fresh_.end());
+    fresh_.clear();
+    while (samples_.size() > console::samples_max) samples_.pop_front();
 }
 
 void Chronicle::close(WallMillis until_ms) {
@@ -40,7 +50,8 @@ void Chronicle::set_lies(std::map<NodeId, uint64_t> lies) {
 }
 
 std::vector<console::Sample> Chronicle::history(const console::Steps& steps) const {
-    const std::scoped_lock lock(mutex_);
+    const std::scoped_lock lock(samples_mutex_);
+    take_fresh();
     return console::in_steps(samples_, steps);
 }
 
@@ -63,13 +74,19 @@ std::map<NodeId, uint64_t> Chronicle::lies() const {
 }
 
 console::Past Chronicle::past(const console::PlotRange& range) {
-    const std::scoped_lock lock(mutex_);
-    std::vector<console::Sample>& steps = steps_[range.name];
-    if (steps.empty()) steps = console::in_steps(samples_, range.steps(until_ms_));
+    std::unique_lock lock(mutex_);
+    const WallMillis until_ms = until_ms_;
+    std::vector<console::Sample> steps = steps_[range.name];
+    if (steps.empty()) {
+        lock.unlock();
+        steps = history(range.steps(until_ms));
+        lock.lock();
+        if (until_ms == until_ms_) steps_[range.name] = steps;
+    }
     const auto shown = static_cast<ptrdiff_t>(
         std::min(events_.size(), console::events_shown + console::events_folded));
-    return {.until_ms = until_ms_,
-            .steps = steps,
+    return {.until_ms = until_ms,
+            .steps = std::move(steps),
             .events = {events_.end() - shown, events_.end()},
             .lies = lies_};
 }

@@ -46,9 +46,15 @@ class Chronicle {
     static constexpr Duration page_age_max = 500ms;
     static constexpr size_t pages_max = 32;
 
+    /// Moves the fresh samples to the others. The caller holds `samples_mutex_`.
+    void take_fresh() const;
+
     ReceiptTimes receipts_;
-    mutable std::mutex mutex_;
-    std::deque<console::Sample> samples_;
+    /// Clients hold it while they read a week, so the node's own threads never wait for it.
+    mutable std::mutex samples_mutex_;
+    mutable std::deque<console::Sample> samples_;
+    mutable std::mutex mutex_;  ///< guards the fields below
+    mutable std::vector<console::Sample> fresh_;
     WallMillis until_ms_ = 0;
     std::map<std::string_view, std::vector<console::Sample>> steps_;  ///< by range, until `close`
     std::deque<console::Event> events_;

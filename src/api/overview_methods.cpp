@@ -81,6 +81,20 @@ void write_sample(JsonOut& out, const console::Sample& sample) {
     out.key("quorum").boolean(!sample.lacked_quorum).end_object();
 }
 
+std::string recent_overview(Service& service, const node::NodeStatus& status, bool is_reader) {
+    const auto& chronicle = service.config().chronicle;
+    const std::string variant = is_reader ? "overview" : "overview for strangers";
+    if (chronicle)
+        if (auto kept = chronicle->recent_page(variant)) return std::move(kept->html);
+    console::Overview overview =
+        console::overview_of(status, service.backend().genesis().engine, contacts_of(service));
+    if (!is_reader) console::hide_places(overview);
+    std::string text =
+        overview_json(overview, status, is_reader ? service.config().config_file : "");
+    if (chronicle) chronicle->keep_page(variant, {.html = text, .policy = {}});
+    return text;
+}
+
 }  // namespace
 
 std::vector<console::Contact> contacts_of(Service& service) {
@@ -94,14 +108,17 @@ std::vector<console::Contact> contacts_of(Service& service) {
     return contacts;
 }
 
+// Any client may ask, a thousand times in one batch. So the node's own thread only gives its
+// status, and an answer is used again for a moment.
 void method::overview(Service& service, const Call& call) {
     service.backend().status(
-        [call, contacts = contacts_of(service), engine = service.backend().genesis().engine,
-         is_reader = !call.caller().refusal,
-         config = service.config().config_file](const node::NodeStatus& status) {
-            console::Overview overview = console::overview_of(status, engine, contacts);
-            if (!is_reader) console::hide_places(overview);
-            call.reply(overview_json(overview, status, is_reader ? config : ""));
+        [weak = service.weak_from_this(), call](const node::NodeStatus& status) {
+            const auto self = weak.lock();
+            if (self == nullptr) return;
+            self->post([weak, call, status] {
+                if (const auto late = weak.lock())
+                    call.reply(recent_overview(*late, status, !call.caller().refusal));
+            });
         });
 }
 

@@ -2,9 +2,18 @@
 #include "api/receipt_times.h"
 
 #include <algorithm>
+#include <bit>
 #include <utility>
 
+#include "crypto/ed25519.h"
+
 namespace holdfast::api {
+
+SeededHasher ReceiptTimes::random_hasher() {
+    std::array<uint8_t, sizeof(uint64_t)> seed{};
+    crypto::random_bytes(seed);
+    return {.seed = std::bit_cast<uint64_t>(seed)};
+}
 
 void ReceiptTimes::on_admitted(const Hash32& hash, Instant now) {
     if (now >= forget_at_) {

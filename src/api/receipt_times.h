@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "api/metrics.h"
+#include "base/seeded_hasher.h"
 
 namespace holdfast::api {
 
@@ -36,7 +37,10 @@ class ReceiptTimes {
     [[nodiscard]] uint64_t sum_us() const { return sum_us_; }
 
   private:
-    std::unordered_map<Hash32, Instant> admitted_;
+    /// Senders choose their hashes, and could make them collide.
+    static SeededHasher random_hasher();
+
+    std::unordered_map<Hash32, Instant, SeededHasher> admitted_{0, random_hasher()};
     Instant forget_at_;
     Interval interval_;
     std::vector<uint64_t> kept_us_;
