@@ -159,6 +159,18 @@ TEST_F(Console, MovesByItselfOnlyToTheHostThatTheLedgerNames) {
     EXPECT_TRUE(page().contains(R"(data-going="" hidden>Continue at node 2 (elsewhere.example))"));
 }
 
+TEST_F(Console, NotesTheDiskOfAMemberOnceInTenMinutes) {
+    EventFinder finder;
+    node::Vitals& report = report_of(2);
+    int noted = 0;
+    for (int second = 0; second < 900; ++second, status.clock_ms += 1000) {
+        report.is_disk_low = second % 2 == 0;
+        for (const Event& event : finder.look(status, contacts, {}))
+            noted += event.what == Happening::disk_low ? 1 : 0;
+    }
+    EXPECT_EQ(noted, 2);
+}
+
 TEST_F(Console, NamesWhatElseNeedsALook) {
     EXPECT_TRUE(page().contains("All else is well"));
     report_of(2).clock_ahead_ms = -60'000;

@@ -81,6 +81,13 @@ void EventFinder::look_at_members(const node::NodeStatus& status,
     for (const Contact& one : contacts) {
         if (!one.vitals || status.members.find(one.id) == nullptr) continue;
         bool was_low = disks_low_.contains(one.id);
+        if (!was_low && one.vitals->is_disk_low) {
+            // Or a dishonest member could push all other events out of the list within minutes.
+            constexpr WallMillis quiet_ms = 600'000;
+            WallMillis& quiet_until = disk_quiet_until_[one.id];
+            if (now_ms_ < quiet_until) continue;
+            quiet_until = now_ms_ + quiet_ms;
+        }
         follow(was_low, one.vitals->is_disk_low, Happening::disk_low, Happening::disk_freed,
                one.id.value);
         if (one.vitals->is_disk_low) low.insert(one.id);

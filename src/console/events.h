@@ -78,6 +78,7 @@ class EventFinder {
     std::vector<Event> found_;
     WallMillis now_ms_ = 0;
     std::set<NodeId> away_, disks_low_;
+    std::map<NodeId, WallMillis> disk_quiet_until_;
     std::optional<NodeId> leader_;
     std::optional<uint64_t> epoch_, rules_;
     std::map<NodeId, uint64_t> lies_;

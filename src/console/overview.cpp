@@ -207,7 +207,9 @@ Overview overview_of(const node::NodeStatus& status, chain::EngineKind engine,
 void hide_places(Overview& overview) {
     for (MemberView& member : overview.members) {
         member.endpoint.clear();
-        if (member.vitals) member.vitals->api = member.vitals->config = member.vitals->data = "";
+        if (!member.vitals) continue;
+        member.vitals->api = member.vitals->config = member.vitals->data = "";
+        if (!member.is_here) member.vitals->disk_free_bytes.reset();
     }
     std::string& reason = overview.reason;
     reason.resize(std::min(reason.find(':'), reason.size()));

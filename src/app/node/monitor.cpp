@@ -91,6 +91,9 @@ void Monitor::leave(node::Leaving why) {
     measure(status, chronicle_.contacts());
     close_sample(status.clock_ms);
     if (why == node::Leaving::no) return;
+    // It had stopped itself before, so the others must not advise a plain start.
+    if (why == node::Leaving::asked && status.state == node::NodeState::stopped)
+        why = node::Leaving::failed;
     report(status, why);
     note({.time_ms = status.clock_ms,
           .what = why == node::Leaving::asked       ? console::Happening::node_stopped
@@ -122,8 +125,8 @@ void Monitor::report(const node::NodeStatus& status, node::Leaving leaving) {
         .clock_ahead_ms = status.clock_ahead_ms,
         .leaving = leaving,
         .api = api_url(status),
-        .config = config_file_,
-        .data = data_folder_};
+        .config = config_.api.console ? config_file_ : "",
+        .data = config_.api.console ? data_folder_ : ""};
     const Buffer message = node::encode_vitals(vitals);
     chronicle_.hear(status.self, std::move(vitals), status.clock_ms);
     // With proof of work any node may connect, and a private ledger has no connections.
