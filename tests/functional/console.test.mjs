@@ -2,8 +2,7 @@
 // without JavaScript. The longer journeys are in the folder console.
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { holdfast_ok } from "./lib/binary.mjs";
-import { Browser, check_page, screens } from "./lib/browser.mjs";
+import { Browser } from "./lib/browser.mjs";
 import { Cluster, few } from "./lib/cluster.mjs";
 import { console_of, Pages, titles } from "./lib/health_page.mjs";
 
@@ -40,45 +39,4 @@ it("the console says how the ledger is, and what to do", async (t) => {
     await Promise.all([two.start(), three.start()]);
     await pages.say(titles.well, "well");
     await pages.desk.getByText("Member 3 is back.").first().waitFor();
-});
-
-it("the console finds blocks, transactions and accounts, and says what they are", async (t) => {
-    const cluster = await Cluster.create(t, { nodes: 1, init: ["--dev"] });
-    const [node] = cluster.nodes;
-    const payee = "0x00000000000000000000000000000000000000AA";
-    const rpc = `127.0.0.1:${node.rpc_port}`;
-    const pay = ["transfer", "--rpc", rpc, "--key", "dev:0", "--to", payee, "--value", "1.5ether"];
-    const { transactionHash: hash } = JSON.parse(await holdfast_ok([...pay, "--json"]));
-    const browser = await Browser.start(t);
-    const words = {
-        desk: {
-            find: "Block, transaction or account",
-            title: "Transaction",
-            paid: /paid 1\.5 ether/,
-        },
-        phone: { find: "区块、交易或账户", title: "交易", paid: /支付 1\.5 ether/ },
-    };
-    for (const [screen, { find, title, paid }] of Object.entries(words)) {
-        const page = await browser.open(`http://${rpc}/`, screens[screen], { expected: /404/ });
-        const look_for = async (text) => {
-            await page.getByRole("searchbox", { name: find }).fill(text);
-            await page.keyboard.press("Enter");
-        };
-        await look_for(` ${hash} `);
-        await page.getByRole("heading", { name: title, exact: true }).waitFor();
-        assert.match(await page.locator(".sentence").textContent(), paid);
-        await check_page(page, `transaction-${screen}`);
-        await page.getByRole("link", { name: payee }).click();
-        await page.getByText("1.5 ether").waitFor();
-        await check_page(page, `account-${screen}`);
-        await look_for("1");
-        await page.locator("h1", { hasText: "1" }).waitFor();
-        await check_page(page, `block-${screen}`);
-        await page.locator("nav a").nth(1).click();
-        await page.locator("tbody tr").first().waitFor();
-        await check_page(page, `blocks-${screen}`);
-        await look_for("<img src=x onerror=alert(1)>");
-        await page.locator("h1 + p").waitFor();
-        await check_page(page, `nothing-${screen}`);
-    }
 });

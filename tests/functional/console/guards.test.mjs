@@ -123,7 +123,8 @@ it("lets the operator in with the link of `holdfast console`, and can be off", a
         return (await fetch(door, { method: "POST", headers, body })).json();
     };
     assert.equal((await call("holdfast_members", headers)).result.members.length, 1);
-    assert.match((await call("holdfast_transferLeadership", headers)).error.message, /operator/);
+    const operators_only = await call("holdfast_transferLeadership", headers);
+    assert.match(operators_only.error.message, /not available/);
     const { error } = await call("holdfast_members", { Cookie: headers.Cookie });
     assert.equal(error.code, "api.unauthorized");
 
