@@ -59,12 +59,14 @@ std::string tokens_panel(Names& names, const Address& address, const History& pa
                 has_items.emplace(transfer->token, transfer->is_item);
         }
     std::string items;
-    for (const auto& [token, is_item] : has_items)
+    for (const auto& [token, is_item] : has_items) {
+        names.token(token);  // for its name
         if (const auto balance = names.balance_in(token, address))
             items += fmt::format(
                 "<li>{}</li>", is_item ? names.say("explorer.tokens.items",
                                                    {amount_text(*balance, 0), names.account(token)})
                                        : names.amount(token, *balance, false));
+    }
     if (items.empty()) return {};
     return names.panel("explorer.tokens", R"(<ul class="lines">)" + items + "</ul>" +
                                               paragraph(names.say("explorer.tokens.text")));
