@@ -29,10 +29,12 @@ const detail_length_max = 200;
 /** @param {ParentNode} parent @param {string} selector @returns {any} */
 const part = (parent, selector) => parent.querySelector(selector);
 
+/** They outlast their section, which a rollback takes from the page. */
+const words = new Map();
+
 /** @param {string} key @param {unknown[]} values */
 function say(key, ...values) {
-    const words = part(document, ".proof template").content;
-    const text = /** @type {string} */ (part(words, `[title="${key}"]`).textContent);
+    const text = /** @type {string} */ (words.get(key));
     return text.replace(/\{(\d)\}/g, (_, index) => `${values[index]}`);
 }
 
@@ -176,13 +178,10 @@ function remembered(name, value) {
     }
 }
 
-/** A reader's pass, and an operator's key. Their cookies count only for pages, not for calls. */
-function secrets_of_page() {
-    const kept = (/** @type {string} */ name) =>
-        new RegExp(`(?:^|; )holdfast_${name}=([^;]+)`).exec(document.cookie)?.[1];
-    const pass = new URLSearchParams(location.search).get("pass")?.trim() || kept("pass");
-    return [pass ?? "", kept("key") ?? ""].filter((secret) => /^[\w.]+$/.test(secret));
-}
+/** The node accepts the cookie only for pages, so calls send the pass as a token. */
+const pass_of_page = () =>
+    new URLSearchParams(location.search).get("pass")?.trim() ||
+    /(?:^|; )holdfast_pass=([^;]+)/.exec(document.cookie)?.[1];
 
 class Section {
     /** What the page claimed when the proof was checked. */
@@ -191,12 +190,13 @@ class Section {
     /** @param {HTMLElement} element */
     constructor(element) {
         this.element = element;
+        for (const word of part(element, "template").content.children)
+            words.set(word.title, word.textContent);
         this.kind = `${element.dataset.proof}`;
         this.subject = `${element.dataset.subject}`.toLowerCase();
         this.place = part(element, ".outcome");
         this.button = part(element, ".actions button");
-        this.source = new ProofSource("/", secrets_of_page());
-        part(element, ".plain").hidden = true;
+        this.source = new ProofSource("/", pass_of_page());
         this.button.addEventListener("click", () => this.run(true));
         if (element.dataset.checker !== undefined) this.accept_files(part(element, "details"));
     }
@@ -211,6 +211,7 @@ class Section {
     async run(is_asked) {
         this.checked = "";
         this.offer(null);
+        part(this.element, ".plain").hidden = true;
         this.button.hidden = part(this.element, ".trust").hidden = true;
         show(this.place, { state: "busy", title: say("asking") });
         try {
@@ -220,6 +221,8 @@ class Section {
             this.ask_to("start");
         } catch (error) {
             show(this.place, outcome_of(error));
+            // Such as at an operator's listener: its key opens pages, and no calls.
+            part(this.element, ".plain").hidden = !(error instanceof NoAnswer);
             this.ask_to("again");
         }
     }
@@ -251,7 +254,13 @@ class Section {
             throw error;
         });
         const wrong = contradiction(claims, proven);
-        if (wrong) throw new Refusal("proof.other_claim", wrong);
+        if (wrong) {
+            const outcome = outcome_of(new Refusal("proof.other_claim", wrong));
+            // An honest node may have written the page before a rollback.
+            if (proven.engine === "pow") outcome.why = say("why.rollback");
+            show(this.place, outcome);
+            return this.ask_to("again");
+        }
         const steps = steps_of(proven, ledger.hash);
         show(this.place, { state: "checked", title: say("checked"), steps });
         part(this.element, ".trust").hidden = false;
@@ -280,6 +289,7 @@ class Section {
             show(this.place, { state: "busy", title, why });
             do await new Promise((resolve) => setTimeout(resolve, wait_ms));
             while (document.hidden);
+            if (!this.element.isConnected) throw new Error("the page no longer shows this proof");
         }
     }
 

@@ -19,22 +19,18 @@ export class NoAnswer extends Error {
 const quantity = (number) => `0x${number.toString(16)}`;
 
 export class ProofSource {
-    /** @param {string} url @param {string[]} [tokens] the next is tried if one is refused */
-    constructor(url, tokens = []) {
+    /** @param {string} url @param {string} [pass] */
+    constructor(url, pass) {
         this.url = url;
-        this.tokens = tokens;
+        this.pass = pass;
     }
 
-    /** @param {string} body @returns {Promise<Response>} */
-    async post(body) {
-        const [token, ...others] = this.tokens;
+    /** @param {string} body */
+    post(body) {
         const headers = new Headers({ "Content-Type": "application/json" });
-        if (token) headers.set("Authorization", `Bearer ${token}`);
+        if (this.pass) headers.set("Authorization", `Bearer ${this.pass}`);
         const signal = AbortSignal.timeout(patience_ms);
-        const response = await fetch(this.url, { method: "POST", headers, body, signal });
-        if (![401, 403].includes(response.status) || others.length === 0) return response;
-        this.tokens = others;
-        return this.post(body);
+        return fetch(this.url, { method: "POST", headers, body, signal });
     }
 
     /** @param {string} method @param {unknown[]} params */

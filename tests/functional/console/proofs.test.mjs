@@ -1,7 +1,6 @@
 // Proofs in the console on bad days: a node that lies or is silent, a block without a certificate,
 // passes, and real histories with changes of members and a recovery. Runs with each engine.
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, it } from "node:test";
 import { holdfast_ok, type } from "../lib/binary.mjs";
@@ -136,7 +135,7 @@ describe(`proofs in the console with ${engine}`, () => {
         assert.match(await outcome(page, "checked"), /balance is 1 ether/);
     });
 
-    it("the page shows its pass, or the operator's key", { skip: is_hosted }, async (t) => {
+    it("the page shows its pass; an operator's key is none", { skip: is_hosted }, async (t) => {
         const cluster = await Cluster.create(t, { nodes: 1, alloc: load_alloc(1), start: false });
         const [node] = cluster.nodes;
         const token = path.join(node.folder, "token");
@@ -153,14 +152,15 @@ describe(`proofs in the console with ${engine}`, () => {
         const is_guarded = () => node.rpc.call("holdfast_receiptProof", [hash]).catch(String);
         await until("passes to be needed", async () => /pass/.test(await is_guarded()));
         const pass = (await holdfast_ok(["pass", ...by])).trim();
-        const [key] = /[0-9a-f]{64}/.exec(readFileSync(token, "utf8"));
         const browser = await Browser.start(t);
-        for (const url of [
-            `${page_of(node, hash)}&pass=${pass}`,
-            `${page_of(node, hash)}#pass=${pass}`,
-            `${page_of(node, hash, node.operator_port)}#key=${key}`,
-        ])
-            await outcome(await browser.open(url, screens.desk, { expected: /401/ }), "checked");
+        const open = (end, port) =>
+            browser.open(page_of(node, hash, port) + end, screens.desk, { expected: /40[13]/ });
+        for (const end of [`&pass=${pass}`, `#pass=${pass}`])
+            await outcome(await open(end), "checked");
+        const key = new URL(await holdfast_ok(["console", "--config", node.config])).hash;
+        const page = await open(key, node.operator_port);
+        assert.ok((await outcome(page, "unchecked")).includes(said("missing")));
+        assert.ok(await page.getByText(`holdfast proof receipt ${hash}`).isVisible());
     });
 
     it("a change of members and a recovery are steps of the proof", of_members, async (t) => {
