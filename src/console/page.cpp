@@ -93,7 +93,7 @@ class Page {
 
     /// Shown by the scripts when this node no longer answers.
     void lost() {
-        add(R"(<div id="lost" role="alert" hidden><p>{}</p>)",
+        add(R"(<div id="lost" role="alert" hidden><p role="heading" aria-level="1">{}</p>)",
             say("live.lost", {self_, time(status_.clock_ms)}));
         std::vector<NodeId> tried;
         for (const OtherNode& place : others_) {
