@@ -152,9 +152,10 @@ TEST_F(Console, PutsNoTextOfAMemberIntoACommandOrThePolicy) {
 }
 
 TEST_F(Console, MovesByItselfOnlyToTheHostThatTheLedgerNames) {
-    report_of(2).api = "https://10.0.0.2";
+    node::Vitals& report = report_of(2);
+    report.api = "https://10.0.0.2";
     EXPECT_TRUE(other_nodes(overview(), "10.0.0.1:8545").at(0).is_own_host);
-    report_of(2).api = "https://elsewhere.example";
+    report.api = "https://elsewhere.example";
     EXPECT_FALSE(other_nodes(overview(), "10.0.0.1:8545").at(0).is_own_host);
     EXPECT_TRUE(page().contains(R"(data-going="" hidden>Continue at node 2 (elsewhere.example))"));
 }

@@ -50,6 +50,8 @@ const elsewhere = {
     "age.wrong_identity": "backup_encrypted.test.mjs",
     "backup.locked": "backup_encrypted.test.mjs",
     "backup.no_recipient": "backup_encrypted.test.mjs",
+    "contract.bad_input": "console/explorer_sources.test.mjs",
+    "contract.no_compiler": "console/explorer_sources.test.mjs",
     "key.shared": "advice/commands.mjs",
     "key.not_in_device": "keys_device.test.mjs",
     "genesis.foreign": "files_by_hand.test.mjs",

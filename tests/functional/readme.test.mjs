@@ -91,7 +91,8 @@ describe("the readme", () => {
 
         it("prints endpoints that answer, and accounts that are funded", async () => {
             const printed = output.match(/http:\/\/127\.0\.0\.1:\d+/g);
-            assert.equal(new Set(printed).size, 4);
+            assert.equal(new Set(printed).size, 5, 'four nodes, and "Break it"');
+            assert.match(await (await fetch(printed[1])).text(), /stage/);
             const console_page = await (await fetch(`${printed[0]}/console`)).text();
             assert.match(console_page, /<h1>/);
             const rpc = new HttpRpc(port);

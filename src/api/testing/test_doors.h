@@ -111,10 +111,13 @@ inline constexpr auto doors = std::to_array<Door>({
     {"GET /console/block/{block}", "/console/block/$block_hash", "$block_hash"},
     {"GET /console/transaction/{hash}", "/console/transaction/$tx", "$teller"},
     {"GET /console/account/{address}", "/console/account/$rich", "Balance"},
+    {"GET /console/contract/{address}", "/console/contract/$teller", "keep verified sources"},
+    {"GET /console/ledgers", "/console/ledgers", "Other ledgers know this one"},
     {"GET /console/find", "/console/find", "Nothing found"},
     {"GET /v1/chain", "/v1/chain", "$newcomer"},
     {"GET /v1/blocks/{block}", "/v1/blocks/$block_hash", "$fee"},
     {"GET /v1/accounts/{address}", "/v1/accounts/$rich", "$decimal"},
+    {"GET /v1/contracts/{address}", "/v1/contracts/$teller", "no verified source"},
     {"GET /v1/transactions/{hash}", "/v1/transactions/$tx", "$kept"},
     {"POST /v1/transactions", R"(/v1/transactions {"raw":"$signed","wait":true})", "$kept"},
 });
