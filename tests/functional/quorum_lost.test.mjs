@@ -160,7 +160,10 @@ describe("with proof of work", { skip: !is_pow && "here voices do" }, () => {
             within: told_within,
         });
         await until("a line in the log", () => / warning .*alone: /.test(miner.last_run()));
-        assert.match(await status_text(miner), /alone: no peer in touch/);
+        // After a slow block, the status has another note for a second.
+        await until("the status to say so", async () =>
+            /alone: no peer in touch/.test(await status_text(miner)),
+        );
         assert.equal((await get(miner, "/health")).code, 200);
         const before = await miner.height();
         await until("another block", async () => (await miner.height()) > before);
