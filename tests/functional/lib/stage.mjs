@@ -13,6 +13,8 @@ const sources = fileURLToPath(new URL("../../../src/console/", import.meta.url))
 const tabs_max = 80;
 const patience_ms = 60_000;
 
+const literally = (text) => text.replace(/[$()*+.?[\\\]^{|}]/g, "\\$&");
+
 export const words_in = (code) =>
     new Words(code, JSON.parse(readFileSync(`${sources}stage/words-${code}.json`, "utf8")));
 
@@ -44,8 +46,7 @@ export class Stage {
 
     /** By the start of its name. */
     button(name) {
-        const start = name.replace(/[$()*+.?[\\\]^{|}]/g, "\\$&");
-        return this.page.getByRole("button", { name: new RegExp(`^${start}`) }).first();
+        return this.page.getByRole("button", { name: new RegExp(`^${literally(name)}`) }).first();
     }
 
     /** Goes there with the Tab key, and presses Enter. */
@@ -75,8 +76,12 @@ export class Stage {
     /** Waits for a heading of these sentences, each a key, or a key and its values. */
     async says(...sentences) {
         const parts = sentences.map((it) => this.say(...[it].flat()));
-        const name = parts.join(this.say("space"));
-        await this.page.getByRole("heading", { level: 1, name, exact: true }).waitFor();
+        // Chinese has no space between sentences, but the browser names each line as a word.
+        const name = new RegExp(`^${parts.map(literally).join(" ?")}$`);
+        const heading = this.page.getByRole("heading", { level: 1, name });
+        await heading.waitFor().catch(async () => {
+            assert.fail(`no heading "${name}" in: ${await this.page.locator("main").innerText()}`);
+        });
     }
 
     async score() {
