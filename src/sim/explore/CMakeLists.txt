@@ -1,0 +1,1 @@
+holdfast_module(sim_explore DEPS base)
