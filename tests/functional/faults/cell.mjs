@@ -8,24 +8,12 @@ import { Etcd } from "./etcd.mjs";
 import { faults } from "./faults.mjs";
 import { Ledger } from "./ledger.mjs";
 import { Network } from "./network.mjs";
+import { victims_of } from "./victims.mjs";
 import { Watch } from "./watch.mjs";
 
 /** So many acknowledged transfers show that it goes on. */
 const goes_on = is_pow ? 10 : 50;
 const told_milliseconds_max = 60_000;
-
-const victims_of = {
-    leader: ({ leader }) => [leader],
-    follower: ({ system, leader, random }) => [
-        random.pick(system.nodes.filter((node) => node !== leader)),
-    ],
-    /** The leader and as many others as can be spared with it. */
-    minority: ({ system, leader }) => {
-        const others = system.nodes.filter((node) => node !== leader);
-        return [leader, ...others].slice(0, spare(system.nodes.length));
-    },
-    all: ({ system }) => system.nodes,
-};
 
 /** By intent: whoever is left is too few to decide anything. */
 function stands_still({ system, victims }, fault) {

@@ -16,7 +16,7 @@ const wrong_clock = path.join(path.dirname(find_binary()), "holdfast_wrong_clock
 const each = (nodes, action) => Promise.all(nodes.map(action));
 const pairs = (nodes) =>
     nodes.flatMap((one, index) => nodes.slice(index + 1).map((other) => [one, other]));
-const cut = (nodes) => nodes.flatMap(({ id }) => [from(id), to(id)]);
+export const cut = (nodes) => nodes.flatMap(({ id }) => [from(id), to(id)]);
 
 /** One that leads is heard and hears nobody, so none could replace it if hearing were enough. */
 function one_way({ victims, leader, system }) {
@@ -26,13 +26,16 @@ function one_way({ victims, leader, system }) {
 }
 
 /** In place, since a running node has the file mapped: tests/clock/wrong_clock.cpp. */
-function set_clock(node, seconds) {
+function write_clock(node, position, number) {
     const file = openSync(path.join(node.folder, "clock"), constants.O_WRONLY | constants.O_CREAT);
     const bytes = Buffer.alloc(8);
-    bytes.writeBigInt64LE(BigInt(seconds));
-    writeSync(file, bytes, 0, bytes.length, 0);
+    bytes.writeBigInt64LE(BigInt(number));
+    writeSync(file, bytes, 0, bytes.length, position);
     closeSync(file);
 }
+const set_clock = (node, seconds) => write_clock(node, 0, seconds);
+/** For nodes that were prepared for "clock off". At 0 nanoseconds, the clock runs again. */
+export const stop_clock = (node, nanoseconds) => write_clock(node, 8, nanoseconds);
 
 export const faults = {
     kill: {

@@ -39,8 +39,11 @@ class LoyalLoad extends Load {
 export class Ledger {
     name = process.env.HOLDFAST_ENGINE;
 
-    /** Not started yet: a fault may want to prepare the nodes' disks. `exports`: shell lines. */
-    static async create(network, count, exports) {
+    /**
+     * Not started yet: a fault may want to prepare the nodes' disks. `exports`: shell lines.
+     * `options`: other ones for the cluster.
+     */
+    static async create(network, count, exports, options = {}) {
         const ledger = new Ledger();
         ledger.folder = mkdtempSync(path.join(tmpdir(), "holdfast-faults-"));
         const cluster = await Cluster.create(null, {
@@ -50,6 +53,7 @@ export class Ledger {
             all_mine: true,
             final_depth: pow_final_depth,
             start: false,
+            ...options,
         });
         ledger.cluster = cluster;
         cluster.also_watch(all_recipients);

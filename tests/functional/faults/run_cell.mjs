@@ -25,9 +25,14 @@ export const lacking = what_lacks();
  * on.
  */
 export function run_cell({ system, fault, victim, seconds = 0, seed }) {
+    return run_in_namespaces([program, fault, victim, String(seconds)], system, seed);
+}
+
+/** The same for any script of Node that prints such a result. `script`: its file and arguments. */
+export function run_in_namespaces(script, system, seed) {
     const env = { ...process.env, HOLDFAST: find_binary(), HOLDFAST_ENGINE: system };
     if (seed !== undefined) env.HOLDFAST_SEED = String(seed);
-    const words = [...namespaces, process.execPath, program, fault, victim, String(seconds)];
+    const words = [...namespaces, process.execPath, ...script];
     const child = spawn_owned("unshare", words, { env, stdio: ["ignore", "pipe", "pipe"] });
     return result_of(child, cell_milliseconds_max, () => signal_group(child, "SIGKILL"));
 }

@@ -4,11 +4,12 @@ import { RpcError } from "./rpc.mjs";
 
 /** When the connection breaks, all calls in flight reject. */
 export class SocketRpc {
-    static open(port, timeout = 5_000) {
+    static open(port, timeout = 5_000, headers = {}) {
         return new Promise((resolve, reject) => {
             const socket = new WebSocket(`ws://127.0.0.1:${port}`, {
                 handshakeTimeout: timeout,
                 perMessageDeflate: false,
+                headers,
             });
             const rpc = new SocketRpc(socket);
             socket.once("open", () => resolve(rpc));
