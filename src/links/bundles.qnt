@@ -1,0 +1,285 @@
+// Payments on several ledgers, all or none: every step that the links contract may take, from rules
+// 6 on (ledger/contracts/links.cpp). tests/spec checks this text on small instances, and holds runs
+// of real ledgers to it.
+//
+// It is a two-phase commit in which each party is a whole ledger. A ledger does not crash here:
+// its own agreement sees to that. What it once stored about a bundle can be proven to the others at
+// any later time, and any number of times. So relayers, honest or not, need no steps of their own.
+//
+// All accounts of a ledger are one purse here, so their consent is left out. So are ledgers that
+// lose blocks or are dishonest as a whole, and families that share one money.
+module bundles {
+  type Ledger = int
+  /// Money is named after the ledger that issued it.
+  type Asset = Ledger
+  type Move = { source: Ledger, target: Ledger, asset: Asset, amount: int }
+  type Bundle = { deadline: int, moves: List[Move] }
+  type Name = int
+
+  type Fate =
+    | Unknown    // never seen, or forgotten
+    | Preparing  // at the coordinator: it holds its part, and waits for the others
+    | Held       // at a participant: it holds its part, and waits for the decision
+    | Refused    // at a participant: it will never hold its part
+    | Committed
+    | Aborted
+
+  /// The money that each ledger has issued.
+  const ISSUED: Ledger -> int
+  const BUNDLES: Name -> Bundle
+
+  pure def coordinatorOf(name: Name): Ledger = BUNDLES.get(name).moves.head().source
+  pure def participantsOf(name: Name): Set[Ledger] =
+    BUNDLES.get(name).moves
+      .foldl(Set(), (found, move) => found.union(Set(move.source, move.target)))
+      .exclude(Set(coordinatorOf(name)))
+
+  // ---------------------------------------------------------------------------------------- state
+
+  type Books = {
+    // What the accounts of this ledger can spend.
+    purse: Asset -> int,
+    // What went to another ledger, less what came from it.
+    sent: (Ledger, Asset) -> int,
+  }
+  type Slot = {
+    fate: Fate,
+    // The participants whose own end this ledger has learnt.
+    heard: Set[Ledger],
+    // Forgotten, except for the fate.
+    isKept: bool,
+    // All fates that the slot has had. The contract does not store them: relayers do, as proofs.
+    provable: Set[Fate],
+  }
+  type State = { time: int, books: Books, slots: Name -> Slot }
+  var ledgers: Ledger -> State
+
+  action init =
+    val names = ISSUED.keys()
+    ledgers' = names.mapBy(here => {
+      time: 0,
+      books: {
+        purse: names.mapBy(asset => if (asset == here) ISSUED.get(here) else 0),
+        sent: tuples(names, names).mapBy(_ => 0),
+      },
+      slots: BUNDLES.keys().mapBy(_ =>
+        { fate: Unknown, heard: Set(), isKept: false, provable: Set() }),
+    })
+
+  def booksOf(here: Ledger): Books = ledgers.get(here).books
+  def slotOf(here: Ledger, name: Name): Slot = ledgers.get(here).slots.get(name)
+  def fateOf(here: Ledger, name: Name): Fate = slotOf(here, name).fate
+  /// Each ledger has its own clock: the time of its newest block.
+  def isLate(here: Ledger, name: Name): bool = ledgers.get(here).time >= BUNDLES.get(name).deadline
+
+  def canProve(there: Ledger, name: Name, fate: Fate): bool =
+    fate.in(slotOf(there, name).provable)
+  /// No ledger takes up a bundle after the deadline, so this stays true.
+  def isGone(there: Ledger, name: Name): bool =
+    fateOf(there, name) == Unknown and isLate(there, name)
+  pure def isEnd(fate: Fate): bool = fate.in(Set(Refused, Committed, Aborted))
+
+  action store(here: Ledger, name: Name, slot: Slot, books: Books): bool =
+    ledgers' = ledgers.setBy(here, it => { ...it, books: books, slots: it.slots.set(name, slot) })
+
+  action become(here: Ledger, name: Name, fate: Fate, books: Books): bool =
+    val slot = slotOf(here, name)
+    store(here, name, { ...slot, fate: fate, provable: slot.provable.union(Set(fate)) }, books)
+
+  // ---------------------------------------------------------------------------------------- money
+
+  pure def movesOf(name: Name, counts: Move => bool): List[Move] =
+    BUNDLES.get(name).moves.select(counts)
+  pure def debits(here: Ledger, name: Name): List[Move] = movesOf(name, it => it.source == here)
+  /// The moves that another ledger pays to this one.
+  pure def credits(here: Ledger, name: Name, payers: Set[Ledger]): List[Move] =
+    movesOf(name, it => it.target == here and it.source != here and it.source.in(payers))
+
+  pure def addToPurse(books: Books, moves: List[Move], sign: int): Books =
+    { ...books, purse: moves.foldl(books.purse, (purse, move) =>
+        purse.setBy(move.asset, it => it + sign * move.amount)) }
+  pure def addToSent(books: Books, moves: List[Move], other: Move => Ledger, sign: int): Books =
+    { ...books, sent: moves.foldl(books.sent, (sent, move) =>
+        sent.setBy((other(move), move.asset), it => it + sign * move.amount)) }
+
+  pure def take(books: Books, moves: List[Move]): Books = books.addToPurse(moves, -1)
+  pure def pay(books: Books, moves: List[Move]): Books = books.addToPurse(moves, 1)
+  /// Incoming money is counted before it is paid, so that no other bundle can claim it.
+  pure def reserve(books: Books, moves: List[Move]): Books =
+    books.addToSent(moves, it => it.source, -1)
+  pure def release(books: Books, moves: List[Move]): Books =
+    books.addToSent(moves, it => it.source, 1)
+  /// What was taken here reaches its receivers here, or counts as sent.
+  pure def handOver(books: Books, here: Ledger, name: Name): Books =
+    val taken = debits(here, name)
+    books.pay(taken.select(it => it.target == here))
+      .addToSent(taken.select(it => it.target != here), it => it.target, 1)
+
+  /// No purse is overdrawn. A ledger can send any amount of the money that it issued. Of other
+  /// money, it can return only what it was sent.
+  pure def isCovered(books: Books): bool = and {
+    books.purse.keys().forall(asset => books.purse.get(asset) >= 0),
+    books.sent.keys().forall(it => it._1 == it._2 or books.sent.get(it) >= 0),
+  }
+
+  // ------------------------------------------------------------------------- first phase: holding
+
+  action begin(here: Ledger, name: Name): bool =
+    val holding = booksOf(here).take(debits(here, name))
+    all {
+      here == coordinatorOf(name),
+      fateOf(here, name) == Unknown,
+      not(isLate(here, name)),
+      isCovered(holding),
+      become(here, name, Preparing, holding),
+    }
+
+  /// A participant reserves only the coordinator's money, whose hold is proven. Money of other
+  /// participants must be covered too, but an unproven claim must not block it.
+  action prepare(here: Ledger, name: Name): bool =
+    val holding = booksOf(here).take(debits(here, name))
+      .reserve(credits(here, name, Set(coordinatorOf(name))))
+    all {
+      fateOf(here, name) == Unknown,
+      not(isLate(here, name)),
+      here.in(participantsOf(name)),
+      canProve(coordinatorOf(name), name, Preparing),
+      isCovered(holding.reserve(credits(here, name, participantsOf(name)))),
+      become(here, name, Held, holding),
+    }
+
+  /// An account that should pay here says no.
+  action refuse(here: Ledger, name: Name): bool = all {
+    fateOf(here, name) == Unknown,
+    not(isLate(here, name)),
+    here.in(participantsOf(name)),
+    debits(here, name) != [],
+    become(here, name, Refused, booksOf(here)),
+  }
+
+  // --------------------------------------------------------------------------------- the decision
+
+  /// The deadline does not matter: all parts are held, and stay so until the decision arrives.
+  action commit(here: Ledger, name: Name): bool =
+    val incoming = credits(here, name, participantsOf(name))
+    val reserved = booksOf(here).reserve(incoming)
+    all {
+      fateOf(here, name) == Preparing,
+      participantsOf(name).forall(there => canProve(there, name, Held)),
+      isCovered(reserved),
+      become(here, name, Committed, reserved.pay(incoming).handOver(here, name)),
+    }
+
+  /// After a refusal, after the deadline, or because a payer cancels. So: at any time.
+  action abort(here: Ledger, name: Name): bool = all {
+    fateOf(here, name) == Preparing,
+    become(here, name, Aborted, booksOf(here).pay(debits(here, name))),
+  }
+
+  // ----------------------------------------------------------------------- second phase: finishing
+
+  /// A participant never decides alone, however late it is. If an abort overtakes the bundle, the
+  /// participant stores it, so that an old proof of `Preparing` holds nothing.
+  action finish(here: Ledger, name: Name, decision: Fate): bool =
+    val books = booksOf(here)
+    val reserved = credits(here, name, Set(coordinatorOf(name)))
+    val isOvertaken =
+      fateOf(here, name) == Unknown and decision == Aborted and not(isLate(here, name))
+    all {
+      fateOf(here, name) == Held or isOvertaken,
+      decision.in(Set(Committed, Aborted)),
+      canProve(coordinatorOf(name), name, decision),
+      here.in(participantsOf(name)),
+      become(here, name, decision,
+        if (isOvertaken) books
+        else if (decision == Committed) books.pay(reserved).handOver(here, name)
+        else books.release(reserved).pay(debits(here, name))),
+    }
+
+  /// A ledger learns how a participant ended. Money between two participants arrives only now, on
+  /// the payer's own proof: so not even a dishonest coordinator can create money.
+  action hear(here: Ledger, name: Name, payer: Ledger, end: Fate): bool =
+    val slot = slotOf(here, name)
+    val isDue = end == Committed and here != coordinatorOf(name)
+    val incoming = if (isDue) credits(here, name, Set(payer)) else []
+    val reserved = booksOf(here).reserve(incoming)
+    all {
+      isEnd(slot.fate) and not(slot.isKept),
+      not(payer.in(slot.heard)),
+      payer != here and payer.in(participantsOf(name)),
+      if (end == Unknown) isGone(payer, name) else isEnd(end) and canProve(payer, name, end),
+      isCovered(reserved),
+      store(here, name, { ...slot, heard: slot.heard.union(Set(payer)) }, reserved.pay(incoming)),
+    }
+
+  // ------------------------------------------------------------------------------------ forgetting
+
+  /// The moves with money between two participants.
+  pure def sidePayments(name: Name): List[Move] =
+    val others = participantsOf(name)
+    movesOf(name, it =>
+      it.amount > 0 and it.source != it.target and it.source.in(others) and it.target.in(others))
+
+  def hasFinished(there: Ledger, name: Name): bool =
+    isEnd(fateOf(there, name)) or isGone(there, name)
+
+  /// A ledger that paid another participant keeps its fate. Otherwise it would be `isGone`, and the
+  /// receiver would take that for proof that it never paid.
+  action forget(here: Ledger, name: Name, keepsFate: bool): bool =
+    val slot = slotOf(here, name)
+    val unheard =
+      sidePayments(name).select(it => it.target == here and not(it.source.in(slot.heard)))
+    val hasPaid =
+      slot.fate == Committed and sidePayments(name).select(it => it.source == here) != []
+    val left = if (keepsFate) slot.fate else Unknown
+    all {
+      isEnd(slot.fate) and not(slot.isKept),
+      isLate(here, name),
+      unheard == [],
+      here == coordinatorOf(name) implies participantsOf(name).forall(it => hasFinished(it, name)),
+      hasPaid implies keepsFate,
+      keepsFate implies slot.fate == Committed,
+      store(here, name, { ...slot, fate: left, heard: Set(), isKept: keepsFate }, booksOf(here)),
+    }
+
+  // --------------------------------------------------------------------------------------- blocks
+
+  action tick(here: Ledger, time: int): bool = all {
+    time > ledgers.get(here).time,
+    ledgers' = ledgers.setBy(here, it => { ...it, time: time }),
+  }
+
+  /// Changes nothing: a wallet reads the books, and finds what the steps above have left there.
+  action audit(here: Ledger, found: Books): bool = all {
+    found.purse == booksOf(here).purse,
+    found.sent == booksOf(here).sent,
+    ledgers' = ledgers,
+  }
+
+  // ----------------------------------------------------------------------------- what is promised
+
+  def everAnywhere(name: Name, fate: Fate): bool =
+    ledgers.keys().exists(here => canProve(here, name, fate))
+  def inPurses(asset: Asset): int =
+    ledgers.keys().fold(0, (sum, here) => sum + booksOf(here).purse.get(asset))
+  /// All bundles are forgotten, or were never begun.
+  val isAtRest = tuples(ledgers.keys(), BUNDLES.keys()).forall(((here, name)) =>
+    fateOf(here, name) == Unknown or slotOf(here, name).isKept)
+
+  /// A bundle that is committed on one ledger fails on none, and in the end is committed on all.
+  val allOrNone = BUNDLES.keys().forall(name =>
+    everAnywhere(name, Committed) implies and {
+      not(everAnywhere(name, Aborted) or everAnywhere(name, Refused)),
+      isAtRest implies participantsOf(name).forall(here => canProve(here, name, Committed)),
+    })
+
+  /// Money in flight is in no purse.
+  val noMoneyCreated = ISSUED.keys().forall(asset => inPurses(asset) <= ISSUED.get(asset))
+
+  /// In the end all money is in purses, and any two ledgers agree on what went between them.
+  val noMoneyLost = isAtRest implies ISSUED.keys().forall(asset => and {
+    inPurses(asset) == ISSUED.get(asset),
+    tuples(ledgers.keys(), ledgers.keys()).forall(((a, b)) =>
+      booksOf(a).sent.get((b, asset)) + booksOf(b).sent.get((a, asset)) == 0),
+  })
+}
