@@ -14,16 +14,19 @@
 #include "app/client/version.h"
 #include "app/commands/commands.h"
 #include "app/commands/sim_drill.h"
+#include "app/commands/sim_steps.h"
 #include "base/check.h"
 #include "base/sometimes.h"
 #include "chain/genesis.h"
 #include "sim/campaign/campaign.h"
 #include "sim/campaign/minimize.h"
+#include "sim/plan/draw.h"
 #include "sim/plan/linked_plans.h"
 #include "sim/plan/private_plans.h"
 #include "sim/private/private_run.h"
 #include "sim/report/record.h"
 #include "sim/report/report.h"
+#include "sim/run/disasters.h"
 #include "sim/run/linked.h"
 
 namespace holdfast::app {
@@ -47,8 +50,8 @@ struct SimArguments {
     uint64_t private_ledgers = 0;
     size_t jobs = 0;  ///< 0: as many as the machine has cores
     size_t tries = 2'000;
-    std::string report, record, scenario, save;
-    bool seed_given = false, engine_given = false;
+    std::string report, record, scenario, save, steps;
+    bool seed_given = false, engine_given = false, no_disasters = false;
     bool drill = false, minimize = false, keep_going = false, quiet = false, trace = false;
 };
 
@@ -106,11 +109,16 @@ Status write_file(const std::string& path, std::string_view text) {
 /// A run of several ledgers uses only the seed and the duration of the plan.
 sim::Runner runner_of(const SimArguments& arguments) {
     if (arguments.ledgers == 1) return sim::run_with_private_ledgers;
-    return [options = arguments.plan, ledgers = arguments.ledgers](
-               const sim::Plan& plan, const sim::RunOptions& run) mutable {
+    return [options = arguments.plan, ledgers = arguments.ledgers,
+            no_disasters = arguments.no_disasters](const sim::Plan& plan,
+                                                   const sim::RunOptions& run) mutable {
         options.seed = plan.seed;
         options.lasts = plan.lasts;
-        const auto plans = sim::draw_linked_plans(options, ledgers);
+        auto plans = sim::draw_linked_plans(options, ledgers);
+        while (no_disasters && plans && sim::is_disaster_planned(*plans)) {
+            options.seed = sim::mix(options.seed, ledgers);
+            plans = sim::draw_linked_plans(options, ledgers);
+        }
         CHECK(plans, "sim: what could be drawn for one ledger can be drawn for others");
         return sim::run_linked(*plans, run);
     };
@@ -120,13 +128,17 @@ class Simulation {
   public:
     explicit Simulation(SimArguments options)
         : options_(std::move(options)),
-          pool_({.run = runner_of(options_), .jobs = options_.jobs}),
+          pool_({.run = with_steps(runner_of(options_), options_.steps, options_.ledgers > 1,
+                                   [this](uint64_t seed) { return command(seed); }),
+                 .jobs = options_.jobs}),
           progress_(!options_.quiet) {}
 
     Result<ExitCode> run() {
         TRY(find_plans());
         // Before the campaign, which may take hours.
         if (!options_.record.empty()) TRY(write_file(options_.record, ""));
+        TRY(prepare_steps(options_.steps, scenario_ ? scenario_->engine : options_.plan.engine,
+                          options_.ledgers > 1));
         announce_engine();
         auto result = sim::run_campaign(pool_, campaign());
         progress_.clear();
@@ -203,6 +215,7 @@ class Simulation {
                             options_.plan.profile, options_.minutes, options_.plan.load_per_second);
         if (options_.private_ledgers != 0)
             text += fmt::format(" --private {}", options_.private_ledgers);
+        if (options_.no_disasters) text += " --no-disasters";
         if (!options_.plan.policy.empty()) text += " --policy " + options_.plan.policy;
         if (options_.plan.weight_max)
             text += fmt::format(" --weight-max {}", *options_.plan.weight_max);
@@ -364,6 +377,24 @@ std::string joined_profiles() {
     return text;
 }
 
+/// How the seeds are run, and what is written about them.
+void add_campaign_options(CLI::App& command, SimArguments& options) {
+    command
+        .add_option("--jobs", options.jobs, "Number of parallel runs (default: one for each core)")
+        ->check(CLI::Range(size_t{1}, size_t{256}));
+    command.add_flag("--keep-going", options.keep_going, "Continue after a broken rule");
+    command.add_flag("--minimize", options.minimize, "Reduce the first plan that breaks a rule");
+    command.add_option("--tries", options.tries, "Maximum number of runs for --minimize")
+        ->capture_default_str();
+    command.add_option("--save", options.save, "Write the plan to this file, for --scenario");
+    command.add_option("--scenario", options.scenario, "Run the plan in this file");
+    command.add_option("--report", options.report, "Draw the run as an HTML page, in this file");
+    command.add_option("--record", options.record,
+                       "Write the run to this file, for the page \"Break it\" of holdfast local");
+    command.add_flag("--trace", options.trace, "Print a hash of all events of each run");
+    command.add_flag("--quiet", options.quiet, "Print no progress and no table");
+}
+
 }  // namespace
 
 void add_sim_command(CLI::App& app, Run& chosen) {
@@ -413,21 +444,7 @@ void add_sim_command(CLI::App& app, Run& chosen) {
     command->add_flag("--drill", options->drill,
                       "Simulate another situation: a quorum is lost permanently, and the operators "
                       "recover the ledger");
-    command
-        ->add_option("--jobs", options->jobs,
-                     "Number of parallel runs (default: one for each core)")
-        ->check(CLI::Range(size_t{1}, size_t{256}));
-    command->add_flag("--keep-going", options->keep_going, "Continue after a broken rule");
-    command->add_flag("--minimize", options->minimize, "Reduce the first plan that breaks a rule");
-    command->add_option("--tries", options->tries, "Maximum number of runs for --minimize")
-        ->capture_default_str();
-    command->add_option("--save", options->save, "Write the plan to this file, for --scenario");
-    command->add_option("--scenario", options->scenario, "Run the plan in this file");
-    command->add_option("--report", options->report, "Draw the run as an HTML page, in this file");
-    command->add_option("--record", options->record,
-                        "Write the run to this file, for the page \"Break it\" of holdfast local");
-    command->add_flag("--trace", options->trace, "Print a hash of all events of each run");
-    command->add_flag("--quiet", options->quiet, "Print no progress and no table");
+    add_campaign_options(*command, *options);
     for (const char* other : {"--ledgers", "--drill", "--scenario"})
         private_ledgers->excludes(command->get_option(other));
     // These options are for a single ledger.
@@ -435,6 +452,11 @@ void add_sim_command(CLI::App& app, Run& chosen) {
                               "--scenario", "--report", "--record"})
         ledgers->excludes(command->get_option(other));
     command->get_option("--record")->excludes(command->get_option("--drill"));
+    command
+        ->add_flag("--no-disasters", options->no_disasters,
+                   "With --ledgers: draw only runs in which no ledger is lost as a whole")
+        ->needs(ledgers);
+    add_steps_option(*command, options->steps);
     command->footer(
         "Exit codes: 0 all rules held, 1 a node crashed, 2 a safety rule was broken, 3 no "
         "progress, 64 nothing was simulated.");
