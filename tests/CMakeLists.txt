@@ -12,6 +12,8 @@ add_test(NAME mutants.check
          COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/mutants/check.py)
 add_test(NAME mutants.check_can_fail
          COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/mutants/check.py --self-test)
+add_test(NAME mutants.runner
+         COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/mutants/runner_test.py)
 
 option(HOLDFAST_BENCH "build the measurements (Google Benchmark)" OFF)
 add_subdirectory(clock)

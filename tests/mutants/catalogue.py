@@ -1,11 +1,14 @@
 """The planted bugs: reading their headers, and the table in README.md that lists them."""
-import os
+import hashlib
 import re
+from pathlib import Path
 
-FOLDER = os.path.dirname(os.path.abspath(__file__))
-ROOT = os.path.dirname(os.path.dirname(FOLDER))
-README = os.path.join(FOLDER, "README.md")
+FOLDER = Path(__file__).resolve().parent
+ROOT = FOLDER.parents[1]
+README = FOLDER / "README.md"
 FIELDS = ("Id", "Kind", "Source", "Wrong", "Scenario", "Checker", "Options")
+OPTIONAL_FIELDS = ("Explore", "Survives", "Callers")
+ANY_CHECKER = "any"
 KINDS = {"S": "safety", "L": "liveness", "D": "durability"}
 TABLE_HEAD = ["| id | kind | wrong change | expected checker |", "|---|---|---|---|"]
 NAME = re.compile(r"([A-Z]+[0-9]+[a-z]?)-[a-z0-9-]+\.patch")
@@ -14,17 +17,15 @@ NAME = re.compile(r"([A-Z]+[0-9]+[a-z]?)-[a-z0-9-]+\.patch")
 class Mutant:
     """One patch: `fields` by name, `problems` of the header in words, `diff` as it stands."""
 
-    def __init__(self, path):
+    def __init__(self, path: Path) -> None:
         self.path = path
-        self.name = os.path.basename(path)
-        with open(path, encoding="utf-8") as file:
-            text = file.read()
-        header, separator, self.diff = text.partition("\n\n--- ")
+        self.name = path.name
+        header, separator, self.diff = path.read_text(encoding="utf-8").partition("\n\n--- ")
         self.problems = [] if separator else ["no empty line between header and diff"]
-        self.fields = {}
+        self.fields: dict[str, str] = {}
         for line in header.splitlines():
-            key, colon, value = line.partition(": ")
-            if not colon or key not in FIELDS or key in self.fields or not value.strip():
+            key, _, value = line.partition(": ")
+            if key not in FIELDS + OPTIONAL_FIELDS or key in self.fields or not value.strip():
                 self.problems.append(f"unknown, repeated or empty header line: {line}")
             else:
                 self.fields[key] = value.strip()
@@ -38,40 +39,55 @@ class Mutant:
             self.problems.append("the file is not named <Id>-<short-name>.patch")
 
     @property
-    def id(self):
+    def id(self) -> str:
         return self.fields.get("Id", self.name)
 
     @property
-    def kind(self):
+    def kind(self) -> str:
         return self.fields["Kind"]
 
     @property
-    def options(self):
+    def checker(self) -> str:
+        return self.fields["Checker"]
+
+    @property
+    def options(self) -> list[str]:
         return [] if self.fields["Options"] == "none" else self.fields["Options"].split()
 
-    def row(self):
-        wrong = self.fields["Wrong"].replace("|", "\\|")
-        return f"| {self.id} | {self.kind} | {wrong} | {self.fields['Checker']} |"
+    @property
+    def files(self) -> list[str]:
+        return sorted(set(re.findall(r"^(?:--- a|\+\+\+ b)/(\S+)", "--- " + self.diff, re.M)))
+
+    def digest(self, *keys: str) -> str:
+        """Of the change and these keys. A result outlives a change of the other keys."""
+        parts = [self.diff, *(self.fields.get(key, "") for key in keys)]
+        return hashlib.sha256("\0".join(parts).encode()).hexdigest()[:16]
+
+    def row(self) -> str:
+        return table_row([self.id, self.kind, self.fields["Wrong"], self.checker])
 
 
-def order(mutant):
+def table_row(cells: list[str]) -> str:
+    return "| " + " | ".join(cell.replace("|", "\\|") for cell in cells) + " |"
+
+
+def order(mutant: Mutant) -> tuple[int, str, int, str]:
     """R1, R2, …, R10, then the other families, our own last."""
-    letters, number, rest = re.match(r"([A-Z]*)(\d*)(.*)", mutant.id).groups()
+    letters, number, rest = re.findall(r"([A-Z]*)(\d*)(.*)", mutant.id)[0]
     families = ["R", "P", "B", "W", "G"]
     rank = families.index(letters) if letters in families else len(families)
     return rank, letters, int(number or 0), rest
 
 
-def load(folder=FOLDER):
-    names = [name for name in os.listdir(folder) if name.endswith(".patch")]
-    return sorted((Mutant(os.path.join(folder, name)) for name in names), key=order)
+def load(folder: Path = FOLDER) -> list[Mutant]:
+    return sorted((Mutant(path) for path in Path(folder).glob("*.patch")), key=order)
 
 
-def table(mutants):
+def table(mutants: list[Mutant]) -> list[str]:
     return TABLE_HEAD + [mutant.row() for mutant in mutants]
 
 
-def split_readme(text):
+def split_readme(text: str) -> tuple[list[str], list[str], list[str]]:
     """The lines before the table, the table, and the lines after it."""
     lines = text.splitlines()
     if TABLE_HEAD[0] not in lines:

@@ -5,17 +5,17 @@ and the table in README.md lists exactly them. Needs no repository.
 usage: check.py [--write]      with --write: renews the table
        check.py --self-test"""
 import os
-import re
 import shutil
 import subprocess
 import sys
 import tempfile
+from pathlib import Path
 
 sys.dont_write_bytecode = True
 import catalogue  # noqa: E402
 
 
-def does_not_apply(mutant, root):
+def does_not_apply(mutant: catalogue.Mutant, root: Path) -> str | None:
     """What `patch` says if the diff does not fit; None if it does."""
     tried = subprocess.run(["patch", "--dry-run", "-p1", "-F0", "-s", "-f", "-r", "-",
                             "-i", mutant.path],
@@ -23,15 +23,15 @@ def does_not_apply(mutant, root):
     return (tried.stdout + tried.stderr).strip() if tried.returncode else None
 
 
-def problems_of(mutants, readme, root):
-    problems, ids = [], {}
+def problems_of(mutants: list[catalogue.Mutant], readme: str, root: Path) -> list[str]:
+    problems: list[str] = []
+    ids: dict[str, str] = {}
     for mutant in mutants:
         problems += [f"{mutant.name}: {problem}" for problem in mutant.problems]
         other = ids.setdefault(mutant.id, mutant.name)
         if other != mutant.name:
             problems.append(f"{mutant.name}: has the id of {other}")
-        touched = re.findall(r"^(?:--- a|\+\+\+ b)/(\S+)", "--- " + mutant.diff, re.M)
-        if any(not path.startswith("src/") or path.endswith("_test.cpp") for path in touched):
+        if any(not path.startswith("src/") or path.endswith("_test.cpp") for path in mutant.files):
             problems.append(f"{mutant.name}: changes more than production code")
         misfit = does_not_apply(mutant, root)
         if misfit:
@@ -45,7 +45,7 @@ def problems_of(mutants, readme, root):
     return problems
 
 
-def write_table(mutants):
+def write_table(mutants: list[catalogue.Mutant]) -> None:
     with open(catalogue.README, encoding="utf-8") as file:
         before, _, after = catalogue.split_readme(file.read())
     with open(catalogue.README, "w", encoding="utf-8") as file:
@@ -59,6 +59,8 @@ Wrong: adds one too many
 Scenario: any
 Checker: agreement
 Options: none
+Explore: --engine raft
+Survives: no test adds
 
 --- a/src/a.cpp
 +++ b/src/a.cpp
@@ -70,12 +72,13 @@ Options: none
 """
 
 
-def self_test():
+def self_test() -> list[str]:
     """Each rule must be able to fail."""
     source = "int f(int a) {\n    return a + 1;\n}\n"
     row = "| R1 | S | adds one too many | agreement |"
     bad = {
         "missing field": {"patch": GOOD.replace("Checker: agreement\n", "")},
+        "unknown field": {"patch": GOOD.replace("Options:", "Explored: all\nOptions:")},
         "wrong kind": {"patch": GOOD.replace("Kind: S", "Kind: X")},
         "wrong name": {"name": "R2-one.patch"},
         "does not apply": {"source": source.replace("+ 1", "+ 3")},
@@ -84,8 +87,8 @@ def self_test():
         "listed otherwise": {"row": row.replace("one", "two")},
     }
 
-    def problems_with(change):
-        root = tempfile.mkdtemp()
+    def problems_with(change: dict[str, str]) -> list[str]:
+        root = Path(tempfile.mkdtemp())
         try:
             for folder in ("src", "tests"):
                 os.mkdir(os.path.join(root, folder))
@@ -104,7 +107,7 @@ def self_test():
                        if not problems_with(change)]
 
 
-def main():
+def main() -> int:
     if "--self-test" in sys.argv:
         problems, subject = self_test(), "self-test"
     else:

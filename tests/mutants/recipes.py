@@ -31,10 +31,10 @@ class Unit:
 
     @property
     def target(self) -> str:
-        return self.output.split("/CMakeFiles/")[-1].split(".dir/")[0]
+        return self.output.split("CMakeFiles/")[-1].split(".dir/")[0]
 
     def is_linked_by(self, link: list[str]) -> bool:
-        return self.output in link or any(word.endswith(f"/lib{self.target}.a") for word in link)
+        return self.output in link or f"lib{self.target}.a" in map(os.path.basename, link)
 
 
 class Recipes:

@@ -141,6 +141,9 @@ class Bug:
             shutil.rmtree(self.folder, ignore_errors=True)
             raise PatchError(f"{patch.name} does not apply: {error}") from error
         self.units = [unit for unit in workshop.recipes.units if self._changes(unit)]
+        if not self.units:
+            shutil.rmtree(self.folder)
+            raise BuildError(f"{patch.name} changes nothing in the targets that were prepared")
 
     def reaches(self, target: str) -> bool:
         """Whether the program is linked with a changed module."""

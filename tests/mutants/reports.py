@@ -1,0 +1,125 @@
+"""Writes the two pages in tests/reports, and reads their tables back."""
+import re
+import statistics
+import textwrap
+from pathlib import Path
+
+from catalogue import ANY_CHECKER, KINDS, Mutant, table_row
+from judges import EXPLORATION, FUNCTIONAL, SCENARIO, SEEDS, UNIT, Settings
+from results import Result
+
+Rows = list[tuple[Mutant, Result]]
+
+SCORE = """# Mutation score
+
+How many planted bugs do the simulator and the tests find? Each row is a bug that was planted in the
+production code ([list](../mutants/README.md)). Judges were asked in turn, until one failed that
+passes without the bug: this kills the bug. The score does not show how many unknown bugs the code
+has. `tests/mutants/run` writes this page.
+"""
+SCORE_COLUMNS = """
+## All bugs
+
+`judge` is the first one that killed the bug; later ones were not asked. `seeds` has the seed that
+killed it, counted from 1, or else the number of seeds that it survived. `seconds` is the time of
+all judges that were asked, without the compiler.
+
+| id | kind | wrong change | result | judge | by | seeds | seconds |
+|---|---|---|---|---|---|---|---|"""
+EXPLORED = """# Exploration score
+
+Which planted bugs ([list](../mutants/README.md)) does `holdfast sim --exhaustive` find alone? A
+violation counts only if the same exploration passes without the bug.
+`tests/mutants/run --by exploration` writes this page.
+"""
+EXPLORED_COLUMNS = """
+## All bugs
+
+`states` and `seconds` count up to the violation. `random seeds` is how many seeds the random
+simulator needed for the same bug, according to the [mutation score](mutation-score.md).
+
+| id | wrong change | options | result | by | states | seconds | random seeds |
+|---|---|---|---|---|---|---|---|"""
+
+
+def item(text: str) -> list[str]:
+    return textwrap.wrap(f"- {text}", 100, subsequent_indent="  ", break_on_hyphens=False)
+
+
+def share(rows: Rows) -> str:
+    return f"{sum(result.is_kill for _, result in rows)} of {len(rows)}"
+
+
+def rows_of(mutants: list[Mutant], results: dict[str, Result]) -> Rows:
+    return [(one, results[one.id]) for one in mutants if one.id in results]
+
+
+def totals(mutants: list[Mutant], rows: Rows, code: str) -> list[str]:
+    untried = len(mutants) - len(rows)
+    lines = item(f"**Killed: {share(rows)}**" +
+                 (f"; {untried} more have not been tried yet" if untried else ""))
+    older = [one.id for one, result in rows if result.code != code]
+    newer = [one.id for one, result in rows if result.code == code]
+    if not older:
+        return lines + item("All were tried on one version of the code")
+    which = ", ".join(older) if len(older) <= len(newer) else "all but " + ", ".join(newer)
+    return lines + item(f"Tried on an older version of the code: {which if newer else 'all'}")
+
+
+def survivors(rows: Rows, with_reasons: bool) -> list[str]:
+    lines: list[str] = []
+    for one, result in rows:
+        if not result.is_kill:
+            reason = [one.fields.get("Survives", "no reason is known")] if with_reasons else []
+            lines += item("; ".join([f"**{one.id}** {result.what}", *reason, *result.notes]))
+    return ["", "## Not killed", "", *lines] if lines else []
+
+
+def score(mutants: list[Mutant], results: dict[str, Result], code: str, settings: Settings) -> str:
+    rows = rows_of(mutants, results)
+    lines = [SCORE, *totals(mutants, rows, code)]
+    if blind := [row for row in rows if row[0].checker == ANY_CHECKER]:
+        lines += item(f"Of the bugs that were written without a look at the tests: {share(blind)}")
+    for kind, word in KINDS.items():
+        lines += item(f"{word.capitalize()}: {share([row for row in rows if row[0].kind == kind])}")
+    judges = [result.judge for _, result in rows]
+    lines += item("Kills by judge: " + ", ".join(
+        f"{judge} {judges.count(judge)}" for judge in (SEEDS, SCENARIO, UNIT, FUNCTIONAL)))
+    if seeds := [result.seeds for _, result in rows if result.judge == SEEDS]:
+        lines += item(f"Seeds until a kill by seeds: median {statistics.median(seeds):g}, "
+                      f"at most {max(seeds)}")
+    lines += item(f"Fault profile `{settings.faults}` and {settings.nodes} nodes, unless the patch "
+                  "sets others")
+    lines += [*survivors(rows, with_reasons=True), SCORE_COLUMNS]
+    lines += [table_row([one.id, one.kind, one.fields["Wrong"], result.what, result.judge,
+                         result.by, str(result.seeds or ""), f"{result.seconds:.1f}"])
+              for one, result in rows]
+    return "\n".join(lines) + "\n"
+
+
+def random_seeds(result: Result | None) -> str:
+    if result is None or result.seeds == 0:
+        return "not tried"
+    return str(result.seeds) if result.judge == SEEDS else f"more than {result.seeds}"
+
+
+def exploration(mutants: list[Mutant], results: dict[str, Result], code: str,
+                scored: dict[str, Result]) -> str:
+    rows = rows_of(mutants, results)
+    lines = [EXPLORED, *totals(mutants, rows, code), *survivors(rows, with_reasons=False),
+             EXPLORED_COLUMNS]
+    lines += [table_row([one.id, one.fields["Wrong"], f"`{one.fields['Explore']}`", result.what,
+                         result.by, str(result.states), f"{result.seconds:.1f}",
+                         random_seeds(scored.get(one.id))]) for one, result in rows]
+    return "\n".join(lines) + "\n"
+
+
+def read(page: Path) -> dict[str, Result]:
+    """The results on either page. They are of no known version."""
+    lines = page.read_text(encoding="utf-8").splitlines() if page.exists() else []
+    table = [[cell.strip().replace("\\|", "|") for cell in re.split(r"(?<!\\)\|", line)[1:-1]]
+             for line in lines if line.startswith("| ")]
+    rows = [dict(zip(table[0], cells)) for cells in table[1:]]
+    return {row["id"]: Result(what=row["result"], judge=row.get("judge", EXPLORATION), by=row["by"],
+                              seeds=int(row.get("seeds") or 0), states=int(row.get("states") or 0),
+                              seconds=float(row["seconds"])) for row in rows}
