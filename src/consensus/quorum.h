@@ -75,8 +75,10 @@ class VoteTally {
     void record(size_t seat, bool granted);
     [[nodiscard]] Outcome outcome() const;
 
-  private:
     enum class Answer : uint8_t { none, granted, refused };
+    [[nodiscard]] const std::vector<Answer>& answers() const { return answers_; }
+
+  private:
     std::vector<Answer> answers_;
 };
 

@@ -11,6 +11,7 @@
 #include "consensus/bft/candidates.h"
 #include "consensus/bft/keys.h"
 #include "consensus/bft/records.h"
+#include "consensus/digest.h"
 
 namespace holdfast::bft {
 
@@ -26,6 +27,8 @@ class Core final : public consensus::Engine {
     [[nodiscard]] consensus::Probe probe() const override;
     [[nodiscard]] std::vector<NodeId> counted() const override;
     [[nodiscard]] std::vector<std::string> broken_invariants() const;  // invariants.cpp
+    [[nodiscard]] std::unique_ptr<Core> clone() const { return std::make_unique<Core>(*this); }
+    void digest(consensus::Digest& digest) const;  // digest.cpp
 
   private:
     // core.cpp: inputs, output, timers
@@ -149,7 +152,6 @@ class Core final : public consensus::Engine {
     bool forgetful_ = false;  ///< lost its journal, and lacks answers from the others
     bool silenced_ = false;   ///< signs nothing in this run; `note_` has the reason
     Gate gate_;
-
     // the epoch
     Epoch epoch_;
     std::map<View, Slot> slots_;          ///< above what is delivered
@@ -157,7 +159,6 @@ class Core final : public consensus::Engine {
     std::optional<Instant> proposal_at_;  ///< when that of the current view came
     std::set<NodeId> idle_leaders_;       ///< missed their turn, and silent since
     std::set<NodeId> silent_;             ///< no node hears them, says the host
-
     // finality
     View final_view_ = 0, delivered_view_ = 0, checkpoint_view_ = 0;
     Hash32 final_digest_, delivered_digest_, ask_parent_;
@@ -189,7 +190,6 @@ class Core final : public consensus::Engine {
     consensus::Token next_token_, durable_;
     std::deque<Unsynced> unsynced_;  ///< own statements that do not count yet
     size_t journaled_bytes_ = 0;     ///< since the last checkpoint
-
     // output of one step
     bool changed_ = false;
     Record record_;

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "consensus/crash_faults/this_node.h"
+#include "consensus/digest.h"
 #include "consensus/effect.h"
 
 namespace holdfast::consensus {
@@ -11,7 +12,7 @@ namespace holdfast::consensus {
 struct Outbox {
     /// `last`: the newest record in the journal. A restart writes the hard state again.
     Outbox(const ThisNode& node, Token last, Height applied)
-        : self(node),
+        : self(&node),
           next_token(last.next()),
           hard_state_token(next_token),
           durable(last),
@@ -39,7 +40,13 @@ struct Outbox {
     void persist(Buffer record, Effects& out);
     void end_flush(Effects& out);
 
-    const ThisNode& self;
+    /// Between two steps. Tokens are written as their distance from `durable`.
+    void digest(Digest& digest) const;
+    [[nodiscard]] uint64_t writes_until(Token token) const {
+        return token > durable ? token - durable : 0;
+    }
+
+    const ThisNode* self;
 
     // The journal
     Token next_token;        ///< of the first record that this step may write

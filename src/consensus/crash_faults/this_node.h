@@ -68,6 +68,9 @@ struct ThisNode {
     /// Its role, its leader, and why it abstains.
     [[nodiscard]] EngineStatus status(bool has_seat) const;
 
+    /// As consensus/digest.h describes.
+    void digest(Writer& out) const;
+
     NodeId id;
     Speaker speaker;
     uint64_t boot = 0;  ///< number of starts with this journal

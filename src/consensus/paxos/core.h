@@ -5,6 +5,7 @@
 
 #include "consensus/crash_faults/outbox.h"
 #include "consensus/crash_faults/read_queue.h"
+#include "consensus/digest.h"
 #include "consensus/paxos/peer.h"
 #include "consensus/paxos/records.h"
 
@@ -22,11 +23,16 @@ class Core final : public consensus::Engine {
     [[nodiscard]] std::vector<NodeId> counted() const override;
     [[nodiscard]] consensus::Probe probe() const override;
     [[nodiscard]] std::vector<std::string> broken_invariants() const;  // invariants.cpp
+    // digest.cpp: for exploration. No read may wait.
+    [[nodiscard]] std::unique_ptr<Core> clone() const;
+    void digest(consensus::Digest& digest) const;
     [[nodiscard]] const Slots& slots() const { return slots_; }
     [[nodiscard]] Role role() const { return self_.role; }
     [[nodiscard]] const HardState& hard_state() const { return hard_state_; }
 
   private:
+    Core(const Core& other);
+
     // core.cpp: inputs, output, timers
     void on_tick();
     void on_received(NodeId from, const Buffer& bytes);

@@ -7,6 +7,7 @@
 #include "consensus/crash_faults/outbox.h"
 #include "consensus/crash_faults/read_queue.h"
 #include "consensus/crash_faults/succession.h"
+#include "consensus/digest.h"
 #include "consensus/raft/peer.h"
 #include "consensus/raft/records.h"
 
@@ -24,12 +25,17 @@ class Core final : public consensus::Engine {
     [[nodiscard]] std::vector<NodeId> counted() const override;
     [[nodiscard]] consensus::Probe probe() const override;
     [[nodiscard]] std::vector<std::string> broken_invariants() const;  // invariants.cpp
+    // digest.cpp: for exploration. No read may wait.
+    [[nodiscard]] std::unique_ptr<Core> clone() const;
+    void digest(consensus::Digest& digest) const;
     [[nodiscard]] const Log& log() const { return log_; }
     [[nodiscard]] Role role() const { return self_.role; }
     [[nodiscard]] Term term() const { return hard_state_.term; }
     [[nodiscard]] Index commit() const { return commit_; }
 
   private:
+    Core(const Core& other);
+
     // core.cpp: inputs, output, timers
     void on_tick();
     void on_received(NodeId from, const Buffer& bytes);

@@ -1,0 +1,83 @@
+// Writes the state of the engine as consensus/digest.h describes. It also leaves out which members
+// were accused, and which peer is asked for a missing candidate, and how often: no vote depends on
+// that.
+#include "base/check.h"
+#include "consensus/bft/core.h"
+
+namespace holdfast::bft {
+namespace {
+
+constexpr std::array all_kinds{StatementKind::propose, StatementKind::notarize, StatementKind::skip,
+                               StatementKind::finalize};
+
+// A signature follows from its signer and its statement.
+void put(Writer& out, const std::optional<Certificate>& certificate) {
+    out(certificate.has_value());
+    if (!certificate) return;
+    out(certificate->statement);
+    out.list(certificate->signatures, SIZE_MAX, [&](const auto& one) { out(one.first); });
+}
+
+void put(Writer& out, const Slot& slot, const consensus::Members& members) {
+    for (const auto* one : {&slot.notarized, &slot.skipped, &slot.finalized}) put(out, *one);
+    out.list(slot.proposed, SIZE_MAX);
+    for (const consensus::Voter& voter : members.voters) {
+        for (const StatementKind kind : all_kinds) {
+            const Heard* heard = slot.find(voter.id, kind);
+            out(heard != nullptr);
+            if (heard != nullptr)
+                out(heard->said.statement.digest, static_cast<uint8_t>(heard->trust));
+        }
+    }
+}
+
+void put(Writer& out, const Known& known) {
+    out(known.candidate.digest, static_cast<uint8_t>(known.signature),
+        static_cast<uint8_t>(known.validity));
+    put(out, known.certificate);
+}
+
+}  // namespace
+
+void Core::digest(consensus::Digest& digest) const {
+    CHECK(verifying_.empty() && checking_.empty() && !round_, "no question or read is pending");
+    Writer& out = digest.out;
+    const auto is_recent = [this](Instant at) { return consensus::is_recent(at, now_); };
+    out(config_.self, forgetful_, silenced_, epoch_.number, current_, final_view_, final_digest_,
+        delivered_view_, delivered_digest_, delivered_, ledger_, ledger_place_.mark.has_value(),
+        ledger_place_.is_lost, gate_.floor(), gate_.closed());
+    put(out, final_certificate_);
+    out(skip_at().transform(is_recent), proposal_at_.has_value(), is_recent(announce_at_),
+        digest.may_catch_up && catch_up_again_at_ && is_recent(*catch_up_again_at_),
+        ask_ ? std::optional(ask_parent_) : std::nullopt);
+    for (View view = current_ + 1; view <= digest.view_max; ++view)
+        out(idle_leaders_.contains(epoch_.leader_of(view)));
+    out.list(silent_, SIZE_MAX);
+    out.list(gate_.all(), SIZE_MAX, [&](const auto& entry) {
+        for (const StatementKind kind : all_kinds) {
+            const SignedStatement* said = entry.second.find(kind);
+            out(said == nullptr ? std::nullopt : std::optional(said->statement));
+        }
+    });
+    out.list(slots_, SIZE_MAX, [&](const auto& entry) {
+        out(entry.first);
+        put(out, entry.second, epoch_.members);
+    });
+    out.list(candidates_.open(), SIZE_MAX, [&](const auto& entry) { put(out, entry.second); });
+    for (const Known* known = candidates_.find(delivered_digest_); known != nullptr;
+         known = candidates_.find(known->candidate.proposal.parent))
+        put(out, *known);
+    out.list(fetching_, SIZE_MAX, [&](const auto& entry) { out(entry.first); });
+    for (const consensus::Voter& voter : epoch_.members.voters) {
+        const auto helped = last_help_.find(voter.id);
+        out(helped != last_help_.end() && is_recent(helped->second.again_at));
+    }
+    out.list(unsynced_, SIZE_MAX,
+             [&](const Unsynced& one) { out(one.token - durable_, one.said.statement); });
+    if (!digest.may_restart) return;
+    std::set<Statement> unwritten;
+    for (const Certificate& one : record_.certificates) unwritten.insert(one.statement);
+    out.list(unwritten, SIZE_MAX);
+}
+
+}  // namespace holdfast::bft
