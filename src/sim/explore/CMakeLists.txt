@@ -1,1 +1,1 @@
-holdfast_module(sim_explore DEPS base)
+holdfast_module(sim_explore DEPS base crypto chain consensus crash_faults raft paxos bft)

@@ -1,0 +1,43 @@
+// Tries every schedule of the engines of a cluster, up to a bound. README.md explains the method.
+#pragma once
+
+#include <functional>
+
+#include "base/result.h"
+#include "sim/explore/exploration.h"
+
+namespace holdfast::sim {
+
+namespace errc {
+inline constexpr Errc cannot_explore{"sim.cannot_explore"};
+}  // namespace errc
+
+inline constexpr uint64_t explored_members_max = 5;
+
+/// Messages need no bound: each may be lost, late or repeated, any number of times.
+struct EngineBounds {
+    std::string engine = "raft";
+    uint64_t members = 3;      ///< with bft: 4, and one of them is dishonest
+    uint64_t views = 2;        ///< the highest term, round or view
+    uint64_t proposals = 1;    ///< payloads of honest members, in all
+    bool has_crashes = false;  ///< any number, at any moment
+    /// Ledgers keep their blocks in a crash, or some of them, and copy blocks from each other.
+    bool has_stores = false;
+    /// A member takes inputs while so many records wait for its disk.
+    uint64_t slow_writes = 0;
+    /// With bft: votes also arrive one by one, not only in certificates.
+    bool single_votes = false;
+    /// With bft: a proposal or certificate arrives at most so many views early.
+    uint64_t views_ahead = 8;
+    /// Checks only safety, and takes for granted that a view of Raft or Paxos has one leader. Then
+    /// far fewer states are needed.
+    bool is_safety_only = false;
+    /// Of single members. Each needs about 10 kB of memory.
+    uint64_t part_states_max = 1'000'000;
+};
+
+/// Calls `progress` now and then, unless it is null. Errors: errc::cannot_explore.
+Result<Exploration> explore_engine(const EngineBounds& bounds,
+                                   const std::function<void(const Exploration&)>& progress = {});
+
+}  // namespace holdfast::sim

@@ -1,0 +1,163 @@
+// Executes steps on copies of members, and numbers what comes of them.
+#include "sim/explore/moves.h"
+
+#include <csetjmp>
+
+#include <fmt/format.h>
+
+#include "base/check.h"
+
+namespace holdfast::sim::explore {
+namespace {
+
+std::jmp_buf before_step;
+std::string failed_check;
+
+/// A failed CHECK is a result, and it needs a schedule like any other. So the step is left, and its
+/// copy of the member is never used again. What the step had allocated is lost.
+bool survives(const std::function<void()>& step) {
+    set_last_words([](std::string_view message) {
+        failed_check = message;
+        std::longjmp(before_step, 1);
+    });
+    if (setjmp(before_step) != 0) {
+        set_last_words(nullptr);
+        return false;
+    }
+    step();
+    set_last_words(nullptr);
+    return true;
+}
+
+template <class Id>
+void sort_unique(std::vector<Id>& ids) {
+    std::ranges::sort(ids);
+    ids.erase(std::ranges::unique(ids).begin(), ids.end());
+}
+
+}  // namespace
+
+Moves::Moves(const Protocol& protocol, const EngineBounds& bounds)
+    : protocol_(protocol), bounds_(bounds), steps_(1), facts_(act_count), subject_of_(act_count) {
+    for (const consensus::Voter& voter : protocol.members().voters) {
+        if (voter.id == protocol.traits().dishonest) continue;
+        Visible visible;
+        Member member(protocol, bounds, voter.id, visible);
+        honest_.push_back(voter.id);
+        const Hash32 digest = member.digest();
+        starts_.push_back(intern(record(std::move(member), digest, std::move(visible))));
+    }
+}
+
+std::optional<size_t> Moves::seat_of(NodeId id) const {
+    const auto at = std::ranges::find(honest_, id);
+    if (at == honest_.end()) return std::nullopt;
+    return static_cast<size_t>(at - honest_.begin());
+}
+
+StepId Moves::step_of(StateId state, InputId input) {
+    auto& known = states_[state].known;
+    const auto at = std::ranges::lower_bound(known, input, {}, &std::pair<InputId, StepId>::first);
+    if (at != known.end() && at->first == input) return at->second;
+    return known.emplace(at, input, execute(state, input))->second;
+}
+
+StepId Moves::execute(StateId state, InputId input) {
+    const Member& before = member(state);
+    const bool is_act = input < act_count;
+    if (!(is_act ? before.allows(static_cast<Act>(input)) : before.allows(fact(input))))
+        return no_step;
+    ++executed_;
+    Member after = before.copy();
+    Visible visible;
+    Hash32 digest;
+    const bool has_survived = survives([&] {
+        is_act ? after.take(static_cast<Act>(input), visible) : after.take(fact(input), visible);
+        if (!visible.violation) digest = after.digest();
+    });
+    if (!has_survived)
+        visible.violation = {.kind = Counterexample::Kind::check,
+                             .rule = "CHECK",
+                             .what = failed_check,
+                             .schedule = {}};
+    Step step = record(std::move(after), digest, std::move(visible));
+    const bool is_idle = step.violation == nullptr && step.target == state && step.facts.empty() &&
+                         step.carried.empty() && step.promises.empty();
+    return is_idle ? no_step : intern(std::move(step));
+}
+
+Step Moves::record(Member after, const Hash32& digest, Visible visible) {
+    Step step;
+    for (Promise& one : visible.promises) {
+        const auto [at, is_new] =
+            promise_ids_.try_emplace(std::move(one), static_cast<PromiseId>(promises_.size()));
+        if (is_new) promises_.push_back(&at->first);
+        step.promises.push_back(at->second);
+        step.view = std::max(step.view, at->first.view);
+    }
+    if (visible.violation) {
+        step.violation = &violations_.emplace_back(std::move(*visible.violation));
+        return step;
+    }
+    for (Fact& one : visible.facts) step.facts.push_back(intern(std::move(one)));
+    sort_unique(step.facts);
+    for (const Fact& message : visible.messages)
+        for (Fact& one : protocol_.carry(message)) step.carried.push_back(intern(std::move(one)));
+    const auto [at, is_new] = state_ids_.try_emplace(digest, static_cast<StateId>(states_.size()));
+    if (is_new) states_.push_back({.member = std::move(after), .known = {}});
+    step.target = at->second;
+    if (protocol_.traits().leaves_views) step.view = member(step.target).view();
+    return step;
+}
+
+StepId Moves::intern(Step step) {
+    Writer key;
+    key(step.target, step.violation != nullptr ? violations_.size() : 0);
+    for (const auto* ids : {&step.facts, &step.carried, &step.promises}) key.list(*ids, SIZE_MAX);
+    const auto [at, is_new] =
+        step_ids_.try_emplace(std::string(text_of(key.take())), static_cast<StepId>(steps_.size()));
+    if (is_new) steps_.push_back(std::move(step));
+    return at->second;
+}
+
+InputId Moves::intern(Fact fact) {
+    Writer key(fact.bytes->size() + fact.subject.size() + 32);
+    key(static_cast<uint8_t>(fact.kind), fact.from, fact.to, fact.view);
+    key.text(fact.subject);
+    key.raw(*fact.bytes);
+    const auto [at, is_new] = fact_ids_.try_emplace(std::string(text_of(key.take())),
+                                                    static_cast<InputId>(facts_.size()));
+    if (!is_new) return at->second;
+    const auto subjects = static_cast<uint32_t>(subject_ids_.size());
+    subject_of_.push_back(subject_ids_.try_emplace(fact.subject, subjects).first->second);
+    facts_.push_back(std::move(fact));
+    return at->second;
+}
+
+std::vector<InputId> Moves::forge(std::span<const InputId> received, uint64_t view_max) {
+    std::vector<const Fact*> facts;
+    for (const InputId id : received) facts.push_back(&fact(id));
+    std::vector<InputId> forged;
+    for (Fact& one : protocol_.forge(facts, view_max)) forged.push_back(intern(std::move(one)));
+    return forged;
+}
+
+std::string Moves::describe(StateId state, InputId input) const {
+    static constexpr std::array<std::string_view, act_count> acts{
+        "times out",
+        "sends a heartbeat",
+        "proposes a payload",
+        "writes its oldest waiting record",
+        "crashes and restarts",
+        "crashes, loses its newest block, and restarts",
+        "proposes a last payload"};
+    const NodeId id = member(state).id();
+    if (input < act_count) return fmt::format("member {} {}", id, acts.at(input));
+    const Fact& arrived = fact(input);
+    if (arrived.kind == Fact::Kind::blocks)
+        return fmt::format("member {} gets blocks from another ledger", id);
+    return fmt::format("member {} receives from {}: {}", id, arrived.from,
+                       protocol_.describe(*arrived.bytes));
+}
+
+}  // namespace holdfast::sim::explore

@@ -1,0 +1,34 @@
+// Whether some schedule leads from a state to a new decision. The schedule has two parts:
+// 1. Each member calms down by itself: its disk writes, and its timers expire. All messages are
+//    lost. With a dishonest member, it gets all facts that exist instead.
+// 2. The network is sound, and the dishonest member is silent. Members send heartbeats, propose and
+//    time out in some order, until all have a block with a payload from this part.
+// Many states calm down to the same one, so there are few of them to try in the second part.
+#pragma once
+
+#include "sim/explore/moves.h"
+#include "sim/explore/tuple.h"
+
+namespace holdfast::sim::explore {
+
+class Progress {
+  public:
+    explicit Progress(Moves& moves) : moves_(moves), seats_(moves.starts().size()) {}
+
+    StateId calmed(StateId state, std::span<const InputId> inbox);
+    /// The members must have calmed down.
+    bool is_possible(const Tuple& states);
+
+  private:
+    StateId after(StateId state, InputId input, std::deque<InputId>* network);
+    StateId written(StateId state, std::deque<InputId>* network);
+    /// Then all messages arrive, until there are no more.
+    Tuple play(Tuple states, size_t seat, InputId input);
+    [[nodiscard]] bool has_decided(const Tuple& states) const;
+
+    Moves& moves_;
+    size_t seats_;
+    TupleSet possible_;
+};
+
+}  // namespace holdfast::sim::explore

@@ -1,0 +1,52 @@
+// Paxos for an exploration.
+#include "consensus/paxos/core.h"
+#include "consensus/paxos/describe.h"
+#include "sim/explore/protocol.h"
+
+namespace holdfast::sim::explore {
+namespace {
+
+class Paxos final : public ProtocolOf<paxos::Core> {
+  public:
+    using ProtocolOf::ProtocolOf;
+
+    /// Not symmetric: of two ballots of one round, that of the higher id wins.
+    [[nodiscard]] Traits traits() const override { return {}; }
+
+    [[nodiscard]] std::unique_ptr<consensus::Engine> restore(
+        NodeId self, const consensus::Base& base,
+        const std::vector<consensus::JournalRecord>& records, Instant now,
+        consensus::Effects& out) const override {
+        // Every tick of a leader is a heartbeat, though time stands still.
+        const paxos::Config config{.self = self, .heartbeat = {}};
+        return paxos::restore(config, base, records, consensus::JournalHealth::intact, now, out);
+    }
+
+    // A new start, and values that a peer reports from older ballots, only repeat what is chosen.
+    [[nodiscard]] std::vector<Promise> promises(ByteView bytes,
+                                                const consensus::Engine& engine) const override {
+        const paxos::Record record = *paxos::decode_record(bytes);
+        const paxos::Ballot& ballot = static_cast<const paxos::Core&>(engine).hard_state().ballot;
+        std::vector<Promise> all;
+        if (record.hard_state && ballot.round > 0)
+            all.push_back(
+                {Promise::Kind::first_vote, ballot.round, "its promise", encoded(ballot.proposer)});
+        for (const paxos::Acceptance& one : record.accepted)
+            if (one.ballot == ballot)
+                all.push_back({Promise::Kind::entry, ballot.round, fmt::format("slot {}", one.slot),
+                               encoded(one.value)});
+        return all;
+    }
+
+    [[nodiscard]] std::string describe(ByteView message) const override {
+        return paxos::describe_message(message);
+    }
+};
+
+}  // namespace
+
+std::unique_ptr<Protocol> paxos_protocol(uint64_t members) {
+    return std::make_unique<Paxos>(members);
+}
+
+}  // namespace holdfast::sim::explore
