@@ -14,6 +14,7 @@
 #include "app/client/version.h"
 #include "app/commands/commands.h"
 #include "app/commands/sim_drill.h"
+#include "app/commands/sim_explore.h"
 #include "app/commands/sim_steps.h"
 #include "base/check.h"
 #include "base/sometimes.h"
@@ -355,7 +356,10 @@ class Simulation {
     std::string minimized_;
 };
 
-ExitCode simulate(SimArguments options) {
+ExitCode simulate(SimArguments options, const Explore& explore) {
+    if (const auto explored =
+            explore({options.plan.engine, options.plan.nodes, options.ledgers, options.quiet}))
+        return *explored;
     if (options.jobs == 0)
         options.jobs = static_cast<size_t>(std::max(1L, ::sysconf(_SC_NPROCESSORS_ONLN)));
     if (options.drill)
@@ -457,13 +461,14 @@ void add_sim_command(CLI::App& app, Run& chosen) {
                    "With --ledgers: draw only runs in which no ledger is lost as a whole")
         ->needs(ledgers);
     add_steps_option(*command, options->steps);
+    const Explore explore = add_exhaustive_options(*command);
     command->footer(
         "Exit codes: 0 all rules held, 1 a node crashed, 2 a safety rule was broken, 3 no "
         "progress, 64 nothing was simulated.");
-    command->callback([options, seed, engine, &chosen] {
+    command->callback([options, seed, engine, explore, &chosen] {
         options->seed_given = seed->count() > 0;
         options->engine_given = engine->count() > 0;
-        chosen = [options] { return simulate(*options); };
+        chosen = [options, explore] { return simulate(*options, explore); };
     });
 }
 
