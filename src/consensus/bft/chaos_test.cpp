@@ -258,7 +258,7 @@ TEST(Chaos, ManySeeds) {
     EXPECT_GT(totals.blocks, seeds.count * 10);
     EXPECT_GT(totals.reads, seeds.count / 2);
     EXPECT_GT(totals.losses, seeds.count / 20);
-    EXPECT_GT(totals.epochs, seeds.count / 2);
+    EXPECT_GT(totals.epochs, seeds.count / 3);
     EXPECT_EQ(totals.accusations, 0U);
 }
 

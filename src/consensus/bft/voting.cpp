@@ -24,6 +24,12 @@ bool Core::advance_view() {
         ++current_;
     }
     if (current_ == before) return false;
+    // After a lost journal, a member skips views far ahead. Such a skip leaves only from the view
+    // before on, like any other: the next recovery could not know of it, and might contradict it.
+    for (View view = std::max(before + 2, current_); view <= current_ + 1; ++view) {
+        const SignedStatement* skip = gate_.said(place(view), StatementKind::skip);
+        if (skip != nullptr && is_durable(*skip)) broadcast(Vote{*skip});
+    }
     enter_view();
     return true;
 }
