@@ -107,14 +107,15 @@ Status AccountMover::check_again(LinkedLedger& ledger, Side& side) {
     std::set<Address> all = asked_;
     for (const auto& [account, misplaced] : side.misplaced)
         if (misplaced.was_refused && all.size() < accounts_max) all.insert(account);
-    while (!side.check_at.empty() && side.check_at.begin()->first <= now_ &&
-           all.size() < accounts_max) {
-        all.insert(side.check_at.begin()->second);
-        side.check_at.erase(side.check_at.begin());
-    }
+    auto checked = side.check_at.begin();
+    for (; checked != side.check_at.end() && checked->first <= now_ && all.size() < accounts_max;
+         ++checked)
+        all.insert(checked->second);
     if (all.empty()) return {};
     const std::vector<Address> accounts(all.begin(), all.end());
     const auto found = TRY(ledger.accounts(accounts));
+    // Only with an answer: nothing else remembers an account whose transaction was lost.
+    side.check_at.erase(side.check_at.begin(), checked);
     for (size_t i = 0; i < accounts.size(); ++i) {
         const PlacedAccount& now = found[i];
         const auto known = side.misplaced.find(accounts[i]);
