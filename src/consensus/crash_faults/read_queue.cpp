@@ -7,6 +7,9 @@ namespace holdfast::consensus {
 namespace {
 
 constexpr size_t pending_max = 4096;
+/// A follower's read takes up to three round trips: to the leader and back, the leader's running
+/// round, and its own. Where elections work, a round trip can take a whole election timeout.
+constexpr int timeouts_waited_max = 4;
 
 }  // namespace
 
@@ -42,7 +45,7 @@ void ReadQueue::forward() {
     if (!can_ask || waiting_.empty() || !forwarded_.empty()) return;
     forwarded_.swap(waiting_);
     ++number_;
-    expire_at_ = self_.now + self_.election_timeout;
+    expire_at_ = self_.now + self_.election_timeout * timeouts_waited_max;
     out_.ask(self_.leader, {.asker = self_.life(), .number = number_});
 }
 
