@@ -63,8 +63,8 @@ export const faults = {
     slow: {
         wires: "slow",
         begin: ({ victims, network }) =>
-            victims.forEach(({ id }) => network.slow_down(id, slow_milliseconds)),
-        end: ({ victims, network }) => victims.forEach(({ id }) => network.slow_down(id, 0)),
+            each(victims, ({ id }) => network.slow_down(id, slow_milliseconds)),
+        end: ({ victims, network }) => each(victims, ({ id }) => network.slow_down(id, 0)),
     },
     lossy: {
         begin: ({ victims, network }) =>

@@ -67,16 +67,19 @@ export class Network {
     }
     async make_slow_wires(count, seed) {
         this.wires = spawn_owned("python3", [slow_wire, String(count), String(seed)]);
-        let said = "";
+        this.said = "";
+        this.orders = 0;
         for (const stream of [this.wires.stdout, this.wires.stderr])
-            stream.on("data", (text) => (said += text));
-        await until("slow wires", () => said.startsWith("ok")).catch((error) => {
-            throw new Error(`${error.message}: ${said}`);
+            stream.on("data", (text) => (this.said += text));
+        await until("slow wires", () => this.said.startsWith("ok")).catch((error) => {
+            throw new Error(`${error.message}: ${this.said}`);
         });
     }
     /** Each frame to and from this member takes about so long. */
     slow_down(number, milliseconds) {
         this.wires.stdin.write(`${number} ${milliseconds}\n`);
+        const order = ++this.orders;
+        return until(`wire ${number} to change`, () => this.said.split("set\n").length > order);
     }
 
     /** Where the other members find it. */

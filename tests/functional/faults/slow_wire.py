@@ -6,7 +6,8 @@ usage: slow_wire.py COUNT SEED
 
 Makes two ends of each wire, `members1` and `far1` and so on, and says `ok`: either may be moved to
 another network namespace. Lines on standard input say `NUMBER MILLISECONDS`: so long each frame
-takes on that wire, either way, and up to half of it longer or shorter. None overtakes another."""
+takes on that wire, either way, and up to half of it longer or shorter. None overtakes another.
+Each line is answered with `set`."""
 import fcntl
 import heapq
 import os
@@ -19,6 +20,7 @@ import time
 SET_NAME = 0x400454CA  # TUNSETIFF [include/uapi/linux/if_tun.h]
 FRAMES_OF_ETHERNET = 0x0002 | 0x1000  # IFF_TAP, IFF_NO_PI
 FRAME_BYTES_MAX = 65536
+ORDER_BYTES_MAX = 4096
 WAITING_MAX = 100_000
 
 
@@ -84,16 +86,21 @@ def main():
     for end in [sys.stdin.fileno(), *wires.other]:
         poll.register(end, select.EPOLLIN)
     print("ok", flush=True)
+    unread = b""
     while True:
         for ready, _ in poll.poll(wires.give_due()):
             if ready != sys.stdin.fileno():
                 wires.take(ready)
                 continue
-            line = sys.stdin.readline()
-            if not line:
+            # Without a buffer: epoll would not report the lines that are left in one.
+            more = os.read(ready, ORDER_BYTES_MAX)
+            if not more:
                 return
-            number, milliseconds = map(int, line.split())
-            wires.seconds[number] = milliseconds / 1_000
+            *lines, unread = (unread + more).split(b"\n")
+            for line in lines:
+                number, milliseconds = map(int, line.split())
+                wires.seconds[number] = milliseconds / 1_000
+                print("set", flush=True)
 
 
 main()
