@@ -21,6 +21,7 @@ import { pause } from "../lib/wait.mjs";
 /**
  * @typedef {object} Fault
  * @property {boolean} [isolates] its victims take no part
+ * @property {boolean} [all_answer] all nodes must answer reads, unless it hits too many
  * @property {string} [wires]
  * @property {string} [exports]
  * @property {(cell: any) => unknown} [prepare]
@@ -52,6 +53,7 @@ const heal = ({ network }) => network.drop([]);
 /** @type {Record<string, Fault>} */
 export const faults = {
     ...of_matrix,
+    slow: { ...of_matrix.slow, all_answer: true },
     restart: {
         isolates: true,
         begin: ({ victims }) => Promise.all(victims.map((node) => node.stop())),

@@ -79,9 +79,10 @@ async function suffer(cell) {
         const refused = clients.unanswered.filter(({ called }) => called >= begin);
         const asked = (/** @type {number} */ id) =>
             reads_at(id) + refused.filter(({ node }) => node === id).length;
+        const all_answer = clients.stores.every(({ id }) => reads_at(id) >= reads_of_node_min);
         return (
             now() - begin >= Number(seconds) * 1_000_000 &&
-            (is_enough || !has_quorum) &&
+            (!has_quorum || (is_enough && (all_answer || !fault.all_answer))) &&
             victims.every(({ id }) => asked(id) >= reads_of_node_min)
         );
     });
