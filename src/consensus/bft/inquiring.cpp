@@ -189,7 +189,7 @@ void Core::remember() {
     std::vector<View> untouched;
     for (View view = current_; view <= last; ++view)
         if (is_untouched(*round_, epoch_, place(view))) untouched.push_back(view);
-    std::vector<Statement> skips;
+    std::vector<Statement> skips{skip_in(place(last + 1))};
     for (const View view : untouched) skips.push_back(skip_in(place(view)));
     if (!can_say(skips)) return;
     go_on_from(place(untouched.empty() ? last : untouched.front() - 1));
