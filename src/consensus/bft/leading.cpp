@@ -104,7 +104,8 @@ void Core::propose(const Buffer& payload) {
 void Core::publish(const SignedStatement& said) {
     record_.said.push_back(said);
     unsynced_.push_back({.token = {}, .said = said});
-    if (said.statement.view > current_ + 1) return;  // see `advance_view`
+    // `advance_view` sends it.
+    if (said.statement.kind == StatementKind::skip && said.statement.view > current_ + 1) return;
     if (said.statement.kind != StatementKind::propose) return broadcast_after_persist(Vote{said});
     Candidate candidate = std::move(*proposing_);
     candidate.signature = said.signature;
