@@ -68,7 +68,7 @@ Explore add_exhaustive_options(CLI::App& command) {
     const auto number = [&](const std::string& name, uint64_t& value, const std::string& help) {
         command.add_option(name, value, "With --exhaustive: " + help)
             ->capture_default_str()
-            ->check(CLI::NonNegativeNumber)
+            ->check(CLI::Range(int64_t{0}, int64_t{1'000'000'000}))
             ->needs(exhaustive);
     };
     const auto flag = [&](const std::string& name, bool& value, const std::string& help) {

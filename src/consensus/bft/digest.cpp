@@ -67,7 +67,9 @@ void Core::digest(consensus::Digest& digest) const {
     for (const Known* known = candidates_.find(delivered_digest_); known != nullptr;
          known = candidates_.find(known->candidate.proposal.parent))
         put(out, *known);
-    out.list(fetching_, SIZE_MAX, [&](const auto& entry) { out(entry.first); });
+    for (const auto& [wanted, fetching] : fetching_)
+        if (is_missing(wanted)) out(true, wanted);
+    out(false);
     for (const consensus::Voter& voter : epoch_.members.voters) {
         const auto helped = last_help_.find(voter.id);
         out(helped != last_help_.end() && is_recent(helped->second.again_at));

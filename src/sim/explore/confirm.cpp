@@ -111,7 +111,7 @@ class Confirmation {
     [[nodiscard]] Counterexample broken_promise(StateId state, const Promise& promise) const {
         return {.rule = "promises",
                 .what = fmt::format("member {} contradicts its journal with {} of view {}",
-                                    moves_.member(state).id(), promise.subject, promise.view),
+                                    moves_.id_of(state), promise.subject, promise.view),
                 .schedule = {}};
     }
 

@@ -20,6 +20,8 @@ Status check(const EngineBounds& bounds) {
         return fail(errc::cannot_explore, "bft is explored with 4 members");
     if (!is_bft && bounds.single_votes)
         return fail(errc::cannot_explore, "only bft has certificates instead of single votes");
+    if (is_bft && bounds.has_stores)
+        return fail(errc::cannot_explore, "stores are explored with raft and paxos");
     if (bounds.has_stores && !bounds.has_crashes)
         return fail(errc::cannot_explore, "what stores keep matters only with crashes");
     for (const auto& [name, value, least, most] :
@@ -40,7 +42,7 @@ std::vector<std::unique_ptr<Protocol>> protocols_for(const EngineBounds& bounds)
     if (bounds.engine == "raft") all.push_back(raft_protocol(bounds.members));
     if (bounds.engine == "paxos") all.push_back(paxos_protocol(bounds.members));
     for (uint64_t dishonest = 1; bounds.engine == "bft" && dishonest <= bounds.members; ++dishonest)
-        all.push_back(bft_protocol(NodeId(dishonest), bounds.single_votes));
+        all.push_back(bft_protocol(NodeId(dishonest), bounds));
     return all;
 }
 

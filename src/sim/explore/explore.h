@@ -19,7 +19,7 @@ struct EngineBounds {
     std::string engine = "raft";
     uint64_t members = 3;      ///< with bft: 4, and one of them is dishonest
     uint64_t views = 2;        ///< the highest term, round or view
-    uint64_t proposals = 1;    ///< payloads of honest members, in all
+    uint64_t proposals = 1;    ///< payloads in all; with bft, each leader has one, unless this is 0
     bool has_crashes = false;  ///< any number, at any moment
     /// Ledgers keep their blocks in a crash, or some of them, and copy blocks from each other.
     bool has_stores = false;
@@ -32,8 +32,8 @@ struct EngineBounds {
     /// Checks only safety, and takes for granted that a view of Raft or Paxos has one leader. Then
     /// far fewer states are needed.
     bool is_safety_only = false;
-    /// Of single members. Each needs about 10 kB of memory.
-    uint64_t part_states_max = 1'000'000;
+    uint64_t part_states_max = 10'000'000;  ///< of single members; each needs about 1 kB
+    uint64_t members_kept_max = 200'000;    ///< each needs up to 20 kB; others are made again
 };
 
 /// Calls `progress` now and then, unless it is null. Errors: errc::cannot_explore.

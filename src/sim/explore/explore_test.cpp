@@ -112,6 +112,13 @@ TEST(Explore, LimitOfStatesGivesNoVerdict) {
     EXPECT_EQ(result->incomplete, "single members have more than 100 states");
 }
 
+TEST(Explore, MembersThatAreNotKeptAreMadeAgain) {
+    const auto all = explore_engine({.views = 1, .is_safety_only = true});
+    const auto few = explore_engine({.views = 1, .is_safety_only = true, .members_kept_max = 3});
+    EXPECT_EQ(few->states, all->states);
+    EXPECT_EQ(few->part_states, all->part_states);
+}
+
 TEST(Explore, RefusesWhatItCannotDo) {
     for (const EngineBounds& bounds : std::vector<EngineBounds>{{.engine = "pow"},
                                                                 {.engine = "bft", .members = 3},
@@ -204,8 +211,8 @@ TEST(Explore, EveryRealRunEndsInsideOneWorld) {
         {.views = 2, .proposals = 0, .has_crashes = true, .is_safety_only = true});
     expect_worlds_hold_all_walks(*paxos_protocol(3),
                                  {.views = 2, .proposals = 1, .is_safety_only = true});
-    expect_worlds_hold_all_walks(*bft_protocol(NodeId(3), false),
-                                 {.views = 1, .is_safety_only = true});
+    const EngineBounds bft{.views = 2, .views_ahead = 0, .is_safety_only = true};
+    expect_worlds_hold_all_walks(*bft_protocol(NodeId(3), bft), bft);
 }
 
 // A number stands for the first member that had its digest, and for copies of copies of it. Another
@@ -220,8 +227,7 @@ void expect_digests_suffice(const Protocol& protocol, const EngineBounds& bounds
         for (const StepId start : moves.starts()) {
             Visible visible;
             states.at(members.size()) = moves.step(start).target;
-            members.emplace_back(protocol, bounds, moves.member(moves.step(start).target).id(),
-                                 visible);
+            members.emplace_back(protocol, bounds, moves.id_of(moves.step(start).target), visible);
         }
         for (const auto& [seat, input] : walked(moves, seed).inputs_taken) {
             SCOPED_TRACE(fmt::format("seed {}: {}", seed, moves.describe(states.at(seat), input)));
@@ -232,7 +238,7 @@ void expect_digests_suffice(const Protocol& protocol, const EngineBounds& bounds
             else
                 members[seat].take(moves.fact(input), visible);
             states.at(seat) = step.target;
-            ASSERT_EQ(members[seat].digest(), moves.member(step.target).digest());
+            ASSERT_EQ(members[seat].digest(), moves.member(step.target)->digest());
             std::set<InputId> facts;
             for (const Fact& fact : visible.facts) facts.insert(moves.intern(fact));
             ASSERT_EQ(facts, std::set(step.facts.begin(), step.facts.end()));
@@ -246,8 +252,10 @@ TEST(Explore, MembersWithOneDigestReactAlike) {
     for (const EngineBounds& bounds : {all, EngineBounds{.views = 3, .proposals = 2}}) {
         expect_digests_suffice(*raft_protocol(3), bounds);
         expect_digests_suffice(*paxos_protocol(3), bounds);
-        expect_digests_suffice(*bft_protocol(NodeId(1), bounds.has_crashes), bounds);
     }
+    const EngineBounds bft{.views = 3, .has_crashes = true, .slow_writes = 1, .single_votes = true};
+    for (const EngineBounds& bounds : {bft, EngineBounds{.views = 3}})
+        expect_digests_suffice(*bft_protocol(NodeId(1), bounds), bounds);
 }
 
 }  // namespace

@@ -32,6 +32,10 @@ std::vector<Member::Block> blocks_in(const Fact& fact) {
     return blocks;
 }
 
+bool has_message(std::span<const Fact> facts) {
+    return std::ranges::count(facts, Fact::Kind::message, &Fact::kind) > 0;
+}
+
 void violate(Visible& out, std::string rule, std::string what) {
     if (!out.violation)
         out.violation = {.rule = std::move(rule), .what = std::move(what), .schedule = {}};
@@ -139,6 +143,7 @@ void Member::start(Visible& out) {
     writing_.clear();
     needs_payload_.reset();
     wants_blocks_ = false;
+    decided_ = 0;
     consensus::Effects effects;
     engine_ = protocol_->restore(id_, base(disk_->blocks.size()), disk_->journal, now_, effects);
     schedule(effects, out);
@@ -154,10 +159,10 @@ void Member::step(consensus::Input input, Visible& out) {
     const auto before = std::ssize(out.facts);
     schedule(effects, out);
     const auto news = std::ranges::subrange(out.facts.begin() + before, out.facts.end());
-    const bool has_sent = std::ranges::count(news, Fact::Kind::message, &Fact::kind) > 0;
-    for (Write& waiting : writing_)
-        waiting.is_overtaken |= has_sent || (bounds_->has_stores && !news.empty());
-    if (has_sent) announce(out);
+    // Also by what an earlier record of this move has released.
+    const bool is_overtaken = has_message(out.facts) || (bounds_->has_stores && !news.empty());
+    for (Write& waiting : writing_) waiting.is_overtaken |= is_overtaken;
+    if (has_message(news)) announce(out);
 }
 
 // A record waits for the disk only if that can matter: if the member takes inputs meanwhile, or if
@@ -197,6 +202,7 @@ void Member::notice(Visible& out) {
         proposals_ = 0;
         has_proposed_at_end_ = false;
     }
+    for (Fact& one : protocol_->decisions(*engine_, decided_)) out.facts.push_back(std::move(one));
     const bool leads = status.role == "leader";
     if (std::exchange(leads_, leads) || !leads) return;
     if (bounds_->is_safety_only)
@@ -234,7 +240,7 @@ void Member::carry_out(consensus::Effect& effect, Visible& out) {
                        Fact message{.from = id_, .to = send.to, .bytes = std::move(send.bytes)};
                        for (Fact& fact : protocol_->facts(message))
                            out.facts.push_back(std::move(fact));
-                       out.messages.push_back(std::move(message));
+                       if (!bounds_->is_safety_only) out.messages.push_back(std::move(message));
                    },
                    [&](consensus::Deliver& block) { deliver(block, out); },
                    [&](const consensus::NeedPayload& need) { needs_payload_ = need.ask; },
@@ -264,8 +270,8 @@ void Member::deliver(consensus::Deliver& block, Visible& out) {
                               fmt::format("{} of member {} in view {}", text_of(*block.payload),
                                           block.origin.proposer, block.origin.view)));
     change_disk().blocks.push_back({block.payload, block.origin, std::move(block.mark)});
-    // The dishonest member offers what an honest ledger could.
-    if (!bounds_->has_stores || protocol_->traits().dishonest != NodeId{}) return;
+    if (!bounds_->has_stores) return;
+    // They arrive only once their receiver has reached their view.
     for (const consensus::Voter& voter : protocol_->members().voters)
         if (voter.id != id_) {
             out.facts.push_back(blocks_for(voter.id));

@@ -21,7 +21,7 @@ inline constexpr uint32_t act_count = 7;
 /// What others can notice of one step.
 struct Visible {
     std::vector<Fact> facts;
-    std::vector<Fact> messages;  ///< as the engine sent them
+    std::vector<Fact> messages;  ///< as the engine sent them; only to check progress
     std::vector<Promise> promises;
     std::optional<Counterexample> violation;  ///< without a schedule
 };
@@ -97,7 +97,7 @@ class Member {
     std::vector<consensus::Input> answers_;  ///< empty between steps
     std::optional<consensus::AskId> needs_payload_;
     bool wants_blocks_ = false, leads_ = false;
-    uint64_t view_ = 0;
+    uint64_t view_ = 0, decided_ = 0;
     uint8_t proposals_ = 0;  ///< in this view
     bool has_proposed_at_end_ = false;
 };

@@ -2,6 +2,7 @@
 #include "sim/explore/moves.h"
 
 #include <csetjmp>
+#include <ranges>
 
 #include <fmt/format.h>
 
@@ -42,10 +43,10 @@ Moves::Moves(const Protocol& protocol, const EngineBounds& bounds)
     for (const consensus::Voter& voter : protocol.members().voters) {
         if (voter.id == protocol.traits().dishonest) continue;
         Visible visible;
-        Member member(protocol, bounds, voter.id, visible);
+        const auto member = std::make_shared<Member>(protocol, bounds, voter.id, visible);
         honest_.push_back(voter.id);
-        const Hash32 digest = member.digest();
-        starts_.push_back(intern(record(std::move(member), digest, std::move(visible))));
+        State start{.member = member, .id = voter.id, .origin = {}, .known = {}};
+        starts_.push_back(intern(record(std::move(start), member->digest(), std::move(visible))));
     }
 }
 
@@ -63,37 +64,65 @@ StepId Moves::step_of(StateId state, InputId input) {
 }
 
 StepId Moves::execute(StateId state, InputId input) {
-    const Member& before = member(state);
+    const auto before = member(state);
     const bool is_act = input < act_count;
-    if (!(is_act ? before.allows(static_cast<Act>(input)) : before.allows(fact(input))))
+    if (!(is_act ? before->allows(static_cast<Act>(input)) : before->allows(fact(input))))
         return no_step;
     ++executed_;
-    Member after = before.copy();
+    const auto after = std::make_shared<Member>(before->copy());
     Visible visible;
     Hash32 digest;
     const bool has_survived = survives([&] {
-        is_act ? after.take(static_cast<Act>(input), visible) : after.take(fact(input), visible);
-        if (!visible.violation) digest = after.digest();
+        take(*after, input, visible);
+        if (!visible.violation) digest = after->digest();
     });
     if (!has_survived)
         visible.violation = {.kind = Counterexample::Kind::check,
                              .rule = "CHECK",
                              .what = failed_check,
                              .schedule = {}};
-    Step step = record(std::move(after), digest, std::move(visible));
+    Step step = record({after, after->id(), {{state, input}}, {}}, digest, std::move(visible));
     const bool is_idle = step.violation == nullptr && step.target == state && step.facts.empty() &&
                          step.carried.empty() && step.promises.empty();
     return is_idle ? no_step : intern(std::move(step));
 }
 
-Step Moves::record(Member after, const Hash32& digest, Visible visible) {
+void Moves::take(Member& member, InputId input, Visible& visible) const {
+    if (input < act_count) return member.take(static_cast<Act>(input), visible);
+    member.take(fact(input), visible);
+}
+
+std::shared_ptr<const Member> Moves::member(StateId id) {
+    std::vector<StateId> missing;
+    for (; states_[id].member == nullptr; id = states_[id].origin->first) missing.push_back(id);
+    std::shared_ptr<const Member> made = states_[id].member;
+    for (const StateId next : std::views::reverse(missing)) {
+        Member member = made->copy();
+        Visible visible;
+        take(member, states_[next].origin->second, visible);
+        made = states_[next].member = std::make_shared<Member>(std::move(member));
+        keep(next);
+    }
+    return made;
+}
+
+void Moves::keep(StateId id) {
+    if (!states_[id].origin) return;
+    kept_.push_back(id);
+    if (kept_.size() <= bounds_.members_kept_max) return;
+    states_[kept_.front()].member.reset();
+    kept_.pop_front();
+}
+
+Step Moves::record(State after, const Hash32& digest, Visible visible) {
     Step step;
     for (Promise& one : visible.promises) {
         const auto [at, is_new] =
             promise_ids_.try_emplace(std::move(one), static_cast<PromiseId>(promises_.size()));
         if (is_new) promises_.push_back(&at->first);
         step.promises.push_back(at->second);
-        step.view = std::max(step.view, at->first.view);
+        const bool is_for_next = at->first.ends_view && bounds_.is_safety_only;
+        step.view = std::max(step.view, at->first.view + (is_for_next ? 1 : 0));
     }
     if (visible.violation) {
         step.violation = &violations_.emplace_back(std::move(*visible.violation));
@@ -103,10 +132,12 @@ Step Moves::record(Member after, const Hash32& digest, Visible visible) {
     sort_unique(step.facts);
     for (const Fact& message : visible.messages)
         for (Fact& one : protocol_.carry(message)) step.carried.push_back(intern(std::move(one)));
+    if (protocol_.traits().leaves_views) step.view = after.member->view();
     const auto [at, is_new] = state_ids_.try_emplace(digest, static_cast<StateId>(states_.size()));
-    if (is_new) states_.push_back({.member = std::move(after), .known = {}});
     step.target = at->second;
-    if (protocol_.traits().leaves_views) step.view = member(step.target).view();
+    if (!is_new) return step;
+    states_.push_back(std::move(after));
+    keep(step.target);
     return step;
 }
 
@@ -151,7 +182,7 @@ std::string Moves::describe(StateId state, InputId input) const {
         "crashes and restarts",
         "crashes, loses its newest block, and restarts",
         "proposes a last payload"};
-    const NodeId id = member(state).id();
+    const NodeId id = id_of(state);
     if (input < act_count) return fmt::format("member {} {}", id, acts.at(input));
     const Fact& arrived = fact(input);
     if (arrived.kind == Fact::Kind::blocks)

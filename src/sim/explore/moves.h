@@ -47,7 +47,9 @@ class Moves {
     std::vector<InputId> forge(std::span<const InputId> received, uint64_t view_max);
 
     [[nodiscard]] const Step& step(StepId id) const { return steps_[id]; }
-    [[nodiscard]] const Member& member(StateId id) const { return states_[id].member; }
+    /// Makes it again if it was not kept.
+    std::shared_ptr<const Member> member(StateId id);
+    [[nodiscard]] NodeId id_of(StateId id) const { return states_[id].id; }
     [[nodiscard]] const Fact& fact(InputId id) const { return facts_[id]; }
     /// Of a claim: a number that all claims about the same subject have.
     [[nodiscard]] uint32_t subject_of(InputId id) const { return subject_of_[id]; }
@@ -62,8 +64,10 @@ class Moves {
 
   private:
     struct State {
-        Member member;
-        std::vector<std::pair<InputId, StepId>> known;  ///< by ascending input
+        std::shared_ptr<const Member> member;  ///< null if it is not kept
+        NodeId id;
+        std::optional<std::pair<StateId, InputId>> origin;  ///< none for a start, which is kept
+        std::vector<std::pair<InputId, StepId>> known;      ///< by ascending input
     };
     struct DigestHash {
         size_t operator()(const Hash32& digest) const {
@@ -72,7 +76,9 @@ class Moves {
     };
 
     StepId execute(StateId state, InputId input);
-    Step record(Member after, const Hash32& digest, Visible visible);
+    void take(Member& member, InputId input, Visible& visible) const;
+    Step record(State after, const Hash32& digest, Visible visible);
+    void keep(StateId id);
     StepId intern(Step step);
 
     const Protocol& protocol_;
@@ -80,6 +86,7 @@ class Moves {
     std::vector<StepId> starts_;
     std::vector<NodeId> honest_;
     std::deque<State> states_;
+    std::deque<StateId> kept_;  ///< oldest first
     std::unordered_map<Hash32, StateId, DigestHash> state_ids_;
     std::deque<Step> steps_;
     std::unordered_map<std::string, StepId> step_ids_;

@@ -13,10 +13,10 @@ constexpr size_t messages_max = 2'000;
 
 }  // namespace
 
-// A step that breaks a rule is left out: here, the members are beyond the bounds.
 StateId Progress::after(StateId state, InputId input, std::deque<InputId>* network) {
     const StepId id = moves_.step_of(state, input);
     const Step& step = moves_.step(id);
+    if (step.violation != nullptr && broken_ == nullptr) broken_ = step.violation;
     if (id == no_step || step.violation != nullptr) return state;
     if (network != nullptr)
         network->insert(network->end(), step.carried.begin(), step.carried.end());
@@ -49,10 +49,9 @@ Tuple Progress::play(Tuple states, size_t seat, InputId input) {
     std::deque<InputId> network;
     const auto take = [&](size_t at, InputId next) {
         states[at] = written(after(states[at], next, &network), &network);
-        if (!moves_.member(states[at]).wants_blocks()) return;
+        if (!moves_.member(states[at])->wants_blocks()) return;
         for (size_t from = 0; from < seats_; ++from) {
-            const Fact blocks =
-                moves_.member(states[from]).blocks_for(moves_.member(states[at]).id());
+            const Fact blocks = moves_.member(states[from])->blocks_for(moves_.id_of(states[at]));
             states[at] = written(after(states[at], moves_.intern(blocks), &network), &network);
         }
     };
@@ -64,7 +63,7 @@ Tuple Progress::play(Tuple states, size_t seat, InputId input) {
 
 bool Progress::has_decided(const Tuple& states) const {
     return std::all_of(states.begin(), states.begin() + static_cast<std::ptrdiff_t>(seats_),
-                       [&](StateId state) { return moves_.member(state).has_last_payload(); });
+                       [&](StateId state) { return moves_.member(state)->has_last_payload(); });
 }
 
 // Depth first, with the plays first that help most. Members time out in turn.
@@ -86,6 +85,7 @@ bool Progress::is_possible(const Tuple& states) {
         const Act act = acts.at(frame.tried / seats_);
         const size_t seat = (frame.first_seat + frame.tried++) % seats_;
         const Tuple next = play(frame.states, seat, input_of(act));
+        if (broken_ != nullptr) return false;
         if (!seen.insert(next).second) continue;
         if (possible_.contains(next) || has_decided(next)) {
             for (const Frame& one : path) possible_.insert(one.states);

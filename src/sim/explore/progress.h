@@ -6,6 +6,8 @@
 // Many states calm down to the same one, so there are few of them to try in the second part.
 #pragma once
 
+#include <utility>
+
 #include "sim/explore/moves.h"
 #include "sim/explore/tuple.h"
 
@@ -18,6 +20,8 @@ class Progress {
     StateId calmed(StateId state, std::span<const InputId> inbox);
     /// The members must have calmed down.
     bool is_possible(const Tuple& states);
+    /// The rule that a member broke on the way, which also makes `is_possible` false; or null.
+    const Counterexample* take_broken() { return std::exchange(broken_, nullptr); }
 
   private:
     StateId after(StateId state, InputId input, std::deque<InputId>* network);
@@ -29,6 +33,7 @@ class Progress {
     Moves& moves_;
     size_t seats_;
     TupleSet possible_;
+    const Counterexample* broken_ = nullptr;
 };
 
 }  // namespace holdfast::sim::explore

@@ -47,6 +47,7 @@ struct Promise {
     uint64_t view = 0;
     std::string subject;
     Bytes value;
+    bool ends_view = false;  ///< that is all it is good for, so safety does not need it in the last
     auto operator<=>(const Promise&) const = default;
 };
 
@@ -77,6 +78,12 @@ class Protocol {
     /// `engine` has just written the record.
     [[nodiscard]] virtual std::vector<Promise> promises(ByteView record,
                                                         const consensus::Engine& engine) const = 0;
+    /// Claims on the places of the log that `engine` takes for decided, also those without a block.
+    /// Leaves out those up to `known`, and raises that.
+    [[nodiscard]] virtual std::vector<Fact> decisions(const consensus::Engine& /*engine*/,
+                                                      uint64_t& /*known*/) const {
+        return {};
+    }
     /// What an exploration takes from a message: usually itself, and what it claims.
     [[nodiscard]] virtual std::vector<Fact> facts(const Fact& message) const { return {message}; }
     /// What arrives of a message once the network is sound again.
@@ -116,6 +123,6 @@ class ProtocolOf : public Protocol {
 
 std::unique_ptr<Protocol> raft_protocol(uint64_t members);
 std::unique_ptr<Protocol> paxos_protocol(uint64_t members);
-std::unique_ptr<Protocol> bft_protocol(NodeId dishonest, bool single_votes);
+std::unique_ptr<Protocol> bft_protocol(NodeId dishonest, const EngineBounds& bounds);
 
 }  // namespace holdfast::sim::explore

@@ -33,8 +33,8 @@ Statement statement_on(StatementKind kind, const Candidate& candidate) {
 
 class Bft final : public ProtocolOf<bft::Core> {
   public:
-    Bft(NodeId dishonest, bool single_votes)
-        : ProtocolOf(bft_members), dishonest_(dishonest), single_votes_(single_votes) {
+    Bft(NodeId dishonest, const EngineBounds& bounds)
+        : ProtocolOf(bft_members), dishonest_(dishonest), bounds_(bounds) {
         for (consensus::Voter& voter : members_.voters)
             voter.voting_key = crypto::NodeKey(seed_of(voter.id)).public_key();
         epoch_ = bft::Epoch(0, members_);
@@ -62,7 +62,8 @@ class Bft final : public ProtocolOf<bft::Core> {
         for (const bft::SignedStatement& one : record.said)
             for (const auto& [subject, value] : meaning(one.statement))
                 all.push_back({Promise::Kind::vote, one.statement.view, subject,
-                               Bytes(value.begin(), value.end())});
+                               Bytes(value.begin(), value.end()),
+                               one.statement.kind == StatementKind::skip});
         return all;
     }
 
@@ -71,7 +72,7 @@ class Bft final : public ProtocolOf<bft::Core> {
         std::vector<Fact> all;
         if (const auto* vote = std::get_if<bft::Vote>(&body)) {
             all = claims(message.from, vote->said.statement);
-            if (single_votes_ || message.to == dishonest_) all.push_back(message);
+            if (bounds_.single_votes || message.to == dishonest_) all.push_back(message);
         } else if (const auto* propose = std::get_if<bft::Propose>(&body)) {
             all = claims(message.from, statement_on(StatementKind::propose, propose->candidate));
             // Its certificates can arrive just before it.
@@ -124,7 +125,7 @@ class Bft final : public ProtocolOf<bft::Core> {
                 add(bft::Fetched{candidates[i], std::nullopt});
                 if (i >= honest_candidates) add(bft::Propose{candidates[i], {}});
             }
-            if (!single_votes_) continue;
+            if (!bounds_.single_votes) continue;
             for (const Statement& statement : statements_on(candidates, view_max))
                 add(bft::Vote{{statement, signature(dishonest_, statement)}});
         }
@@ -196,7 +197,7 @@ class Bft final : public ProtocolOf<bft::Core> {
         return all;
     }
 
-    /// In each of its turns: one on the root and on every earlier proposal, and at least two.
+    /// In each of its turns: two on the root, and two on every earlier proposal.
     void add_own(std::vector<Candidate>& candidates, uint64_t view_max) const {
         for (bft::View view = 1; view <= view_max; ++view) {
             if (epoch_.leader_of(view) != dishonest_) continue;
@@ -207,7 +208,7 @@ class Bft final : public ProtocolOf<bft::Core> {
                 [&](const Candidate& one) { return one.proposal.place.view < view; });
             for (const Candidate& parent : parents) {
                 for (const uint8_t name : {uint8_t{'x'}, uint8_t{'y'}}) {
-                    if (name == 'y' && parents.size() > 1) break;
+                    if (name == 'y' && parents.size() > 1 && bounds_.is_safety_only) break;
                     Candidate own;
                     own.payload = make_buffer({name});
                     own.proposal = {.place = {.epoch = 0, .view = view},
@@ -251,15 +252,15 @@ class Bft final : public ProtocolOf<bft::Core> {
     }
 
     NodeId dishonest_;
-    bool single_votes_;
+    EngineBounds bounds_;
     bft::Epoch epoch_;
     mutable std::map<std::pair<NodeId, Statement>, crypto::NodeSignature> signatures_;
 };
 
 }  // namespace
 
-std::unique_ptr<Protocol> bft_protocol(NodeId dishonest, bool single_votes) {
-    return std::make_unique<Bft>(dishonest, single_votes);
+std::unique_ptr<Protocol> bft_protocol(NodeId dishonest, const EngineBounds& bounds) {
+    return std::make_unique<Bft>(dishonest, bounds);
 }
 
 }  // namespace holdfast::sim::explore

@@ -38,6 +38,18 @@ class Paxos final : public ProtocolOf<paxos::Core> {
         return all;
     }
 
+    [[nodiscard]] std::vector<Fact> decisions(const consensus::Engine& engine,
+                                              uint64_t& known) const override {
+        const paxos::Slots& slots = static_cast<const paxos::Core&>(engine).slots();
+        std::vector<Fact> all;
+        while (known < slots.chosen().value)
+            if (const paxos::Slots::Cell* cell = slots.find(paxos::Slot(++known)))
+                all.push_back(claim("agreement", fmt::format("slot {}", known),
+                                    fmt::format("{} of round {}", paxos::describe(cell->value),
+                                                cell->value.origin.view)));
+        return all;
+    }
+
     [[nodiscard]] std::string describe(ByteView message) const override {
         return paxos::describe_message(message);
     }

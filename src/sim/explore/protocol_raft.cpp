@@ -36,6 +36,17 @@ class Raft final : public ProtocolOf<raft::Core> {
         return all;
     }
 
+    [[nodiscard]] std::vector<Fact> decisions(const consensus::Engine& engine,
+                                              uint64_t& known) const override {
+        const auto& core = static_cast<const raft::Core&>(engine);
+        std::vector<Fact> all;
+        while (known < core.commit().value)
+            if (const auto term = core.log().term_at(raft::Index(++known)))
+                all.push_back(claim("agreement", fmt::format("entry {}", known),
+                                    fmt::format("of term {}", *term)));
+        return all;
+    }
+
     [[nodiscard]] std::string describe(ByteView message) const override {
         return raft::describe_message(message);
     }

@@ -132,6 +132,12 @@ class Search {
             suspicion = find_stuck(world);
         if (!suspicion) return true;
         result_.violation = confirm(world, *suspicion, moves_, histories_);
+        if (const Counterexample* later = progress_.take_broken(); later && result_.violation) {
+            std::vector<std::string> schedule = std::move(result_.violation->schedule);
+            schedule.emplace_back("members time out, and continue on a sound network");
+            result_.violation = *later;
+            result_.violation->schedule = std::move(schedule);
+        }
         result_.incomplete =
             result_.violation ? "" : "a rule may be broken, but no schedule for that was found";
         ++unconfirmed_;

@@ -109,9 +109,10 @@ void World::attempt(const Place& place, Cause cause) {
     if (step == no_step || !note(grown_to(taken_with_, step), place.history)) return;
     taken_.push_back(step);
     const Step& next = moves_.step(step);
-    if (next.view > view_max_) return;
-    if (next.promises.empty()) return arrive(place.history, step, cause);
-    take({&histories_.after(cause.seat, place.history, step), step, cause});
+    const bool is_beyond = next.view > view_max_;
+    if (next.promises.empty()) return is_beyond ? void() : arrive(place.history, step, cause);
+    const Histories::Change& change = histories_.after(cause.seat, place.history, step);
+    if (!is_beyond || change.broken) take({&change, step, cause});
 }
 
 void World::take(const Waiting& next) {
