@@ -97,12 +97,14 @@ const FORGED = [`forge(1, ${proposal(1, 0, 1)})`, `forge(2, ${proposal(1, 0, 1, 
 const NOTARIZED = [...FORGED, ...both("notarize", `${at(1)}, 1`)];
 const FINAL = [...NOTARIZED, ...both("finalize", `${at(1)}, 1`)];
 const VOTE = `{kind: Notarize, at: ${at(1)}, digest: 1}`;
+const skipOf = (/** @type {number} */ view) => `{kind: Skip, at: ${at(view)}, digest: 0}`;
+const FAR_SKIP = ["loseJournal(1)", `rejoin(1, ${at(2)}, Set(${skipOf(3)}))`];
 
 testGuards(SIMPLEX, [
     ["leaderOf", [`propose(2, 1, ${proposal(1, 0, 1)})`]],
     ["DISHONEST", [`forge(1, ${proposal(2, 0, 1)})`]],
     ["hasSeat", [`skip(5, ${at(1)})`]],
-    ["hasEnded", [`skip(1, ${at(1)})`, `skip(1, ${at(2)})`, `skip(1, ${at(3)})`]],
+    ["isNear", [`skip(1, ${at(1)})`, `skip(1, ${at(2)})`, `skip(1, ${at(3)})`]],
     ["hasNotarizedParent", [...FORGED, `propose(1, 3, ${proposal(2, 1, 1, 0)})`]],
     ["passesOnlySkippedViews", [...NOTARIZED, `propose(1, 3, ${proposal(2, 0, 1)})`]],
     ["hasNextHeight", [...NOTARIZED, `propose(1, 3, ${proposal(2, 1, 2)})`]],
@@ -121,10 +123,17 @@ testGuards(SIMPLEX, [
     ["isFinalHeight", [...NOTARIZED, "beginEpoch([{id: 5, weight: 1}])"]],
     ["isForgetful", ["loseJournal(1)", `skip(1, ${at(1)})`]],
     ["isAfter(silentUpTo)", [...NOTARIZED, "loseJournal(1)", `rejoin(1, ${at(0)}, Set())`]],
-    ["contradict(before", [...FINAL, "loseJournal(1)",
-                           `rejoin(1, ${at(1)}, Set({kind: Skip, at: ${at(1)}, digest: 0}))`]],
+    ["contradict(before", [...FINAL, "loseJournal(1)", `rejoin(1, ${at(1)}, Set(${skipOf(1)}))`]],
     ["node.silentUpTo", ["loseJournal(1)", `rejoin(1, ${at(1)}, Set())`, `skip(1, ${at(1)})`]],
+    ["isNear", [...FAR_SKIP, `send(1, ${skipOf(3)})`]],
 ]);
+
+test("a second rejoin must cover the skips of the first only if they can have left", () => {
+    const again = ["loseJournal(1)", `rejoin(1, ${at(1)}, Set())`];
+    expectAllowed([SIMPLEX, ...FAR_SKIP, ...again].join("\n"));
+    expectRefused([SIMPLEX, ...FAR_SKIP, ...NOTARIZED.map((it) => it.replace(/(ze|nc)\(1/, "$1(4")),
+                   `send(1, ${skipOf(3)})`, ...again].join("\n"), "rejoin", "isAfter(silentUpTo)");
+});
 
 // In bundle 1, ledger 1 pays 2, and 2 pays 3. In bundle 2, ledger 2 pays with money of ledger 3.
 const BUNDLES = `// by a test

@@ -40,8 +40,8 @@ module simplex {
   var proposals: Digest -> Proposal
 
   type Signature = { by: Member, journal: int, of: Statement }
-  /// What the honest members have put on their disks, and what follows from that. It only grows:
-  /// other members may have a copy of what a lost journal had.
+  /// What the honest members have put on their disks, and what follows from that. It outlives
+  /// journals: other members may have a copy of what a lost one had.
   type History = {
     signatures: Place -> Set[Signature],
     certificates: Set[Statement],
@@ -152,6 +152,9 @@ module simplex {
     view < 1 or history.signatures.get({ epoch: epoch, view: view }).exists(it =>
       history.certificates.contains(it.of))
 
+  /// A member can be in this view, or in the one before.
+  def isNear(at: Place): bool = hasEnded(at.epoch, at.view - 1) or hasEnded(at.epoch, at.view - 2)
+
   /// R2, R3: the parent is notarized, and every view between the two is skipped.
   def hasNotarizedParent(it: Proposal): bool =
     if (it.parentView == 0) it.parent == ROOT
@@ -249,7 +252,7 @@ module simplex {
   /// R5: the current view, or the next one if its leader is absent.
   action skip(member: Member, at: Place): bool = all {
     hasSeat(member, at.epoch),
-    hasEnded(at.epoch, at.view - 1) or hasEnded(at.epoch, at.view - 2),
+    isNear(at),
     sign(member, Skip, at, NOTHING),
     proposals' = proposals,
   }
@@ -268,9 +271,11 @@ module simplex {
       committees' = committees, proposals' = proposals,
     }
 
-  /// The next two steps change nothing. They justify that only statements on disk count.
+  /// The next two steps change nothing. They justify that only statements on disk count, and that
+  /// a skip far ahead binds no member that has lost it.
   action send(member: Member, statement: Statement): bool = all {
     member.in(history.signersIn(statement)),
+    statement.kind == Skip implies isNear(statement.at),
     nothingChanges,
   }
 
@@ -321,9 +326,17 @@ module simplex {
     change(member, { ...nodes.get(member), isUp: true, unsynced: [], height: height }),
   }
 
+  /// Only `rejoin` signs skips far ahead. Until they are sent, no other member has a copy.
   action loseJournal(member: Member): bool =
     val node = nodes.get(member)
-    change(member, { ...node, journal: node.journal + 1, isForgetful: true, unsynced: [] })
+    val forgetful = { ...node, journal: node.journal + 1, isForgetful: true, unsynced: [] }
+    def cannotHaveLeft(it) = it.by == member and it.of.kind == Skip and not(isNear(it.of.at))
+    all {
+      history' = { ...history, signatures: history.signatures.keys().mapBy(at =>
+        history.signatures.get(at).filter(it => not(cannotHaveLeft(it)))) },
+      nodes' = nodes.set(member, forgetful),
+      committees' = committees, proposals' = proposals,
+    }
 
   /// After a lost journal, a member signs `again` and is otherwise silent up to a place. It finds
   /// both by asking the others (inquiring.cpp, recollecting.cpp). The guards say what the result
