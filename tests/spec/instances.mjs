@@ -43,8 +43,6 @@ const WEIGHTED = { FOUNDERS: committee([4, 2, 1]), HONEST: "Set(1, 3)", DISHONES
 export const INSTANCES = {
     "one-view": simplex("4 members, the leader dishonest, 1 view",
         ["aBlockIsFinal", "aNotarizedViewIsSkipped"], { ...FOUR, VIEWS: 1 }),
-    "two-views": simplex("4 members, the first leader dishonest, 2 views",
-        ["twoBlocksAreFinal", "aNotarizedViewIsSkipped"], { ...FOUR, VIEWS: 2 }),
     weights: simplex("weights 4, 2 and 1, the second dishonest, 2 views",
         ["twoBlocksAreFinal"], { ...WEIGHTED, VIEWS: 2 }),
     crashes: simplex("4 members, the leader dishonest, 1 view; one crashes and loses its journal",

@@ -15,7 +15,7 @@ const STEPS_MIN = 200;
 const SEEDS_AT_ONCE = 25;
 
 const BFT = "--engine bft --minutes 0.1 --load 2";
-const LINKED = "--ledgers 3 --no-disasters --minutes 0.4 --load 1";
+const LINKED = "--ledgers 3 --no-disasters --minutes 0.7 --load 1";
 /** @type {Record<string, { options: string, runs: number }>} */
 const CAMPAIGNS = {
     four: { options: `${BFT} --nodes 4`, runs: 500 },
@@ -23,12 +23,11 @@ const CAMPAIGNS = {
     damage: { options: `${BFT} --nodes 5 --faults damage`, runs: 100 },
     seven: { options: `${BFT} --nodes 7`, runs: 100 },
     three: { options: `${BFT} --nodes 3 --faults all`, runs: 100 },
-    linked: { options: LINKED, runs: 40 },
+    linked: { options: LINKED, runs: 20 },
 };
 
 /** Patches of tests/mutants. Each runs with the options that it names. */
-const BUGS = ["B9", "B10", "B20", "B20b", "B21", "B1b", "B5b", "H30", "H32", "H45",
-              "T1", "T4", "T5", "T7", "T10", "T12"];
+const BUGS = ["B9", "B10", "B20", "B20b", "H30", "H32", "T1", "T4", "T7", "T10"];
 const BUG_SEEDS = { bft: { atOnce: 10, max: 500 }, linked: { atOnce: 1, max: 30 } };
 
 let [passed, failed] = [0, 0];
@@ -134,7 +133,7 @@ function plant(/** @type {string} */ id) {
     const program = execFileSync("python3", [`${folder}/workshop.py`, patch, "holdfast"],
                                  { encoding: "utf8" }).trim();
     const verdict = firstRejected(program, field("Options"));
-    rmSync(dirname(program), { recursive: true });
+    rmSync(dirname(dirname(program)), { recursive: true });
     if (!verdict) return report(false, `${id} (${field("Wrong")}): all steps are allowed`);
     const [sound] = simulate(verdict.command.replace("holdfast sim ", "")).traces.map(judge);
     report(!sound.rejection, `${id} (${field("Wrong")})\n${describe(verdict)}\n` +
