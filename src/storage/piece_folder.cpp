@@ -39,8 +39,9 @@ class PieceFolder final : public env::PieceStore {
         const fs::path path = path_of(name);
         std::error_code error;
         // All folders: the operator may have deleted them while the node runs.
-        if (fs::create_directories(path.parent_path(), error) && !sync_folder(folder_))
-            return false;
+        fs::create_directories(path.parent_path(), error);
+        // Each time: a process that was killed may have created them, and not synced them.
+        if (error || !sync_folders_up(folder_)) return false;
         return write_file(path, bytes, 0644).has_value();
     }
     void remove(const Hash32& name) override {
