@@ -3,6 +3,8 @@
 
 #include <charconv>
 
+#include "base/loopback.h"
+
 namespace holdfast::console {
 namespace {
 
@@ -19,7 +21,7 @@ bool is_host(std::string_view host) {
 }  // namespace
 
 bool HostAndPort::is_loopback() const {
-    return host == "localhost" || host == "[::1]" || host.starts_with("127.");
+    return holdfast::is_loopback(host);
 }
 
 std::optional<HostAndPort> host_and_port(std::string_view endpoint) {

@@ -12,6 +12,7 @@
 #include "api/server_tls.h"
 #include "app/folder/config_fields.h"
 #include "app/folder/node_address.h"
+#include "base/loopback.h"
 #include "base/saved_text.h"
 #include "chain/member.h"
 #include "console/api_url.h"
@@ -217,10 +218,6 @@ Status check_bootstrap(const Config::Bootstrap& bootstrap) {
         return fail(errc::config_invalid,
                     "bootstrap.members must have ascending ids, each only once");
     return {};
-}
-
-bool is_loopback(const std::string& host) {
-    return host == "localhost" || host == "::1" || host.starts_with("127.");
 }
 
 Status check_tls(const Config::Tls& tls) {
