@@ -1,5 +1,5 @@
-// A change that is over before the next look leaves no event. So a flapping member causes at most
-// one a second.
+// A change that is over before the next look leaves no event. Nor does one that is over before
+// its subject may have the next event.
 #include "console/events.h"
 
 #include <algorithm>
@@ -36,8 +36,9 @@ const HappeningName& name_of(Happening what) {
         {"lie.proven", {"member"}, Level::attention},
         {"archive.at_risk", {}, Level::attention},
         {"archive.safe", {}},
+        {"events.recurring", {}, Level::attention},
     });
-    static_assert(names.size() == static_cast<size_t>(Happening::archive_safe) + 1);
+    static_assert(names.size() == static_cast<size_t>(Happening::recurring) + 1);
     return names[static_cast<size_t>(what)];
 }
 
@@ -50,67 +51,85 @@ std::string sentence_of(const Event& event, const Words& words) {
     return words.say("event." + std::string(name.code), values);
 }
 
-void EventFinder::note(Happening what, const std::array<uint64_t, 3>& args) {
-    found_.push_back({.time_ms = now_ms_, .what = what, .args = args});
+void EventFinder::follow(const Key& key, uint64_t value, Event event) {
+    Subject& subject = subjects_[key];
+    if (std::exchange(subject.value, value) != value) subject.changed_ms = now_ms_;
+    // The upper limit is for a clock that was set back.
+    const WallMillis latest_ms = now_ms_ + burst_max * interval_ms;
+    subject.rested_ms = std::clamp(subject.rested_ms, now_ms_, latest_ms);
+    if (subject.rested_ms == now_ms_) subject.is_recurring = false;
+    const auto is_spent = [&] { return subject.rested_ms + interval_ms > latest_ms; };
+    if (value == subject.noted || is_spent()) return;
+    subject.noted = value;
+    subject.rested_ms += interval_ms;
+    if (event.time_ms == 0) event.time_ms = subject.changed_ms;
+    found_.push_back(event);
+    if (is_spent() && !std::exchange(subject.is_recurring, true))
+        found_.push_back({.time_ms = now_ms_, .what = Happening::recurring});
 }
 
-void EventFinder::follow(bool& state, bool now, Happening begins, Happening ends, uint64_t arg) {
-    if (std::exchange(state, now) != now) note(now ? begins : ends, {arg});
+void EventFinder::follow(bool is_so, Happening begins, Happening ends, uint64_t arg) {
+    follow({begins, {}}, is_so ? 1 : 0, {.what = is_so ? begins : ends, .args = {arg}});
+}
+
+void EventFinder::follow_changes(const Key& key, uint64_t value, const Event& event) {
+    subjects_.try_emplace(key, Subject{.value = value, .noted = value});
+    follow(key, value, event);
 }
 
 void EventFinder::look_at_members(const node::NodeStatus& status,
                                   std::span<const Contact> contacts) {
+    std::erase_if(subjects_, [&](const auto& one) {
+        const NodeId id = one.first.second;
+        return id != NodeId{} && one.first.first != Happening::lie_proven &&
+               status.members.find(id) == nullptr;
+    });
     const uint64_t members = status.members.members.size();
-    std::set<NodeId> away;
-    for (const node::MissingMember& one : status.missing) {
-        away.insert(one.id);
-        if (away_.contains(one.id)) continue;
-        const Cause cause = cause_of(one, contacts);
-        note(cause == Cause::disk_full ? Happening::member_disk_full
-             : cause == Cause::stopped ? Happening::member_stopped
-                                       : Happening::member_away,
-             {one.id.value, status.members_in_touch, members});
-        found_.back().time_ms = one.since_ms;
+    for (const chain::Member& member : status.members.members) {
+        const NodeId id = member.id;
+        Event event{.what = Happening::member_back,
+                    .args = {id.value, status.members_in_touch, members}};
+        const auto missing = std::ranges::find(status.missing, id, &node::MissingMember::id);
+        const bool is_away = missing != status.missing.end();
+        if (is_away) {
+            const Cause cause = cause_of(*missing, contacts);
+            event.time_ms = missing->since_ms;
+            event.what = cause == Cause::disk_full ? Happening::member_disk_full
+                         : cause == Cause::stopped ? Happening::member_stopped
+                                                   : Happening::member_away;
+        }
+        follow({Happening::member_away, id}, is_away ? 1 : 0, event);
     }
-    for (const NodeId id : away_)
-        if (!away.contains(id) && status.members.find(id) != nullptr)
-            note(Happening::member_back, {id.value, status.members_in_touch, members});
-    away_ = std::move(away);
-
-    std::set<NodeId> low;
     for (const Contact& one : contacts) {
         if (!one.vitals || status.members.find(one.id) == nullptr) continue;
-        bool was_low = disks_low_.contains(one.id);
-        if (!was_low && one.vitals->is_disk_low) {
-            // Or a dishonest member could push all other events out of the list within minutes.
-            constexpr WallMillis quiet_ms = 600'000;
-            WallMillis& quiet_until = disk_quiet_until_[one.id];
-            if (now_ms_ < quiet_until) continue;
-            quiet_until = now_ms_ + quiet_ms;
-        }
-        follow(was_low, one.vitals->is_disk_low, Happening::disk_low, Happening::disk_freed,
-               one.id.value);
-        if (one.vitals->is_disk_low) low.insert(one.id);
+        const bool is_low = one.vitals->is_disk_low;
+        follow(
+            {Happening::disk_low, one.id}, is_low ? 1 : 0,
+            {.what = is_low ? Happening::disk_low : Happening::disk_freed, .args = {one.id.value}});
     }
-    disks_low_ = std::move(low);
 }
 
 void EventFinder::look_at_ledger(const node::NodeStatus& status,
                                  const std::map<NodeId, uint64_t>& lies) {
     // With bft, the leader changes with each block.
     const bool is_elected = status.engine == "raft" || status.engine == "paxos";
-    if (is_elected && status.agreement.leader && status.agreement.leader != leader_) {
-        leader_ = status.agreement.leader;
-        note(Happening::leader, {leader_->value});
+    if (const auto leader = status.agreement.leader; is_elected && leader)
+        follow({Happening::leader, {}}, leader->value,
+               {.what = Happening::leader, .args = {leader->value}});
+    follow_changes({Happening::members_changed, {}}, status.members.epoch,
+                   {.what = Happening::members_changed, .args = {status.members.members.size()}});
+    follow_changes({Happening::rules_changed, {}}, status.rules.number,
+                   {.what = Happening::rules_changed, .args = {status.rules.number}});
+    std::erase_if(subjects_, [&](const auto& one) {
+        return one.first.first == Happening::lie_proven && !lies.contains(one.first.second);
+    });
+    for (const auto& [id, count] : lies) {
+        const Key key{Happening::lie_proven, id};
+        // The ledger may forget old lies.
+        if (const auto known = subjects_.find(key); known != subjects_.end())
+            known->second.noted = std::min(known->second.noted, count);
+        follow_changes(key, count, {.what = Happening::lie_proven, .args = {id.value}});
     }
-    if (std::exchange(epoch_, status.members.epoch).value_or(status.members.epoch) != *epoch_)
-        note(Happening::members_changed, {status.members.members.size()});
-    if (std::exchange(rules_, status.rules.number).value_or(status.rules.number) != *rules_)
-        note(Happening::rules_changed, {*rules_});
-    for (const auto& [id, count] : lies)
-        if (const auto known = lies_.find(id); known != lies_.end() && known->second < count)
-            note(Happening::lie_proven, {id.value});
-    lies_ = lies;
 }
 
 std::vector<Event> EventFinder::look(const node::NodeStatus& status,
@@ -122,15 +141,15 @@ std::vector<Event> EventFinder::look(const node::NodeStatus& status,
     now_ms_ = status.clock_ms;
     look_at_members(status, contacts);
     const uint64_t head = status.head.value;
-    follow(lacks_quorum_, !status.has_quorum, Happening::quorum_lost, Happening::quorum_back, head);
+    follow(!status.has_quorum, Happening::quorum_lost, Happening::quorum_back, head);
     look_at_ledger(status, lies);
-    follow(is_behind_, status.state == node::NodeState::syncing, Happening::catching_up,
-           Happening::caught_up, head);
-    follow(is_clock_off_, is_clock_wrong(status.clock_ahead_ms), Happening::clock_off,
-           Happening::clock_right, static_cast<uint64_t>(std::abs(status.clock_ahead_ms)));
-    follow(is_overloaded_, !status.sheds.empty(), Happening::overloaded, Happening::relieved);
-    follow(is_at_risk_, status.archive.at_risk + status.archive.out_of_reach != 0,
-           Happening::archive_at_risk, Happening::archive_safe);
+    follow(status.state == node::NodeState::syncing, Happening::catching_up, Happening::caught_up,
+           head);
+    follow(is_clock_wrong(status.clock_ahead_ms), Happening::clock_off, Happening::clock_right,
+           static_cast<uint64_t>(std::abs(status.clock_ahead_ms)));
+    follow(!status.sheds.empty(), Happening::overloaded, Happening::relieved);
+    follow(status.archive.at_risk + status.archive.out_of_reach != 0, Happening::archive_at_risk,
+           Happening::archive_safe);
     return std::exchange(found_, {});
 }
 

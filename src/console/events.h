@@ -3,7 +3,7 @@
 #pragma once
 
 #include <array>
-#include <set>
+#include <map>
 
 #include "base/codec.h"
 #include "console/overview.h"
@@ -39,6 +39,7 @@ enum class Happening : uint8_t {
     lie_proven,
     archive_at_risk,
     archive_safe,
+    recurring,
 };
 
 struct Event {
@@ -50,7 +51,7 @@ struct Event {
 };
 void fields(auto& codec, Like<Event> auto& it) {
     codec(it.number, it.time_ms, it.args[0], it.args[1], it.args[2]);
-    codec.one_of(it.what, Happening::node_started, Happening::archive_safe);
+    codec.one_of(it.what, Happening::node_started, Happening::recurring);
 }
 
 struct HappeningName {
@@ -61,29 +62,39 @@ struct HappeningName {
 const HappeningName& name_of(Happening what);
 std::string sentence_of(const Event& event, const Words& words);
 
-/// Finds events by comparing each status of a node with the one before.
+/// Finds events by comparing each status of a node with the one before. One subject, such as a
+/// member's presence, gets a few events at once, and then one for each interval. Otherwise a
+/// flapping or dishonest member would push all other events out of the list.
 class EventFinder {
   public:
+    static constexpr uint64_t burst_max = 10;
+    static constexpr WallMillis interval_ms = 600'000;
+
     /// The events have no numbers yet.
     std::vector<Event> look(const node::NodeStatus& status, std::span<const Contact> contacts,
                             const std::map<NodeId, uint64_t>& lies);
 
   private:
+    struct Subject {
+        uint64_t value = 0, noted = 0;  ///< the present state, and that of the newest event
+        WallMillis changed_ms = 0;
+        WallMillis rested_ms = 0;  ///< from then on, it may have a whole burst again
+        bool is_recurring = false;
+    };
+    /// The event that begins a state, and the member that it is about, if any.
+    using Key = std::pair<Happening, NodeId>;
+
     void look_at_members(const node::NodeStatus& status, std::span<const Contact> contacts);
     void look_at_ledger(const node::NodeStatus& status, const std::map<NodeId, uint64_t>& lies);
-    void note(Happening what, const std::array<uint64_t, 3>& args = {});
-    /// Notes `begins` or `ends` if `state` changes.
-    void follow(bool& state, bool now, Happening begins, Happening ends, uint64_t arg = 0);
+    /// Notes `event` if `value` is not the noted one, and the subject may have another event.
+    void follow(const Key& key, uint64_t value, Event event);
+    void follow(bool is_so, Happening begins, Happening ends, uint64_t arg = 0);
+    /// The same, but the first value is no event.
+    void follow_changes(const Key& key, uint64_t value, const Event& event);
 
     std::vector<Event> found_;
     WallMillis now_ms_ = 0;
-    std::set<NodeId> away_, disks_low_;
-    std::map<NodeId, WallMillis> disk_quiet_until_;
-    std::optional<NodeId> leader_;
-    std::optional<uint64_t> epoch_, rules_;
-    std::map<NodeId, uint64_t> lies_;
-    bool lacks_quorum_ = false, is_clock_off_ = false, is_behind_ = false;
-    bool is_overloaded_ = false, is_at_risk_ = false;
+    std::map<Key, Subject> subjects_;
 };
 
 }  // namespace holdfast::console
