@@ -14,6 +14,7 @@ class Console : public ::testing::Test {
   protected:
     Console() {
         status.self = NodeId(1);
+        status.engine = "raft";
         status.phase = node::Phase::serving;
         status.clock_ms = 1'798'761'600'000;
         genesis.engine = chain::EngineKind::raft;
@@ -89,6 +90,8 @@ TEST_F(Console, SaysWhichMemberToStart) {
     EXPECT_EQ(commands()[0], "holdfast node --config node4/config.toml");
     EXPECT_EQ(commands("/etc/holdfast/config.toml")[0], "systemctl start holdfast");
     EXPECT_EQ(commands("/etc/holdfast/bank/config.toml")[0], "systemctl start holdfast@bank");
+    EXPECT_TRUE(commands("/etc/holdfast/a/b/config.toml")[0].starts_with("holdfast node"));
+    EXPECT_TRUE(page().contains("Run on 10.0.0.4"));
     EXPECT_EQ(commands("/etc/holdfast/config.toml")[2],
               "runuser -u holdfast -- holdfast init --rejoin --config /etc/holdfast/config.toml && "
               "systemctl start holdfast");
@@ -108,6 +111,7 @@ TEST_F(Console, SaysHowManyHaveToComeBack) {
     EXPECT_EQ(title(), "Node 1 cannot accept transactions.");
     EXPECT_TRUE(said().contains("as soon as 2 of them are back"));
     EXPECT_EQ(commands().back(), "holdfast recover plan --config node1/config.toml --lost 2,3,4,5");
+    EXPECT_EQ(steps_of(overview(), status.self, "").back().place, status.self);
     EXPECT_EQ(overview().level, Level::stopped);
     EXPECT_EQ(commands().front(), "");  // this node may be the one that is cut off
     for (const uint64_t id : {2U, 3U, 4U})
@@ -124,6 +128,9 @@ TEST_F(Console, TellsAFullDiskOfAnotherMemberApart) {
     report.is_disk_low = true;
     EXPECT_EQ(title(), "The disk of member 3 is almost full.");
     EXPECT_EQ(commands(), Commands{largest});
+    EXPECT_TRUE(page().contains("Free disk space at member 3."));
+    report.disk_lacking_bytes = 35'000'000;
+    EXPECT_TRUE(page().contains("Free about 35 MB of disk space at member 3."));
     report.leaving = node::Leaving::disk_full;
     lose(3);
     EXPECT_TRUE(page().contains("The disk of member 3 is full"));
@@ -158,18 +165,50 @@ TEST_F(Console, MovesByItselfOnlyToTheHostThatTheLedgerNames) {
     report.api = "https://elsewhere.example";
     EXPECT_FALSE(other_nodes(overview(), "10.0.0.1:8545").at(0).is_own_host);
     EXPECT_TRUE(page().contains(R"(data-going="" hidden>Continue at node 2 (elsewhere.example))"));
+    status.members.members[1].endpoint = "127.0.0.1:8546";
+    report.api = "http://127.elsewhere.example";
+    EXPECT_FALSE(other_nodes(overview(), "localhost:8545").at(0).is_own_host);
 }
 
-TEST_F(Console, NotesTheDiskOfAMemberOnceInTenMinutes) {
-    EventFinder finder;
+TEST_F(Console, ListsFewEventsOfWhatKeepsChanging) {
     node::Vitals& report = report_of(2);
-    int noted = 0;
-    for (int second = 0; second < 900; ++second, status.clock_ms += 1000) {
-        report.is_disk_low = second % 2 == 0;
-        for (const Event& event : finder.look(status, contacts, {}))
-            noted += event.what == Happening::disk_low ? 1 : 0;
+    uint64_t lies = 0;
+    const auto away = [&](bool is_away) { is_away ? lose(3) : status.missing.clear(); };
+    const std::map<std::string, std::function<void(bool)>> changes{
+        {"Member 3 is back", away},
+        {"Member 2 has enough", [&](bool on) { report.is_disk_low = on; }},
+        {"The quorum is back", [&](bool on) { status.has_quorum = !on; }},
+        {"Member 1 is the leader", [&](bool on) { status.agreement.leader = NodeId(on ? 2 : 1); }},
+        {"The clock of this machine is right",
+         [&](bool on) { status.clock_ahead_ms = on ? 60'000 : 0; }},
+        {"This node is no longer", [&](bool on) { status.sheds.assign(on ? 1 : 0, "reads"); }},
+        {"Member 2 was proven", [&](bool /*on*/) { ++lies; }}};
+    for (const auto& [end, change] : changes) {
+        status.agreement.leader.reset();
+        EventFinder finder;
+        std::vector<std::string> all;
+        constexpr int hour_s = 3'600, calm_s = 600;
+        for (int second = 0; second < hour_s + calm_s; ++second, status.clock_ms += 1000) {
+            if (second < hour_s) change(second % 2 == 0);
+            for (const Event& event : finder.look(status, contacts, {{NodeId(2), lies}}))
+                all.push_back(sentence_of(event, words));
+        }
+        ASSERT_LT(all.size(), 20U) << end;
+        EXPECT_TRUE(all.at(10).contains("keeps recurring")) << end;
+        EXPECT_TRUE(all.back().starts_with(end)) << "the list ends with the truth: " << end;
     }
-    EXPECT_EQ(noted, 2);
+}
+
+TEST_F(Console, ListsEachOfManyRareAbsences) {
+    EventFinder finder;
+    size_t count = 0;
+    for (int hour = 0; hour < 100; ++hour, status.clock_ms += 3'600'000) {
+        lose(3);
+        count += finder.look(status, contacts, {}).size();
+        status.missing.clear();
+        count += finder.look(status, contacts, {}).size();
+    }
+    EXPECT_EQ(count, 200U);
 }
 
 TEST_F(Console, NamesWhatElseNeedsALook) {
@@ -216,7 +255,7 @@ TEST_F(Console, FindsEachChangeOnce) {
 }
 
 TEST(Events, HaveWordsAndSurviveAFile) {
-    for (uint8_t what = 0; what <= static_cast<uint8_t>(Happening::archive_safe); ++what) {
+    for (uint8_t what = 0; what <= static_cast<uint8_t>(Happening::recurring); ++what) {
         const Event event{.number = 9, .time_ms = 8, .what = Happening{what}, .args = {1, 2, 3}};
         EXPECT_EQ(decoded<Event>(encoded(event)).value(), event);
         for (const std::string_view language : {"en", "zh"})
@@ -259,7 +298,7 @@ TEST_F(Console, ShowsStrangersNoAddresses) {
                                          words, Links(""));
     const std::string& html = shown.html;
     EXPECT_TRUE(html.contains("without member 2"));
-    EXPECT_FALSE(html.contains("10.0.0.2:8546"));
+    EXPECT_FALSE(html.contains("10.0.0.2"));
     EXPECT_FALSE(html.contains("secret"));
     EXPECT_FALSE(html.contains("bank"));
     EXPECT_FALSE(shown.policy.contains("bank"));
@@ -273,6 +312,24 @@ TEST_F(Console, ShowsStrangersNoAddresses) {
         hide_places(noted);
         EXPECT_EQ(noted.reason, "") << note;
     }
+}
+
+TEST(Reasons, LoseTheDetailsOfTheirErrors) {
+    EXPECT_EQ(without_details("journal.damaged: /secret/journal: gone"), "journal.damaged");
+    EXPECT_EQ(without_details("no vote: pkcs11.no_key: token=bank"), "no vote: pkcs11.no_key");
+    for (const std::string plain : {"", ": ", "no quorum: 2 is away", "10.0.0.2: no answer"})
+        EXPECT_EQ(without_details(plain), plain);
+}
+
+TEST(HealthQuery, HasOnlyWhatChangesThePage) {
+    const auto plain = [](std::string_view query) {
+        return health_query(Links(query), false, 70'000);
+    };
+    for (const std::string_view query : {"x=1", "q=1", "range=1", "drawn=1", "pass=1"})
+        EXPECT_EQ(plain(query), plain("")) << query;
+    EXPECT_EQ(plain("lang=zh-1"), plain("lang=zh"));
+    const Links all(health_query(Links("pass=1.2&drawn=7&range=day&lang=zh"), true, 70'000));
+    EXPECT_EQ(all.pass() + all.drawn() + all.range() + all.language(), "1.27dayzh");
 }
 
 TEST_F(Console, CountsThisNodeAsLostIfItHasNoVoice) {

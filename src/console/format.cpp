@@ -44,14 +44,4 @@ std::string rate_text(double rate) {
     return digits;
 }
 
-std::string ether_text(const U256& wei) {
-    constexpr size_t decimals = 18;
-    std::string digits = wei.to_decimal();
-    if (digits.size() <= decimals) digits.insert(0, decimals + 1 - digits.size(), '0');
-    digits.insert(digits.size() - decimals, ".");
-    digits.resize(digits.find_last_not_of('0') + 1);
-    if (digits.back() == '.') digits.pop_back();
-    return digits;
-}
-
 }  // namespace holdfast::console

@@ -4,7 +4,6 @@
 #include <string>
 
 #include "base/time.h"
-#include "base/u256.h"
 
 namespace holdfast::console {
 
@@ -18,7 +17,5 @@ std::string moment(WallMillis time, WallMillis now);
 std::string wait_text(uint64_t microseconds);
 /// "0.3", "21", "1,500".
 std::string rate_text(double rate);
-/// "1.5", without zeros at the end.
-std::string ether_text(const U256& wei);
 
 }  // namespace holdfast::console

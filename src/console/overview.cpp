@@ -209,13 +209,29 @@ void hide_places(Overview& overview) {
         member.endpoint.clear();
         if (!member.vitals) continue;
         member.vitals->api = member.vitals->config = member.vitals->data = "";
-        if (!member.is_here) member.vitals->disk_free_bytes.reset();
+        if (member.is_here) continue;
+        member.vitals->disk_free_bytes.reset();
+        member.vitals->disk_lacking_bytes = 0;
     }
     std::string& reason = overview.reason;
     reason.resize(std::min(reason.find(':'), reason.size()));
     if (!reason.contains('.') ||
         reason.find_first_not_of("abcdefghijklmnopqrstuvwxyz._") != std::string::npos)
         reason.clear();
+}
+
+std::string without_details(std::string_view reason) {
+    for (size_t end = reason.find(": "); end != std::string_view::npos;
+         end = reason.find(": ", end + 1)) {
+        const std::string_view before = reason.substr(0, end);
+        const std::string_view word = before.substr(before.find_last_of(" (") + 1);
+        if (word.contains('.') &&
+            word.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789._") ==
+                std::string_view::npos &&
+            word.front() >= 'a')
+            return std::string(before);
+    }
+    return std::string(reason);
 }
 
 std::vector<OtherNode> other_nodes(const Overview& overview, std::string_view api) {

@@ -97,6 +97,8 @@ Overview overview_of(const node::NodeStatus& status, chain::EngineKind engine,
                      std::span<const Contact> contacts);
 /// Removes all addresses and names of files, for a client that may not read the ledger.
 void hide_places(Overview& overview);
+/// Up to the name of the first error that has details: "it waits: a.b" of "it waits: a.b: c".
+std::string without_details(std::string_view reason);
 
 /// Where a browser can probably reach another node.
 struct OtherNode {

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "console/api_url.h"
 #include "console/checks.h"
 #include "console/format.h"
 #include "console/picture.h"
@@ -17,13 +18,19 @@ namespace {
 
 std::string command_box(const std::string& command, const Words& words) {
     constexpr size_t command_bytes_max = 16'384;  // half a command must not be run
-    // Browsers would also break a line inside of "--config".
+    // A line ends between words. Only a word that is too long for any line ends after a slash.
     std::string spans;
-    for (const char c : escaped(command, command_bytes_max))
-        spans += c == ' ' ? std::string_view("</span> <span>") : std::string_view(&c, 1);
-    return fmt::format(R"(<div class="command"><code translate="no"><span>{}</span></code>)"
-                       R"(<button type="button" data-copied="{}" hidden>{}</button></div>)",
-                       spans, words.say("copied"), words.say("copy"));
+    for (const char c : escaped(command, command_bytes_max)) {
+        if (c == ' ')
+            spans += "</span></span> <span><span>";
+        else
+            spans += c;
+        if (c == '/' && !spans.ends_with(">/")) spans += "</span><span>";
+    }
+    return fmt::format(
+        R"(<div class="command"><code translate="no"><span><span>{}</span></span></code>)"
+        R"(<button type="button" data-copied="{}" hidden>{}</button></div>)",
+        spans, words.say("copied"), words.say("copy"));
 }
 
 class Page {
@@ -50,6 +57,12 @@ class Page {
     }
 
     std::string whole() {
+        // An overloaded node may not get to look at itself. Then all that is known is the verdict.
+        if (status_.engine.empty()) {
+            add(R"(<div id="lost" role="alert" hidden><p>{}</p></div>)", say("live.silent"));
+            head();
+            return frame("");
+        }
         const bool has_past = facts_.is_for_reader && facts_.past;
         lost();
         head();
@@ -69,6 +82,11 @@ class Page {
             fmt::format("<span>{}</span><span>{}</span><span>{}</span>",
                         say("foot", {self_, std::to_string(facts_.genesis.chain_id)}),
                         escaped(facts_.version), say("foot.time", {time(status_.clock_ms)}));
+        return frame(foot);
+    }
+
+  private:
+    std::string frame(const std::string& foot) {
         return framed({.place = Place::health,
                        .title = verdict_.title,
                        .main = std::move(html_),
@@ -78,8 +96,6 @@ class Page {
                        .scripts = {"health.js"}},
                       words_, links_);
     }
-
-  private:
     template <class... Args>
     void add(fmt::format_string<Args...> format, Args&&... args) {
         fmt::format_to(std::back_inserter(html_), format, std::forward<Args>(args)...);
@@ -142,11 +158,22 @@ class Page {
         add(R"(<ol class="card steps">)");
         for (const Step& step : all) {
             const std::string key = fmt::format("step.{}", step.code);
-            const std::vector<std::string> about{words_.list(step.members)};
-            add(R"(<li data-step="{}"><span><b>{}</b>{}</span>{}</li>)", step.code, say(key, about),
-                say(key + ".more"), step.command.empty() ? "" : command_box(step.command, words_));
+            const std::string members = words_.list(step.members);
+            add(R"(<li data-step="{}"><span><b>{}</b>{}{}</span>{}</li>)", step.code,
+                step.bytes == 0 ? say(key, {members})
+                                : say(key + ".amount", {members, size_text(step.bytes)}),
+                say(key + ".more"), machine_of(step),
+                step.command.empty() ? "" : command_box(step.command, words_));
         }
         add("</ol></section>");
+    }
+    /// Empty: the step has no command, or the reader may not know the host.
+    [[nodiscard]] std::string machine_of(const Step& step) const {
+        const auto member = std::ranges::find(overview_.members, step.place, &MemberView::id);
+        if (step.command.empty() || member == overview_.members.end()) return {};
+        const auto place = host_and_port(member->endpoint);
+        if (!place) return {};
+        return fmt::format("<small>{}</small>", say("steps.host", {escaped(place->host)}));
     }
     /// Of the only member that is away.
     [[nodiscard]] std::string absence() const {
@@ -250,6 +277,16 @@ HealthPage health_page(const PageFacts& facts, const Words& words, const Links& 
     Page page(facts, words, links);
     std::string policy = page.policy();
     return {.html = page.whole(), .policy = std::move(policy)};
+}
+
+std::string health_query(const Links& links, bool keeps_pass, WallMillis until_ms) {
+    const std::string& language = links.language();
+    const bool is_range = plot_range(links.range()).name == links.range();
+    const bool is_drawn = links.drawn() == std::to_string(until_ms / sample_ms);
+    return fmt::format("lang={}&range={}&drawn={}&pass={}",
+                       language.empty() ? "" : Words::in(language).say("code"),
+                       is_range ? links.range() : "", is_drawn ? links.drawn() : "",
+                       keeps_pass ? links.pass() : "");
 }
 
 Frame operator_page(const Words& words) {

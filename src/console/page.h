@@ -36,6 +36,8 @@ struct HealthPage {
     std::string policy;  ///< plain_policy, but the page may ask the other nodes if they are there
 };
 HealthPage health_page(const PageFacts& facts, const Words& words, const Links& links);
+/// Only those parts of a query that change the page. `until_ms`: as in Past.
+std::string health_query(const Links& links, bool keeps_pass, WallMillis until_ms);
 
 /// For a browser at the operator's listener that has not shown the console's key.
 Frame operator_page(const Words& words);

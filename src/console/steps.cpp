@@ -6,6 +6,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include "node/shared/service_unit.h"
+
 namespace holdfast::console {
 namespace {
 
@@ -29,11 +31,7 @@ class Installation {
 
     [[nodiscard]] std::string start() const {
         if (!is_service()) return run("node");
-        const size_t end = config_.rfind('/');
-        const std::string name = end > services.size()
-                                     ? "@" + config_.substr(services.size(), end - services.size())
-                                     : "";
-        return "systemctl start " + shell_word("holdfast" + name);
+        return "systemctl start " + shell_word(node::service_unit_of(config_));
     }
     /// If root ran it, the user of the service could not open the new files.
     [[nodiscard]] std::string run(std::string_view what) const {
@@ -48,8 +46,7 @@ class Installation {
     }
 
   private:
-    static constexpr std::string_view services = "/etc/holdfast/";
-    [[nodiscard]] bool is_service() const { return config_.starts_with(services); }
+    [[nodiscard]] bool is_service() const { return !node::service_unit_of(config_).empty(); }
 
     std::string config_, data_;
 };
@@ -71,21 +68,30 @@ class Advisor {
         size_t shown = 0;
         for (const MemberView& member : overview_.members)
             if (member.away_since == 0 && member.is_disk_low() && ++shown <= advised_max)
-                add("room", member.id, of(member.id).largest_files());
-        if (finding == Finding::disk && shown == 0) add("room", self_, of(self_).largest_files());
+                free_space(member.id);
+        if (finding == Finding::disk && shown == 0) free_space(self_);
         if (is_standstill && overview_.away.empty()) steps_.push_back(doctor());
         if (is_standstill && !overview_.away.empty())
             steps_.push_back({"recover", overview_.away,
                               fmt::format("{} --lost {}", of(self_).run("recover plan"),
-                                          fmt::join(overview_.away, ","))});
+                                          fmt::join(overview_.away, ",")),
+                              self_});
         return std::move(steps_);
     }
 
   private:
     void add(std::string_view code, NodeId id, std::string command) {
-        steps_.push_back({code, {id}, std::move(command)});
+        steps_.push_back({code, {id}, std::move(command), id});
     }
-    [[nodiscard]] Step doctor() const { return {"doctor", {self_}, of(self_).run("doctor")}; }
+    void free_space(NodeId id) {
+        add("room", id, of(id).largest_files());
+        const auto member = std::ranges::find(overview_.members, id, &MemberView::id);
+        if (member != overview_.members.end() && member->vitals)
+            steps_.back().bytes = member->vitals->disk_lacking_bytes;
+    }
+    [[nodiscard]] Step doctor() const {
+        return {"doctor", {self_}, of(self_).run("doctor"), self_};
+    }
 
     /// Without a report, it is taken to be installed like this node. `init` gives each node a
     /// folder with its number, and services have the same path everywhere.
@@ -108,7 +114,7 @@ class Advisor {
             if (member.away_since == 0 || ++shown > advised_max) continue;
             const Installation theirs = of(member.id);
             if (member.cause == Cause::disk_full) {
-                add("room", member.id, theirs.largest_files());
+                free_space(member.id);
                 add("restart", member.id, theirs.start());
             } else if (member.is_announced) {
                 add("expected", member.id, "");
@@ -116,7 +122,7 @@ class Advisor {
                 // It may have stopped itself, and then a restart can do harm.
                 add("diagnose", member.id, theirs.run("doctor"));
             } else {
-                if (member.is_disk_low()) add("room", member.id, theirs.largest_files());
+                if (member.is_disk_low()) free_space(member.id);
                 add(member.cause == Cause::no_answer ? "reach" : "start", member.id,
                     theirs.start());
                 if (!unexplained) unexplained = member.id;

@@ -1,10 +1,12 @@
-// The package keeps the settings of its service, and of each named service, in /etc/holdfast.
+// The owner of a node's files decides which user a command runs as.
 #include "app/client/operators_line.h"
 
 #include <fmt/format.h>
 #include <pwd.h>
 #include <sys/stat.h>
 #include <unistd.h>
+
+#include "node/shared/service_unit.h"
 
 namespace holdfast::app {
 namespace {
@@ -25,13 +27,10 @@ struct stat owner_of(const Config& config) {
 }  // namespace
 
 std::string start_command(const fs::path& config_file) {
-    const fs::path services = "/etc/holdfast";
     std::error_code error;
     const fs::path file = fs::weakly_canonical(fs::absolute(config_file), error);
-    const fs::path folder = file.parent_path();
-    if (folder == services) return "systemctl start holdfast";
-    if (folder.parent_path() == services)
-        return fmt::format("systemctl start holdfast@{}", folder.filename().string());
+    if (const std::string unit = node::service_unit_of(file.native()); !unit.empty())
+        return "systemctl start " + unit;
     return fmt::format("holdfast node --config {}", config_file.string());
 }
 

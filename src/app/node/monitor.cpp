@@ -122,6 +122,7 @@ void Monitor::report(const node::NodeStatus& status, node::Leaving leaving) {
         .is_catching_up = status.state == node::NodeState::syncing,
         .disk_free_bytes = status.room ? std::optional(status.room->free_bytes) : std::nullopt,
         .is_disk_low = is_disk_low_ || leaving == node::Leaving::disk_full,
+        .disk_lacking_bytes = disk_lacking_bytes_,
         .clock_ahead_ms = status.clock_ahead_ms,
         .leaving = leaving,
         .api = api_url(status),

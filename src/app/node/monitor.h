@@ -22,7 +22,10 @@ class Monitor {
     /// From any thread. False: the message is not for the monitor.
     bool take_message(NodeId from, ByteView message);
     /// From any thread.
-    void set_disk_low(bool is_low) { is_disk_low_ = is_low; }
+    void set_disk(bool is_low, uint64_t lacking_bytes) {
+        disk_lacking_bytes_ = lacking_bytes;
+        is_disk_low_ = is_low;
+    }
 
     // The others are for the core thread.
     struct Parts {
@@ -60,6 +63,7 @@ class Monitor {
     std::string config_file_, data_folder_;
     std::optional<Parts> parts_;
     std::atomic<bool> is_disk_low_ = false;
+    std::atomic<uint64_t> disk_lacking_bytes_ = 0;
     Instant look_at_, looked_at_, greet_again_at_;
     std::set<NodeId> greeted_;
     console::EventFinder finder_;

@@ -103,6 +103,7 @@ TEST(Chronicle, KeepsTheNewestEvents) {
 TEST(Vitals, AreNoMessageOfTheNodeAndMayGrow) {
     const node::Vitals vitals{.head = Height(7),
                               .disk_free_bytes = 9,
+                              .disk_lacking_bytes = 4,
                               .clock_ahead_ms = -3,
                               .leaving = node::Leaving::disk_full,
                               .api = "http://a:1",

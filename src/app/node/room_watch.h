@@ -21,17 +21,21 @@ class RoomWatch {
     /// storage::errc::no_space.
     static Status check(const std::filesystem::path& folder, uint64_t bytes);
 
+    struct Need {
+        bool is_low = false;         ///< an operator should free space now
+        uint64_t lacking_bytes = 0;  ///< so much, for the node to run and the warning to end
+    };
     struct Hooks {
         std::function<void(const Error&)> full;  ///< once
-        /// `is_low`: an operator should free space now.
-        std::function<void(const node::DiskRoom&, bool is_low)> room;
+        std::function<void(const node::DiskRoom&, const Need&)> room;
     };
     /// Checks now, and then every second on a thread of its own.
     RoomWatch(std::filesystem::path folder, uint64_t bytes, Hooks hooks);
 
   private:
     void watch(const std::stop_token& stop);
-    void look();
+    /// Reports the room, and returns what `check` does.
+    Status look();
 
     std::filesystem::path folder_;
     uint64_t bytes_;

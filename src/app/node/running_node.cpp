@@ -339,9 +339,9 @@ void RunningNode::on_link_changed(NodeId peer, bool connected) {
 }
 
 // On the thread that watches the disk.
-void RunningNode::on_room(const node::DiskRoom& room, bool is_low) {
+void RunningNode::on_room(const node::DiskRoom& room, const RoomWatch::Need& need) {
     adapter_->set_room(room);
-    monitor_->set_disk_low(is_low);
+    monitor_->set_disk(need.is_low, need.lacking_bytes);
     if (!room.full_in_seconds || *room.full_in_seconds >= disk_soon_full_seconds ||
         !room_gate_.pass(clock_.now()))
         return;
@@ -446,7 +446,7 @@ std::optional<Error> RunningNode::run() {
     std::optional<RoomWatch> watch(
         std::in_place, config_.path(config_.data), room_bytes(),
         RoomWatch::Hooks{.full = [this](const Error& full) { stop_for(full); },
-                         .room = [this](const auto& room, bool is_low) { on_room(room, is_low); }});
+                         .room = [this](const auto&... found) { on_room(found...); }});
     monitor_->start({.backend = *adapter_,
                      .transport = *network_,
                      .lanes = *core_,

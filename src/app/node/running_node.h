@@ -87,7 +87,7 @@ class RunningNode {
     /// Disk space that must stay free: for what the node has in memory, and for the next start.
     [[nodiscard]] uint64_t room_bytes() const { return 2 * config_.store.write_buffer_bytes; }
     void on_link_changed(NodeId peer, bool connected);
-    void on_room(const node::DiskRoom& room, bool is_low);
+    void on_room(const node::DiskRoom& room, const RoomWatch::Need& need);
     /// The ledger has other keys for this node.
     void take_keys(const chain::Member& self);
     void use_keys(const Result<NodeKeys>& keys, const chain::Member& self);

@@ -17,6 +17,7 @@ void vitals_fields(auto& codec, Vitals& it) {
     codec.one_of(it.leaving, Leaving::no, Leaving::failed);
     for (std::string* text : {&it.api, &it.config, &it.data})
         codec.bytes(*text, Vitals::text_bytes_max);
+    codec(it.disk_lacking_bytes);
 }
 
 }  // namespace

@@ -26,7 +26,8 @@ struct Vitals {
     bool is_catching_up = false;
     std::optional<uint64_t> disk_free_bytes;
     bool is_disk_low = false;
-    int64_t clock_ahead_ms = 0;  ///< of most members' clocks
+    uint64_t disk_lacking_bytes = 0;  ///< to free, until the node runs and no longer warns
+    int64_t clock_ahead_ms = 0;       ///< of most members' clocks
     Leaving leaving = Leaving::no;
     // The sender chooses these texts, so check them before they become a link or a command.
     std::string api;     ///< "https://host:port"; empty: it has no console
