@@ -3,7 +3,6 @@
 groups:
   - name: holdfast-ledger
     rules:
-      # An overloaded node may answer without its status, and then reports no engine.
       - alert: HoldfastNoQuorum
         expr: >-
           max by (job, ledger) (

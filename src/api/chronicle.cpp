@@ -25,6 +25,11 @@ void Chronicle::close(WallMillis until_ms) {
     steps_.clear();
 }
 
+WallMillis Chronicle::closed_until() const {
+    const std::scoped_lock lock(mutex_);
+    return until_ms_;
+}
+
 console::Event Chronicle::add(console::Event event) {
     const std::scoped_lock lock(mutex_);
     if (event.number == 0) event.number = events_.empty() ? 1 : events_.back().number + 1;
@@ -89,21 +94,6 @@ console::Past Chronicle::past(const console::PlotRange& range) {
             .steps = std::move(steps),
             .events = {events_.end() - shown, events_.end()},
             .lies = lies_};
-}
-
-std::optional<console::HealthPage> Chronicle::recent_page(const std::string& variant) const {
-    const std::scoped_lock lock(mutex_);
-    const auto found = pages_.find(variant);
-    if (found == pages_.end() || Clock::now() - found->second.first > page_age_max)
-        return std::nullopt;
-    return found->second.second;
-}
-
-void Chronicle::keep_page(std::string variant, console::HealthPage page) {
-    const std::scoped_lock lock(mutex_);
-    const auto now = Clock::now();
-    std::erase_if(pages_, [now](const auto& one) { return now - one.second.first > page_age_max; });
-    if (pages_.size() < pages_max) pages_[std::move(variant)] = {now, std::move(page)};
 }
 
 }  // namespace holdfast::api

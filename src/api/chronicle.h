@@ -1,27 +1,31 @@
 // What a running node has seen, for its operator. No decision depends on it.
 #pragma once
 
-#include <chrono>
 #include <functional>
 #include <mutex>
 
 #include "api/receipt_times.h"
+#include "api/recent.h"
 #include "console/page.h"
 #include "console/plots.h"
 
 namespace holdfast::api {
 
-/// Thread-safe, except for `receipts`.
+/// Thread-safe, except for `receipts`, `pages` and `overviews`.
 class Chronicle {
   public:
     /// The peers whose vitals are kept: all members, and as many nodes without a seat.
     static constexpr size_t peers_max = 2 * chain::members_max;
 
     [[nodiscard]] ReceiptTimes& receipts() { return receipts_; }
+    /// On the loop's thread only.
+    [[nodiscard]] Recent<console::HealthPage>& pages() { return pages_; }
+    [[nodiscard]] Recent<std::string>& overviews() { return overviews_; }
 
     void add(const console::Sample& sample);
     /// No sample before this time will follow.
     void close(WallMillis until_ms);
+    [[nodiscard]] WallMillis closed_until() const;
     /// Gives it the next number, unless it has one, and returns it.
     console::Event add(console::Event event);
     void hear(NodeId from, node::Vitals vitals, WallMillis now_ms);
@@ -36,20 +40,13 @@ class Chronicle {
     [[nodiscard]] std::map<NodeId, uint64_t> lies() const;
     [[nodiscard]] console::Past past(const console::PlotRange& range);
 
-    /// Many open pages ask for the same, so a page is used again for a moment. `variant`: all that
-    /// it depends on in the request.
-    [[nodiscard]] std::optional<console::HealthPage> recent_page(const std::string& variant) const;
-    void keep_page(std::string variant, console::HealthPage page);
-
   private:
-    using Clock = std::chrono::steady_clock;
-    static constexpr Duration page_age_max = 500ms;
-    static constexpr size_t pages_max = 32;
-
     /// Moves the fresh samples to the others. The caller holds `samples_mutex_`.
     void take_fresh() const;
 
     ReceiptTimes receipts_;
+    Recent<console::HealthPage> pages_;
+    Recent<std::string> overviews_;
     /// Clients hold it while they read a week, so the node's own threads never wait for it.
     mutable std::mutex samples_mutex_;
     mutable std::deque<console::Sample> samples_;
@@ -60,7 +57,6 @@ class Chronicle {
     std::deque<console::Event> events_;
     std::map<NodeId, console::Contact> heard_;
     std::map<NodeId, uint64_t> lies_;
-    std::map<std::string, std::pair<Clock::time_point, console::HealthPage>> pages_;
 };
 
 }  // namespace holdfast::api

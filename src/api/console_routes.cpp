@@ -5,6 +5,7 @@
 #include <array>
 
 #include "api/chronicle.h"
+#include "api/node_status.h"
 #include "api/overview_methods.h"
 #include "console/explorer/pages.h"
 #include "console/page.h"
@@ -33,6 +34,15 @@ RestResponse health_response(console::HealthPage page) {
         .body = std::move(page.html), .content_type = html_type, .policy = std::move(page.policy)};
 }
 
+/// Without the parts that would only cause the page to be written again.
+RestRequest with_plain_query(Service& service, RestRequest request) {
+    const auto& chronicle = service.config().chronicle;
+    const bool has_pass = service.readers().are_required() && !request.caller.refusal;
+    request.query = console::health_query(console::Links(request.query), has_pass,
+                                          chronicle ? chronicle->closed_until() : 0);
+    return request;
+}
+
 /// All that the first page depends on in a request.
 std::string variant_of(const RestRequest& request) {
     const std::string code = words_for(request, console::Links(request.query)).say("code");
@@ -52,7 +62,7 @@ console::HealthPage write_health_page(Service& service, const RestRequest& reque
                              .is_for_reader = !request.caller.refusal};
     if (chronicle) facts.past = chronicle->past(console::plot_range(links.range()));
     console::HealthPage page = console::health_page(facts, words_for(request, links), links);
-    if (chronicle) chronicle->keep_page(variant_of(request), page);
+    if (chronicle) chronicle->pages().keep(variant_of(request), page);
     return page;
 }
 
@@ -60,19 +70,13 @@ console::HealthPage write_health_page(Service& service, const RestRequest& reque
 
 void get_console(Service& service, const RestRequest& request, std::string_view /*argument*/,
                  const RestReply& reply) {
+    const RestRequest plain = with_plain_query(service, request);
     if (const auto& chronicle = service.config().chronicle)
-        if (auto page = chronicle->recent_page(variant_of(request)))
+        if (auto page = chronicle->pages().find(variant_of(plain)))
             return reply(health_response(std::move(*page)));
-    // The status comes on the node's own thread, which has more urgent work than a page.
-    service.backend().status(
-        [weak = service.weak_from_this(), request, reply](const node::NodeStatus& status) {
-            const auto self = weak.lock();
-            if (self == nullptr) return;
-            self->post([weak, request, reply, status] {
-                if (const auto late = weak.lock())
-                    reply(health_response(write_health_page(*late, request, status)));
-            });
-        });
+    with_status(service, [plain, reply](Service& self, const node::NodeStatus& status) {
+        reply(health_response(write_health_page(self, plain, status)));
+    });
 }
 
 void get_console_file(Service& /*service*/, const RestRequest& /*request*/, std::string_view name,

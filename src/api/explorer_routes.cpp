@@ -5,6 +5,7 @@
 #include <charconv>
 
 #include "api/log_places.h"
+#include "api/node_status.h"
 #include "api/sending.h"
 #include "console/explorer/pages.h"
 #include "console/page.h"
@@ -127,9 +128,10 @@ void get_contract_page(Service& service, const RestRequest& request, std::string
 
 void get_ledgers_page(Service& service, const RestRequest& request, std::string_view /*argument*/,
                       const RestReply& reply) {
-    service.backend().status([weak = service.weak_from_this(),
-                              visit = Visit(request, reply)](const node::NodeStatus& status) {
-        write_page_soon(weak, visit, [archive = status.archive](const auto& context) {
+    const Visit visit(request, reply);
+    with_status(service, [visit](Service& self, const node::NodeStatus& status) {
+        if (is_blank(status)) return visit.fail(no_status());
+        write_page(self, visit, [archive = status.archive](const auto& context) {
             return explorer::ledgers_page(context, archive);
         });
     });

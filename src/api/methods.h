@@ -172,7 +172,7 @@ void set_price(CallRequest& request, const ledger::Reader& reader, Height height
 /// The error for a reverted call. If `reason` is empty, it is read from `output`.
 RpcError reverted(ByteView output, std::string reason);
 /// `tls`: as in ServerConfig.
-std::string status_json(const node::NodeStatus& status, const ServerTls* tls = nullptr);
+std::string status_json(const node::NodeStatus& status, const ServerTls* tls, bool is_reader);
 /// What subscribers to `syncing` get. [geth eth/downloader/api.go]
 std::string sync_notice(const node::NodeStatus& status);
 /// Whether to send clients to this node.

@@ -5,6 +5,7 @@
 
 #include "api/chronicle.h"
 #include "api/methods.h"
+#include "api/node_status.h"
 #include "api/process_metrics.h"
 #include "api/rpc.h"
 #include "api/server_tls.h"
@@ -58,27 +59,31 @@ std::string label(std::string_view name, std::string_view value) {
     return fmt::format("{}=\"{}\"", name, escaped);
 }
 
-void render_node(Text& text, const node::NodeStatus& status, std::string_view version) {
+/// What even a blank status has.
+void render_condition(Text& text, const node::NodeStatus& status, std::string_view version) {
     text.metric("build_info", "gauge", "1, with the version of the program")
         .value(label("version", version), 1);
-    text.metric("node_state", "gauge", "1 for the state that the node is in");
-    for (const auto state :
-         {node::NodeState::running, node::NodeState::syncing, node::NodeState::stopped})
-        text.value(label("state", to_string(state)), status.state == state ? 1 : 0);
     text.metric("phase", "gauge", "1 for where the node is in its life");
     for (const auto phase : {node::Phase::starting, node::Phase::syncing, node::Phase::serving,
                              node::Phase::degraded, node::Phase::stopping})
         text.value(label("phase", to_string(phase)), status.phase == phase ? 1 : 0);
+    text.gauge("ready", "1 while what is given to this node is acknowledged: /health is 200",
+               is_ready(status) ? 1 : 0);
+    text.gauge("overloaded", "1 while some work is refused for lack of room",
+               status.sheds.empty() ? 0 : 1);
+}
+
+void render_node(Text& text, const node::NodeStatus& status) {
+    text.metric("node_state", "gauge", "1 for the state that the node is in");
+    for (const auto state :
+         {node::NodeState::running, node::NodeState::syncing, node::NodeState::stopped})
+        text.value(label("state", to_string(state)), status.state == state ? 1 : 0);
     if (status.room) {
         text.gauge("disk_free_bytes", "on the disk of the data folder", status.room->free_bytes);
         if (status.room->full_in_seconds)
             text.gauge("disk_full_in_seconds", "at the pace of the last day",
                        *status.room->full_in_seconds);
     }
-    text.gauge("ready", "1 while what is given to this node is acknowledged: /health is 200",
-               is_ready(status) ? 1 : 0);
-    text.gauge("overloaded", "1 while some work is refused for lack of room",
-               status.sheds.empty() ? 0 : 1);
     text.gauge("quorum", "1 while enough members are in touch to decide, as this node sees it",
                status.has_quorum ? 1 : 0);
     text.gauge("members_missing", "members that this node is not in touch with",
@@ -223,8 +228,12 @@ void Metrics::count_request(const Method* method, Outcome outcome, Duration took
 
 std::string Metrics::render(Service& service, const node::NodeStatus& status) const {
     Text text;
-    render_node(text, status, service.client_version());
-    render_counters(text, status.counters);
+    render_condition(text, status, service.client_version());
+    // Prometheus would take a zero for a restart, and count all of a counter again.
+    if (!is_blank(status)) {
+        render_node(text, status);
+        render_counters(text, status.counters);
+    }
     if (status.archive.ranges != 0) render_archive(text, status.archive);
     render_peers(text, service.backend().peers());
 

@@ -2,6 +2,7 @@
 // operator only.
 #include "api/json.h"
 #include "api/methods.h"
+#include "api/node_status.h"
 #include "api/server_tls.h"
 #include "crypto/hash.h"
 #include "ledger/continuations.h"
@@ -167,7 +168,7 @@ std::string sync_notice(const node::NodeStatus& status) {
     return out.end_object().take();
 }
 
-std::string status_json(const node::NodeStatus& status, const ServerTls* tls) {
+std::string status_json(const node::NodeStatus& status, const ServerTls* tls, bool is_reader) {
     JsonOut out;
     out.object();
     out.key("self").number(status.self.value);
@@ -197,7 +198,8 @@ std::string status_json(const node::NodeStatus& status, const ServerTls* tls) {
         out.key("certificate").object().key("secondsLeft").number(tls->seconds_left());
         out.key("expiresSoon").boolean(tls->expires_soon());
         if (const std::string trouble = tls->trouble(); !trouble.empty())
-            out.key("trouble").text(trouble);
+            out.key("trouble").text(is_reader ? std::string_view(trouble)
+                                              : errc::tls_unusable.name);
         out.end_object();
     }
     out.key("journalBytes").number(status.journal_bytes);
@@ -237,6 +239,7 @@ void switch_mining(Service& service, std::optional<bool> on,
         const auto self = weak.lock();
         if (self == nullptr) return;
         self->backend().status([done](const node::NodeStatus& status) {
+            if (is_blank(status)) return done(std::unexpected(no_status()));
             if (!status.work)
                 return done(
                     fail(Errc{"node.no_work"},
@@ -307,28 +310,29 @@ Answer bad_blocks(Service&, const Call&) {
 }
 
 void mining(Service& service, const Call& call) {
-    service.backend().status([call](const node::NodeStatus& status) {
-        call.reply(status.work && status.work->mines ? "true" : "false");
+    reply_from_status(service, call, [](const node::NodeStatus& status) -> std::string {
+        return status.work && status.work->mines ? "true" : "false";
     });
 }
 
 void hashrate(Service& service, const Call& call) {
-    service.backend().status([call](const node::NodeStatus& status) {
-        call.reply(json_quantity(status.work ? status.work->hashes_per_second : 0));
+    reply_from_status(service, call, [](const node::NodeStatus& status) {
+        return json_quantity(status.work ? status.work->hashes_per_second : 0);
     });
 }
 
 void syncing(Service& service, const Call& call) {
-    service.backend().status([call](const node::NodeStatus& status) {
+    reply_from_status(service, call, [](const node::NodeStatus& status) {
         JsonOut out;
         write_sync_progress(out, status);
-        call.reply(out.take());
+        return out.take();
     });
 }
 
 void status(Service& service, const Call& call) {
-    service.backend().status([call, tls = service.config().tls](const node::NodeStatus& status) {
-        call.reply(status_json(status, tls.get()));
+    service.backend().status([call, tls = service.config().tls](node::NodeStatus status) {
+        const Caller& caller = call.caller();
+        call.reply(status_json(status_for(caller, std::move(status)), tls.get(), !caller.refusal));
     });
 }
 

@@ -3,6 +3,7 @@
 
 #include "api/chronicle.h"
 #include "api/json.h"
+#include "api/node_status.h"
 #include "console/steps.h"
 #include "console/verdict.h"
 
@@ -83,15 +84,15 @@ void write_sample(JsonOut& out, const console::Sample& sample) {
 
 std::string recent_overview(Service& service, const node::NodeStatus& status, bool is_reader) {
     const auto& chronicle = service.config().chronicle;
-    const std::string variant = is_reader ? "overview" : "overview for strangers";
+    const std::string variant = is_reader ? "reader" : "stranger";
     if (chronicle)
-        if (auto kept = chronicle->recent_page(variant)) return std::move(kept->html);
+        if (auto kept = chronicle->overviews().find(variant)) return std::move(*kept);
     console::Overview overview =
         console::overview_of(status, service.backend().genesis().engine, contacts_of(service));
     if (!is_reader) console::hide_places(overview);
     std::string text =
         overview_json(overview, status, is_reader ? service.config().config_file : "");
-    if (chronicle) chronicle->keep_page(variant, {.html = text, .policy = {}});
+    if (chronicle) chronicle->overviews().keep(variant, text);
     return text;
 }
 
@@ -111,15 +112,9 @@ std::vector<console::Contact> contacts_of(Service& service) {
 // Any client may ask, a thousand times in one batch. So the node's own thread only gives its
 // status, and an answer is used again for a moment.
 void method::overview(Service& service, const Call& call) {
-    service.backend().status(
-        [weak = service.weak_from_this(), call](const node::NodeStatus& status) {
-            const auto self = weak.lock();
-            if (self == nullptr) return;
-            self->post([weak, call, status] {
-                if (const auto late = weak.lock())
-                    call.reply(recent_overview(*late, status, !call.caller().refusal));
-            });
-        });
+    with_status(service, [call](Service& self, const node::NodeStatus& status) {
+        call.reply(recent_overview(self, status, !call.caller().refusal));
+    });
 }
 
 Answer method::history(Service& service, const Call& call, const ledger::Reader& /*reader*/) {

@@ -5,6 +5,7 @@
 #include "api/eth_values.h"
 #include "api/explorer_routes.h"
 #include "api/methods.h"
+#include "api/node_status.h"
 #include "api/params_scalar.h"
 #include "api/rest.h"
 #include "api/sending.h"
@@ -45,8 +46,10 @@ void read(Service& service, const RestReply& reply, ReadRoute route) {
         [reply](const Error& error) { reply(from_error(error)); });
 }
 
-void get_health(Service& service, const RestRequest&, std::string_view, const RestReply& reply) {
-    service.backend().status([reply](const node::NodeStatus& status) {
+void get_health(Service& service, const RestRequest& request, std::string_view,
+                const RestReply& reply) {
+    service.backend().status([reply, caller = request.caller](node::NodeStatus whole) {
+        const node::NodeStatus status = status_for(caller, std::move(whole));
         reply({.status = is_ready(status) ? 200U : 503U, .body = health_json(status)});
     });
 }
@@ -60,18 +63,11 @@ void get_live(Service& service, const RestRequest&, std::string_view, const Rest
 }
 
 void get_metrics(Service& service, const RestRequest&, std::string_view, const RestReply& reply) {
-    service.backend().status(
-        [weak = service.weak_from_this(), reply](const node::NodeStatus& status) {
-            const auto self = weak.lock();
-            if (self == nullptr) return;
-            self->dispatch([weak, reply, status] {
-                const auto late = weak.lock();
-                if (late == nullptr) return;
-                reply({.status = 200,
-                       .body = late->metrics().render(*late, status),
-                       .content_type = "text/plain; version=0.0.4; charset=utf-8"});
-            });
-        });
+    with_status(service, [reply](Service& self, const node::NodeStatus& status) {
+        reply({.status = 200,
+               .body = self.metrics().render(self, status),
+               .content_type = "text/plain; version=0.0.4; charset=utf-8"});
+    });
 }
 
 void get_openapi(Service&, const RestRequest&, std::string_view, const RestReply& reply) {

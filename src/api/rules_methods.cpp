@@ -1,11 +1,12 @@
 // The rules in force, and the newest that members know. Operators check them before they vote.
 #include "api/json.h"
 #include "api/methods.h"
+#include "api/node_status.h"
 
 namespace holdfast::api::method {
 
 void rules(Service& service, const Call& call) {
-    service.backend().status([call](const node::NodeStatus& status) {
+    reply_from_status(service, call, [](const node::NodeStatus& status) {
         JsonOut out;
         out.object().key("rules").number(status.rules.number);
         out.key("known").number(status.newest_rules.number);
@@ -22,7 +23,7 @@ void rules(Service& service, const Call& call) {
                 out.null();
             out.end_object();
         }
-        call.reply(out.end_array().end_object().take());
+        return out.end_array().end_object().take();
     });
 }
 

@@ -2,6 +2,7 @@
 #include "api/service.h"
 
 #include "api/methods.h"
+#include "api/node_status.h"
 
 namespace holdfast::api {
 namespace {
@@ -183,17 +184,13 @@ void Service::next_turn() {
 }
 
 void Service::look_at_sync_state() {
-    backend_.status([weak = weak_from_this()](const node::NodeStatus& status) {
-        const auto self = weak.lock();
-        if (self == nullptr) return;
-        self->post([weak, state = sync_notice(status)] {
-            if (const auto service = weak.lock()) service->on_sync_state(state);
-        });
+    with_status(*this, [](Service& self, const node::NodeStatus& status) {
+        self.on_sync_state(is_blank(status) ? "" : sync_notice(status));
     });
 }
 
 void Service::on_sync_state(const std::string& state) {
-    hub_.on_sync_state(state);
+    if (!state.empty()) hub_.on_sync_state(state);  // empty: not known now
     if (will_look_at_sync_ || !hub_.has_sync_listeners()) return;
     will_look_at_sync_ = later(sync_state_interval, [this] {
         will_look_at_sync_ = false;

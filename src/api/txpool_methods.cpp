@@ -2,6 +2,7 @@
 // an earlier nonce.
 #include "api/eth_values.h"
 #include "api/methods.h"
+#include "api/node_status.h"
 #include "crypto/typed_address.h"
 
 namespace holdfast::api::method {
@@ -78,13 +79,13 @@ void answer_whole_pool(Service& service, const Call& call, Write write) {
 }  // namespace
 
 void pool_status(Service& service, const Call& call) {
-    service.backend().status([call](const node::NodeStatus& status) {
+    reply_from_status(service, call, [](const node::NodeStatus& status) {
         JsonOut out;
         out.object().key("pending").quantity(status.ready_transactions);
         out.key("queued")
             .quantity(status.pending_transactions - status.ready_transactions)
             .end_object();
-        call.reply(out.take());
+        return out.take();
     });
 }
 

@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "api/server.h"
+#include "api/testing/test_client.h"
 #include "app/begin/init.h"
 #include "app/folder/genesis_file.h"
 #include "app/folder/testing/test_folder.h"
@@ -42,6 +44,37 @@ TEST(NodeAdapter, DoesNotGuessWhatThePoolHoldsWhenItCannotAsk) {
         is_gathering = false;
     });
     EXPECT_EQ(refused, 6) << "what was to reach the node at once is refused one by one";
+}
+
+TEST(NodeAdapter, ClientsGetNoZerosInPlaceOfItsStatus) {
+    const SystemClock clock;
+    CoreLoop full(clock, {.calls_max = 0});
+    env::MemoryStore store;
+    const chain::Genesis genesis;
+    ASSERT_TRUE(ledger::Ledger::create(store, genesis));
+    api::ReceiptTimes receipts;
+    NodeAdapter adapter(genesis, {}, store, full, receipts, {});
+    api::ServerConfig config;
+    config.listen = "127.0.0.1:0";
+    const auto server = api::Server::start(config, adapter, {}).value();
+    api::testing::Socket http(server->port());
+
+    const std::string metrics = http.request("GET", "/metrics").body;
+    for (const std::string line : {"overloaded 1", "ready 0", "http_requests_total 1"})
+        EXPECT_TRUE(metrics.contains("holdfast_" + line + "\n")) << line;
+    for (const std::string name : {"head_height", "quorum", "members", "journal_syncs_total"})
+        EXPECT_FALSE(metrics.contains("holdfast_" + name)) << name;
+    for (const std::string method :
+         {"txpool_status", "eth_syncing", "eth_mining", "eth_hashrate", "holdfast_rules"}) {
+        const std::string call = R"({"jsonrpc":"2.0","id":1,"method":")" + method + R"("})";
+        EXPECT_TRUE(http.request("POST", "/", call).body.contains("node.overloaded")) << method;
+    }
+    const std::string page = http.request("GET", "/console").body;
+    EXPECT_TRUE(page.contains("This node is overloaded."));
+    EXPECT_FALSE(page.contains("ode 0"));
+    EXPECT_EQ(http.request("GET", "/console/ledgers").status, 503);
+    EXPECT_EQ(http.request("GET", "/health").status, 503);
+    EXPECT_EQ(http.request("GET", "/live").status, 200);
 }
 
 TEST(NodeAdapter, ReadsTheAccountsOfGenesisAgainForWhoeverAsks) {

@@ -1,0 +1,39 @@
+// Many open pages ask for the same, so an answer is used again for a moment.
+#pragma once
+
+#include <chrono>
+#include <map>
+#include <optional>
+#include <string>
+
+namespace holdfast::api {
+
+/// Only for one thread. `variant`: all that the answer depends on in a request.
+template <class Value>
+class Recent {
+  public:
+    [[nodiscard]] std::optional<Value> find(const std::string& variant) const {
+        const auto found = kept_.find(variant);
+        if (found == kept_.end() || is_old(*found)) return std::nullopt;
+        return found->second.second;
+    }
+    void keep(std::string variant, Value value) {
+        std::erase_if(kept_, is_old);
+        if (kept_.size() < variants_max)
+            kept_[std::move(variant)] = {Clock::now(), std::move(value)};
+    }
+
+  private:
+    using Clock = std::chrono::steady_clock;
+    using Kept = std::map<std::string, std::pair<Clock::time_point, Value>>;
+    static constexpr std::chrono::milliseconds age_max{500};
+    static constexpr size_t variants_max = 32;
+
+    static bool is_old(const Kept::value_type& one) {
+        return Clock::now() - one.second.first > age_max;
+    }
+
+    Kept kept_;
+};
+
+}  // namespace holdfast::api
