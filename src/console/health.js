@@ -1,12 +1,16 @@
 // @ts-check
 // If the node no longer answers, offers the other nodes that do, and moves to one of them.
 
-const probe_ms = 2_000;
+const patience_ms = 15_000; // a new connection on a slow line takes several round trips
 const move_after_ms = 5_000;
 
 /** @type {ReturnType<typeof setTimeout> | undefined} */
 let move;
 let is_staying = false;
+/** @type {Map<string | undefined, boolean>} by address; no entry: not known yet */
+const is_alive = new Map();
+/** @type {Set<string>} */
+const asking = new Set();
 
 /**
  * @param {string} id
@@ -41,27 +45,30 @@ function keep_place(link) {
     link.href = there.href;
 }
 
+const other_nodes = () => [...(document.getElementById("lost")?.querySelectorAll("a") ?? [])];
+
 /**
- * The page may not read another origin's answer, but it learns whether there is one.
- * @param {HTMLAnchorElement} link
+ * The page may not read another origin's answer, but it learns whether there is one. A node gets
+ * one question at a time, and a silent node delays no other.
+ * @param {string} url
  */
-function answers(link) {
-    const signal = AbortSignal.timeout(probe_ms);
-    return fetch(link.dataset.live ?? "", { mode: "no-cors", signal }).then(
-        () => true,
-        () => false,
-    );
+async function ask(url) {
+    if (asking.has(url)) return;
+    asking.add(url);
+    const answer = fetch(url, { mode: "no-cors", signal: AbortSignal.timeout(patience_ms) });
+    is_alive.set(url, await answer.then(Boolean, () => false));
+    asking.delete(url);
+    offer_others();
 }
 
-async function offer_others() {
-    const links = [...(document.getElementById("lost")?.querySelectorAll("a") ?? [])];
-    const living = await Promise.all(links.map(answers));
+function offer_others() {
     if (document.getElementById("lost")?.hidden) return; // this node is back
-    links.forEach((link, index) => {
+    const links = other_nodes();
+    for (const link of links) {
         keep_place(link);
-        link.hidden = !living[index];
-    });
-    show("alone", !living.includes(true));
+        link.hidden = !is_alive.get(link.dataset.live);
+    }
+    show("alone", links.every((link) => is_alive.get(link.dataset.live) === false));
     const next = () => links.find((link) => !link.hidden && link.dataset.going);
     const first = next();
     // Browsers send cookies to all ports of a host, so with a pass or a key, the user decides.
@@ -74,10 +81,14 @@ async function offer_others() {
     move ??= setTimeout(() => next()?.click(), move_after_ms);
 }
 
-document.addEventListener("lost", offer_others);
+document.addEventListener("lost", () => {
+    for (const link of other_nodes()) ask(link.dataset.live ?? "");
+    offer_others();
+});
 document.addEventListener("renewed", () => {
     cancel_move();
     is_staying = false;
+    is_alive.clear();
 });
 document.addEventListener("click", ({ target }) => {
     if (target instanceof Element && target.id === "stay") stay();
