@@ -24,7 +24,9 @@ export function keep_secret(name, secret) {
     location.reload();
 }
 
-export const kept_pass = () => /(?:^|; )holdfast_pass=([^;]*)/.exec(document.cookie)?.[1];
+/** @param {"pass" | "key"} name */
+export const kept_secret = (name) =>
+    new RegExp(`(?:^|; )holdfast_${name}=([^;]*)`).exec(document.cookie)?.[1];
 
 function take_secret() {
     const [, name, secret] = /^#(pass|key)=([\w.]+)$/.exec(location.hash) ?? [];

@@ -1,6 +1,6 @@
 // @ts-check
 // For the page that asks for a pass: a wallet can sign one, and none gets into the address.
-import { keep_secret, kept_pass } from "./live.js";
+import { keep_secret, kept_secret } from "./live.js";
 
 const valid_seconds = 86_400;
 
@@ -29,7 +29,7 @@ async function signed_pass(signer) {
     return `${until}.${await signer.request({ method: "personal_sign", params })}`;
 }
 
-if (kept_pass()) say("refused");
+if (kept_secret("pass")) say("refused");
 
 const form = document.querySelector("form.pass");
 form?.addEventListener("submit", (event) => {

@@ -1,6 +1,7 @@
 // @ts-check
 // Fills the section that proof_section.cpp writes: fetches the proof of the page's subject, checks
 // it, and offers the file. Only a proof that passed and agrees with the page is called checked.
+import { kept_secret } from "./live.js";
 import { Refusal, utf8 } from "./proof_bytes.js";
 import { NoAnswer, ProofSource } from "./proof_fetch.js";
 import { proof_bytes_max } from "./proof_file.js";
@@ -178,10 +179,12 @@ function remembered(name, value) {
     }
 }
 
-/** The node accepts the cookie only for pages, so calls send the pass as a token. */
-const pass_of_page = () =>
-    new URLSearchParams(location.search).get("pass")?.trim() ||
-    /(?:^|; )holdfast_pass=([^;]+)/.exec(document.cookie)?.[1];
+/** The node accepts cookies only for pages, so calls send the pass or the key as a token. */
+const tokens_of_page = () =>
+    [
+        new URLSearchParams(location.search).get("pass")?.trim() || kept_secret("pass"),
+        kept_secret("key"),
+    ].flatMap((token) => token || []);
 
 class Section {
     /** What the page claimed when the proof was checked. */
@@ -196,7 +199,7 @@ class Section {
         this.subject = `${element.dataset.subject}`.toLowerCase();
         this.place = part(element, ".outcome");
         this.button = part(element, ".actions button");
-        this.source = new ProofSource("/", pass_of_page());
+        this.source = new ProofSource("/", ...tokens_of_page());
         this.button.addEventListener("click", () => this.run(true));
         if (element.dataset.checker !== undefined) this.accept_files(part(element, "details"));
     }
@@ -221,7 +224,6 @@ class Section {
             this.ask_to("start");
         } catch (error) {
             show(this.place, outcome_of(error));
-            // Such as at an operator's listener: its key opens pages, and no calls.
             part(this.element, ".plain").hidden = !(error instanceof NoAnswer);
             this.ask_to("again");
         }

@@ -19,18 +19,26 @@ export class NoAnswer extends Error {
 const quantity = (number) => `0x${number.toString(16)}`;
 
 export class ProofSource {
-    /** @param {string} url @param {string} [pass] */
-    constructor(url, pass) {
+    /**
+     * A browser keeps the same cookies for all ports of a host, so it may have several tokens.
+     * @param {string} url
+     * @param {string[]} tokens
+     */
+    constructor(url, ...tokens) {
         this.url = url;
-        this.pass = pass;
+        this.tokens = tokens;
     }
 
     /** @param {string} body */
-    post(body) {
-        const headers = new Headers({ "Content-Type": "application/json" });
-        if (this.pass) headers.set("Authorization", `Bearer ${this.pass}`);
-        const signal = AbortSignal.timeout(patience_ms);
-        return fetch(this.url, { method: "POST", headers, body, signal });
+    async post(body) {
+        for (;;) {
+            const headers = new Headers({ "Content-Type": "application/json" });
+            if (this.tokens[0]) headers.set("Authorization", `Bearer ${this.tokens[0]}`);
+            const signal = AbortSignal.timeout(patience_ms);
+            const response = await fetch(this.url, { method: "POST", headers, body, signal });
+            if (response.status !== 401 || this.tokens.length < 2) return response;
+            this.tokens.shift();
+        }
     }
 
     /** @param {string} method @param {unknown[]} params */
