@@ -2,10 +2,12 @@
 #include "app/lab/local_private.h"
 
 #include <algorithm>
+#include <thread>
 
 #include <fmt/format.h>
 
 #include "app/begin/new_node.h"
+#include "app/client/rpc_client.h"
 #include "app/private/membership.h"
 
 namespace holdfast::app {
@@ -19,6 +21,30 @@ Result<PrivateMember> member_of(const LocalCluster& cluster, uint64_t id) {
     if (node == cluster.nodes().end())
         return fail(errc::private_unknown, fmt::format("--private: there is no node {}", id));
     return PrivateMember::find(node->config_file);
+}
+
+/// Each member asks its own node, which may not have executed yet what another member just sent.
+Status wait_for_same_blocks(const LocalCluster& cluster, const std::vector<uint64_t>& members) {
+    constexpr std::chrono::milliseconds pause{20};
+    const auto end =
+        std::chrono::steady_clock::now() + std::chrono::milliseconds(start_patience_ms);
+    std::vector<ClusterNode> nodes = cluster.nodes();
+    std::erase_if(nodes,
+                  [&](const auto& node) { return std::ranges::count(members, node.id) == 0; });
+    const auto head = [](const ClusterNode& node) {
+        RpcClient client(node.api, start_patience_ms);
+        return ask_number(client, "eth_blockNumber").value_or(0);
+    };
+    uint64_t newest = 0;
+    for (const ClusterNode& node : nodes) newest = std::max(newest, head(node));
+    for (const ClusterNode& node : nodes)
+        while (head(node) < newest) {
+            if (std::chrono::steady_clock::now() > end)
+                return fail(errc::not_ready,
+                            fmt::format("node {} does not reach block {}", node.id, newest));
+            std::this_thread::sleep_for(pause);
+        }
+    return {};
 }
 
 /// Creates it, or joins it, or finds that this was done before.
@@ -43,6 +69,7 @@ Result<std::vector<PrivateNodes>> start_private(const LocalCluster& cluster,
     }
     std::vector<PrivateNodes> all;
     for (const uint64_t id : members) {
+        TRY(wait_for_same_blocks(cluster, members));
         auto member = TRY(member_of(cluster, id));
         const size_t port = how.port_base == 0 ? 0 : how.port_base + all.size() * ports_per_node;
         TRY(take_part(member, members, static_cast<uint16_t>(port)));

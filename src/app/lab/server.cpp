@@ -103,8 +103,11 @@ class LabConnection : public std::enable_shared_from_this<LabConnection> {
         if (answer) {
             response_.body() = answer->body;
         } else {
-            const boost::json::object error{{"code", answer.error().code.name},
-                                            {"message", answer.error().detail}};
+            // The details of other modules' errors make no sense without their names.
+            const Error& why = answer.error();
+            const bool is_own = why.code.name.starts_with("lab.");
+            const boost::json::object error{{"code", why.code.name},
+                                            {"message", is_own ? why.detail : describe(why)}};
             response_.body() = boost::json::serialize(boost::json::object{{"error", error}});
         }
         response_.prepare_payload();
