@@ -2,8 +2,6 @@
 // page notices that its server has gone. The long journeys are in the folder console.
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { conditions } from "../../src/console/stage/evidence.js";
-import { Run } from "../../src/console/stage/run.js";
 import { Browser, screens } from "./lib/browser.mjs";
 import { start_local } from "./lib/lab.mjs";
 import { Stage } from "./lib/stage.mjs";
@@ -33,10 +31,6 @@ it("a member that is killed from the page costs no transfer", async (t) => {
     await stage.says(...survives);
     await stage.press(stage.button("Live"));
     await stage.says(well);
-
-    // A change of the simulator changes this run. Then the lesson may need another seed.
-    const run = new Run(await (await fetch(`${local.lab}/lab/liar/run`)).json());
-    assert.ok(conditions.two_stories({ run }), "the recorded run has a round to explain");
 
     await local.stop();
     await stage.page.getByRole("alert").getByText(stage.say("refused.gone")).waitFor();

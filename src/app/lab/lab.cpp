@@ -37,26 +37,26 @@ Result<LabAnswer> lab_file(std::string_view name) {
     return fail(errc::lab_no_route, "there is no such file");
 }
 
-Result<uint64_t> cursor_of(std::string_view query) {
-    constexpr std::string_view name = "after=";
+/// `name`: with its "=". Without a query, it is 0.
+Result<uint64_t> number_in(std::string_view query, std::string_view name) {
     if (query.empty()) return 0;
-    uint64_t after = 0;
+    uint64_t number = 0;
     if (query.starts_with(name)) {
-        const auto [end, error] = std::from_chars(query.begin() + name.size(), query.end(), after);
-        if (error == std::errc{} && end == query.end()) return after;
+        const auto [end, error] = std::from_chars(query.begin() + name.size(), query.end(), number);
+        if (error == std::errc{} && end == query.end()) return number;
     }
-    return fail(errc::lab_bad_command, "the query is after=NUMBER");
+    return fail(errc::lab_bad_command, fmt::format("the query is {}NUMBER", name));
 }
 
 /// No real node can be told to lie, so the simulator plays one that does.
-Result<std::string> record_dishonest_run() {
+Result<LabAnswer> record_dishonest_run(uint64_t seed) {
     const auto folder = TRY(TemporaryFolder::create("holdfast-lesson"));
     const auto file = folder->path() / "run.json";
-    // This seed has a round that the lesson can explain.
+    const std::string number = std::to_string(seed);
     const std::vector<std::string> arguments{
         "sim",      "--engine", "bft",          "--nodes", "4",        "--liars",    "1",
         "--policy", "poa",      "--weight-max", "1",       "--faults", "none",       "--minutes",
-        "0.05",     "--seed",   "55",           "--quiet", "--record", file.string()};
+        "0.05",     "--seed",   number,         "--quiet", "--record", file.string()};
     auto process = TRY(Process::start(arguments, folder->path() / "log", {.is_disposable = true}));
     const auto end = RunLog::Clock::now() + recording_patience;
     while (!process.ended() && RunLog::Clock::now() < end)
@@ -66,7 +66,7 @@ Result<std::string> record_dishonest_run() {
         return fail(errc::lab_failed, status ? "the simulator ended with " + describe_end(*status)
                                              : "the simulator takes too long");
     const auto bytes = TRY(storage::read_file(file, recording_bytes_max));
-    return std::string(bytes.begin(), bytes.end());
+    return LabAnswer{.body = std::string(bytes.begin(), bytes.end())};
 }
 
 /// The last of the ports that `init` sets aside for the first node; 0 if the folder has others.
@@ -134,10 +134,12 @@ class ServedLab final : public Lab {
         const std::string_view rest = path.starts_with(worlds) ? path.substr(worlds.size()) : "";
         const std::string world(rest.substr(0, rest.find('/')));
         const std::string_view action = rest.substr(world.size());
-        if (is_get && action == "/run" && world == recorded_world)
-            return queue([this, reply] { reply(recording()); });
+        if (is_get && action == "/run" && world == recorded_world) {
+            const uint64_t seed = TRY(number_in(request.query, "seed="));
+            return queue([seed, reply] { reply(record_dishonest_run(seed)); });
+        }
         if (is_get && action == "/run") {
-            const uint64_t after = TRY(cursor_of(request.query));
+            const uint64_t after = TRY(number_in(request.query, "after="));
             const auto log = TRY(log_of(world));
             reply(LabAnswer{.body = log->read(after)});
             return {};
@@ -165,11 +167,6 @@ class ServedLab final : public Lab {
         jobs_.push_back(std::move(job));
         wake_();
         return {};
-    }
-
-    Result<LabAnswer> recording() {
-        if (recording_.empty()) recording_ = TRY(record_dishonest_run());
-        return LabAnswer{.body = recording_};
     }
 
     Status carry_out(const std::string& name, const LabCommand& command) {
@@ -211,7 +208,7 @@ class ServedLab final : public Lab {
     std::function<void()> wake_;
     std::optional<World> local_;
     std::unique_ptr<Lesson> lesson_;
-    std::string lesson_name_, recording_;
+    std::string lesson_name_;
 
     std::mutex mutex_;  ///< guards the fields below
     std::map<std::string, std::shared_ptr<RunLog>> logs_;

@@ -47,9 +47,12 @@ export const command = (world, order) =>
         body: JSON.stringify(order),
     });
 
-/** @param {string} world */
-export const recorded_run = async (world) =>
-    new Run(await ask(`/lab/${world}/run`, command_patience_ms));
+/**
+ * @param {string} world
+ * @param {number} seed
+ */
+export const recorded_run = async (world, seed) =>
+    new Run(await ask(`/lab/${world}/run?seed=${seed}`, command_patience_ms));
 
 /** Follows the run of a world, and asks nothing while the tab is hidden. */
 export class Feed {

@@ -2,6 +2,9 @@
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { test } from "node:test";
+import { lessons } from "../../../src/console/stage/lessons.js";
+import { Run } from "../../../src/console/stage/run.js";
+import { fitting_run } from "../../../src/console/stage/teacher.js";
 import { processes_in, start_local } from "../lib/lab.mjs";
 
 async function quorum(world) {
@@ -84,9 +87,11 @@ test("lessons", async (t) => {
             await play(world);
         });
     await t.test("the recorded run has a dishonest member", async () => {
-        const run = await (await fetch(`${local.lab}/lab/liar/run`)).json();
-        assert.equal(run.source, "sim", JSON.stringify(run.error));
-        assert.ok(run.events.some((event) => event.name === "story"));
+        const record = async (seed) =>
+            new Run(await (await fetch(`${local.lab}/lab/liar/run?seed=${seed}`)).json());
+        const run = await fitting_run(lessons.find(({ world }) => world === "liar"), record);
+        assert.equal(run.head.source, "sim");
+        assert.ok(run.track("story").length > 0);
     });
     await local.world("private").order({ do: "end" });
     assert.deepEqual(readdirSync(local.scratch), []);
