@@ -11,6 +11,9 @@ import { picture } from "./picture.js";
 import { timeline } from "./timeline.js";
 import { plain, stopwatch } from "./words.js";
 
+/** A line may end between these parts. */
+const record_command = ["holdfast sim", "--engine bft", "--nodes 4", "--record run.json"];
+
 /**
  * @typedef {import("./session.js").Session} Session
  * @typedef {import("./words.js").Words} Words
@@ -149,7 +152,7 @@ function offers(session, words) {
             h("h2", { id: "recorded" }, words.say("recorded")),
             h("small", {}, words.say("recorded.about")),
             h("div", {},
-                h("code", {}, "holdfast sim --engine bft --nodes 4 --record run.json"),
+                h("code", {}, record_command.flatMap((part) => [h("span", {}, part), " "])),
                 h("label", {}, words.say("recorded.open"), h("input", { type: "file" })),
             ),
         ),
