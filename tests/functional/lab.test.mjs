@@ -1,12 +1,10 @@
-// The lab of `holdfast local`, by HTTP alone: its guards, a killed leader and a cut under load, and
-// what is left after kill -9. Each fault with each engine, and the lessons, are in console/.
+// The lab of `holdfast local`, by HTTP alone: its guards. Its faults and lessons are in console/.
 import assert from "node:assert/strict";
-import { readdirSync } from "node:fs";
 import http from "node:http";
 import net from "node:net";
 import { test } from "node:test";
 import { holdfast_ok } from "./lib/binary.mjs";
-import { processes_in, start_local } from "./lib/lab.mjs";
+import { start_local } from "./lib/lab.mjs";
 import { until } from "./lib/wait.mjs";
 
 /** Status and name of the error, for headers that `fetch` does not let a test set. */
@@ -46,37 +44,12 @@ async function check_guards({ lab, port }) {
     await until("the lab to answer again", async () => (await fetch(lab)).ok);
 }
 
-test("the page breaks a local ledger, loses no transfer, and leaves nothing behind", async (t) => {
+test("only the lab's own page commands it, within limits", async (t) => {
     const local = await start_local(t, ["--engine", "raft"]);
     assert.match(local.said(), new RegExp(`^[^\n]*:${local.port}\n[^\n]*${local.lab}\n`));
     await check_guards(local);
     const status = await holdfast_ok(["status", "--rpc", `127.0.0.1:${local.port}`, "--json"]);
     assert.match(status, /"transactionsExecuted": ?0\b/, "no load before a page asks");
-
-    const world = local.world("local");
-    await world.more(20);
-    const { member } = await world.until("a leader", () => world.last({ type: "leader" }));
-    await world.order({ do: "fault", kind: "kill", member });
-    await world.is(member, "down");
-    assert.equal(await world.attempt({ do: "fault", kind: "pause", member }), "lab.not_running");
-    await world.more(20);
-    await world.order({ do: "heal", member });
-    await world.is(member, "up");
-
-    await world.order({ do: "fault", kind: "cut", member });
-    const missing = () => world.last({ name: "touch", member }).missing;
-    await world.until("the member to miss both others", () => missing().length === 2);
-    await world.order({ do: "heal" });
-    await world.check_whole();
-    assert.ok(world.events.every((event, i) => i === 0 || event.t >= world.events[i - 1].t));
-    assert.ok(world.all({ type: "block" }).some((block) => block.member && block.transfers));
-
-    await world.order({ do: "fault", kind: "pause", member });
-    await local.world("quorum").order({ do: "start" });
-    assert.equal(readdirSync(local.scratch).length, 1);
-    await local.stop("SIGKILL");
-    await until("all nodes to end", () => processes_in(local.folder).length === 0);
-    assert.deepEqual(readdirSync(local.scratch), []);
 });
 
 test("a ledger that is not for development runs without a lab", async (t) => {

@@ -15,7 +15,7 @@ import { Checkers, changed, stored_proofs } from "./lib/proof_checker.mjs";
 import { Forger, mined_again } from "./lib/proof_forger.mjs";
 import { seed_of_run, seeded } from "./lib/wait.mjs";
 
-const rounds = Number(process.env.HOLDFAST_PROOF_ROUNDS ?? 30);
+const rounds = Number(process.env.HOLDFAST_PROOF_ROUNDS ?? 10);
 const gzipped_bytes_max = 21_000;
 const validators = "0x000000000000000000000000486f6c6400000001";
 

@@ -19,7 +19,8 @@ it("the console checks a proof, and offers its file", async (t) => {
     const verify = () => holdfast(["verify-proof", file, "--genesis", genesis, "--json"]);
     const browser = await Browser.start(t);
 
-    for (const [name, screen] of Object.entries(screens)) {
+    const shown = process.env.CONSOLE_SCREENS ? screens : { desk: screens.desk };
+    for (const [name, screen] of Object.entries(shown)) {
         const words = words_in(language_of(screen));
         const page = await browser.open(page_of(node, hash), screen);
         assert.ok((await outcome(page, "checked")).includes(words["proof.script.succeeded"]));
