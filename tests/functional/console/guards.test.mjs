@@ -1,20 +1,24 @@
 // Who sees what: strangers, readers with a pass or a wallet, and the operator.
 import assert from "node:assert/strict";
+import { chmodSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { it } from "node:test";
 import { getBytes, Wallet } from "ethers";
 import { holdfast, holdfast_ok } from "../lib/binary.mjs";
 import { Browser } from "../lib/browser.mjs";
+import { Authority } from "../lib/certificates.mjs";
 import { Cluster, few } from "../lib/cluster.mjs";
 import { console_of, Pages, titles, unauthorized, unreachable } from "../lib/health_page.mjs";
+import { load_alloc } from "../lib/load.mjs";
+import { outcome, page_of, pay } from "../lib/proof_page.mjs";
 import { until } from "../lib/wait.mjs";
 
 const expected = new RegExp(`${unauthorized.source}|${unreachable.source}`);
 const status_of = async (url, options) => (await fetch(url, options)).status;
 
-async function ledger_for(t, reader) {
+async function ledger_for(t, reader, nodes = few) {
     const alloc = [[reader.address, 10]];
-    const cluster = await Cluster.create(t, { nodes: few, alloc, start: false });
+    const cluster = await Cluster.create(t, { nodes, alloc, start: false });
     const rights = await holdfast_ok(["rights", "alloc", reader.address]);
     Object.assign(cluster.genesis.alloc, JSON.parse(rights));
     await cluster.found_again();
@@ -65,6 +69,7 @@ it("shows strangers how the node is, and readers all", async (t) => {
         await page.locator("#plots").waitFor();
     });
 
+    await pages.each((page) => page.close());
     const linked = await Pages.open(browser, `http://127.0.0.1:${one.rpc_port}/#pass=${pass}`, {
         expected,
     });
@@ -98,8 +103,29 @@ it("shows strangers how the node is, and readers all", async (t) => {
     });
 });
 
+it("names no file to strangers, and repeats nothing that they put into a query", async (t) => {
+    const { cluster, pass } = await ledger_for(t, Wallet.createRandom(), 1);
+    const [node] = cluster.nodes;
+    const { both } = new Authority(cluster.folder, "company").issue("localhost");
+    chmodSync(both, 0o600);
+    await node.stop();
+    for (const key of ["certificate", "key"]) node.set_config("tls", key, both);
+    node.spawn();
+    await until("the node to answer", () => node.rpc.call("eth_chainId"));
+    writeFileSync(both, "half a certificate");
+    const trouble = async (rpc) => (await rpc.call("holdfast_status")).certificate.trouble;
+    const whole = await until("the renewal to fail", () => trouble(node.operator_rpc));
+    assert.ok(whole.includes(both));
+    assert.equal(await trouble(node.rpc), "tls.unusable");
+
+    // Each such part would be another page for the node to write.
+    const page = async (query) => (await fetch(`${console_of(node)}?${query}`)).text();
+    assert.doesNotMatch(await page("q=junk&lang=junk&range=junk&pass=junk"), /junk/);
+    assert.ok((await page(`pass=${pass}`)).includes(`/console/blocks?pass=${pass}`));
+});
+
 it("lets the operator in with the link of `holdfast console`, and can be off", async (t) => {
-    const cluster = await Cluster.create(t, { nodes: 1, start: false });
+    const cluster = await Cluster.create(t, { nodes: 1, alloc: load_alloc(1), start: false });
     const [node] = cluster.nodes;
     await holdfast_ok(["key", "new", path.join(node.folder, "keys/token.key")]);
     node.set_config("listen", "operator_token", "keys/token.key");
@@ -111,6 +137,15 @@ it("lets the operator in with the link of `holdfast console`, and can be off", a
     await pages.each((page) => page.goto(link));
     await pages.say(titles.well, "alone");
     assert.equal(pages.desk.url(), `${door}/console`);
+
+    const { transactionHash } = await pay(cluster);
+    await pages.each(async (page) => {
+        await page.goto(page_of(node, transactionHash, node.operator_port));
+        await outcome(page, "checked");
+    });
+    // The browser sends the cookies of all ports, so it may also have a pass.
+    await pages.desk.goto(`${page_of(node, transactionHash, node.operator_port)}&pass=1.23`);
+    await outcome(pages.desk, "checked");
 
     const key = new URL(link).hash.slice("#key=".length);
     const headers = { Cookie: `holdfast_key=${key}`, Authorization: `Bearer ${key}` };

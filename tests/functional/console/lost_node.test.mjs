@@ -2,12 +2,19 @@
 // to stay.
 import assert from "node:assert/strict";
 import { it } from "node:test";
-import { Browser } from "../lib/browser.mjs";
+import { Browser, patience_ms, screens } from "../lib/browser.mjs";
 import { Cluster, few } from "../lib/cluster.mjs";
 import { console_of, Pages, titles, unreachable } from "../lib/health_page.mjs";
 import { until } from "../lib/wait.mjs";
 
 const stay = { en: "Stay here", zh: "留在本页" };
+const within = patience_ms;
+
+/** In the page, because a busy machine may take more than five seconds for a click from outside. */
+const press_stay = `new MutationObserver(() => {
+    const button = document.querySelector("#lost:not([hidden]) #stay:not([hidden])");
+    if (button) pressed(button.textContent), button.click();
+}).observe(document.querySelector("main"), { attributes: true, subtree: true })`;
 
 it("moves to another node by itself, unless it is stopped", async (t) => {
     const public_url = (node) => `http://localhost:${node.rpc_port}`;
@@ -21,8 +28,12 @@ it("moves to another node by itself, unless it is stopped", async (t) => {
     const pages = await Pages.open(browser, `${console_of(one)}?range=hour`);
     await pages.say(titles.well);
 
+    // The page takes any node that answers, so only one may.
+    const is_other = ({ origin }) => others.some((node) => public_url(node) === origin);
+    await pages.each((page) => page.route(is_other, (route) => route.abort("connectionrefused")));
     await one.kill();
     await pages.say(titles.without(1));
+    await pages.each((page) => page.unroute(is_other));
     await pages.each((page, language) =>
         assert.equal(page.url(), `${public_url(two)}/console?lang=${language}&range=hour`),
     );
@@ -30,13 +41,19 @@ it("moves to another node by itself, unless it is stopped", async (t) => {
     await one.start();
     await pages.say(titles.well);
     await pages.each((page) => page.reload());
+    const pressed = [];
+    await pages.each(async (page) => {
+        await page.exposeFunction("pressed", (name) => pressed.push(name));
+        await page.evaluate(press_stay);
+    });
     await two.kill();
-    await pages.each((page, code) => page.getByRole("button", { name: stay[code] }).click());
+    await until("each page to stay", () => pressed.length === pages.all.length, { within });
+    assert.deepEqual(new Set(pressed), new Set(Object.values(stay)));
     await pages.check("lost");
     // A page that was opened later has moved by now, so these would have too.
     const later = await browser.open(console_of(one), {}, { expected: unreachable });
     await one.kill();
-    await later.waitForURL(`${public_url(others[0])}/**`);
+    await later.waitForURL(is_other);
     await pages.each((page) => assert.ok(page.url().startsWith(public_url(two))));
 
     await Promise.all(others.map((node) => node.kill()));
@@ -45,4 +62,20 @@ it("moves to another node by itself, unless it is stopped", async (t) => {
     await two.start();
     await pages.say(titles.stopped);
     await pages.each((page) => page.locator("#lost").waitFor({ state: "hidden" }));
+});
+
+it("offers a node on a slow line, and does not wait for one that is silent", async (t) => {
+    const cluster = await Cluster.create(t, { nodes: 3 });
+    const [one, slow, silent] = cluster.nodes;
+    await until("the addresses of all members", async () =>
+        (await one.rpc.call("holdfast_overview")).members.every(({ api }) => api),
+    );
+    const browser = await Browser.start(t);
+    const page = await browser.open(console_of(one), screens.desk, { expected: unreachable });
+    const live_of = (node) => `http://127.0.0.1:${node.rpc_port}/live`;
+    const line_ms = 3_000;
+    await page.route(live_of(slow), (route) => setTimeout(() => route.continue(), line_ms));
+    await page.route(live_of(silent), () => {});
+    await one.kill();
+    await page.waitForURL(`${console_of(slow)}?*`);
 });

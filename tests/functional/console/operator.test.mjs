@@ -84,6 +84,9 @@ it("sees a disk fill up, and brings back the member that it stopped", { skip }, 
     await within(60_000, "the node to stop", node.exit);
     await pages.say(titles.without(3), "disk-full");
     assert.match(await pages.desk.getByRole("status").textContent(), /disk of member 3 is full/);
+    // A quarter of 160 MiB ends the warning, and 5 MiB are free.
+    const room = await pages.desk.locator("[data-step=room]").textContent();
+    assert.match(room, /Free about 3\d MB of disk space at member 3.*Run on 127\.0\.0\.1/);
     const listed = (await type(await pages.command("room"))).trim().split("\n");
     const largest = listed.map((line) => line.split("\t")[1]).find((one) => statSync(one).isFile());
     assert.equal(largest, path.join(disk, "ballast"));

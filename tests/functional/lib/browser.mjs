@@ -36,6 +36,9 @@ if (process.env.CONSOLE_SCREENS === "all")
     ])
         screens[`${size}-${language}-${scheme}`] = screen_of(size, language, scheme);
 
+/** For one step on all screens. */
+export const patience_ms = 15_000 * Object.keys(screens).length;
+
 /** "en" or "zh". */
 export const language_of = (screen) => screen.locale.slice(0, 2);
 
@@ -55,6 +58,7 @@ export class Browser {
     async open(url, screen, { expected = /^$/, ...options } = {}) {
         const context = await this.chromium.newContext({ ...screen, ...options });
         const page = await context.newPage();
+        page.setDefaultTimeout(patience_ms);
         page.errors = [];
         const note = (text) => expected.test(text) || page.errors.push(text);
         page.on("console", (message) => message.type() === "error" && note(message.text()));

@@ -1,5 +1,5 @@
 // The console's first page, open on each screen at once.
-import { check_page, language_of, screens } from "./browser.mjs";
+import { check_page, language_of, patience_ms, screens } from "./browser.mjs";
 
 /** What a browser reports about a node that is down, and about a page that asks for a pass. */
 export const unreachable = /ERR_CONNECTION_(REFUSED|RESET)|ERR_EMPTY_RESPONSE/;
@@ -33,13 +33,18 @@ export class Pages {
     }
     /** Waits for the heading, without a reload, and checks all pages. */
     async say(title, situation) {
+        const timeout = 2 * patience_ms;
         await this.each((page, language) =>
-            page.getByRole("heading", { name: title[language] }).waitFor({ timeout: 60_000 }),
+            page.getByRole("heading", { name: title[language] }).waitFor({ timeout }),
         );
         if (situation) await this.check(situation);
     }
+    /** Meanwhile the pages rest, as in a hidden tab: renewing eight can take all of a machine. */
     async check(situation) {
+        const hide = "Object.defineProperty(document, 'hidden', {value: true, configurable: true})";
+        await this.each((page) => page.evaluate(`${hide}; 0`));
         for (const { name, page } of this.all) await check_page(page, `${situation}-${name}`);
+        await this.each((page) => page.evaluate("delete document.hidden"));
     }
     /** The command of a step, by the step's code. */
     command(step) {
