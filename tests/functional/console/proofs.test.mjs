@@ -77,6 +77,7 @@ describe(`proofs in the console with ${engine}`, () => {
             await page.getByRole("button", { name: said("again") }).click();
         };
         assert.ok((await outcome(page, "unchecked")).includes(said("missing.node")));
+        assert.ok(await page.getByText(`holdfast proof receipt ${hash}`).isVisible());
         await again();
         assert.match(await outcome(page, "unchecked"), /<img src=x>\?x{100,200}$/);
         await check_page(page, "proof-missing");
@@ -135,7 +136,7 @@ describe(`proofs in the console with ${engine}`, () => {
         assert.match(await outcome(page, "checked"), /balance is 1 ether/);
     });
 
-    it("the page shows its pass; an operator's key is none", { skip: is_hosted }, async (t) => {
+    it("the page shows its pass, or the operator's key", { skip: is_hosted }, async (t) => {
         const cluster = await Cluster.create(t, { nodes: 1, alloc: load_alloc(1), start: false });
         const [node] = cluster.nodes;
         const token = path.join(node.folder, "token");
@@ -158,9 +159,7 @@ describe(`proofs in the console with ${engine}`, () => {
         for (const end of [`&pass=${pass}`, `#pass=${pass}`])
             await outcome(await open(end), "checked");
         const key = new URL(await holdfast_ok(["console", "--config", node.config])).hash;
-        const page = await open(key, node.operator_port);
-        assert.ok((await outcome(page, "unchecked")).includes(said("missing")));
-        assert.ok(await page.getByText(`holdfast proof receipt ${hash}`).isVisible());
+        await outcome(await open(key, node.operator_port), "checked");
     });
 
     it("a change of members and a recovery are steps of the proof", of_members, async (t) => {
