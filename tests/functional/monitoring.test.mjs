@@ -9,6 +9,7 @@ import { holdfast_ok, run } from "./lib/binary.mjs";
 import { Authority } from "./lib/certificates.mjs";
 import { Cluster } from "./lib/cluster.mjs";
 import { alert_names, dashboards, filled, monitoring, queries, rules } from "./lib/prometheus.mjs";
+import { prometheus_program } from "./lib/prometheus.mjs";
 import { until } from "./lib/wait.mjs";
 
 const here = (file) => new URL(file, import.meta.url);
@@ -23,7 +24,7 @@ const labels_of_targets = ["job", "instance", "ledger"];
 const late_metrics = ["disk_full_in_seconds", "archive_at_risk", "archive_out_of_reach"];
 
 async function promtool(...args) {
-    const { code, out, error_out } = await run("promtool", args);
+    const { code, out, error_out } = await run(prometheus_program("promtool"), args);
     assert.equal(code, 0, out + error_out);
 }
 

@@ -1,6 +1,6 @@
 // The files of packaging/monitoring, and a real Prometheus that runs them against test nodes.
 import assert from "node:assert/strict";
-import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
@@ -10,6 +10,12 @@ import { until } from "./wait.mjs";
 
 export const monitoring = fileURLToPath(new URL("../../../packaging/monitoring/", import.meta.url));
 const shipped = (name) => readFileSync(monitoring + name, "utf8");
+
+/** `scripts/setup test` unpacks Prometheus, unless the machine has it. */
+export function prometheus_program(name) {
+    const file = new URL(`../../../build/prometheus/usr/bin/${name}`, import.meta.url);
+    return existsSync(file) ? fileURLToPath(file) : name;
+}
 
 export const rules = shipped("alerts.yml");
 export const alert_names = [...rules.matchAll(/- alert: (\w+)/g)].map(([, name]) => name);
@@ -51,7 +57,7 @@ export class Prometheus {
         prometheus.address = `127.0.0.1:${await free_port_block(1)}`;
         const args = ["--config.file=prometheus.yml", "--storage.tsdb.path=data"];
         const child = spawn_owned(
-            "prometheus",
+            prometheus_program("prometheus"),
             [...args, `--web.listen-address=${prometheus.address}`],
             { cwd: folder, stdio: "ignore" },
         );
