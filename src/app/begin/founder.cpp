@@ -16,6 +16,7 @@
 #include "chain/errors.h"
 #include "chain/json_tree.h"
 #include "storage/files.h"
+#include "storage/store_copy.h"
 
 namespace holdfast::app {
 namespace {
@@ -38,11 +39,18 @@ std::string_view text_at(const chain::Json& json, std::string_view name) {
                : std::string_view(value->text);
 }
 
-/// Existing keys stay.
+/// Existing keys stay. Without settings, an interrupted call may have left only some of them.
 Status take_keys(const fs::path& folder, NewNode& node) {
     std::error_code error;
     if (!fs::exists(folder / "keys", error)) return write_keys(folder, node);
     const Config config;
+    const auto complete = [&](const fs::path& file, ByteView key) {
+        const bool stays = fs::exists(file, error) || fs::exists(folder / "config.toml", error);
+        return stays ? Status() : write_key(file, key);
+    };
+    TRY(complete(folder / config.voting_key, node.voting.view()));
+    TRY(complete(folder / config.transport_key, node.transport.view()));
+    TRY(complete(folder / operator_key_file, node.operator_key.view()));
     node.voting = TRY(read_node_key(folder / config.voting_key));
     node.transport = TRY(read_node_key(folder / config.transport_key));
     node.operator_key = TRY(read_secret_key((folder / operator_key_file).string()));
@@ -93,6 +101,8 @@ Result<Founder> init_founder(const FounderOptions& options) {
     }
     NewNode node{.id = NodeId(options.id), .host = std::move(host), .port = options.port_base};
     TRY(take_keys(options.out, node));
+    // With the names of new folders above them: other founders will rely on these keys.
+    TRY(storage::sync_tree(options.out / "keys"));
     const auto member_file = [&](uint64_t id) {
         return options.out / fmt::format("member{}.json", id);
     };

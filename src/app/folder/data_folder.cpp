@@ -6,6 +6,7 @@
 #include "app/folder/first_store.h"
 #include "app/folder/genesis_file.h"
 #include "app/folder/keys.h"
+#include "app/folder/whole_folder.h"
 #include "journal/recovery.h"
 #include "ledger/continuations.h"
 #include "storage/files.h"
@@ -61,7 +62,9 @@ bool is_restored(const std::filesystem::path& data) {
 
 Status create_journal(const fs::path& data, const journal::Identity& identity,
                       journal::Birth birth) {
-    return create_journal_in(journal_folder(data), identity, birth);
+    return create_whole(journal_folder(data), [&](const fs::path& folder) {
+        return create_journal_in(folder, identity, birth);
+    });
 }
 
 Status set_aside(const fs::path& folder) {

@@ -5,6 +5,7 @@
 
 #include "app/folder/data_folder.h"
 #include "app/folder/state_file.h"
+#include "app/folder/whole_folder.h"
 #include "ledger/ledger.h"
 #include "storage/rocks_store.h"
 
@@ -22,17 +23,19 @@ Status make_folder(const fs::path& folder) {
 }
 
 Status create_store(const fs::path& data, const chain::Genesis& genesis, const fs::path& state) {
-    TRY(make_folder(store_folder(data)));
-    std::error_code error, ignored;
-    if (fs::is_directory(state, ignored)) fs::copy(state, store_folder(data), error);
-    if (error)
-        return fail(storage::errc::cannot_write,
-                    fmt::format("{}: {}", store_folder(data).string(), error.message()));
-    auto store = TRY(storage::open_rocks_store(store_folder(data), {.create = true}));
-    if (fs::is_regular_file(state, ignored)) TRY(import_state_file(state, *store));
-    TRY(ledger::Ledger::create(*store, genesis));
-    store->flush();
-    return {};
+    return create_whole(store_folder(data), [&](const fs::path& folder) -> Status {
+        TRY(make_folder(folder));
+        std::error_code error, ignored;
+        if (fs::is_directory(state, ignored)) fs::copy(state, folder, error);
+        if (error)
+            return fail(storage::errc::cannot_write,
+                        fmt::format("{}: {}", folder.string(), error.message()));
+        auto store = TRY(storage::open_rocks_store(folder, {.create = true}));
+        if (fs::is_regular_file(state, ignored)) TRY(import_state_file(state, *store));
+        TRY(ledger::Ledger::create(*store, genesis));
+        store->flush();
+        return {};
+    });
 }
 
 Result<chain::ImportedAccounts> import_once(const fs::path& file, const fs::path& folder) {
