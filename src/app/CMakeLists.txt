@@ -1,4 +1,5 @@
-holdfast_module(app DEPS app_client app_commands)
+holdfast_module(app DEPS app_client app_commands TEST_DEPS base env chain journal ledger_state
+                ledger storage app_folder app_backup app_begin)
 
 # main() is not in a library: the tests have one of their own.
 add_executable(holdfast main/main.cpp)
