@@ -2,6 +2,7 @@
 #include "app/commands/sim_explore.h"
 
 #include <chrono>
+#include <cstdlib>
 #include <set>
 
 #include <CLI/CLI.hpp>
@@ -9,6 +10,7 @@
 
 #include "app/client/version.h"
 #include "sim/explore/explore.h"
+#include "sim/payments/explore_payments.h"
 
 namespace holdfast::app {
 namespace {
@@ -53,6 +55,44 @@ ExitCode explore_members(const sim::EngineBounds& bounds, bool is_quiet) {
     return ExitCode::usage;
 }
 
+ExitCode explore_ledgers(const sim::PaymentBounds& bounds, bool is_quiet) {
+    using sim::payments::ledgers_max, sim::payments::ledgers_min;
+    if (bounds.ledgers < ledgers_min || bounds.ledgers > ledgers_max) {
+        fmt::print(stderr, "holdfast: --ledgers {}: payments are explored on {} to {} ledgers\n",
+                   bounds.ledgers, ledgers_min, ledgers_max);
+        return ExitCode::usage;
+    }
+    const auto started = ExploreClock::now();
+    const auto on_scenario = [&](const sim::payments::Scenario& one, const sim::Exploration& done) {
+        if (!is_quiet) fmt::print("{:9} in: {}\n", done.states, one.name);
+        static_cast<void>(std::fflush(stdout));
+    };
+    const auto on_failed_check = [&](const sim::Exploration& last) {
+        const ExitCode code = print_exploration(last, started);
+        static_cast<void>(std::fflush(stdout));
+        std::_Exit(static_cast<int>(code));
+    };
+    return print_exploration(sim::explore_payments(bounds, {on_scenario, on_failed_check}),
+                             started);
+}
+
+/// The options before these are for engines.
+std::shared_ptr<sim::PaymentBounds> add_payment_options(CLI::App& command,
+                                                        CLI::Option* exhaustive) {
+    auto bounds = std::make_shared<sim::PaymentBounds>();
+    CLI::Option* ledgers = command.get_option("--ledgers");
+    for (CLI::Option* other : command.get_options())
+        if (other->get_needs().contains(exhaustive) && other->get_name() != "--states-max")
+            ledgers->excludes(other);
+    command
+        .add_option("--bundles", bounds->bundles,
+                    "With --exhaustive and --ledgers: number of bundles of payments")
+        ->check(CLI::Range(size_t{1}, sim::payments::bundles_max))
+        ->capture_default_str()
+        ->needs(exhaustive, ledgers);
+    return bounds;
+}
+
 }  // namespace
 
 Explore add_exhaustive_options(CLI::App& command) {
@@ -84,8 +124,16 @@ Explore add_exhaustive_options(CLI::App& command) {
     flag("--safety-only", bounds->is_safety_only, "check fewer rules, and so reach larger bounds");
     number("--states-max", bounds->part_states_max, "stop at so many states of single members");
     const CLI::Option* nodes = command.get_option("--nodes");
+    const CLI::Option* states_max = command.get_option("--states-max");
+    const auto payments = add_payment_options(command, exhaustive);
+    const CLI::Option* bundles = command.get_option("--bundles");
     return [=](const ExploredCluster& cluster) -> std::optional<ExitCode> {
         if (exhaustive->count() == 0) return std::nullopt;
+        if (cluster.ledgers > 1 || bundles->count() > 0) {
+            payments->ledgers = cluster.ledgers;
+            if (states_max->count() > 0) payments->states_max = bounds->part_states_max;
+            return explore_ledgers(*payments, cluster.is_quiet);
+        }
         bounds->engine = cluster.engine;
         const bool is_default = nodes->count() == 0 && cluster.engine == "bft";
         bounds->members = is_default ? explored_bft_members : cluster.nodes;
