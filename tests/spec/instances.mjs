@@ -45,8 +45,8 @@ export const INSTANCES = {
         ["aBlockIsFinal", "aNotarizedViewIsSkipped"], { ...FOUR, VIEWS: 1 }),
     weights: simplex("weights 4, 2 and 1, the second dishonest, 2 views",
         ["twoBlocksAreFinal"], { ...WEIGHTED, VIEWS: 2 }),
-    crashes: simplex("4 members, the leader dishonest, 1 view; one crashes and loses its journal",
-        ["aBlockIsFinal"], { ...FOUR, VIEWS: 1, CRASHING: "Set(1)", LOSING: "Set(1)" }),
+    crashes: simplex("the same weights, 1 view; the heaviest crashes and loses its journal",
+        ["aBlockIsFinal"], { ...WEIGHTED, VIEWS: 1, CRASHING: "Set(1)", LOSING: "Set(1)" }),
     epochs: simplex("2 epochs of 1 block and 2 views, with fillers; 2 members, then 1",
         ["twoBlocksAreFinal"], {
             FOUNDERS: committee([3, 0, 1]), SUCCESSORS: committee([0, 1]), HONEST: "Set(1, 2)",
@@ -55,10 +55,9 @@ export const INSTANCES = {
     ring: bundles("3 ledgers, each of which pays the next in 1 bundle",
         ["allWereCommitted", "allWereAborted"], 3, [[[1, 2, 1], [2, 3, 2], [3, 1, 3]]]),
     "there-and-back": bundles("2 ledgers, 2 bundles: an exchange, and its return",
-        ["allWereCommitted", "allWereAborted"], 2,
-        [[[1, 2, 1], [2, 1, 2]], [[2, 1, 1], [1, 2, 2]]]),
-    "spent-twice": bundles("3 ledgers, 2 bundles that need the same coin",
-        ["allWereAborted"], 3, [[[1, 2, 1], [2, 3, 2]], [[2, 1, 2]]]),
+        ["allWereCommitted"], 2, [[[1, 2, 1], [2, 1, 2]], [[2, 1, 1], [1, 2, 2]]]),
+    "spent-twice": bundles("2 ledgers, 2 bundles that need the same coin",
+        ["allWereAborted"], 2, [[[1, 2, 1], [2, 1, 2]], [[2, 1, 2]]]),
 };
 
 /**

@@ -1,4 +1,4 @@
-// Weighted Simplex: every step that an honest member may take. R1 to R10 are the rules of README.md.
+// Weighted Simplex: every step that an honest member may take. README.md has the rules R1 to R10.
 // tests/spec checks this text on small instances, and holds runs of the engine to it.
 //
 // The specification is about safety. It says what a member may do, never what it must do or when.
