@@ -1,156 +1,133 @@
-// A search through whole states of the cluster, breadth first.
+// Tries random runs that make only the promises of the world. Runs that have promised and decided
+// the same form a group, and each group is continued in turn. So the runs get past the few steps
+// that must come in the right order. The seed is fixed.
 #include "sim/explore/confirm.h"
 
-#include <set>
-
-#include <fmt/format.h>
+#include "base/random.h"
+#include "sim/explore/real_run.h"
 
 namespace holdfast::sim::explore {
 namespace {
 
-constexpr size_t cluster_states_max = 1'000'000;
+constexpr uint64_t continuations_max = 30'000, tries_in_a_continuation = 60;
+constexpr size_t runs_in_a_group_max = 8;
 
-class Confirmation {
-  public:
-    Confirmation(const World& world, const Suspicion& suspicion, Moves& moves, Histories& histories,
-                 std::vector<InputId> facts)
-        : world_(world),
-          stuck_(suspicion.stuck),
-          moves_(moves),
-          histories_(histories),
-          wanted_(std::move(facts)) {}
+struct Drawn {
+    RealRun run;
+    std::vector<Turn> schedule;
+};
 
-    std::optional<Counterexample> run() {
-        Cluster first;
-        for (size_t seat = 0; seat < world_.seats(); ++seat)
-            enter(first, seat, moves_.starts()[seat]);
-        all_.push_back({.cluster = &*seen_.insert(first).first});
-        for (size_t at = 0; at < all_.size() && all_.size() < cluster_states_max; ++at) {
-            const Cluster& cluster = *all_[at].cluster;
-            if (cluster.states == stuck_) return with_schedule(no_progress(), at);
-            for (const auto& [seat, input] : inputs(cluster))
-                if (auto broken = attempt(at, seat, input))
-                    return with_schedule(std::move(*broken), all_.size() - 1);
+struct Confirmation {
+    const World& world;
+    Moves& moves;
+    Histories& histories;
+    Progress* progress;
+
+    [[nodiscard]] std::optional<std::vector<Turn>> find() const {
+        Random random(0);
+        std::vector<std::vector<Drawn>> groups{{{RealRun(moves, histories, world.view_max()), {}}}};
+        std::map<std::vector<uint32_t>, size_t> places;
+        size_t turn = 0;
+        for (uint64_t i = 0; i < continuations_max; ++i, turn = (turn + 1) % groups.size()) {
+            Drawn next = groups[turn][random.below(groups[turn].size())];
+            if (go_on(next, random) || stuck(next.run)) return next.schedule;
+            const auto [place, is_new] = places.try_emplace(next.run.outcome(), groups.size());
+            if (is_new) groups.emplace_back();
+            std::vector<Drawn>& group = groups[place->second];
+            // The first run of a group stays: its leaders have had no time to step down.
+            if (group.size() < runs_in_a_group_max)
+                group.push_back(std::move(next));
+            else
+                group[1 + random.below(group.size() - 1)] = std::move(next);
         }
         return std::nullopt;
     }
 
-  private:
-    struct Cluster {
-        Tuple states{}, histories{};
-        std::vector<InputId> facts;  ///< ascending
-        auto operator<=>(const Cluster&) const = default;
-    };
-    struct Reached {
-        const Cluster* cluster = nullptr;
-        size_t parent = 0, seat = 0;
-        InputId input = 0;
-    };
-
-    std::vector<std::pair<size_t, InputId>> inputs(const Cluster& cluster) {
-        std::vector<std::pair<size_t, InputId>> all;
-        std::vector<InputId> heard;
-        for (const InputId id : cluster.facts) {
-            const Fact& fact = moves_.fact(id);
-            if (fact.kind == Fact::Kind::claim) continue;
-            if (const auto seat = moves_.seat_of(fact.to))
-                all.emplace_back(*seat, id);
-            else
-                heard.push_back(id);
+    /// Up to the next promise. True if a rule is broken.
+    bool go_on(Drawn& drawn, Random& random) const {
+        const uint64_t upsets_in = uint64_t{4} << random.below(5);
+        for (uint64_t i = 0; i < tries_in_a_continuation; ++i) {
+            const Turn turn = draw_turn(drawn.run, upsets_in, random);
+            const StepId step = drawn.run.step_of(turn);
+            if (step == no_step) continue;
+            const Histories::Change& change = drawn.run.change_of(turn.seat, step);
+            const auto is_included = [&](PledgeId one) { return world.includes(one); };
+            if (!std::ranges::all_of(change.pledges, is_included)) continue;
+            if (moves.step(step).view > world.view_max() && !change.broken) continue;
+            const Tuple states = drawn.run.states();
+            const size_t facts = drawn.run.facts();
+            const bool is_broken = drawn.run.take(turn.seat, step).has_value();
+            if (is_broken || drawn.run.states() != states || drawn.run.facts() > facts)
+                drawn.schedule.push_back(turn);
+            if (is_broken || !change.pledges.empty()) return is_broken;
         }
-        for (const InputId id : moves_.forge(heard, world_.view_max()))
-            if (std::ranges::binary_search(wanted_, id))
-                all.emplace_back(*moves_.seat_of(moves_.fact(id).to), id);
-        for (size_t seat = 0; seat < world_.seats(); ++seat)
-            for (InputId act = 0; act < bounded_act_count; ++act) all.emplace_back(seat, act);
-        return all;
+        return false;
     }
 
-    std::optional<Counterexample> attempt(size_t at, size_t seat, InputId input) {
-        const Cluster& before = *all_[at].cluster;
-        const StepId step = moves_.step_of(before.states.at(seat), input);
-        if (step == no_step) return std::nullopt;
-        const Histories::Change& change = histories_.after(seat, before.histories.at(seat), step);
-        if (!std::ranges::all_of(change.pledges,
-                                 [&](PledgeId one) { return world_.includes(one); }))
-            return std::nullopt;
-        Cluster next = before;
-        std::optional<Counterexample> broken = enter(next, seat, step);
-        const auto [place, is_new] = seen_.insert(std::move(next));
-        if (is_new || broken) all_.push_back({&*place, at, seat, input});
+    /// Mostly one of the newest messages: these lead furthest.
+    [[nodiscard]] Turn draw_turn(const RealRun& run, uint64_t upsets_in, Random& random) const {
+        constexpr std::array upsets{Act::time_out, Act::time_out, Act::crash, Act::crash_store};
+        constexpr std::array usual{Act::heartbeat, Act::propose, Act::write};
+        const size_t seat = random.below(world.seats());
+        const std::vector<InputId>& inbox = run.inbox(seat);
+        if (random.chance(1, upsets_in))
+            return {seat, input_of(upsets.at(random.below(upsets.size())))};
+        if (inbox.empty() || random.chance(1, 4))
+            return {seat, input_of(usual.at(random.below(usual.size())))};
+        return {seat, inbox[inbox.size() - 1 - random.below(random.below(inbox.size()) + 1)]};
+    }
+
+    [[nodiscard]] std::optional<Counterexample> stuck(const RealRun& run) const {
+        if (progress == nullptr) return std::nullopt;
+        Tuple calm{};
+        for (size_t seat = 0; seat < world.seats(); ++seat)
+            calm.at(seat) = progress->calmed(run.states().at(seat), run.inbox(seat));
+        return progress->obstacle(calm);
+    }
+
+    /// Null if the schedule breaks no rule. Leaves out what arrives without having been sent.
+    [[nodiscard]] std::optional<Counterexample> play(std::vector<Turn>& schedule) const {
+        RealRun run(moves, histories, world.view_max());
+        std::optional<Counterexample> broken;
+        std::vector<std::string> lines;
+        std::erase_if(schedule, [&](Turn turn) {
+            const bool exists =
+                turn.input < act_count || std::ranges::count(run.inbox(turn.seat), turn.input) > 0;
+            const StepId step = exists && !broken ? run.step_of(turn) : no_step;
+            if (step == no_step) return true;
+            lines.push_back(moves.describe(run.states().at(turn.seat), turn.input));
+            broken = run.take(turn.seat, step);
+            return false;
+        });
+        if (!broken) broken = stuck(run);
+        if (broken) broken->schedule.insert(broken->schedule.begin(), lines.begin(), lines.end());
         return broken;
     }
 
-    std::optional<Counterexample> enter(Cluster& cluster, size_t seat, StepId id) {
-        const Step& step = moves_.step(id);
-        if (step.violation != nullptr) return *step.violation;
-        cluster.states.at(seat) = step.target;
-        const Histories::Change& change = histories_.after(seat, cluster.histories.at(seat), id);
-        if (change.broken) return broken_promise(step.target, moves_.promise(*change.broken));
-        cluster.histories.at(seat) = change.history;
-        for (const InputId fact : step.facts) {
-            const bool is_claim = moves_.fact(fact).kind == Fact::Kind::claim;
-            const auto place = std::ranges::lower_bound(cluster.facts, fact);
-            if (place != cluster.facts.end() && *place == fact) continue;
-            if (!is_claim && !std::ranges::binary_search(wanted_, fact)) continue;
-            for (const InputId other : cluster.facts)
-                if (is_claim && moves_.subject_of(other) == moves_.subject_of(fact))
-                    return contradiction(moves_.fact(other), moves_.fact(fact));
-            cluster.facts.insert(place, fact);
+    [[nodiscard]] std::optional<Counterexample> shortened(std::vector<Turn> schedule) const {
+        std::optional<Counterexample> found = play(schedule);
+        for (size_t before = SIZE_MAX; found && schedule.size() < before;) {
+            before = schedule.size();
+            for (size_t i = before; i > 0; i = std::min(i - 1, schedule.size())) {
+                std::vector<Turn> shorter = schedule;
+                shorter.erase(shorter.begin() + static_cast<std::ptrdiff_t>(i - 1));
+                auto again = play(shorter);
+                if (!again || again->rule != found->rule) continue;
+                found = std::move(again);
+                schedule = std::move(shorter);
+            }
         }
-        return std::nullopt;
-    }
-
-    static Counterexample contradiction(const Fact& first, const Fact& second) {
-        return {.rule = first.rule,
-                .what = fmt::format("{} is both \"{}\" and \"{}\"", first.subject,
-                                    text_of(*first.bytes), text_of(*second.bytes)),
-                .schedule = {}};
-    }
-
-    [[nodiscard]] Counterexample broken_promise(StateId state, const Promise& promise) const {
-        return {.rule = "promises",
-                .what = fmt::format("member {} contradicts its journal with {} of view {}",
-                                    moves_.id_of(state), promise.subject, promise.view),
-                .schedule = {}};
-    }
-
-    static Counterexample no_progress() {
-        return {.kind = Counterexample::Kind::progress,
-                .rule = "progress",
-                .what = "after this schedule, a sound network brings no new block to all members",
-                .schedule = {}};
-    }
-
-    [[nodiscard]] Counterexample with_schedule(Counterexample found, size_t at) const {
-        for (; at != 0; at = all_[at].parent) {
-            const Reached& one = all_[at];
-            found.schedule.push_back(
-                moves_.describe(all_[one.parent].cluster->states.at(one.seat), one.input));
-        }
-        std::ranges::reverse(found.schedule);
         return found;
     }
-
-    const World& world_;
-    std::optional<Tuple> stuck_;
-    Moves& moves_;
-    Histories& histories_;
-    std::vector<InputId> wanted_;  ///< ascending
-    std::set<Cluster> seen_;
-    std::vector<Reached> all_;
 };
 
 }  // namespace
 
-std::optional<Counterexample> confirm(const World& world, const Suspicion& suspicion, Moves& moves,
-                                      Histories& histories) {
-    std::vector<InputId> facts = world.facts_behind(suspicion.causes);
-    if (auto found = Confirmation(world, suspicion, moves, histories, facts).run()) return found;
-    for (size_t seat = 0; seat < world.seats(); ++seat)
-        facts.insert(facts.end(), world.inbox(seat).begin(), world.inbox(seat).end());
-    std::ranges::sort(facts);
-    return Confirmation(world, suspicion, moves, histories, std::move(facts)).run();
+std::optional<Counterexample> confirm(const World& world, Moves& moves, Histories& histories,
+                                      Progress* progress) {
+    const Confirmation confirmation{world, moves, histories, progress};
+    const auto schedule = confirmation.find();
+    return schedule ? confirmation.shortened(*schedule) : std::nullopt;
 }
 
 }  // namespace holdfast::sim::explore

@@ -1,6 +1,8 @@
 // Searches for a schedule without faults that ends in a new block.
 #include "sim/explore/progress.h"
 
+#include <utility>
+
 namespace holdfast::sim::explore {
 namespace {
 
@@ -64,6 +66,17 @@ Tuple Progress::play(Tuple states, size_t seat, InputId input) {
 bool Progress::has_decided(const Tuple& states) const {
     return std::all_of(states.begin(), states.begin() + static_cast<std::ptrdiff_t>(seats_),
                        [&](StateId state) { return moves_.member(state)->has_last_payload(); });
+}
+
+std::optional<Counterexample> Progress::obstacle(const Tuple& states) {
+    if (broken_ == nullptr && is_possible(states)) return std::nullopt;
+    Counterexample found{.kind = Counterexample::Kind::progress,
+                         .rule = "progress",
+                         .what = "no new block reaches all members",
+                         .schedule = {}};
+    if (broken_ != nullptr) found = *std::exchange(broken_, nullptr);
+    found.schedule = {"from here on, the network is sound"};
+    return found;
 }
 
 // Depth first, with the plays first that help most. Members time out in turn.

@@ -6,8 +6,6 @@
 // Many states calm down to the same one, so there are few of them to try in the second part.
 #pragma once
 
-#include <utility>
-
 #include "sim/explore/moves.h"
 #include "sim/explore/tuple.h"
 
@@ -18,12 +16,12 @@ class Progress {
     explicit Progress(Moves& moves) : moves_(moves), seats_(moves.starts().size()) {}
 
     StateId calmed(StateId state, std::span<const InputId> inbox);
-    /// The members must have calmed down.
-    bool is_possible(const Tuple& states);
-    /// The rule that a member broke on the way, which also makes `is_possible` false; or null.
-    const Counterexample* take_broken() { return std::exchange(broken_, nullptr); }
+    /// Null if a new decision is possible, and no rule is broken on the way. The members must have
+    /// calmed down.
+    std::optional<Counterexample> obstacle(const Tuple& states);
 
   private:
+    bool is_possible(const Tuple& states);
     StateId after(StateId state, InputId input, std::deque<InputId>* network);
     StateId written(StateId state, std::deque<InputId>* network);
     /// Then all messages arrive, until there are no more.
@@ -33,7 +31,7 @@ class Progress {
     Moves& moves_;
     size_t seats_;
     TupleSet possible_;
-    const Counterexample* broken_ = nullptr;
+    const Counterexample* broken_ = nullptr;  ///< since the last call of `obstacle`
 };
 
 }  // namespace holdfast::sim::explore

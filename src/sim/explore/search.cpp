@@ -11,7 +11,7 @@ namespace holdfast::sim::explore {
 namespace {
 
 /// Suspicions that no schedule confirms. Each costs a long search.
-constexpr uint64_t unconfirmed_max = 20;
+constexpr uint64_t unconfirmed_max = 200;
 
 class Search {
   public:
@@ -47,16 +47,14 @@ class Search {
 
     void walk(World& world) {
         worlds_ = 0;
-        bool is_sound = judge(world);
+        judge(world);
         while (!has_ended()) {
-            if (const auto next = is_sound ? choose(world) : std::nullopt) {
+            if (const auto next = choose(world)) {
                 path_.push_back({.pledge = *next, .is_contested = !bounds_.is_safety_only});
                 decided(*next) = true;
                 world.include(*next);
-                is_sound = judge(world);
-            } else if (turn_back(world)) {
-                is_sound = true;  // as it was before the pledge
-            } else {
+                judge(world);
+            } else if (!turn_back(world)) {
                 break;
             }
         }
@@ -118,61 +116,42 @@ class Search {
         return decided_[pledge];
     }
 
-    /// False if a rule may be broken.
-    bool judge(const World& world) {
+    void judge(World& world) {
         result_.states = before_.states + ++worlds_;
         result_.part_states = before_.part_states + moves_.states();
         result_.steps = before_.steps + moves_.executed();
         if (visit_) visit_(world);
-        if (moves_.is_full()) return false;
-        std::optional<Suspicion> suspicion;
-        if (!world.suspects().empty())
-            suspicion = {.causes = world.suspects(), .stuck = {}};
-        else if (!bounds_.is_safety_only)
-            suspicion = find_stuck(world);
-        if (!suspicion) return true;
-        result_.violation = confirm(world, *suspicion, moves_, histories_);
-        if (const Counterexample* later = progress_.take_broken(); later && result_.violation) {
-            std::vector<std::string> schedule = std::move(result_.violation->schedule);
-            schedule.emplace_back("members time out, and continue on a sound network");
-            result_.violation = *later;
-            result_.violation->schedule = std::move(schedule);
-        }
+        if (moves_.is_full()) return;
+        const bool is_stuck = !world.is_suspect() && !bounds_.is_safety_only && has_stuck(world);
+        if (!world.is_suspect() && !is_stuck) return;
+        result_.violation = confirm(world, moves_, histories_, is_stuck ? &progress_ : nullptr);
         result_.incomplete =
             result_.violation ? "" : "a rule may be broken, but no schedule for that was found";
         ++unconfirmed_;
-        return false;
+        // With more promises, a real run may get there.
+        if (!has_ended()) world.complete();
     }
 
     // States with fewer promises are judged in their own worlds.
-    std::optional<Suspicion> find_stuck(const World& world) {
-        // Of each member: what its states calm down to, and the place of one of them.
-        std::vector<std::vector<std::pair<StateId, const World::Place*>>> calm(world.seats());
+    bool has_stuck(const World& world) {
+        std::vector<std::vector<StateId>> calm(world.seats());
+        size_t combinations = 1;
         for (size_t seat = 0; seat < world.seats(); ++seat) {
             const HistoryId all = histories_.of(seat, world.included());
             for (const World::Place& place : world.places(seat)) {
                 if (place.history != all) continue;
                 const StateId state = progress_.calmed(place.state, world.inbox(seat));
-                if (std::ranges::none_of(calm[seat], [&](auto& one) { return one.first == state; }))
-                    calm[seat].emplace_back(state, &place);
+                if (std::ranges::count(calm[seat], state) == 0) calm[seat].push_back(state);
             }
+            combinations *= calm[seat].size();
         }
-        size_t combinations = 1;
-        for (const auto& states : calm) combinations *= states.size();
         for (size_t number = 0; number < combinations; ++number) {
             Tuple states{};
-            std::array<const World::Place*, explored_members_max> places{};
             for (size_t seat = 0, rest = number; seat < calm.size(); rest /= calm[seat++].size())
-                std::tie(states.at(seat), places.at(seat)) = calm[seat][rest % calm[seat].size()];
-            if (progress_.is_possible(states)) continue;
-            Suspicion suspicion{.causes = {}, .stuck = Tuple{}};
-            for (size_t seat = 0; seat < calm.size(); ++seat) {
-                suspicion.causes.push_back(places.at(seat)->cause);
-                suspicion.stuck->at(seat) = places.at(seat)->state;
-            }
-            return suspicion;
+                states.at(seat) = calm[seat][rest % calm[seat].size()];
+            if (progress_.obstacle(states)) return true;
         }
-        return std::nullopt;
+        return false;
     }
 
     [[nodiscard]] bool has_ended() const {

@@ -1,7 +1,7 @@
 // Gives every fact to every state of its receiver, until nothing new comes of it.
 #include "sim/explore/world.h"
 
-#include <set>
+#include <utility>
 
 namespace holdfast::sim::explore {
 namespace {
@@ -23,16 +23,17 @@ bool note(std::vector<HistoryId>& histories, HistoryId history) {
 
 World::World(Moves& moves, Histories& histories, uint64_t view_max)
     : moves_(moves), histories_(histories), view_max_(view_max), sides_(moves.starts().size()) {
-    for (uint32_t seat = 0; seat < seats(); ++seat)
-        arrive(Histories::empty, moves.starts()[seat], {.seat = seat});
-    close();
+    for (size_t seat = 0; seat < seats(); ++seat)
+        arrive(seat, Histories::empty, moves.starts()[seat]);
+    close(false);
 }
 
 void World::include(PledgeId pledge) {
     Mark mark{.facts = facts_.size(),
               .taken = taken_.size(),
               .heard = heard_.size(),
-              .waits = waits_.size()};
+              .waits = waits_.size(),
+              .is_suspect = is_suspect_};
     for (size_t seat = 0; seat < seats(); ++seat) {
         mark.places.at(seat) = static_cast<uint32_t>(sides_[seat].places.size());
         mark.inboxes.at(seat) = static_cast<uint32_t>(sides_[seat].inbox.size());
@@ -42,7 +43,7 @@ void World::include(PledgeId pledge) {
     pledges_[pledge].is_included = true;
     for (size_t i = 0; i < pledges_[pledge].waiting.size(); ++i)
         take(Waiting(pledges_[pledge].waiting[i]));
-    close();
+    close(false);
 }
 
 void World::rewind() {
@@ -65,54 +66,59 @@ void World::rewind() {
     for (; taken_.size() > mark.taken; taken_.pop_back()) taken_with_[taken_.back()].pop_back();
     for (; facts_.size() > mark.facts; facts_.pop_back()) {
         const InputId id = facts_.back();
-        known_[id].exists = false;
+        exists_[id] = 0;
         if (moves_.fact(id).kind == Fact::Kind::claim && claimed_[moves_.subject_of(id)] == id)
             claimed_[moves_.subject_of(id)] = 0;
     }
     heard_.resize(mark.heard);
     forged_from_ = mark.heard;
-    suspects_.clear();
+    is_suspect_ = mark.is_suspect;
     marks_.pop_back();
 }
 
-void World::close() {
-    for (bool grows = true; grows && suspects_.empty();) {
+void World::close(bool despite_suspicion) {
+    for (bool grows = true; grows;) {
         if (forged_from_ != heard_.size()) {
             forged_from_ = heard_.size();
-            for (const InputId id : moves_.forge(heard_, view_max_)) add(id, std::nullopt);
+            for (const InputId id : moves_.forge(heard_, view_max_)) add(id);
         }
         grows = false;
-        for (uint32_t seat = 0; seat < seats(); ++seat) grows = close(seat) || grows;
+        for (size_t seat = 0; seat < seats(); ++seat)
+            grows = close(seat, despite_suspicion) || grows;
     }
 }
 
-bool World::close(uint32_t seat) {
+// False if there was nothing to do, or if it has stopped early.
+bool World::close(size_t seat, bool despite_suspicion) {
     Side& side = sides_[seat];
     const size_t inbox = side.inbox.size();
     if (side.places_done == side.places.size() && side.inbox_done == inbox) return false;
-    for (uint32_t from = side.inbox_done == inbox ? static_cast<uint32_t>(side.places_done) : 0;
-         from < side.places.size() && suspects_.empty() && !moves_.is_full(); ++from) {
-        const Place place = side.places[from];
-        const bool is_new = from >= side.places_done;
-        for (InputId act = 0; is_new && act < bounded_act_count; ++act)
-            attempt(place, {seat, from, act});
+    for (size_t at = side.inbox_done == inbox ? side.places_done : 0; at < side.places.size();
+         ++at) {
+        if ((is_suspect_ && !despite_suspicion) || moves_.is_full()) return false;
+        const Place place = side.places[at];
+        const bool is_new = at >= side.places_done;
+        for (InputId act = 0; is_new && act < bounded_act_count; ++act) attempt(seat, place, act);
         for (size_t i = is_new ? 0 : side.inbox_done; i < inbox; ++i)
-            attempt(place, {seat, from, side.inbox[i]});
+            attempt(seat, place, side.inbox[i]);
     }
     side.places_done = side.places.size();
     side.inbox_done = inbox;
     return true;
 }
 
-void World::attempt(const Place& place, Cause cause) {
-    const StepId step = moves_.step_of(place.state, cause.input);
-    if (step == no_step || !note(grown_to(taken_with_, step), place.history)) return;
-    taken_.push_back(step);
-    const Step& next = moves_.step(step);
-    const bool is_beyond = next.view > view_max_;
-    if (next.promises.empty()) return is_beyond ? void() : arrive(place.history, step, cause);
-    const Histories::Change& change = histories_.after(cause.seat, place.history, step);
-    if (!is_beyond || change.broken) take({&change, step, cause});
+void World::attempt(size_t seat, const Place& place, InputId input) {
+    const StepId id = moves_.step_of(place.state, input);
+    if (id == no_step || !note(grown_to(taken_with_, id), place.history)) return;
+    taken_.push_back(id);
+    const Step& step = moves_.step(id);
+    const bool is_within = step.view <= view_max_;
+    if (step.promises.empty()) {
+        if (is_within) arrive(seat, place.history, id);
+        return;
+    }
+    const Histories::Change& change = histories_.after(seat, place.history, id);
+    if (is_within || change.broken) take({&change, id, seat});
 }
 
 void World::take(const Waiting& next) {
@@ -123,26 +129,25 @@ void World::take(const Waiting& next) {
         pledged.waiting.push_back(next);
         return waits_.push_back(pledge);
     }
-    if (!next.change->broken) return arrive(next.change->history, next.step, next.cause);
-    if (suspects_.empty()) suspects_ = {next.cause};
+    if (next.change->broken)
+        is_suspect_ = true;
+    else
+        arrive(next.seat, next.change->history, next.step);
 }
 
-void World::arrive(HistoryId history, StepId id, Cause cause) {
-    Side& side = sides_[cause.seat];
+void World::arrive(size_t seat, HistoryId history, StepId id) {
     const Step& step = moves_.step(id);
     if (step.violation != nullptr) {
-        if (suspects_.empty()) suspects_ = {cause};
+        is_suspect_ = true;
         return;
     }
     if (note(grown_to(reached_with_, step.target), history))
-        side.places.push_back({history, step.target, cause});
-    for (const InputId fact : step.facts) add(fact, cause);
+        sides_[seat].places.push_back({history, step.target});
+    for (const InputId fact : step.facts) add(fact);
 }
 
-void World::add(InputId id, std::optional<Cause> cause) {
-    Known& known = grown_to(known_, id);
-    if (known.exists) return;
-    known = {.exists = true, .cause = cause};
+void World::add(InputId id) {
+    if (std::exchange(grown_to(exists_, id), 1) != 0) return;
     facts_.push_back(id);
     const Fact& fact = moves_.fact(id);
     if (fact.kind != Fact::Kind::claim) {
@@ -152,27 +157,8 @@ void World::add(InputId id, std::optional<Cause> cause) {
     InputId& claimed = grown_to(claimed_, moves_.subject_of(id));
     if (claimed == 0)
         claimed = id;
-    else if (suspects_.empty())
-        suspects_ = {*known_[claimed].cause, *cause};
-}
-
-std::vector<InputId> World::facts_behind(std::vector<Cause> causes) const {
-    std::set<InputId> facts;
-    std::set<std::pair<uint32_t, uint32_t>> places;
-    const auto need = [&](InputId id) {
-        if (facts.insert(id).second && known_[id].cause) causes.push_back(*known_[id].cause);
-    };
-    // Any of them may be part of a forged message.
-    std::ranges::for_each(heard_, need);
-    while (!causes.empty()) {
-        const Cause cause = causes.back();
-        causes.pop_back();
-        if (cause.from == Cause::start) continue;
-        if (cause.input >= act_count) need(cause.input);
-        if (places.emplace(cause.seat, cause.from).second)
-            causes.push_back(sides_[cause.seat].places[cause.from].cause);
-    }
-    return {facts.begin(), facts.end()};
+    else
+        is_suspect_ = true;
 }
 
 }  // namespace holdfast::sim::explore

@@ -7,21 +7,12 @@
 
 namespace holdfast::sim::explore {
 
-/// One step of a member: from its place number `from`, by `input`.
-struct Cause {
-    static constexpr uint32_t start = UINT32_MAX;
-    uint32_t seat = 0;
-    uint32_t from = start;
-    InputId input = 0;
-};
-
 class World {
   public:
     /// A state of a member, with what it has promised on the way there.
     struct Place {
         HistoryId history = 0;
         StateId state = 0;
-        Cause cause;
     };
 
     World(Moves& moves, Histories& histories, uint64_t view_max);
@@ -44,10 +35,9 @@ class World {
     [[nodiscard]] const std::vector<InputId>& inbox(size_t seat) const {
         return sides_[seat].inbox;
     }
-    /// The last steps of a broken rule; empty if none is broken.
-    [[nodiscard]] const std::vector<Cause>& suspects() const { return suspects_; }
-    /// The facts that these steps depend on, by ascending number.
-    [[nodiscard]] std::vector<InputId> facts_behind(std::vector<Cause> causes) const;
+    /// A rule is broken here. Then the world may be incomplete, until `complete` is called.
+    [[nodiscard]] bool is_suspect() const { return is_suspect_; }
+    void complete() { close(true); }
     [[nodiscard]] uint64_t view_max() const { return view_max_; }
 
   private:
@@ -55,7 +45,7 @@ class World {
     struct Waiting {
         const Histories::Change* change = nullptr;
         StepId step = 0;
-        Cause cause;
+        size_t seat = 0;
     };
     struct Pledged {
         bool is_included = false;
@@ -70,31 +60,28 @@ class World {
     struct Mark {
         Tuple places{}, inboxes{};
         size_t facts = 0, taken = 0, heard = 0, waits = 0;
-    };
-    struct Known {
-        bool exists = false;
-        std::optional<Cause> cause;  ///< none: forged
+        bool is_suspect = false;
     };
 
-    void close();
-    bool close(uint32_t seat);
-    void attempt(const Place& place, Cause cause);
+    void close(bool despite_suspicion);
+    bool close(size_t seat, bool despite_suspicion);
+    void attempt(size_t seat, const Place& place, InputId input);
     void take(const Waiting& next);
-    void arrive(HistoryId history, StepId id, Cause cause);
-    void add(InputId id, std::optional<Cause> cause);
+    void arrive(size_t seat, HistoryId history, StepId id);
+    void add(InputId id);
 
     Moves& moves_;
     Histories& histories_;
     uint64_t view_max_;
     std::vector<Side> sides_;
-    std::vector<Cause> suspects_;
+    bool is_suspect_ = false;
     std::vector<Mark> marks_;
     std::vector<Pledged> pledges_;
     std::vector<PledgeId> included_, offered_;
     std::vector<PledgeId> waits_;  ///< one for each waiting step, oldest first
 
     std::vector<InputId> facts_;
-    std::vector<Known> known_;      ///< by fact
+    std::vector<uint8_t> exists_;   ///< by fact
     std::vector<InputId> claimed_;  ///< by subject; 0: nothing
     std::vector<InputId> heard_;    ///< by the dishonest member
     std::optional<size_t> forged_from_;
