@@ -16,7 +16,7 @@ const press_stay = `new MutationObserver(() => {
     if (button) pressed(button.textContent), button.click();
 }).observe(document.querySelector("main"), { attributes: true, subtree: true })`;
 
-it("moves to another node by itself, unless it is stopped", async (t) => {
+async function lose_nodes(t, shown) {
     const public_url = (node) => `http://localhost:${node.rpc_port}`;
     const configure = (node) => node.set_config("api", "public_url", public_url(node));
     const cluster = await Cluster.create(t, { nodes: few, configure });
@@ -25,7 +25,7 @@ it("moves to another node by itself, unless it is stopped", async (t) => {
         (await one.rpc.call("holdfast_overview")).members.every(({ api }) => api),
     );
     const browser = await Browser.start(t);
-    const pages = await Pages.open(browser, `${console_of(one)}?range=hour`);
+    const pages = await Pages.open(browser, `${console_of(one)}?range=hour`, undefined, shown);
     await pages.say(titles.well);
 
     // The page takes any node that answers, so only one may.
@@ -62,7 +62,15 @@ it("moves to another node by itself, unless it is stopped", async (t) => {
     await two.start();
     await pages.say(titles.stopped);
     await pages.each((page) => page.locator("#lost").waitFor({ state: "hidden" }));
-});
+}
+
+// Two screens at a time: each move starts a process of the browser.
+const all = Object.entries(screens);
+for (let at = 0; at < all.length; at += 2) {
+    const shown = Object.fromEntries(all.slice(at, at + 2));
+    it(`moves to another node by itself, unless it is stopped: ${Object.keys(shown)}`, (t) =>
+        lose_nodes(t, shown));
+}
 
 it("offers a node on a slow line, and does not wait for one that is silent", async (t) => {
     const cluster = await Cluster.create(t, { nodes: 3 });

@@ -2,7 +2,7 @@
 import { check_page, language_of, patience_ms, screens } from "./browser.mjs";
 
 /** What a browser reports about a node that is down, and about a page that asks for a pass. */
-export const unreachable = /ERR_CONNECTION_(REFUSED|RESET)|ERR_EMPTY_RESPONSE/;
+export const unreachable = /ERR_CONNECTION_(REFUSED|RESET)|ERR_EMPTY_RESPONSE|ERR_SOCKET_NOT_CONN/;
 export const unauthorized = /status of 401/;
 export const console_of = (node) => `http://127.0.0.1:${node.rpc_port}/console`;
 
@@ -16,10 +16,10 @@ export const titles = {
 };
 
 export class Pages {
-    static async open(browser, url, options = { expected: unreachable }) {
+    static async open(browser, url, options = { expected: unreachable }, shown = screens) {
         const pages = new Pages();
         pages.all = await Promise.all(
-            Object.entries(screens).map(async ([name, screen]) => ({
+            Object.entries(shown).map(async ([name, screen]) => ({
                 name,
                 language: language_of(screen),
                 page: await browser.open(url, screen, options),
