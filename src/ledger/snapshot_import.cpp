@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/portion.h"
 #include "chain/errors.h"
 #include "crypto/hash.h"
 #include "ledger/block_records.h"
@@ -54,7 +55,7 @@ class Installer {
     explicit Installer(env::StateStore& store) : store_(store) {}
     void put(Column column, Bytes key, Bytes value) {
         batch_.push_back({column, std::move(key), std::move(value)});
-        if (batch_.size() >= batch_items_max) write();
+        if (batch_.size() >= portion(batch_items_max, 4)) write();
     }
     void write() {
         if (!batch_.empty()) store_.write(std::exchange(batch_, {}));

@@ -1,6 +1,7 @@
 // Collects attestations, and verifies only as many as a quorum needs.
 #include "node/attestor.h"
 
+#include "base/portion.h"
 #include "base/sometimes.h"
 #include "ledger/certificates.h"
 
@@ -105,7 +106,7 @@ void Attestor::speak(const chain::Attestation& own) {
     ++context_.counters.attestations_made;
     unsent_.push_back(own);
     if (!send_at_) send_at_ = context_.now() + send_delay;
-    if (unsent_.size() == attestations_max) send_own();
+    if (unsent_.size() == portion(attestations_max, 2)) send_own();
 }
 
 // One at a time, the oldest first: while the device works, the others may certify the next ones.
@@ -365,7 +366,7 @@ void Attestor::on_certificates_request(NodeId from, const CertificatesRequest& r
     const ledger::Reader reader = context_.reader();
     for (Height height = request.from; height <= certified_; ++height) {
         auto certificate = reader.certificate(height);
-        if (!certificate || reply.certificates.size() == certificates_max) break;
+        if (!certificate || reply.certificates.size() == portion(certificates_max, 4)) break;
         reply.certificates.push_back(std::move(*certificate));
     }
     if (!reply.certificates.empty()) context_.send(from, env::Priority::bulk, reply);
@@ -374,18 +375,18 @@ void Attestor::on_certificates_request(NodeId from, const CertificatesRequest& r
 void Attestor::on_certificates(NodeId from, const Certificates& message) {
     const Height before = certified_;
     for (const chain::Certificate& one : message.certificates) on_certificate(one);
-    if (certified_ > before && message.certificates.size() == certificates_max)
+    if (certified_ > before && message.certificates.size() == portion(certificates_max, 4))
         context_.send(from, env::Priority::bulk, CertificatesRequest{certified_.next()});
 }
 
 void Attestor::repeat_own() {
     next_repeat_ = context_.now() +
                    (context_.finality.members_meet ? repeat_interval : repeat_interval_by_post);
-    if (slots_.size() > repeats_max) ask_for_certificates();
+    if (slots_.size() > portion(repeats_max, 8)) ask_for_certificates();
     size_t repeated = 0;
     for (auto& [height, slot] : slots_) {
         // The attestations of the newest blocks may still arrive.
-        if (height > head_at_repeat_ || repeated == repeats_max) break;
+        if (height > head_at_repeat_ || repeated == portion(repeats_max, 8)) break;
         if (!slot.own || slot.certified) continue;
         ++repeated;
         ++slot.repeats;

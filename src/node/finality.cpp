@@ -1,6 +1,7 @@
 // What changes with the head of the ledger, with either kind of finality.
 #include "node/finality.h"
 
+#include "base/portion.h"
 #include "base/sometimes.h"
 #include "chain/terms.h"
 #include "ledger/rules_vote.h"
@@ -72,7 +73,7 @@ void Finality::change_members(const chain::MemberSet& members) {
 void Finality::prune() {
     const uint64_t kept = context_.config.blocks_kept;
     const Height head = context_.head.number;
-    if (kept == 0 || head.value <= kept || head.value % prune_every_blocks != 0) return;
+    if (kept == 0 || head.value <= kept || head.value % portion(prune_every_blocks, 4) != 0) return;
     parts_.archive.before_prune(keep_from(head - kept), [this](Height from) {
         context_.ports.lanes.run(
             env::Lane::execute, [this, from] { parts_.ledger.prune(from); }, [] {});

@@ -1,6 +1,7 @@
 // Admission, gossip and repetition.
 #include "node/intake.h"
 
+#include "base/portion.h"
 #include "chain/errors.h"
 #include "chain/recover_transactions.h"
 #include "crypto/batch.h"
@@ -166,7 +167,7 @@ void Intake::offer(const std::vector<TransactionPtr>& transactions) {
         bytes = 0;
     };
     for (const TransactionPtr& transaction : transactions) {
-        if (message.raw.size() == gossip_transactions_max ||
+        if (message.raw.size() == portion(gossip_transactions_max, 2) ||
             bytes + transaction->raw.size() > gossip_bytes_max)
             send();
         message.raw.push_back(transaction->raw);

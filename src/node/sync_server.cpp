@@ -2,6 +2,7 @@
 #include "node/sync_server.h"
 
 #include "archive/range.h"
+#include "base/portion.h"
 #include "ledger/queries/prove.h"
 #include "ledger/rules_vote.h"
 #include "ledger/snapshot.h"
@@ -11,6 +12,8 @@ namespace holdfast::node {
 namespace {
 
 namespace keys = ledger::keys;
+
+constexpr size_t chunk_bytes_least = 256;
 
 static_assert(history_changes_max >= ledger::member_changes_max);
 /// The last change may exceed a page, and sizes are estimates.
@@ -44,7 +47,7 @@ BlocksReply read_blocks(const ledger::Reader& reader, Height from) {
     BlocksReply reply{.lowest = lowest_served(reader), .head = reader.head()};
     size_t bytes = 0;
     for (Height height = from; height <= reply.head; ++height) {
-        if (height < reply.lowest || reply.blocks.size() == reply_blocks_max ||
+        if (height < reply.lowest || reply.blocks.size() == portion(reply_blocks_max, 4) ||
             bytes > reply_bytes_max)
             break;
         auto block = read_sync_block(reader, height);
@@ -181,7 +184,8 @@ void SyncServer::on_chunk_request(NodeId from, const ChunkRequest& request) {
     context_.ports.lanes.run(
         env::Lane::bulk,
         [job] {
-            job->reply.chunk = ledger::export_chunk(*job->reader, job->reply.next, chunk_bytes);
+            job->reply.chunk = ledger::export_chunk(*job->reader, job->reply.next,
+                                                    portion(chunk_bytes, chunk_bytes_least));
             job->message = encode_message(job->reply);
         },
         [this, job, from] {
@@ -194,9 +198,10 @@ void SyncServer::on_chunk_request(NodeId from, const ChunkRequest& request) {
 // The same blocks each time, so that the peer can request the rest of a large one.
 void SyncServer::on_earlier_request(NodeId from, const EarlierRequest& request) {
     answer(from, [this, request] {
-        const Bytes all = archive::read_backwards(context_.reader(), request.upto, chunk_bytes);
+        const size_t most = portion(chunk_bytes, 8 * chunk_bytes_least);
+        const Bytes all = archive::read_backwards(context_.reader(), request.upto, most);
         const size_t offset = std::min<size_t>(request.offset, all.size());
-        const size_t size = std::min(chunk_bytes, all.size() - offset);
+        const size_t size = std::min(most, all.size() - offset);
         return encode_message(EarlierReply{.upto = request.upto,
                                            .offset = request.offset,
                                            .total = all.size(),
