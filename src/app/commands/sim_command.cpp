@@ -28,7 +28,6 @@
 #include "sim/report/record.h"
 #include "sim/report/report.h"
 #include "sim/run/disasters.h"
-#include "sim/run/linked.h"
 
 namespace holdfast::app {
 
@@ -121,7 +120,7 @@ sim::Runner runner_of(const SimArguments& arguments) {
             plans = sim::draw_linked_plans(options, ledgers);
         }
         CHECK(plans, "sim: what could be drawn for one ledger can be drawn for others");
-        return sim::run_linked(*plans, run);
+        return sim::run_linked_with_private_ledgers(*plans, run);
     };
 }
 
@@ -299,11 +298,12 @@ class Simulation {
         std::vector<std::string> marks = SometimesMark::all();
         const std::string& ours = scenario_ ? scenario_->engine : options_.plan.engine;
         std::erase_if(marks, [&](const std::string& mark) {
+            if (options_.ledgers > 1) return false;
+            if (mark.starts_with("links.")) return true;
             const auto engine = chain::engine_kind_from(mark.substr(0, mark.find('.')));
             if (!engine) return has_no_private_ledgers() && mark.starts_with("group.");
             if (*engine == chain::EngineKind::hosted) return has_no_private_ledgers();
-            return options_.ledgers > 1 ? *engine == chain::EngineKind::pow
-                                        : chain::to_string(*engine) != ours;
+            return chain::to_string(*engine) != ours;
         });
         return marks;
     }

@@ -143,7 +143,8 @@ class Search {
              {&Plan::segment_bytes, &Plan::blocks_kept, &Plan::archive_range_bytes,
               &Plan::block_bytes_kept, &Plan::log_bytes_retained, &Plan::delay_us,
               &Plan::jitter_percent, &Plan::sync_us, &Plan::execute_us, &Plan::outbid_percent,
-              &Plan::calls_percent}) {
+              &Plan::calls_percent, &Plan::portions, &Plan::pool_transactions, &Plan::age_ms,
+              &Plan::operators, &Plan::slate_percent, &Plan::patient_percent, &Plan::more_lies}) {
             Plan plan = best_;
             plan.*field = usual.*field;
             smaller |= adopt(plan);
@@ -167,7 +168,7 @@ class Search {
         plan.spares = spares;
         const uint64_t machines = nodes + spares;
         const uint64_t all = (uint64_t{1} << machines) - 1;
-        const auto is_gone = [&](NodeId id) { return id.value > machines && id != current_leader; };
+        const auto is_gone = [&](NodeId id) { return id.value > machines && !is_role(id); };
         for (Fault& fault : plan.faults) {
             if (is_gone(fault.node) || is_gone(fault.peer)) return std::nullopt;
             if (fault.kind != FaultKind::split && fault.kind != FaultKind::bridge) continue;
@@ -178,6 +179,7 @@ class Search {
             if (it.candidate.value > machines || it.other.value > machines) return std::nullopt;
             it.node = NodeId((it.node.value - 1) % machines + 1);
         }
+        plan.operators = std::min(plan.operators, nodes);
         plan.core &= all;
         plan.reporters &= all;
         return plan;

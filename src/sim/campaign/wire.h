@@ -23,7 +23,7 @@ inline void text(Writer& out, std::string_view it) {
 void fields(auto& codec, Like<Fault> auto& it) {
     codec(it.at);
     codec.one_of(it.kind, FaultKind{}, FaultKind(fault_kind_count - 1));
-    codec(it.lasts, it.node, it.peer, it.amount);
+    codec(it.lasts, it.node, it.peer, it.amount, it.ambush, it.wait);
     text(codec, it.mark);
 }
 void fields(auto& codec, Like<Operation> auto& it) {
@@ -43,7 +43,8 @@ void fields(auto& codec, Like<Plan> auto& it) {
           it.unbonding_epochs, it.block_reward, it.slash_per_mille, it.accuser_per_mille,
           it.missed_per_mille, it.jail_epochs, it.guilts_max, it.interval_us, it.half_life_us,
           it.final_depth, it.power_max, it.selfish_percent, it.core, it.lasts, it.streams,
-          it.private_ledgers);
+          it.private_ledgers, it.portions, it.pool_transactions, it.age_ms, it.operators,
+          it.slate_percent, it.patient_percent, it.more_lies);
     codec.list(it.faults, count_max);
     codec.list(it.operations, count_max);
 }

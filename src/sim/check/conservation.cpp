@@ -1,5 +1,7 @@
 // L-CV, L-NN: after every block, balances and what was burnt add up to what was issued, no account
 // spends more than it has, and each node's store holds exactly what the model computes.
+#include <set>
+
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
@@ -11,6 +13,7 @@
 #include "ledger/state/meta.h"
 #include "ledger/state/store_layout.h"
 #include "sim/check/checkers.h"
+#include "sim/plan/slate.h"
 
 namespace holdfast::sim {
 namespace {
@@ -56,6 +59,7 @@ class Conservation final : public Checker {
                  const std::optional<Bytes>& stored);
     /// What the contract that clients call has in its storage.
     void compare_pages(NodeId node, Height height, const env::StateStore& store);
+    void compare_slate(NodeId node, Height height, const env::StateStore& store);
 
     const Stage& stage_;
     std::shared_ptr<const Chain> chain_;
@@ -110,6 +114,29 @@ void Conservation::compare_pages(NodeId node, Height height, const env::StateSto
                     height, node, found, others, expected));
 }
 
+// A cleared slot has no record, and the contract that destroyed itself has none either.
+void Conservation::compare_slate(NodeId node, Height height, const env::StateStore& store) {
+    if (stage_.plan().slate_percent == 0) return;
+    std::set<Bytes> expected, found;
+    for (uint64_t page = 1; page <= book_pages; ++page) {
+        if ((interpreter_->slate(height) >> page & 1) == 0) continue;
+        Bytes key = key_of(slate_address());
+        append(key, crypto::keccak256(book_call(page)).view());
+        expected.insert(std::move(key));
+    }
+    for (const Address& owner : {slate_address(), slate_child()})
+        store.scan(env::Column::slots, key_of(owner), [&](ByteView key, ByteView /*value*/) {
+            if (!text_of(key).starts_with(text_of(key_of(owner)))) return false;
+            found.insert(to_bytes(key));
+            return true;
+        });
+    if (found != expected)
+        violated(
+            fmt::format("after block {} node {} has {} slots of the slate and its contract, "
+                        "which are not the {} that the calls have set",
+                        height, node, found.size(), expected.size()));
+}
+
 void Conservation::on_block(NodeId node, const ledger::Executed& executed) {
     const env::StateStore* store = stage_.view(node).store;
     if (store == nullptr) return;
@@ -123,6 +150,8 @@ void Conservation::on_block(NodeId node, const ledger::Executed& executed) {
         compare(node, height, account, store->get(env::Column::accounts, key_of(account)));
     if (interpreter_->pages(height) != interpreter_->pages(height.previous()))
         compare_pages(node, height, *store);
+    if (interpreter_->slate(height) != interpreter_->slate(height.previous()))
+        compare_slate(node, height, *store);
     if (height.value % whole_scan_every_blocks == 0) scan(node, *store);
 }
 
@@ -150,6 +179,7 @@ void Conservation::scan(NodeId node, const env::StateStore& store) {
     });
     for (const auto& [key, account] : known) compare(node, head, account, std::nullopt);
     compare_pages(node, head, store);
+    compare_slate(node, head, store);
     const auto burnt = ledger::meta_amount(store, ledger::keys::burnt);
     if (!burnt || *burnt != interpreter_->burnt(head))
         violated(fmt::format("node {} says that {} was burnt up to block {}, it was {}", node,

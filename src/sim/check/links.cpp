@@ -26,12 +26,21 @@ class LinksFate final : public Checker {
     [[nodiscard]] std::string_view name() const override { return "links-fate"; }
 
     void on_block(NodeId node, const ledger::Executed& executed) override {
-        LinkedChain& here = chains_->all[place_];
-        here.take(executed, *stage_.view(node).store, chains_->ids);
-        for (std::string& problem : here.take_problems()) violated(std::move(problem));
+        if (stage_.plan().is_pow()) return;
+        here().take(executed, *stage_.view(node).store, chains_->ids);
+        for (std::string& problem : here().take_problems()) violated(std::move(problem));
+    }
+    // With proof of work, only final blocks count, from the event on that makes them final.
+    void after_event() override {
+        if (!stage_.plan().is_pow()) return;
+        for (const NodeId node : stage_.nodes())
+            here().take_final(*stage_.view(node).store, chains_->ids);
+        for (std::string& problem : here().take_problems()) violated(std::move(problem));
     }
 
   private:
+    [[nodiscard]] LinkedChain& here() { return chains_->all[place_]; }
+
     const Stage& stage_;
     Chains chains_;
     size_t place_;

@@ -16,7 +16,8 @@ class Validity final : public Checker {
         : chain_(models.chain), interpreter_(models.interpreter) {
         const Plan& plan = models.stage.plan();
         for (uint64_t id = 1; id <= plan.nodes + plan.spares; ++id)
-            if (plan.reports(NodeId(id))) reporters_.insert(account(reporter_number(NodeId(id))));
+            for (const NodeId payer : {NodeId(id), plan.first_of_operator(NodeId(id))})
+                if (plan.reports(NodeId(id))) reporters_.insert(account(reporter_number(payer)));
     }
     [[nodiscard]] std::string_view name() const override { return "validity"; }
 

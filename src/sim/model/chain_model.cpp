@@ -4,10 +4,12 @@
 #include <fmt/format.h>
 
 #include "base/check.h"
+#include "base/sometimes.h"
 #include "crypto/hash.h"
 #include "ledger/contracts/parameters.h"
 #include "ledger/reader.h"
 #include "sim/plan/fixture.h"
+#include "sim/plan/slate.h"
 
 namespace holdfast::sim {
 namespace {
@@ -191,6 +193,8 @@ void Interpreter::go_back(Height height) {
         burnt_.pop_back();
         issued_.pop_back();
         pages_.pop_back();
+        slates_.pop_back();
+        if (auto before = links_before_.extract(at_)) links_ = std::move(before.mapped());
     }
     const ChainBlock* parent = chain_->at(at_);
     parent_base_fee_ = parent == nullptr ? parameters_.fees.base_fee_initial : parent->base_fee;
@@ -208,6 +212,7 @@ void Interpreter::execute(Height height, const ChainBlock& block) {
     burnt_.push_back(burnt_.back());
     issued_.push_back(issued_.back());
     pages_.push_back(pages_.back());
+    slates_.push_back(slates_.back());
     if (chain::RuleSet{rules_of(height)}.links_ledgers() &&
         state(ledger::links_address(), height).nonce == 0)
         open(ledger::links_address(), height).nonce = 1;
@@ -298,6 +303,7 @@ void Interpreter::pay_from_stakes(Height height, const std::vector<Paid>& paymen
 }
 
 void Interpreter::pay_for_bundles(Height height, const std::vector<BundleEvent>& words) {
+    if (!words.empty() && !work_reward_.is_zero()) links_before_.try_emplace(height, links_);
     for (const BundleEvent& word : words)
         for (const auto& [from, to, amount] : links_.take(word)) {
             U256& payer = open(from, height).balance;
@@ -382,6 +388,7 @@ void Interpreter::run(Height height, const ChainBlock& block, size_t index) {
     credit(to, moved);
     std::optional<Address> gone;
     if (to == book_address()) gone = run_book(height, ran, transaction);
+    if (to == slate_address()) run_slate(height, ran, transaction);
     // The balance that its address had before is destroyed with it.
     if (gone && !state(*gone, height).balance.is_zero())
         burnt_.back() += std::exchange(open(*gone, height).balance, U256{});
@@ -426,6 +433,17 @@ std::optional<Address> Interpreter::run_book(Height height, const ChainBlock::Ra
                                     "for {}",
                                     ran.success ? "succeeds" : "fails", ran.gas, expected));
     return gone;
+}
+
+void Interpreter::run_slate(Height height, const ChainBlock::Ran& ran,
+                            const chain::Transaction& call) {
+    if (!ran.success) return problem(height, "the slate cannot create its contract again");
+    State& slate = open(slate_address(), height);
+    if (slate.nonce == 0) return;  // the rules of genesis had no contracts
+    if (++slate.nonce > 2) HF_SOMETIMES("sim.contract_created_again");
+    const uint64_t page = uint64_t{1} << page_of(call.data).value_or(0);
+    if ((slates_.back() & page) != 0) HF_SOMETIMES("sim.slot_cleared");
+    slates_.back() ^= page;
 }
 
 // Only accounts that the block touched have changed, so it is enough to update the sum.

@@ -99,6 +99,8 @@ class Interpreter {
     /// How often each page of the clients' contract was written. The first is unused.
     using Pages = std::array<uint64_t, book_pages + 1>;
     [[nodiscard]] const Pages& pages(Height height) const { return pages_.at(height.value); }
+    /// The pages that are set on the slate (slate.h), as a bit set.
+    [[nodiscard]] uint64_t slate(Height height) const { return slates_.at(height.value); }
     /// The members that the block computed, if it ends an epoch.
     [[nodiscard]] const MemberModel::Weights* computed(Height height) const;
     /// A lie that the block's transactions proved.
@@ -120,6 +122,7 @@ class Interpreter {
     /// The contract that it created, which has destroyed itself; null if there was none.
     std::optional<Address> run_book(Height height, const ChainBlock::Ran& ran,
                                     const chain::Transaction& call);
+    void run_slate(Height height, const ChainBlock::Ran& ran, const chain::Transaction& call);
     void pay_from_stakes(Height height, const std::vector<Paid>& payments);
     void pay_for_bundles(Height height, const std::vector<BundleEvent>& words);
     void call_contract(Height height, const chain::RecoveredTransaction& call,
@@ -146,6 +149,9 @@ class Interpreter {
     std::vector<std::vector<Address>> touched_;               ///< by height
     std::vector<U256> burnt_, issued_;                        ///< by height
     std::vector<Pages> pages_;                                ///< by height
+    std::vector<uint64_t> slates_{0};                         ///< by height
+    /// With proof of work: `links_` before each block that changed it.
+    std::map<Height, LinkModel> links_before_;
     U256 sum_;
     Height at_;
     U256 parent_base_fee_;

@@ -39,6 +39,21 @@ Hash32 links_slot_of_both(uint8_t area, const Hash32& first, const Second& secon
 void LinkedChain::take(const ledger::Executed& executed, const env::StateView& store,
                        std::span<const Hash32> ledgers) {
     chain_.take(executed, &store);
+    follow();
+    if (is_behind() && ledger::reader_at_head(store).head() >= at_)
+        read(ledger::reader_at_head(store), ledgers);
+}
+
+void LinkedChain::take_final(const env::StateView& store, std::span<const Hash32> ledgers) {
+    const ledger::Reader reader = ledger::reader_at_head(store);
+    const Height final = reader.final();
+    if (final <= at_) return;
+    while (chain_.top() < final) chain_.append(kept_block(reader, chain_.top().next()).value());
+    follow();
+    if (is_behind()) read(reader, ledgers);
+}
+
+void LinkedChain::follow() {
     while (at_ < chain_.top()) {
         const ChainBlock& block = *chain_.at(++at_);
         time_ = block.timestamp;
@@ -55,8 +70,6 @@ void LinkedChain::take(const ledger::Executed& executed, const env::StateView& s
         }
     }
     for (std::string& problem : model_.take_problems()) problems_.push_back(std::move(problem));
-    if (is_behind() && ledger::reader_at_head(store).head() >= at_)
-        read(ledger::reader_at_head(store), ledgers);
 }
 
 // The store may be a block ahead. It still has the state before.

@@ -26,6 +26,8 @@ class LinkedChain {
     /// `store` is that of the node that executed the block.
     void take(const ledger::Executed& executed, const env::StateView& store,
               std::span<const Hash32> ledgers);
+    /// With proof of work, in place of `take`: the blocks that are final in this store.
+    void take_final(const env::StateView& store, std::span<const Hash32> ledgers);
 
     [[nodiscard]] const Hash32& id() const { return id_; }
     [[nodiscard]] const LinkModel& model() const { return model_; }
@@ -40,6 +42,7 @@ class LinkedChain {
     std::vector<std::string> take_problems();
 
   private:
+    void follow();
     void read(const ledger::Reader& reader, std::span<const Hash32> ledgers);
     void compare_fates();
 

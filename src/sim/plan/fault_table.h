@@ -18,7 +18,11 @@ enum class Unit : uint8_t {
     count,         ///< 12
     times,         ///< 50x
     offset_ms,     ///< +1500ms: the difference from `no_offset`
+    lane,          ///< journal: the place in `lane_names`
 };
+/// In the order of env::Lane.
+inline constexpr std::array<std::string_view, 4> lane_names{"journal", "execute", "verify", "bulk"};
+inline constexpr uint64_t age_ms_max = uint64_t{100} * 366 * 24 * 3'600'000;
 inline constexpr uint64_t no_offset = 1'000'000'000;
 
 struct KindRow {
@@ -86,6 +90,14 @@ inline constexpr std::array<KindRow, fault_kind_count> kind_table{{
     {FaultKind::change_parameters, "change-parameters",
      "the operators vote for other fees, limits and time-outs"},
     {FaultKind::device_hang, "device-hang", "the device that signs for {who} does not answer"},
+    {FaultKind::stall, "stall", "the {amount} jobs of {who} wait", Unit::lane, "lane", 0,
+     lane_names.size() - 1},
+    {FaultKind::die_within, "die-within", "{who} {dies}, {amount} effects into what it does",
+     Unit::count, "effects", 0, 1'000'000},
+    {FaultKind::power_within, "power-within", "{who} {dies}, {amount} effects into what it does",
+     Unit::count, "effects", 0, 1'000'000},
+    {FaultKind::leap, "leap", "all clocks leap ahead by {amount}", Unit::milliseconds, "by", 0,
+     age_ms_max / 100},
 }};
 
 constexpr const KindRow& row_of(FaultKind kind) {
@@ -94,8 +106,9 @@ constexpr const KindRow& row_of(FaultKind kind) {
 
 /// Whether a fault that ends a process cuts the power too. `kill_within` does if its amount is odd.
 constexpr bool loses_power(const Fault& fault) {
-    return fault.kind == FaultKind::kill_within ? fault.amount % 2 == 1
-                                                : fault.kind != FaultKind::kill;
+    return fault.kind == FaultKind::kill_within
+               ? fault.amount % 2 == 1
+               : fault.kind != FaultKind::kill && fault.kind != FaultKind::die_within;
 }
 
 /// The exact time in the greatest unit that needs no fraction: "4s", "2500ms", "17us".

@@ -8,6 +8,7 @@
 #include "ledger/contracts/validators.h"
 #include "sim/plan/book.h"
 #include "sim/plan/draw.h"
+#include "sim/plan/slate.h"
 
 namespace holdfast::sim {
 namespace {
@@ -86,6 +87,7 @@ chain::Member member(NodeId node) {
 
 chain::Member member(const Plan& plan, NodeId node) {
     chain::Member made = member(node);
+    made.operator_account = member(plan.first_of_operator(node)).operator_account;
     if (plan.weight_max > 1 && plan.policy != "dpos")
         made.weight = draw(plan.seed, "weight", node.value).between(1, plan.weight_max);
     // Some that join a private ledger are auditors.
@@ -178,6 +180,12 @@ chain::Genesis make_genesis(const Plan& plan) {
         genesis.parameters.archive_range_bytes = plan.archive_range_bytes;
         genesis.parameters.archive_patience_s = 10;
     }
+    if (plan.portions != 0) {
+        genesis.parameters.approval_blocks_max = 10 * plan.portions;
+        genesis.parameters.certificate_lag_max = 16 * plan.portions;
+    }
+    if (plan.slate_percent != 0 && genesis.rules.runs_contracts())
+        genesis.alloc[slate_address()] = {.nonce = 1, .code = slate_code()};
     genesis.engine = chain::engine_kind_from(plan.engine).value_or(chain::EngineKind::raft);
     if (genesis.engine == chain::EngineKind::bft) genesis.bft = bft_parameters(plan);
     if (genesis.is_pow()) genesis.pow = pow_parameters(plan);
@@ -197,7 +205,9 @@ chain::Genesis make_genesis(const Plan& plan) {
     }
     for (uint64_t id = 1; id <= plan.nodes + plan.spares; ++id) {
         if (plan.has_stakes()) genesis.alloc[account(first_operator + id)].balance = rich;
-        if (plan.reports(NodeId(id))) genesis.alloc[account(first_reporter + id)].balance = rich;
+        if (plan.reports(NodeId(id)))
+            genesis.alloc[account(reporter_number(plan.first_of_operator(NodeId(id))))].balance =
+                rich;
     }
     if (plan.engine != "bft") return genesis;
     const bool somebody_slanders = std::ranges::find(plan.operations, OperationKind::slander,
@@ -228,6 +238,21 @@ ledger::TransactionPtr transfer(uint64_t from, uint64_t nonce, uint64_t variant,
         place = sign(std::move(transaction), from, ledger);
     }
     return place;
+}
+
+ledger::TransactionPtr transfer(const Plan& plan, uint64_t from, uint64_t nonce, uint64_t variant,
+                                uint64_t bid) {
+    if ((nonce * 37 + from * 53) % 100 >= plan.slate_percent)
+        return transfer(from, nonce, variant, bid, plan.calls_percent, plan.ledger);
+    static std::map<std::array<uint64_t, 5>, ledger::TransactionPtr> made;
+    auto& place = made[{from, nonce, variant, bid, plan.ledger}];
+    if (place) return place;
+    chain::Transaction transaction = blank(nonce, book_gas);
+    transaction.max_fee_per_gas = U256(fee_cap * (1 + bid));
+    transaction.max_priority_fee_per_gas = U256(1 + bid);
+    transaction.to = slate_address();
+    transaction.data = book_call(1 + (from + nonce / 3 + variant) % book_pages);
+    return place = sign(std::move(transaction), from, plan.ledger);
 }
 
 ledger::TransactionPtr make_book(uint64_t ledger) {

@@ -31,7 +31,10 @@ chain::Genesis make_genesis(const Plan& plan);
 /// `ledger`: as in its plan, here and below.
 ledger::TransactionPtr transfer(uint64_t account, uint64_t nonce, uint64_t variant,
                                 uint64_t bid = 0, uint64_t calls_percent = 0, uint64_t ledger = 0);
-/// Creates that contract.
+/// The same by the settings of a plan, which may also have calls of the contract of slate.h.
+ledger::TransactionPtr transfer(const Plan& plan, uint64_t account, uint64_t nonce,
+                                uint64_t variant, uint64_t bid);
+/// Creates the contract of book.h.
 ledger::TransactionPtr make_book(uint64_t ledger = 0);
 inline constexpr uint64_t bids_max = 8;
 /// A transfer that no account could ever pay. Each shape exceeds the balance in another way.

@@ -10,6 +10,7 @@
 #include "base/number.h"
 #include "base/result.h"
 #include "base/time.h"
+#include "sim/plan/fault.h"
 
 namespace holdfast::sim {
 
@@ -18,69 +19,6 @@ inline constexpr Errc plan_malformed{"sim.plan_malformed"};  ///< the detail nam
 inline constexpr Errc unknown_profile{"sim.unknown_profile"};
 inline constexpr Errc bad_options{"sim.bad_options"};
 }  // namespace errc
-
-/// Code relies on this order: links, nodes' links, processes, disks, clocks, operators.
-enum class FaultKind : uint8_t {
-    // The network. Each holds for its duration, on one link, on all of a node's, or everywhere.
-    loss,        ///< `amount` per mille of messages; streams: the connection breaks
-    repeat,      ///< `amount` per mille are delivered again, late
-    delay,       ///< mean one-way delay becomes `amount` microseconds
-    clog,        ///< messages wait until it ends
-    cut,         ///< node -> peer, one way
-    isolate,     ///< all links of `node`, both ways
-    deaf,        ///< `node` sends but does not receive
-    mute,        ///< `node` receives but does not send
-    split,       ///< separates the nodes of the bit set `amount` from the others
-    bridge,      ///< the same, but `node` reaches both sides
-    bandwidth,   ///< `amount` bytes a millisecond on each link of `node`
-    disconnect,  ///< every connection of `node` breaks now
-    replay,      ///< the last `amount` messages to `node` on each link are repeated several times
-    // Processes.
-    kill,         ///< written data stays; the node restarts after the duration
-    power,        ///< data that was not synced may be lost or torn
-    power_all,    ///< of all nodes at once
-    kill_within,  ///< ends after `amount` more effects; if down, after its next start
-    pause,        ///< nothing is handled; messages wait
-    slow,         ///< its work takes `amount` times as long
-    // Disks. The fault atlas rejects damage beyond what the cluster must survive.
-    disk_slow,     ///< each sync takes up to `amount` ms
-    disk_error,    ///< the next sync fails: the process ends
-    disk_full,     ///< appends fail
-    bit_rot,       ///< a bit of the journal flips
-    misdirected,   ///< a write lands elsewhere in the same file
-    lose_journal,  ///< the journal's folder is gone when the node restarts
-    wipe,          ///< journal, ledger and pieces are gone
-    rot_piece,     ///< a bit of a piece of the archive flips
-    lose_pieces,   ///< all of them are gone
-    // Clocks.
-    drift,       ///< runs `amount` per mille of real time
-    clock_step,  ///< wall time jumps by `amount` - 1'000'000'000 ms, permanently if `lasts` is 0
-    // What operators do.
-    transfer_leadership,  ///< to `node`
-    add_member,           ///< `node`, a spare
-    remove_member,
-    hash_rate,          ///< it mines `amount` per mille as fast as usually
-    adopt_rules,        ///< all vote for newer rules; with proof of work, blocks do
-    change_keys,        ///< `node` gets new keys
-    restore,            ///< its store comes from a backup `amount` ms old; its journal stays
-    room,               ///< its operator reports `amount` GB of room for old blocks
-    change_parameters,  ///< all vote for other fees, limits and time-outs
-    device_hang,        ///< of the device with its voting key
-};
-inline constexpr size_t fault_kind_count = 40;
-/// In place of a fault's node or peer: the leader at that time.
-inline constexpr NodeId current_leader{UINT64_MAX};
-
-struct Fault {
-    Duration at{};
-    FaultKind kind{};
-    Duration lasts{};  ///< if it ends a process: the time until the node restarts
-    NodeId node;       ///< 0: all
-    NodeId peer;       ///< of `cut` and single links; 0: all
-    uint64_t amount = 0;
-    std::string mark = {};  ///< from `at` on, it waits until a node passes this HF_SOMETIMES
-    bool operator==(const Fault&) const = default;
-};
 
 enum class OperationKind : uint8_t {
     transfer,
@@ -136,6 +74,14 @@ struct Plan {
     uint64_t outbid_percent = 0;    ///< of clients without an answer in time: they bid more
     uint64_t calls_percent = 0;     ///< of transfers: they call a contract (book.h)
     uint64_t private_ledgers = 0, ledger = 0;  ///< see private_plans.h
+    // What long, old and untidy ledgers have. 0: nothing of it.
+    uint64_t portions = 0;  ///< the factor of base/portion.h; windows and expiries shrink with it
+    uint64_t pool_transactions = 0;  ///< that a pool holds
+    uint64_t age_ms = 0;             ///< of the ledger and of all machines, when the run starts
+    uint64_t operators = 0;      ///< so few run all members, each with one account for its reports
+    uint64_t slate_percent = 0;  ///< of transfers: they call the contract of slate.h
+    uint64_t patient_percent = 0;  ///< of transfers, with pow: not sent again while a node has them
+    uint64_t more_lies = 0;        ///< a dishonest node adds so many versions of a message
     // Only for bft, except `reporters`.
     uint64_t epoch_blocks = 256;
     uint64_t delta_us = 150'000;      ///< the message delay that its timers assume
@@ -164,6 +110,10 @@ struct Plan {
     [[nodiscard]] bool lies(NodeId node) const { return node.value <= nodes && is_in(liars, node); }
     [[nodiscard]] bool reports(NodeId node) const { return is_in(reporters, node); }
     [[nodiscard]] bool is_old(NodeId node) const { return is_in(old, node); }
+    /// The first member that has the same operator.
+    [[nodiscard]] NodeId first_of_operator(NodeId node) const {
+        return operators == 0 ? node : NodeId(1 + (node.value - 1) % operators);
+    }
     static bool is_in(uint64_t set, NodeId node) {
         return node.value >= 1 && (set >> (node.value - 1) & 1) != 0;
     }

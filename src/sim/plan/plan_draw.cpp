@@ -276,7 +276,8 @@ void draw_faults_at_marks(Plan& plan, const Mask& mask) {
     constexpr uint64_t effects_max = 12, slow_ms = 200, away_ms = 1000;
     for (const std::string& mark : SometimesMark::all()) {
         const std::string_view room = std::string_view(mark).substr(0, mark.find('.'));
-        const bool is_of_others = chain::engine_kind_from(room).has_value() || room == "group";
+        const bool is_of_others = chain::engine_kind_from(room).has_value() || room == "group" ||
+                                  room == "sim" || room == "links";
         const bool is_ours = room == plan.engine || (room == "group" && plan.is_hosted());
         if (is_of_others && !is_ours) continue;
         Random random = draw(plan.seed, "ambush", name_hash(mark));
@@ -373,16 +374,6 @@ void draw_parameters(Plan& plan, const Mask& mask) {
         plan.faults.push_back({.at = Duration(static_cast<int64_t>(random.below(lasts))),
                                .kind = FaultKind::change_parameters});
     std::ranges::stable_sort(plan.faults, {}, &Fault::at);
-}
-
-/// Nodes delete old blocks early, or not at all.
-void draw_archive(Plan& plan) {
-    Random random = draw(plan.seed, "archive");
-    if (plan.is_pow() || !random.chance(2, 3)) return;
-    plan.archive_range_bytes = random.between(8'000, 40'000);
-    if (random.chance(3, 4)) plan.blocks_kept = 0;  // a node that deletes blocks seals none
-    if (random.chance(3, 4))
-        plan.block_bytes_kept = plan.archive_range_bytes * random.between(1, 4);
 }
 
 /// One member changes its keys, or all at once; some change them twice.
@@ -489,6 +480,12 @@ Result<Plan> draw_plan(const PlanOptions& options) {
         draw_stake_operations(plan);
         draw_devices(plan);
     }
+    if (plan.is_hosted() || std::ranges::none_of(mask, std::identity())) return plan;
+    const auto has = [&](Class one) { return profile->drawn || mask[one]; };
+    const Allowed allowed{has(network), mask[crash], has(disk),
+                          mask[damage], has(clock),  mask[membership]};
+    draw_habits(plan, allowed);
+    draw_ambushes(plan, allowed);
     return plan;
 }
 

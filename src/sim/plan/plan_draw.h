@@ -26,6 +26,8 @@ void draw_stake_operations(Plan& plan);
 /// Members whose voting keys are in devices, which hang for some seconds now and then.
 void draw_devices(Plan& plan);
 
+/// Nodes delete old blocks early, or not at all.
+void draw_archive(Plan& plan);
 /// The room for old blocks that operators report for their members: any amount, also none.
 void draw_rooms(Plan& plan);
 
@@ -33,5 +35,19 @@ void draw_rooms(Plan& plan);
 void draw_pow(Plan& plan);
 /// Removes or shortens faults that proof of work does not withstand.
 void fit_to_pow(Plan& plan);
+/// Finality within seconds, for links, and only the faults that so small a depth withstands.
+void hasten_pow(Plan& plan);
+
+/// The classes of faults that ambushes and habits may use.
+struct Allowed {
+    bool network = false, crash = false, disk = false, damage = false, clock = false,
+         membership = false;
+};
+/// Chains of faults, each aimed at a moment that the one before has brought about.
+void draw_ambushes(Plan& plan, const Allowed& allowed);
+/// Small portions, old clocks, shared operators, more lies, and things that happen a second time.
+void draw_habits(Plan& plan, const Allowed& allowed);
+/// For a ledger that others depend on: its clocks show their time, and its pools take their calls.
+void fit_to_company(Plan& plan);
 
 }  // namespace holdfast::sim

@@ -92,6 +92,22 @@ void draw_pow(Plan& plan) {
     if (plan.blocks_kept != 0) plan.blocks_kept += plan.final_depth;
 }
 
+void hasten_pow(Plan& plan) {
+    plan.interval_us = 400'000;
+    plan.final_depth = 20;
+    plan.half_life_us = 100 * plan.interval_us;
+    plan.selfish_percent = 0;
+    plan.blocks_kept = 0;  // other ledgers need all headers
+    plan.execute_us = std::min<uint64_t>(plan.execute_us, 5'000);
+    std::erase_if(plan.faults, [](const Fault& it) {
+        return it.kind == FaultKind::hash_rate || it.kind == FaultKind::slow ||
+               it.kind == FaultKind::clock_step || it.kind == FaultKind::disk_slow ||
+               it.kind == FaultKind::stall;
+    });
+    limit_network_faults(plan);
+    limit_clock_faults(plan);
+}
+
 void fit_to_pow(Plan& plan) {
     limit_network_faults(plan);
     limit_clock_faults(plan);

@@ -1,5 +1,5 @@
-// Room for old blocks: operators take it away from every member, or from all but one, and give it
-// back later. If one member keeps its room, it is cut off for longer than the ledger waits.
+// Old blocks, and room for them: operators take it away from every member, or from all but one, and
+// give it back later. If one member keeps its room, it is cut off for longer than the ledger waits.
 #include <algorithm>
 
 #include "sim/plan/draw.h"
@@ -21,6 +21,15 @@ Fault room_of(uint64_t id, uint64_t at_us, uint64_t gigabytes) {
 }
 
 }  // namespace
+
+void draw_archive(Plan& plan) {
+    Random random = draw(plan.seed, "archive");
+    if (plan.is_pow() || !random.chance(2, 3)) return;
+    plan.archive_range_bytes = random.between(8'000, 40'000);
+    if (random.chance(3, 4)) plan.blocks_kept = 0;  // a node that deletes blocks seals none
+    if (random.chance(3, 4))
+        plan.block_bytes_kept = plan.archive_range_bytes * random.between(1, 4);
+}
 
 void draw_rooms(Plan& plan) {
     Random random = draw(plan.seed, "rooms");

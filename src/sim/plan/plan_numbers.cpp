@@ -1,6 +1,7 @@
 // Numbers of scenario files: anything that is not exactly a number is refused, never rounded.
 #include "sim/plan/plan_numbers.h"
 
+#include <algorithm>
 #include <charconv>
 
 namespace holdfast::sim {
@@ -83,6 +84,8 @@ std::optional<uint64_t> amount_of(Unit unit, std::string_view word) {
             if (!ms || *ms > no_offset) return std::nullopt;
             return minus ? no_offset - *ms : no_offset + *ms;
         }
+        case Unit::lane:
+            return static_cast<uint64_t>(std::ranges::find(lane_names, word) - lane_names.begin());
         case Unit::none:
         case Unit::count:
             break;

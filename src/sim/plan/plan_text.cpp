@@ -17,8 +17,8 @@ constexpr size_t events_max = 2'000'000;
 // ------------------------------------------------------------------------------------- settings
 
 enum class Form : uint8_t { number, time, nodes };
-/// The plans that have a setting, and write it.
-enum class Of : uint8_t { all, bft, stakes, pow, host };
+/// The plans that have a setting, and write it. `some`: those in which it is not 0.
+enum class Of : uint8_t { all, bft, stakes, pow, host, some };
 /// A setting that is one number.
 struct Setting {
     std::string_view name;
@@ -70,6 +70,13 @@ constexpr std::array settings{
     Setting{"selfish-percent", &Plan::selfish_percent, Form::number, 0, 90, Of::pow},
     Setting{"private-ledgers", &Plan::private_ledgers, Form::number, 0, private_ledgers_max,
             Of::host},
+    Setting{"portions", &Plan::portions, Form::number, 0, 1'000, Of::some},
+    Setting{"pool-transactions", &Plan::pool_transactions, Form::number, 0, 65'536, Of::some},
+    Setting{"age-ms", &Plan::age_ms, Form::number, 0, age_ms_max, Of::some},
+    Setting{"operators", &Plan::operators, Form::number, 0, 16, Of::some},
+    Setting{"slate-percent", &Plan::slate_percent, Form::number, 0, 100, Of::some},
+    Setting{"patient-percent", &Plan::patient_percent, Form::number, 0, 100, Of::some},
+    Setting{"more-lies", &Plan::more_lies, Form::number, 0, 16, Of::some},
 };
 
 bool has(const Plan& plan, const Setting& setting) {
@@ -84,16 +91,22 @@ bool has(const Plan& plan, const Setting& setting) {
             return plan.is_pow();
         case Of::host:
             return plan.private_ledgers != 0;
+        case Of::some:
+            return plan.*setting.field != 0;
     }
     return false;
 }
 
 bool needs_no_target(FaultKind kind) {
-    return kind == FaultKind::split || kind == FaultKind::power_all;
+    return kind == FaultKind::split || kind == FaultKind::power_all || kind == FaultKind::leap;
 }
 
+constexpr std::array<std::pair<std::string_view, NodeId>, 3> roles{
+    {{"leader", current_leader}, {"same", same_node}, {"other", other_node}}};
+
 std::string target(NodeId node) {
-    if (node == current_leader) return "leader";
+    for (const auto& [name, role] : roles)
+        if (node == role) return std::string(name);
     return node == NodeId{} ? "all" : fmt::format("{}", node);
 }
 
@@ -110,6 +123,9 @@ std::string fault_line(const Fault& fault) {
     if (fault.lasts != Duration{})
         text += " for " + exact_time(static_cast<uint64_t>(fault.lasts.count()));
     if (!fault.mark.empty()) text += " upon " + fault.mark;
+    if (fault.wait != Duration{})
+        text += " after " + exact_time(static_cast<uint64_t>(fault.wait.count()));
+    if (fault.ambush != 0) text += fmt::format(" ambush {}", fault.ambush);
     return text + '\n';
 }
 
@@ -328,7 +344,8 @@ class Parser {
     }
 
     bool fault(Fault made, const KindRow& row) {
-        const bool has_target = peek().starts_with("all") || peek().starts_with("leader") ||
+        const auto is_next = [this](const auto& role) { return peek().starts_with(role.first); };
+        const bool has_target = peek().starts_with("all") || std::ranges::any_of(roles, is_next) ||
                                 (!peek().empty() && peek()[0] >= '0' && peek()[0] <= '9');
         if (!has_target && !needs_no_target(row.kind))
             return refuse(peek(), "a node, leader, or all");
@@ -336,8 +353,10 @@ class Parser {
             const std::string_view whole = word();
             const size_t arrow = whole.find("->");
             const auto read = [&](std::string_view text, NodeId& node) {
-                if (text != "leader") return one_node(text, whole, node);
-                node = current_leader;
+                const auto role =
+                    std::ranges::find_if(roles, [&](const auto& it) { return it.first == text; });
+                if (role == roles.end()) return one_node(text, whole, node);
+                node = role->second;
                 return true;
             };
             if (!read(whole.substr(0, arrow), made.node)) return false;
@@ -356,19 +375,25 @@ class Parser {
                 return refuse(value, fmt::format("not an amount of {}", row.name));
             made.amount = *amount;
         }
-        if (peek() == "for") {
-            word();
-            const std::string_view value = word();
-            const auto us = time_of(value);
-            if (!us || *us > lasts_max_us) return refuse(value, "how long, as 400ms");
-            made.lasts = Duration(static_cast<int64_t>(*us));
-        }
+        if (!time_after("for", made.lasts)) return false;
         if (peek() == "upon") {
             word();
             made.mark = word();
             if (made.mark.empty()) return refuse("upon", "a mark, as raft.joint_entered");
         }
+        if (!time_after("after", made.wait) || !number_after("ambush", 1, 1'000'000, made.ambush))
+            return false;
         plan_.faults.push_back(std::move(made));
+        return true;
+    }
+
+    bool time_after(std::string_view keyword, Duration& time) {
+        if (peek() != keyword) return true;
+        word();
+        const std::string_view value = word();
+        const auto us = time_of(value);
+        if (!us || *us > lasts_max_us) return refuse(value, "how long, as 400ms");
+        time = Duration(static_cast<int64_t>(*us));
         return true;
     }
 
@@ -384,6 +409,7 @@ class Parser {
         if (plan_.liars >> plan_.nodes != 0) refuse("liars", "holds a node that is no founder");
         if (plan_.reporters >> machines() != 0)
             refuse("reporters", "holds a node that is not there");
+        if (plan_.operators > plan_.nodes) refuse("operators", "are more than the founders");
         if (plan_.evidence_epochs >= plan_.unbonding_epochs)
             refuse("unbonding-epochs", "must be above evidence-epochs");
         const bool late = (!plan_.faults.empty() && plan_.faults.back().at > plan_.lasts) ||

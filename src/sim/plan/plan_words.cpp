@@ -16,6 +16,8 @@ static_assert(in_order());
 
 std::string whom(NodeId node) {
     if (node == current_leader) return "whoever leads";
+    if (node == same_node) return "the same node";
+    if (node == other_node) return "another node";
     return node == NodeId{} ? "every node" : fmt::format("node {}", node);
 }
 std::string whom(const Fault& fault) {
@@ -79,6 +81,8 @@ std::string describe(const Fault& fault) {
     text = "at " + rough_time(fault.at) + " " + text;
     if (fault.lasts != Duration{}) text += " for " + rough_time(fault.lasts);
     if (!fault.mark.empty()) text += ", upon " + fault.mark;
+    if (fault.wait != Duration{}) text += ", after " + rough_time(fault.wait);
+    if (fault.ambush != 0) text += fmt::format(", in ambush {}", fault.ambush);
     return text;
 }
 
@@ -132,6 +136,8 @@ std::string amount_text(Unit unit, uint64_t amount) {
         case Unit::offset_ms:
             return amount >= no_offset ? fmt::format("+{}ms", amount - no_offset)
                                        : fmt::format("-{}ms", no_offset - amount);
+        case Unit::lane:
+            return std::string(lane_names.at(amount));
         case Unit::none:
         case Unit::count:
             break;

@@ -6,6 +6,7 @@
 
 #include "chain/rule_set.h"
 #include "sim/plan/draw.h"
+#include "sim/plan/plan_draw.h"
 
 namespace holdfast::sim {
 namespace {
@@ -13,7 +14,7 @@ namespace {
 constexpr uint64_t members_max = 4;
 
 uint64_t number_of(NodeId node) {
-    return node == current_leader ? 0 : node.value / private_ids;
+    return is_role(node) ? 0 : node.value / private_ids;
 }
 
 /// Faults that mean something to a node without a journal and without connections.
@@ -82,6 +83,7 @@ Plan drawn_private(const Plan& host, uint64_t number, uint64_t load_per_second) 
 void fit_to_private_ledgers(Plan& plan) {
     plan.rules = chain::newest_rules.number;
     plan.old = 0;
+    fit_to_company(plan);
     plan.blocks_kept = plan.block_bytes_kept = 0;
     std::erase_if(plan.faults, [](const Fault& it) { return it.kind == FaultKind::adopt_rules; });
     const NodeId careless(draw(plan.seed, "careless").between(1, plan.nodes));

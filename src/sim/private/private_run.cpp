@@ -27,32 +27,55 @@ class Inboxes final : public Outside {
     }
 };
 
+/// A shared ledger whose stage is set, and its private ledgers.
+struct Hosting {
+    Hosting(const Plan& plan, RunOptions options)
+        : shared(shared_part(plan), with(options, inboxes)), history(started(shared)) {
+        options.recorder = nullptr;  // the shared ledger is drawn
+        for (uint64_t number = 1; number <= plan.private_ledgers; ++number)
+            ledgers.emplace_back(PrivateLedger::Setup{.number = number,
+                                                      .plan = private_part(plan, number),
+                                                      .shared = shared,
+                                                      .history = history,
+                                                      .secrets = secrets,
+                                                      .options = options});
+    }
+    static RunOptions with(RunOptions options, Outside& outside) {
+        options.outside = &outside;
+        return options;
+    }
+    static Run& started(Run& run) {
+        run.step();
+        return run;
+    }
+
+    Inboxes inboxes;
+    Run shared;
+    InboxHistory history;
+    std::shared_ptr<Secrets> secrets = std::make_shared<Secrets>();
+    std::deque<PrivateLedger> ledgers;
+};
+
 }  // namespace
+
+// A link shows headers and payments to the other ledgers, so secrecy is not demanded of the first.
+Outcome run_linked_with_private_ledgers(std::span<const Plan> plans, const RunOptions& options) {
+    if (plans.front().private_ledgers == 0) return run_linked(plans, options);
+    Hosting hosting(plans.front(), options);
+    std::vector<Run*> all{&hosting.shared};
+    std::deque<Run> others;
+    for (const Plan& plan : plans.subspan(1)) all.push_back(&others.emplace_back(plan, options));
+    for (PrivateLedger& ledger : hosting.ledgers) all.push_back(&ledger.run());
+    return link_and_run(std::move(all));
+}
 
 Outcome run_with_private_ledgers(const Plan& plan, const RunOptions& options) {
     if (plan.private_ledgers == 0) return run_plan(plan, options);
-    Inboxes inboxes;
-    RunOptions shared_options = options;
-    shared_options.outside = &inboxes;
-    Run shared(shared_part(plan), shared_options);
-    shared.step();  // the stage is set
-    InboxHistory history(shared);
-    const auto secrets = std::make_shared<Secrets>();
+    Hosting hosting(plan, options);
+    auto& [inboxes, shared, history, secrets, ledgers] = hosting;
     shared.add(make_outside_secrecy(secrets, shared));
-
-    std::deque<PrivateLedger> ledgers;
     std::vector<Run*> under_way;
-    for (uint64_t number = 1; number <= plan.private_ledgers; ++number) {
-        RunOptions own = options;
-        own.recorder = nullptr;  // the shared ledger is drawn
-        ledgers.emplace_back(PrivateLedger::Setup{.number = number,
-                                                  .plan = private_part(plan, number),
-                                                  .shared = shared,
-                                                  .history = history,
-                                                  .secrets = secrets,
-                                                  .options = own});
-        under_way.push_back(&ledgers.back().run());
-    }
+    for (PrivateLedger& ledger : ledgers) under_way.push_back(&ledger.run());
     bool is_over = false;  // all private ledgers are done
     shared.outlast([&is_over] { return is_over; });
     Strangers strangers(shared, history);

@@ -10,4 +10,8 @@ namespace holdfast::sim {
 /// rule. A plan without private ledgers runs alone, as in `run_plan`.
 Outcome run_with_private_ledgers(const Plan& plan, const RunOptions& options = {});
 
+/// As `run_linked`, and the private ledgers of the first plan are linked with all others.
+Outcome run_linked_with_private_ledgers(std::span<const Plan> plans,
+                                        const RunOptions& options = {});
+
 }  // namespace holdfast::sim

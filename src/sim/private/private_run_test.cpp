@@ -2,8 +2,11 @@
 // brings all blocks back.
 #include "sim/private/private_run.h"
 
+#include <algorithm>
+
 #include <gtest/gtest.h>
 
+#include "sim/plan/linked_plans.h"
 #include "sim/plan/private_plans.h"
 
 namespace holdfast::sim {
@@ -36,6 +39,13 @@ TEST(PrivateRun, EveryRuleHolds) {
             EXPECT_FALSE(outcome.unrecoverable) << engine << " " << profile;
             EXPECT_GT(outcome.transfers_acknowledged, 0U);
         }
+}
+
+TEST(PrivateRun, ALinkedOnePaysAndIsPaid) {
+    const auto plans = draw_linked_plans({.seed = 6, .lasts = 12s, .load_per_second = 1}, 3);
+    const Outcome outcome = run_linked_with_private_ledgers(plans.value());
+    EXPECT_EQ(story_of(outcome), "");
+    EXPECT_EQ(std::ranges::count(outcome.marks, "links.paid_with_a_private_ledger"), 1);
 }
 
 TEST(PrivateRun, TheSameSeedIsTheSameRun) {

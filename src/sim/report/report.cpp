@@ -198,7 +198,8 @@ std::string list(const Items& items, const Write& write) {
 
 std::string_view style_of(FaultKind kind) {
     if (kind < FaultKind::kill) return "network";
-    if (kind < FaultKind::disk_slow || kind == FaultKind::device_hang) return "process";
+    if (kind == FaultKind::leap) return "clock";
+    if (kind < FaultKind::disk_slow || kind >= FaultKind::device_hang) return "process";
     if (kind < FaultKind::drift) return "disk";
     return kind < FaultKind::transfer_leadership ? "clock" : "membership";
 }
@@ -208,7 +209,7 @@ bool is_lasting(FaultKind kind) {
     return kind <= FaultKind::bandwidth || kind == FaultKind::pause || kind == FaultKind::slow ||
            kind == FaultKind::disk_slow || kind == FaultKind::disk_full ||
            kind == FaultKind::drift || kind == FaultKind::hash_rate ||
-           kind == FaultKind::device_hang;
+           kind == FaultKind::device_hang || kind == FaultKind::stall;
 }
 
 std::string fault_data(const Recorder::Done& done, Duration healed) {

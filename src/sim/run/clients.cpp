@@ -39,8 +39,7 @@ NodeId Clients::someone(Random& random) const {
 
 ledger::TransactionPtr Clients::made(uint64_t account, uint64_t nonce, uint64_t variant,
                                      uint64_t bid) const {
-    const Plan& plan = around_.plan;
-    return transfer(account, nonce, variant, bid, plan.calls_percent, plan.ledger);
+    return transfer(around_.plan, account, nonce, variant, bid);
 }
 
 // The next honest node, if this one is dishonest: clients ask no others.
@@ -88,15 +87,15 @@ void Clients::propose(const Bytes& call) {
     for (uint64_t id = 1; id <= around_.plan.nodes / 2 + 1; ++id) {
         const NodeId who(id);
         Random dice = random("proposal");
-        send_call(operator_number(who),
-                  {.to = ledger::validators_address(), .value = {}, .data = call}, someone(dice));
+        send_call(operator_of(who), {.to = ledger::validators_address(), .value = {}, .data = call},
+                  someone(dice));
     }
 }
 
 void Clients::call_alone(NodeId member, const Bytes& call) {
     Random dice = random("approval");
-    send_call(operator_number(member),
-              {.to = ledger::validators_address(), .value = {}, .data = call}, someone(dice));
+    send_call(operator_of(member), {.to = ledger::validators_address(), .value = {}, .data = call},
+              someone(dice));
 }
 
 void Clients::call(uint64_t caller, const ContractCall& call) {
@@ -122,7 +121,7 @@ void Clients::send_call(uint64_t caller, const ContractCall& call, NodeId first)
 }
 
 void Clients::begin_stakes(const Operation& operation) {
-    const uint64_t caller = operation.account == 0 ? operator_number(operation.candidate)
+    const uint64_t caller = operation.account == 0 ? operator_of(operation.candidate)
                                                    : holder_number(operation.account);
     send_call(caller, stake_call(operation), honest(operation.node));
 }
@@ -198,9 +197,14 @@ Bytes Clients::slander_of(NodeId candidate) {
 
 void Clients::send(uint64_t account, uint64_t nonce, uint64_t variant, std::set<Hash32> rivals,
                    NodeId first) {
+    const Plan& plan = around_.plan;
+    const bool is_patient =
+        plan.is_pow() && rivals.empty() &&
+        draw(plan.seed, "patient", account, nonce).below(100) < plan.patient_percent;
     send({.call = {.account = account},
           .transaction = made(account, nonce, variant),
           .variant = variant,
+          .is_patient = is_patient,
           .rivals = std::move(rivals)},
          first);
 }
@@ -262,8 +266,15 @@ void Clients::ask(const Hash32& hash, NodeId node) {
         if (at == waiting_.end()) return;
         if (at->second.asks_one_node && is_seated_(at->second.call.node))
             return ask(hash, at->second.call.node);
-        at->second.asks_one_node = false;
-        bid_more(hash);
+        Waiting& waiting = at->second;
+        waiting.asks_one_node = false;
+        if (waiting.is_patient) {
+            const Machine& asked = *machines_.at(waiting.asked);
+            if (asked.up() && asked.lives() == waiting.admitted_in) return ask(hash, waiting.asked);
+            waiting.admitted_in = 0;
+        } else {
+            bid_more(hash);
+        }
         Random other = random("again");
         ask(hash, someone(other));
     });
@@ -280,8 +291,10 @@ void Clients::ask_at(NodeId node, Waiting& waiting) {
         if (is_pow && place->height > reader.final()) return;
         return acknowledge(hash, node, place->height);
     }
-    // A node loses what it admitted only when its process ends.
-    if (waiting.asks_one_node && waiting.admitted_in == machine.lives()) {
+    // A node loses what it admitted only when its process ends, or when its pool is full.
+    const bool relies =
+        (waiting.asks_one_node || waiting.is_patient) && around_.plan.pool_transactions == 0;
+    if (relies && waiting.admitted_in == machine.lives()) {
         const uint64_t nonce = reader.account_at_head(transaction->sender).nonce;
         if (nonce > transaction->transaction.nonce) waiting_.erase(hash);  // and was pruned
         return;
@@ -331,7 +344,7 @@ std::string Clients::oldest() const {
     const Waiting* first = nullptr;
     for (const auto& [hash, waiting] : waiting_)
         if (first == nullptr || waiting.call.id < first->call.id) first = &waiting;
-    if (first == nullptr) return "nobody waits";
+    if (first == nullptr) return "no client waits";
     const chain::Transaction& transaction = first->transaction->transaction;
     return fmt::format("the oldest of {} transfers is {} number {} of account {}", waiting_.size(),
                        first->is_ours ? "transfer" : "an operator's call,", transaction.nonce,

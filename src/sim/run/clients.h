@@ -64,6 +64,7 @@ class Clients {
         uint64_t variant = 0, bid = 0;
         bool outbid = false;
         bool asks_one_node = false;
+        bool is_patient = false;   ///< it asks another node only if this one may have lost it
         uint64_t admitted_in = 0;  ///< in this life of the only node that it asks
         std::set<Hash32> rivals;   ///< others with this nonce: only one is executed
     };
@@ -75,6 +76,11 @@ class Clients {
     /// `caller` is the number of an account that belongs to no client.
     void send_call(uint64_t caller, const ContractCall& call, NodeId first);
     [[nodiscard]] std::vector<crypto::RecoverableSignature> all_approve(const Hash32& digest) const;
+    /// The number of the account that operates this member.
+    [[nodiscard]] uint64_t operator_of(NodeId member) const {
+        return operator_number(around_.plan.first_of_operator(member));
+    }
+    void judge_lone_vote(const ledger::Executed& executed) const;
     void count_decisions(const ledger::Executed& executed);
     [[nodiscard]] ContractCall stake_call(const Operation& operation);
     [[nodiscard]] Bytes slander_of(NodeId candidate);
@@ -103,6 +109,7 @@ class Clients {
     std::unordered_map<Hash32, Waiting> waiting_;
     uint64_t decisions_ = 0;  ///< about parameters, up to the block `counted_`
     Height counted_;
+    std::set<Bytes> lone_votes_;  ///< calls that only the first operator has approved
     uint64_t last_call_ = 0;
     uint64_t draws_ = 0;
 };

@@ -1,4 +1,5 @@
 // What the operators of a run decide together: newer rules, and other parameters.
+#include "base/sometimes.h"
 #include "ledger/contracts/parameters.h"
 #include "ledger/rules_vote.h"
 #include "sim/run/clients.h"
@@ -35,7 +36,7 @@ std::vector<chain::NamedValue> some_changes(chain::Terms now, chain::EngineKind 
 std::vector<crypto::RecoverableSignature> Clients::all_approve(const Hash32& digest) const {
     std::vector<crypto::RecoverableSignature> approvals;
     for (uint64_t id = 1; id <= around_.plan.nodes + around_.plan.spares; ++id)
-        approvals.push_back(crypto::sign(digest, secret_key(operator_number(NodeId(id)))).value());
+        approvals.push_back(crypto::sign(digest, secret_key(operator_of(NodeId(id)))).value());
     return approvals;
 }
 
@@ -59,8 +60,14 @@ void Clients::vote_for_parameters() {
         .from = head_ + dice.between(5, notice_max),
         .changes = some_changes(chain::terms_of(around_.genesis), around_.genesis.engine, dice)};
     const uint64_t number = decisions_ + 1;
-    const auto approvals = all_approve(
+    auto approvals = all_approve(
         chain::digest_of_text(ledger::decision_text(around_.genesis_hash, number, decision)));
+    if (around_.plan.operators > 1 && dice.chance(1, 2)) {
+        // An operator of several members signs again and again, and no other one does.
+        std::ranges::fill(approvals, crypto::RecoverableSignature(approvals.front()));
+        lone_votes_.insert(ledger::encode_adopt(number, decision, approvals));
+        HF_SOMETIMES("sim.lone_vote");
+    }
     send_call(operator_number(NodeId(1)),
               {.to = ledger::parameters_address(),
                .value = {},
@@ -68,12 +75,29 @@ void Clients::vote_for_parameters() {
               someone(dice));
 }
 
+void Clients::judge_lone_vote(const ledger::Executed& executed) const {
+    uint64_t own = 0, all = 0;
+    for (const chain::Member& member : executed.members.members) {
+        all += member.weight;
+        if (member.operator_account == account(operator_of(NodeId(1)))) own += member.weight;
+    }
+    const bool is_enough = around_.plan.engine == "bft" ? own * 3 > all * 2 : own == all;
+    if (!is_enough && !executed.members_changed)
+        around_.watch.violation("operators",
+                                fmt::format("in block {} one operator changes parameters alone",
+                                            executed.block.header.number));
+}
+
 void Clients::count_decisions(const ledger::Executed& executed) {
     if (executed.block.header.number <= counted_) return;
     counted_ = executed.block.header.number;
     for (size_t i = 0; i < executed.receipts.size(); ++i)
-        for (const chain::Log& log : executed.receipts[i].logs)
-            if (log.address == ledger::parameters_address()) ++decisions_;
+        for (const chain::Log& log : executed.receipts[i].logs) {
+            if (log.address != ledger::parameters_address()) continue;
+            ++decisions_;
+            if (lone_votes_.contains(executed.block.transactions[i]->transaction.data))
+                judge_lone_vote(executed);
+        }
 }
 
 }  // namespace holdfast::sim

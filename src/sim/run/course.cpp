@@ -65,9 +65,11 @@ Course Run::course() {
         if (!is_done_ && !judge_standstill(everybody)) co_return;
         if (everybody || unrecoverable_) break;
     }
-    if (is_over_ && !unrecoverable_) {
+    if (!ends_.empty() && !unrecoverable_) {
         is_outlasting_ = true;
-        play(Duration::max(), is_over_);
+        play(Duration::max(), [this] {
+            return std::ranges::all_of(ends_, [](const auto& is_over) { return is_over(); });
+        });
         co_await Course::Wait{};
         is_outlasting_ = false;
         demand_progress();
@@ -95,7 +97,7 @@ void Run::heal(const std::vector<NodeId>& nodes) {
         Machine& machine = *machines_.at(id);
         machine.journal_disk().repair();
         machine.set_slowness(1);
-        machine.hang_device({});
+        machine.end_stalls();
         // If much power left at once, the next block would take long (src/consensus/pow/README.md).
         machine.set_hash_rate(std::max<uint64_t>(machine.hash_rate(), 1000));
         machine.set_sync_latency({});

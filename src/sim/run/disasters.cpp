@@ -8,6 +8,7 @@
 #include "ledger/contracts/links.h"
 #include "ledger/queries/link_proof.h"
 #include "sim/plan/fixture.h"
+#include "sim/plan/linked_plans.h"
 #include "sim/run/part_clients.h"
 #include "sim/run/relayers.h"
 #include "sim/run/statements.h"
@@ -54,6 +55,7 @@ class Disasters {
     void lie();
     void kill_one();
     void strike();
+    void demand_payments();
     [[nodiscard]] chain::Move drawn_move(size_t from, size_t to);
     [[nodiscard]] size_t any() { return dice_.below(ledgers_.size()); }
     [[nodiscard]] bool is_broken() const {
@@ -226,6 +228,19 @@ bool Disasters::is_at_rest() {
     return relayers_->are_at_rest(honest) && (!clients_ || clients_->is_all_home());
 }
 
+// Long before any deadline, and before the clocks jump, which wakes up relayers.
+void Disasters::demand_payments() {
+    bool is_paid = false;
+    Duration look_at{};
+    play(2 * rests_within, [&] {
+        if (schedule_.now() < look_at) return false;
+        look_at = schedule_.now() + 500ms;
+        return is_paid = (!clients_ || clients_->is_all_home()) && !relayers_->is_money_in_flight();
+    });
+    if (!is_paid && !is_broken())
+        ledgers_.front()->watch().violation("liveness", "money hangs: " + picture());
+}
+
 Outcome Disasters::run() {
     for (const auto& ledger : ledgers_) ledger->start();
     relayers_->start();
@@ -255,6 +270,9 @@ Outcome Disasters::run() {
     if (clients_) clients_->calm_down();
     bool is_over = false;
     const auto rests = [this, &is_over] { return is_over = is_at_rest(); };
+    // Under older rules, money for contracts stays behind: `links-stranded` reports that.
+    if (disaster_ == Disaster::none && ledgers_.front()->genesis().rules.moves_money_to_code())
+        demand_payments();
     play(rests_within, rests);
     // Money that others hold for a ledger that lost its decision is released a day after the
     // deadline. Money that moves only then has a deadline of its own.
@@ -317,8 +335,7 @@ Outcome Disasters::outcome() {
 }  // namespace
 
 bool is_disaster_planned(std::span<const Plan> plans) {
-    return plans.size() > 1 && plans.front().profile != "none" &&
-           draw(plans.front().seed, "disaster").chance(1, 2);
+    return plans.size() > 1 && plans.front().profile != "none" && has_disaster(plans.front().seed);
 }
 
 Outcome run_disasters(std::span<const Plan> plans) {

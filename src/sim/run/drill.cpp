@@ -13,28 +13,13 @@
 #include "ledger/verify/verify.h"
 #include "sim/plan/draw.h"
 #include "sim/plan/fixture.h"
+#include "sim/run/deliveries.h"
 #include "sim/world/machine.h"
 
 namespace holdfast::sim {
 namespace {
 
 constexpr Duration time_to_go_on = 90s;
-
-/// All payloads that any node delivered.
-class Deliveries final : public Checker {
-  public:
-    [[nodiscard]] std::string_view name() const override { return "deliveries"; }
-    void on_effects(NodeId node, const consensus::Engine& /*engine*/,
-                    std::span<const consensus::Effect> effects) override {
-        for (const consensus::Effect& effect : effects)
-            if (const auto* it = std::get_if<consensus::Deliver>(&effect)) {
-                if (payloads.empty() || it->position > payloads.rbegin()->first) first = node;
-                payloads.insert_or_assign(it->position, it->payload);
-            }
-    }
-    std::map<Height, Buffer> payloads;
-    NodeId first;  ///< that delivered the newest
-};
 
 Plan plan_of(const std::string& engine, uint64_t seed) {
     Random dice = draw(seed, "drill");
@@ -106,6 +91,7 @@ class Drill final : public Stage {
                                                 const std::vector<NodeId>& lost, bool is_everybody);
     void shuffle(std::vector<NodeId>& nodes);
     std::vector<NodeId> find_worst_instant();
+    void cross_an_epochs_end();
     void lose_a_quorum();
     void note_what_is_left(const std::vector<NodeId>& consulted);
     void come_back(NodeId id);
@@ -130,6 +116,7 @@ class Drill final : public Stage {
     std::map<Height, Hash32> must_stay_;
     chain::Continuations decided_;  ///< approved by the operators
     size_t restarted_members_ = 0;  ///< members that started again since then
+    std::map<NodeId, std::shared_ptr<env::MemoryStore>> stores_before_;  ///< an epoch's end
     Hash32 sent_;
     bool is_loss_accepted_ = false, is_done_ = false;
     Height goal_;  ///< that all have to reach
@@ -232,6 +219,8 @@ std::optional<node::Recovery> Drill::plan_way_back(std::vector<NodeId>& consulte
                          secret_key(operator_number(id)))
                 .value());
     outcome_.tail += made->tail.size();
+    if (!made->tail.empty() && made->tail.front().origin.epoch != made->tail.back().origin.epoch)
+        ++outcome_.tails_across_epochs;
     auto read = node::decode_recovery(node::encode(*made));
     if (!read || read->newest() != made->newest()) violated("a plan is not read as it was written");
     return std::move(*made);
@@ -290,7 +279,21 @@ std::vector<NodeId> Drill::find_worst_instant() {
     return order;
 }
 
+// Stores that were last flushed in one epoch, and journals that may reach into the next.
+void Drill::cross_an_epochs_end() {
+    Random dice = draw(plan_.seed, "epoch's end", decided_.size());
+    const uint64_t blocks = plan_.epoch_blocks;
+    if (plan_.engine != "bft" || blocks > 20 || plan_.log_bytes_retained < 1 << 20 ||
+        !decided_.empty() || dice.chance(1, 4))
+        return;
+    const uint64_t end = (head(newest()).value / blocks + 2) * blocks;
+    play(60s, [&, before = dice.between(1, 3)] { return head(newest()).value + before >= end; });
+    for (const NodeId id : members_) stores_before_[id] = env::copy_of(machine(id).store_disk());
+    play(60s, [&, after = dice.below(3)] { return head(newest()).value >= end + after; });
+}
+
 void Drill::lose_a_quorum() {
+    cross_an_epochs_end();
     const std::vector<NodeId> order = find_worst_instant();
     const size_t quorum = quorum_of(order.size());
     const size_t left = dice_.between(1, quorum - 1);
@@ -314,6 +317,8 @@ void Drill::lose_a_quorum() {
                                   remaining.begin() + static_cast<ptrdiff_t>(asked));
     for (const NodeId id : consulted)
         machine(id).die(dice_.chance(3, 4) ? Death::killed : Death::power_lost);
+    for (const auto& [id, store] : std::exchange(stores_before_, {}))
+        if (std::ranges::count(consulted, id) != 0) machine(id).store_disk().restore(store);
     note_what_is_left(consulted);
     auto recovery = plan_way_back(consulted, lost, asked == left);
     if (!recovery && asked < left) {  // then the others must be found
@@ -407,7 +412,7 @@ void Drill::compare() {
     const ledger::Reader reference = reader(best);
     for (const auto& [height, hash] : must_stay_)
         if (reference.block_hash(height) && reference.block_hash(height) != hash)
-            violated(fmt::format("block {} is gone, though somebody who was asked had it", height));
+            violated(fmt::format("block {} is gone, though a consulted node had it", height));
     for (const NodeId id : all_) {
         if (std::ranges::find(lost_, id) != lost_.end()) continue;
         const ledger::Reader store = reader(id);

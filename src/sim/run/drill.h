@@ -8,10 +8,11 @@
 namespace holdfast::sim {
 
 struct DrillOutcome {
-    std::string violation;      ///< the broken rule, and how; empty: all held
-    std::string story;          ///< in one line
-    uint64_t blocks = 0;        ///< in the end
-    uint64_t tail = 0;          ///< payloads that no store had, and journals did
+    std::string violation;             ///< the broken rule, and how; empty: all held
+    std::string story;                 ///< in one line
+    uint64_t blocks = 0;               ///< in the end
+    uint64_t tail = 0;                 ///< payloads that no store had, and journals did
+    uint64_t tails_across_epochs = 0;  ///< recoveries whose payloads are of several epochs
     uint64_t went_another = 0;  ///< nodes that stopped because they had certified other blocks
 };
 

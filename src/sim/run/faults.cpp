@@ -36,41 +36,6 @@ NodeId Run::leader() const {
     return found;
 }
 
-// This runs in the middle of a node's step, so `kill_within` counts effects from the mark on. All
-// other faults start when the event is over.
-void Run::on_mark(std::string_view mark) {
-    Machine* machine = around_.acting;
-    if (calm_ || machine == nullptr || machine->twin() != Machine::Twin::none) return;
-    const auto is_meant = [&](const Fault& it) {
-        return it.mark == mark && (it.node == NodeId{} || it.node == machine->id());
-    };
-    const auto at = std::ranges::find_if(faults_at_marks_, is_meant);
-    if (at == faults_at_marks_.end()) return;
-    Fault fault = std::move(*at);
-    faults_at_marks_.erase(at);
-    fault.node = machine->id();
-    if (fault.kind == FaultKind::kill_within)
-        machine->die_within(fault.amount, loses_power(fault) ? Death::power_lost : Death::killed);
-    later({}, [this, fault = std::move(fault)]() mutable {
-        const bool is_done = fault.kind == FaultKind::kill_within;
-        if (is_done) return watch_.fault(fault, {});
-        fault.mark.clear();
-        begin(fault);
-    });
-}
-
-void Run::begin(const Fault& planned) {
-    if (!planned.mark.empty()) return faults_at_marks_.push_back(planned);
-    Fault fault = planned;
-    for (NodeId* target : {&fault.node, &fault.peer})
-        if (*target == current_leader) *target = leader();
-    if (fault.peer == fault.node) fault.peer = NodeId{};
-    std::string why_not = strike(fault);
-    watch_.note(mix(static_cast<uint64_t>(fault.kind), why_not.size()));
-    watch_.fault(fault, std::move(why_not));
-    watch_.event_is_over();
-}
-
 std::string Run::strike(const Fault& fault) {
     const FaultKind kind = fault.kind;
     if (kind <= FaultKind::bandwidth) {
@@ -87,6 +52,7 @@ std::string Run::strike(const Fault& fault) {
             if (fault.node == NodeId{} || fault.node == id) change_hash_rate(fault, *machine);
         return {};
     }
+    if (kind == FaultKind::leap) return leap(std::chrono::milliseconds(fault.amount));
     if (kind == FaultKind::restore) return restore(fault);
     if (kind == FaultKind::adopt_rules) {
         if (plan_.is_pow()) return "blocks vote by themselves";
@@ -107,14 +73,14 @@ std::string Run::strike(const Fault& fault) {
     }
     if (kind == FaultKind::replay)
         return network_.replay(fault) ? "" : "connections repeat nothing";
-    if (kind <= FaultKind::slow) return strike_process(fault, machine);
+    if (kind <= FaultKind::slow || kind >= FaultKind::stall) return strike_process(fault, machine);
     if (kind == FaultKind::rot_piece || kind == FaultKind::lose_pieces)
         return strike_pieces(fault, machine);
     if (kind <= FaultKind::wipe) return strike_disk(fault, machine);
     if (kind <= FaultKind::clock_step) return strike_clock(fault, machine);
     if (kind == FaultKind::device_hang) {
         if (!Plan::is_in(plan_.devices, fault.node)) return "its key is in memory";
-        machine.hang_device(schedule_.now() + fault.lasts);
+        machine.stall(env::Lane::sign, schedule_.now() + fault.lasts);
         return {};
     }
     return operate(fault, machine);
@@ -134,6 +100,16 @@ std::string Run::strike_clock(const Fault& fault, Machine& machine) {
         if (plan_.is_pow()) machine.clock().correct_wall_clock();
         machine.clock_changed();
     });
+    return {};
+}
+
+std::string Run::leap(Duration time) {
+    if (needs_true_time()) return "its blocks or other ledgers depend on the time";
+    std::vector<Machine*> all;
+    for (const auto& [id, machine] : machines_) all.push_back(machine.get());
+    for (const auto& [id, twins] : twins_) all.push_back(&twins->machine);
+    for (Machine* machine : all) machine->clock().leap(time);
+    for (Machine* machine : all) machine->clock_changed();
     return {};
 }
 
@@ -157,7 +133,7 @@ std::string Run::restore(const Fault& fault) {
         restored.push_back(machine.get());
     }
     const auto backups = std::exchange(backups_, {});
-    if (backups.empty()) return "nobody made a backup";
+    if (backups.empty()) return "there is no backup";
     for (Machine* machine : restored) {
         kill(*machine, Death::killed, fault.lasts);
         machine->store_disk().restore(backups.at(machine->id()));
@@ -186,7 +162,11 @@ std::string Run::strike_process(const Fault& fault, Machine& machine) {
         later(fault.lasts, [&machine] { machine.set_slowness(1); });
         return {};
     }
-    const bool within = fault.kind == FaultKind::kill_within;
+    if (fault.kind == FaultKind::stall) {
+        machine.stall(static_cast<env::Lane>(fault.amount), schedule_.now() + fault.lasts);
+        return {};
+    }
+    const bool within = ends_within(fault.kind);
     if (!machine.up() && !within) return "it is down";
     const Death death = loses_power(fault) ? Death::power_lost : Death::killed;
     if (fault.kind == FaultKind::pause) {

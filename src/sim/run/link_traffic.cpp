@@ -3,8 +3,10 @@
 
 #include <algorithm>
 
+#include "base/sometimes.h"
 #include "ledger/contracts/links.h"
 #include "ledger/queries/link_proof.h"
+#include "links/local_ledger.h"
 #include "sim/plan/draw.h"
 #include "sim/run/statements.h"
 
@@ -31,6 +33,7 @@ LinkTraffic::LinkTraffic(std::vector<Run*> runs, const LinkedChains& chains)
     : runs_(std::move(runs)),
       chains_(chains),
       random_(draw(runs_.front()->plan().seed, "link traffic")),
+      again_(draw(runs_.front()->plan().seed, "bundles again")),
       honest_(
           [this] {
               std::vector<RelayedLedger> ledgers;
@@ -45,6 +48,10 @@ LinkTraffic::LinkTraffic(std::vector<Run*> runs, const LinkedChains& chains)
               return ledgers;
           }(),
           runs_.front()->schedule(), runs_.front()->plan().seed) {
+    for (const Run* run : runs_) {
+        if (run->plan().is_pow()) slowness_ = 8;
+        if (run->plan().is_hosted()) slowness_ = 3;
+    }
     for (size_t at = 0; at < runs_.size(); ++at) later(at, 1s, [this, at] { begin_bundles(at); });
     for (uint64_t relayer = 1; relayer < relayers; ++relayer)
         later(0, 1s, [this, relayer] { interfere(relayer); });
@@ -70,6 +77,7 @@ bool LinkTraffic::are_all_well() const {
 
 AskNode LinkTraffic::connect(size_t at) {
     const auto& machines = runs_[at]->machines();
+    if (machines.empty()) return [] { return std::optional<ledger::Reader>(); };  // not set up yet
     const auto chosen =
         std::next(machines.begin(), static_cast<ptrdiff_t>(random_.below(machines.size())));
     return [&machine = *chosen->second]() -> std::optional<ledger::Reader> {
@@ -104,7 +112,7 @@ void LinkTraffic::begin(size_t at) {
     if (!reader) return;
     const auto head = reader->header(reader->head());
     if (!head) return;
-    const uint64_t seconds = random_.between(1, patience_max_s);
+    const uint64_t seconds = random_.between(1, patience_max_s * slowness_);
     const auto any_mover = [this] { return mover_number(random_.below(movers)); };
     const auto any = [this] { return random_.below(runs_.size()); };
     chain::Bundle bundle{
@@ -131,7 +139,16 @@ void LinkTraffic::begin(size_t at) {
                       .name = name,
                       .patience = patience,
                       .left_out = random_.below(2 * runs_.size()),
-                      .left_out_until = now_ + 2 * patience});
+                      .left_out_until = now_ + 2 * patience,
+                      .payers = std::move(payers)});
+}
+
+void LinkTraffic::begin_again(const Begun& one) {
+    const size_t decides = one.payers.front().first;
+    if (chains_.all[decides].forgotten().contains(one.name))
+        HF_SOMETIMES("links.forgotten_bundle_begun_again");
+    for (const auto& [ledger, who] : one.payers) send(ledger, who, ledger::encode_agree(one.name));
+    send(decides, one.payers.front().second, ledger::encode_begin(one.bundle), 50ms);
 }
 
 void LinkTraffic::interfere(uint64_t relayer) {
@@ -139,6 +156,7 @@ void LinkTraffic::interfere(uint64_t relayer) {
     if (!begun_.empty()) {
         const size_t last = random_.below(std::min(remembered, begun_.size()));
         bring(relayer, begun_[begun_.size() - 1 - last]);
+        if (again_.chance(1, 16)) begin_again(begun_[again_.below(begun_.size())]);
     }
     later(0, microseconds(1 + exponential(random_, interferes_every_us)),
           [this, relayer] { interfere(relayer); });
@@ -150,11 +168,12 @@ void LinkTraffic::bring(uint64_t relayer, const Begun& one) {
     for (size_t at = 0; at < runs_.size(); ++at) {
         const auto reader = ask(at);
         if (!reader) continue;
-        auto statement = ledger::bundle_word(*reader, one.name);
-        if (!statement) continue;
+        auto report = links::report_on(*reader, one.name);
+        if (!report || report->statement.account_proof.empty()) continue;
         const Hash32& ledger = chains_.ids[at];
-        parts[ledger] = part_in(*statement, one.name);
-        view[ledger] = {.ledger = ledger, .bundle = one.name, .statement = std::move(*statement)};
+        parts[ledger] = reader->is_pow() ? report->part : part_in(report->statement, one.name);
+        view[ledger] = {
+            .ledger = ledger, .bundle = one.name, .statement = std::move(report->statement)};
     }
     for (const ledger::LinkStep& step : ledger::next_steps(one.bundle, parts))
         take_step(relayer, one, step, view);
@@ -266,7 +285,7 @@ void LinkTraffic::end_when_all_is_done() {
         for (const Begun& one : begun_)
             last = std::max(last, Duration(std::chrono::seconds(
                                       std::max(one.bundle.deadline, sim_begins_s) - sim_begins_s)));
-        is_over_ = chains_.are_at_rest() || now_ > last + time_to_rest;
+        is_over_ = chains_.are_at_rest() || now_ > last + (slowness_ == 1 ? 1 : 3) * time_to_rest;
     }
     if (!is_over()) later(0, look_interval, [this] { end_when_all_is_done(); });
 }

@@ -6,9 +6,11 @@
 
 #include <fmt/format.h>
 
+#include "base/sometimes.h"
 #include "sim/check/links.h"
 #include "sim/check/links_issued.h"
 #include "sim/plan/draw.h"
+#include "sim/plan/private_plans.h"
 #include "sim/run/disasters.h"
 #include "sim/run/link_traffic.h"
 
@@ -25,6 +27,12 @@ BundleEnds ends_of(const LinkedChains& chains) {
                                                    : ends.open);
         }
     return ends;
+}
+
+bool has_paid_across(const LinkedChain& ledger) {
+    return std::ranges::any_of(ledger.model().parts(), [](const auto& it) {
+        return it.second.fate == chain::Fate::committed && !it.second.bundle.participants().empty();
+    });
 }
 
 }  // namespace
@@ -49,36 +57,54 @@ void add_outcome(Outcome& sum, Outcome one, std::string_view ledger) {
     sum.marks = std::move(one.marks);  // those of all
 }
 
-Outcome run_linked(std::span<const Plan> plans, const RunOptions& options, BundleEnds* ends) {
-    if (is_disaster_planned(plans)) return run_disasters(plans);
-    std::deque<Run> runs;
-    std::vector<const chain::Genesis*> geneses;
-    for (const Plan& plan : plans) geneses.push_back(&runs.emplace_back(plan, options).genesis());
+Outcome link_and_run(std::vector<Run*> runs, BundleEnds* ends) {
+    std::vector<const chain::Genesis*> geneses(runs.size());
+    std::ranges::transform(runs, geneses.begin(), [](const Run* run) { return &run->genesis(); });
     const auto chains = std::make_shared<LinkedChains>(geneses);
     const auto books = std::make_shared<LinkedBooks>(IssuedMoney(geneses, chains->ids));
-    std::vector<Run*> under_way;
-    for (Run& run : runs) {
-        for (auto& checker : make_link_checkers(chains, under_way.size(), run))
-            run.add(std::move(checker));
-        for (auto& checker : make_money_checkers(books, under_way.size(), run))
-            run.add(std::move(checker));
-        under_way.push_back(&run);
+    for (size_t at = 0; at < runs.size(); ++at) {
+        Run& run = *runs[at];
+        for (auto& checker : make_link_checkers(chains, at, run)) run.add(std::move(checker));
+        // These count at the head of a chain. For final blocks, `links-money` says the same.
+        if (run.plan().is_pow())
+            books->money.distrust(at);
+        else
+            for (auto& checker : make_money_checkers(books, at, run)) run.add(std::move(checker));
     }
-    for (Run& run : runs) run.step();  // the stage is set
-    LinkTraffic between(under_way, *chains);
-    for (Run& run : runs) run.outlast([&between] { return between.is_over(); });
+    const auto is_private = [](const Run* run) { return run->plan().is_hosted(); };
+    for (Run* run : runs)
+        if (!is_private(run)) run->step();  // the stage is set
+    std::vector<Run*> under_way = runs;
+    LinkTraffic between(runs, *chains);
+    for (Run* run : runs) run->outlast([&between] { return between.is_over(); });
+    runs.front()->outlast([&] { return std::ranges::none_of(under_way, is_private); });
     while (!under_way.empty()) {
         const auto first = std::ranges::min_element(under_way, {}, &Run::next_event);
         if ((*first)->step()) continue;
         if ((*first)->is_broken()) break;
         // It ended while the others still had open bundles with it.
         if (!between.is_over()) chains->is_one_lost = true;
+        const bool was_host = *first == runs.front();
         under_way.erase(first);
+        if (was_host) std::erase_if(under_way, is_private);
+    }
+    for (size_t at = 0; at < runs.size(); ++at) {
+        if (!has_paid_across(chains->all[at])) continue;
+        if (runs[at]->plan().is_pow()) HF_SOMETIMES("links.paid_with_proof_of_work");
+        if (is_private(runs[at])) HF_SOMETIMES("links.paid_with_a_private_ledger");
     }
     if (ends != nullptr) *ends = ends_of(*chains);
     Outcome sum;
-    for (const Run& run : runs) add_outcome(sum, run.outcome(), run.plan().engine);
+    for (const Run* run : runs) add_outcome(sum, run->outcome(), run->plan().engine);
     return sum;
+}
+
+Outcome run_linked(std::span<const Plan> plans, const RunOptions& options, BundleEnds* ends) {
+    if (is_disaster_planned(plans)) return run_disasters(plans);
+    std::deque<Run> runs;
+    std::vector<Run*> all;
+    for (const Plan& plan : plans) all.push_back(&runs.emplace_back(shared_part(plan), options));
+    return link_and_run(std::move(all), ends);
 }
 
 }  // namespace holdfast::sim

@@ -1,6 +1,8 @@
 // Linked ledgers under faults: money moves between them, and in the end nothing is open.
 #include "sim/run/linked.h"
 
+#include <algorithm>
+
 #include <gtest/gtest.h>
 
 #include "sim/plan/linked_plans.h"
@@ -24,18 +26,28 @@ std::string story_of(const Outcome& outcome) {
 
 TEST(Linked, EveryRuleHoldsAndAllComesToRest) {
     BundleEnds all;
-    constexpr uint64_t without_disaster = 5;
+    constexpr uint64_t with_proof_of_work = 5;  // if it has faults
     for (const std::string_view profile : {"none", "swarm"}) {
         BundleEnds ends;
-        const Outcome outcome = linked(profile, without_disaster, &ends);
+        const Outcome outcome = linked(profile, with_proof_of_work, &ends);
         EXPECT_EQ(story_of(outcome), "") << profile;
         EXPECT_FALSE(outcome.unrecoverable);
         EXPECT_EQ(ends.open, 0U);
+        EXPECT_EQ(std::ranges::count(outcome.marks, "links.paid_with_proof_of_work"),
+                  profile == "none" ? 0 : 1);
         all.committed += ends.committed;
         all.aborted += ends.aborted;
     }
     EXPECT_GT(all.committed, 0U);
     EXPECT_GT(all.aborted, 0U);
+}
+
+TEST(Linked, MoversBringAllMoneyHome) {
+    constexpr uint64_t parts_without_disaster = 3;
+    const Outcome outcome = linked("swarm", parts_without_disaster);
+    EXPECT_EQ(story_of(outcome), "");
+    for (const std::string_view mark : {"links.account_moved", "links.relayer_restarted"})
+        EXPECT_EQ(std::ranges::count(outcome.marks, mark), 1) << mark;
 }
 
 TEST(Linked, TheSameSeedIsTheSameRun) {

@@ -69,7 +69,8 @@ PartClients::PartClients(std::vector<Cluster*> parts, Schedule& schedule, Linked
       schedule_(schedule),
       books_(books),
       dice_(draw(seed, "part clients")),
-      keep_refused_(dice_.chance(2, 3)) {}
+      keep_refused_(dice_.chance(2, 3)),
+      has_rival_(draw(seed, "rival mover").chance(1, 3)) {}
 
 void PartClients::start() {
     every(3s, &PartClients::decide);
@@ -145,7 +146,7 @@ void PartClients::pay() {
         });
 }
 
-// Its money follows when `bring_home` moves it.
+// A mover brings its money after it.
 void PartClients::choose_home() {
     constexpr uint64_t within_s = 10;
     if (is_calm_ || decided_.number == 0) return;
@@ -203,7 +204,8 @@ void PartClients::bring_home() {
     for (size_t at = 0; at < parts_.size(); ++at) bring_home_from(at);
 }
 
-// Money for a contract goes to the part with the contract.
+// Money for a contract belongs on the part with the contract. Production movers (relayers.h) must
+// find all that this finds.
 void PartClients::bring_home_from(size_t at) {
     constexpr uint64_t within_s = 300;
     const auto reader = parts_[at]->ask();
@@ -219,6 +221,7 @@ void PartClients::bring_home_from(size_t at) {
         const Hash32 home = with_code ? parts_[*with_code]->id() : ledger::belongs_to(slots, who);
         if (home.is_zero() || home == parts_[at]->id()) continue;
         is_anything_away_ = true;
+        if (is_calm_ || !has_rival_) continue;
         chain::Bundle way{.deadline = head->timestamp + within_s,
                           .salt = dice_.next(),
                           .moves = {{.from_ledger = parts_[at]->id(),

@@ -44,6 +44,7 @@ class PartClients {
     LinkedBooks& books_;
     Random dice_;
     const bool keep_refused_;  ///< payments, to send them again
+    const bool has_rival_;     ///< a stranger moves accounts too, until calm_down
     ledger::Spread decided_;
     std::map<uint64_t, size_t> home_;  ///< as each client believes, by account
     std::vector<std::pair<size_t, ledger::TransactionPtr>> refused_;  ///< and by which part

@@ -119,7 +119,8 @@ TEST(PlanDraw, ReachesWhatIsRare) {
 TEST(PlanDraw, TroubleFindsTheLeaderAndTheBusy) {
     uint64_t leaders = 0, crowded = 0, dark = 0, upheavals = 0;
     for (uint64_t seed = 1; seed <= seeds; ++seed) {
-        const Plan plan = drawn(seed);
+        Plan plan = drawn(seed);
+        std::erase_if(plan.faults, [](const Fault& it) { return it.ambush != 0; });
         const auto at_leaders = std::ranges::count(plan.faults, current_leader, &Fault::node);
         leaders += at_leaders * 2 > std::ssize(plan.faults) ? 1U : 0U;
         const Fault last = plan.faults.empty() ? Fault{} : plan.faults.back();

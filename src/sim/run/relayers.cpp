@@ -3,24 +3,42 @@
 
 #include <algorithm>
 
+#include "base/sometimes.h"
 #include "chain/genesis_encoding.h"
 #include "ledger/contracts/links.h"
+#include "ledger/queries/link_proof.h"
 #include "ledger/validators_slots.h"
 #include "links/local_ledger.h"
+#include "sim/model/link_model.h"
 #include "sim/plan/draw.h"
 
 namespace holdfast::sim {
 namespace {
 
 constexpr Duration introduces_every = 700ms, same_node_for = 3s;
-constexpr size_t repeated_max = 40;
+constexpr size_t repeated_max = 40, open_max = 4096;
 
 }  // namespace
 
 Relayers::Relayers(std::vector<RelayedLedger> ledgers, Schedule& schedule, uint64_t seed)
-    : ledgers_(std::move(ledgers)), schedule_(schedule), dice_(draw(seed, "relayers")) {
-    for (const Duration wait : {Duration{}, Duration(500ms)})
-        all_.push_back(std::make_unique<One>(places(), wait));
+    : ledgers_(std::move(ledgers)),
+      schedule_(schedule),
+      dice_(draw(seed, "relayers")),
+      mishaps_(draw(seed, "mishaps of relayers")),
+      all_(2) {
+    for (size_t number = 0; number < all_.size(); ++number) restart(number);
+}
+
+// The second one belongs to a node, and looks after that node's ledger first.
+void Relayers::restart(size_t number) {
+    const bool is_first = number == 0;
+    const std::string own = is_first ? "" : std::to_string(mishaps_.below(ledgers_.size()));
+    all_[number] = std::make_unique<One>(places(), own, is_first ? 0ms : 500ms, mishaps_.next());
+}
+
+// A second relayer would hide what the first one leaves undone.
+void Relayers::calm_down() {
+    if (!std::exchange(is_calm_, true) && mishaps_.chance(2, 3)) all_.resize(1);
 }
 
 AskNode Relayers::through_proxy(size_t at) {
@@ -52,11 +70,12 @@ std::vector<links::Ledgers::Place> Relayers::places() {
                     .pay = [this, at](const std::vector<links::PaidCall>& calls)
                         -> Result<std::vector<Status>> {
                         for (const links::PaidCall& one : calls) send(at, one.data);
+                        if (has_mishap(12)) return fail(links::errc::no_answer);
                         return std::vector<Status>(calls.size());
                     },
                     .are_sending =
-                        [](const std::vector<Address>& accounts) -> Result<std::vector<bool>> {
-                        return std::vector<bool>(accounts.size());
+                        [this](const std::vector<Address>& accounts) -> Result<std::vector<bool>> {
+                        return std::vector<bool>(accounts.size(), has_mishap(6));
                     }});
         };
         places.push_back({.name = name, .connect = connect});
@@ -83,7 +102,14 @@ void Relayers::introduce() {
 }
 
 void Relayers::relay() {
+    constexpr uint64_t rounds_a_life = 20;
+    if (has_mishap(rounds_a_life)) {
+        HF_SOMETIMES("links.relayer_restarted");
+        restart(mishaps_.below(all_.size()));
+    }
     for (const auto& one : all_) {
+        if (one->mover.move(Instant(schedule_.now())).moved != 0)
+            HF_SOMETIMES("links.account_moved");
         const auto round = one->relayer.relay(Instant(schedule_.now()));
         const auto is_returned = [](const links::Problem& problem) {
             return problem.error.detail == "more than went there";
@@ -115,6 +141,23 @@ void Relayers::call_later(size_t at, const Bytes& call) {
     const Duration late(is_calm_ ? 0 : static_cast<int64_t>(dice_.below(late_us_max)));
     schedule_.at(schedule_.now() + late, dice_.next(),
                  [this, at, call] { ledgers_[at].call(call); });
+}
+
+// A bundle that holds nothing may wait for its deadline: another one has moved the money it asks
+// for.
+bool Relayers::is_money_in_flight() {
+    return std::ranges::any_of(ledgers_, [](const RelayedLedger& ledger) {
+        const auto reader = ledger.connect()();
+        if (!reader) return true;
+        const auto pays_here = [here = reader->genesis()](const chain::Move& move) {
+            return move.from_ledger == here && !move.amount.is_zero();
+        };
+        return std::ranges::any_of(ledger::open_bundles(*reader, 0, open_max),
+                                   [&](const auto& one) {
+                                       return is_under_way(one.record.fate) && one.bundle &&
+                                              std::ranges::any_of(one.bundle->moves, pays_here);
+                                   });
+    });
 }
 
 bool Relayers::are_at_rest(const std::set<size_t>& ledgers) {

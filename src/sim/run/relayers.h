@@ -1,10 +1,12 @@
-// The relayers that nodes run (src/links), between simulated ledgers. Until calm_down, their calls
-// may be lost, late or repeated. Those in link_traffic.h forge.
+// The relayers and movers that nodes run (src/links), between simulated ledgers. Until calm_down,
+// their calls may be lost, late or repeated, answers get lost, and they restart. Those in
+// link_traffic.h forge.
 #pragma once
 
 #include <set>
 
 #include "base/random.h"
+#include "links/account_mover.h"
 #include "links/relayer.h"
 #include "sim/world/schedule.h"
 
@@ -29,22 +31,33 @@ class Relayers {
     Relayers& operator=(const Relayers&) = delete;
 
     void start();
-    /// From now on, each call arrives once and at once.
-    void calm_down() { is_calm_ = true; }
+    /// From now on, each call arrives once and at once. Perhaps only one relayer is left.
+    void calm_down();
     /// All that is left are payments that a ledger cannot take back after a restart from its backup
     /// (docs/links.md).
     [[nodiscard]] bool wait_for_operators() const { return is_stuck_; }
     /// These ledgers know of no open bundle.
     [[nodiscard]] bool are_at_rest(const std::set<size_t>& ledgers);
+    /// A ledger holds money for a bundle, or does not answer.
+    [[nodiscard]] bool is_money_in_flight();
 
   private:
-    /// One node's relayer, with its own view of the ledgers.
+    /// One life of a node's relayer and mover, each with its own view of the ledgers.
     struct One {
-        links::Ledgers ledgers;
+        links::Ledgers relayed, moved;
         links::Relayer relayer;
-        One(std::vector<links::Ledgers::Place> places, Duration wait)
-            : ledgers(std::move(places)), relayer(ledgers, wait) {}
+        links::AccountMover mover;
+        One(const std::vector<links::Ledgers::Place>& places, const std::string& own, Duration wait,
+            uint64_t seed)
+            : relayed(places, own),
+              moved(places, own),
+              relayer(relayed, wait),
+              mover(moved, seed, wait) {}
     };
+    void restart(size_t number);
+    [[nodiscard]] bool has_mishap(uint64_t one_in) {
+        return !is_calm_ && mishaps_.chance(1, one_in);
+    }
     [[nodiscard]] std::vector<links::Ledgers::Place> places();
     /// Like a proxy that soon chooses another node: one may be stopped, and return old blocks.
     [[nodiscard]] AskNode through_proxy(size_t at);
@@ -56,7 +69,7 @@ class Relayers {
 
     std::vector<RelayedLedger> ledgers_;
     Schedule& schedule_;
-    Random dice_;
+    Random dice_, mishaps_;
     std::vector<std::unique_ptr<One>> all_;
     std::vector<std::pair<size_t, Bytes>> sent_;  ///< some calls, and to which ledger
     bool is_calm_ = false;

@@ -6,6 +6,7 @@
 #include <fmt/format.h>
 
 #include "base/check.h"
+#include "base/portion.h"
 #include "base/sometimes.h"
 #include "crypto/verdicts.h"
 #include "ledger/contracts/staking.h"
@@ -92,6 +93,7 @@ Run::~Run() {
     SometimesMark::watch(nullptr);
     set_last_words(nullptr);
     running = nullptr;
+    portion_factor = 0;
 }
 
 std::vector<NodeId> Run::nodes() const {
@@ -145,6 +147,10 @@ void Run::begin(const Operation& operation) {
 // If honest members leave or lose their seats, dishonest ones may have a third of what is left.
 void Run::judge_committee(const ledger::Executed& executed) {
     if (!executed.members_changed) return;
+    if (executed.members.epoch > newest_members_) {
+        newest_members_ = executed.members.epoch;
+        HF_SOMETIMES("sim.members_changed");
+    }
     if (plan_.has_stakes() && executed.members.epoch > newest_committee_) {
         newest_committee_ = executed.members.epoch;
         clients_.members_are(executed.members);
@@ -280,13 +286,16 @@ Outcome Run::outcome() const {
 
 void Run::visit(Duration now, const std::function<void()>& action) {
     Run* const visitor = std::exchange(running, this);
+    const uint64_t portions = std::exchange(portion_factor, plan_.portions);
     schedule_.move_to(now);
     action();
+    portion_factor = portions;
     running = visitor;
 }
 
 bool Run::step() {
     running = this;
+    portion_factor = plan_.portions;
     if (schedule_.next()) handle_next();
     while (is_wait_over())
         if (!course_.go_on()) return false;

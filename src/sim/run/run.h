@@ -29,8 +29,8 @@ class Run final : public Stage {
 
     // For linked ledgers (linked.h).
     void add(std::unique_ptr<Checker> checker) { watch_.add(std::move(checker)); }
-    /// Once everything else is done, the run continues until `is_over` returns true.
-    void outlast(std::function<bool()> is_over) { is_over_ = std::move(is_over); }
+    /// Once everything else is done, the run continues until each `is_over` returns true.
+    void outlast(std::function<bool()> is_over) { ends_.push_back(std::move(is_over)); }
     [[nodiscard]] bool is_outlasting() const { return is_outlasting_; }
     /// False while progress is demanded: nothing else may delay its clients then.
     [[nodiscard]] bool takes_calls() const { return !calm_ || is_outlasting_; }
@@ -77,7 +77,7 @@ class Run final : public Stage {
     [[nodiscard]] bool old_programs_arrived() const;
     void demand_progress();
     /// Clocks matter if other ledgers depend on them.
-    [[nodiscard]] bool needs_true_time() const { return plan_.is_pow() || is_over_; }
+    [[nodiscard]] bool needs_true_time() const { return plan_.is_pow() || !ends_.empty(); }
     [[nodiscard]] Duration patience() const;
     [[nodiscard]] bool settled(std::optional<Height>& goal) const;
     [[nodiscard]] bool are_in_touch() const;
@@ -91,8 +91,15 @@ class Run final : public Stage {
     [[nodiscard]] bool has_a_source(const Machine& machine) const;
     void tell_members(Machine& machine);
 
-    // faults.cpp
+    // ambushes.cpp
     void begin(const Fault& planned);
+    /// From now on it waits for its mark, or for its time.
+    void lie_in_wait(const Fault& fault);
+    [[nodiscard]] bool waits_for(const Fault& fault, const Machine& machine) const;
+    void carry_out(Fault fault);
+    void continue_ambush(const Fault& struck);
+
+    // faults.cpp
     [[nodiscard]] NodeId leader() const;
     void begin(const Operation& operation);
     void judge_committee(const ledger::Executed& executed);
@@ -102,6 +109,7 @@ class Run final : public Stage {
     [[nodiscard]] std::string strike_pieces(const Fault& fault, Machine& machine);
     [[nodiscard]] bool are_pieces_spare(NodeId without) const;
     [[nodiscard]] bool has_room_without(NodeId leaving) const;
+    [[nodiscard]] std::string leap(Duration time);
     void change_hash_rate(const Fault& fault, Machine& machine);
     void back_up();
     [[nodiscard]] std::string restore(const Fault& fault);
@@ -126,12 +134,19 @@ class Run final : public Stage {
     Course course_;
     Duration deadline_{};  ///< of the wait that the course is in
     std::function<bool()> until_;
-    std::function<bool()> is_over_;
+    std::vector<std::function<bool()>> ends_;
     bool is_outlasting_ = false;
     bool is_done_ = false;  ///< the last wait ended before its time
     std::vector<Fault> faults_at_marks_;
-    bool calm_ = false;     ///< the faults are over
-    bool killing_ = false;  ///< by the plan, which also says when it starts again
+    struct Ambush {
+        std::deque<Fault> left;  ///< the first one lies in wait
+        NodeId victim{1};
+        uint64_t struck = 0;
+    };
+    std::map<uint64_t, Ambush> ambushes_;
+    uint64_t newest_members_ = 0;  ///< their epoch
+    bool calm_ = false;            ///< the faults are over
+    bool killing_ = false;         ///< by the plan, which also says when it starts again
     std::vector<NodeId> core_;
     std::map<NodeId, Height> seen_at_;  ///< their heads, when operators last looked
     std::map<NodeId, std::shared_ptr<env::MemoryStore>> backups_;

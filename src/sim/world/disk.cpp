@@ -3,9 +3,12 @@
 
 #include <algorithm>
 
+#include "sim/plan/draw.h"
+
 namespace holdfast::sim {
 
 void JournalDisk::append(uint64_t file, ByteView bytes) {
+    HF_SOMETIMES("sim.journal_append");
     if (!beats()) return;
     if (full_ && pulse_ != nullptr) return pulse_->end(Death::disk_failed);
     const size_t begin = device_.size_bytes(file);
@@ -51,6 +54,7 @@ void JournalDisk::sync(uint64_t file) {
 }
 
 void JournalDisk::truncate(uint64_t file, uint64_t size_bytes) {
+    HF_SOMETIMES("sim.journal_cut");
     if (!beats()) return;
     device_.truncate(file, size_bytes);
     for (auto* sizes : {&synced_, &marked_, &vouched_}) {
@@ -60,12 +64,14 @@ void JournalDisk::truncate(uint64_t file, uint64_t size_bytes) {
 }
 
 void JournalDisk::remove(uint64_t file) {
+    HF_SOMETIMES("sim.journal_remove");
     if (!beats()) return;
     device_.remove(file);
     for (auto* sizes : {&synced_, &marked_, &vouched_}) sizes->erase(file);
 }
 
 void JournalDisk::quarantine() {
+    HF_SOMETIMES("sim.journal_set_aside");
     if (!beats()) return;
     device_.quarantine();
     for (auto* sizes : {&synced_, &marked_, &vouched_}) sizes->clear();
@@ -128,7 +134,25 @@ bool JournalDisk::misdirect_a_write(Random& random) {
     return true;
 }
 
+// A write of several steps has steps that look like no usual block. So ambushes find them by their
+// shape, without a mark in the code: the columns, and the names of notes that are set or deleted.
+void StoreDisk::write(env::Batch batch) {
+    constexpr size_t name_bytes = 5;
+    constexpr unsigned rare_times = 3;
+    uint64_t shape = 0;
+    for (const env::BatchItem& item : batch) {
+        const bool is_note = item.column == env::Column::meta;
+        const auto name = text_of(item.key).substr(0, is_note ? name_bytes : 0);
+        const uint64_t kind = mix(static_cast<uint64_t>(item.column), is_note && !item.value);
+        shape |= uint64_t{1} << mix(kind, name_hash(name)) % 64;
+    }
+    if (++shapes_[shape] <= rare_times) HF_SOMETIMES("sim.rare_write");
+    note_end();
+    store_->write(std::move(batch));
+}
+
 bool PiecesDisk::write(const Hash32& name, ByteView bytes) {
+    HF_SOMETIMES("sim.piece_write");
     if (!beats()) return true;
     if (!pieces_.write(name, bytes)) return false;
     if (pulse_ != nullptr) listener_(name, &bytes);
@@ -136,6 +160,7 @@ bool PiecesDisk::write(const Hash32& name, ByteView bytes) {
 }
 
 void PiecesDisk::remove(const Hash32& name) {
+    HF_SOMETIMES("sim.piece_remove");
     if (!beats()) return;
     if (pulse_ != nullptr) listener_(name, nullptr);
     pieces_.remove(name);

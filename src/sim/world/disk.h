@@ -6,6 +6,7 @@
 #include <functional>
 #include <map>
 
+#include "base/sometimes.h"
 #include "consensus/effect.h"
 #include "env/memory_device.h"
 #include "env/memory_pieces.h"
@@ -91,16 +92,15 @@ class StoreDisk final : public env::StateStore {
               const std::function<bool(ByteView, ByteView)>& visit) const override {
         store_->scan(column, from, visit);
     }
-    void write(env::Batch batch) override {
-        note_end();
-        store_->write(std::move(batch));
-    }
+    void write(env::Batch batch) override;
     void flush() override {
+        HF_SOMETIMES("sim.store_flush");
         if (!beats()) return;
         store_->flush();
         if (pulse_ != nullptr) flushed_();
     }
     void erase_range(env::Column column, ByteView from, ByteView to) override {
+        HF_SOMETIMES("sim.store_erase");
         note_end();
         store_->erase_range(column, from, to);
         if (column == env::Column::blocks && pulse_ != nullptr && !written_alive_) erased_();
@@ -131,6 +131,7 @@ class StoreDisk final : public env::StateStore {
     std::shared_ptr<env::MemoryStore> store_ = std::make_shared<env::MemoryStore>();
     Pulse* pulse_ = nullptr;               ///< null for the operator's commands
     std::optional<size_t> written_alive_;  ///< set by the first write after the end
+    std::map<uint64_t, unsigned> shapes_;  ///< how often a batch of each shape was written
     std::function<void()> erased_ = [] {}, flushed_ = [] {};
 };
 

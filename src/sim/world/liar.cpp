@@ -24,13 +24,16 @@ size_t some_recent(size_t count, Random& random) {
 
 }  // namespace
 
-Liar::Liar(const Plan& plan, const Hash32& genesis, NodeId self, uint64_t which)
+Liar::Liar(const Plan& plan, const Hash32& genesis, NodeId self, uint64_t which,
+           const env::StateView& store)
     : self_(self),
       key_(voting_seed(self)),
       genesis_(genesis),
       random_(draw(plan.seed, "lies", self.value, which)),
       common_seed_(draw(plan.seed, "common lies", self.value).next()),
-      tag_(node::encode_message(node::EngineMessage{})->front()) {
+      tag_(node::encode_message(node::EngineMessage{})->front()),
+      store_(store),
+      more_lies_(plan.more_lies) {
     Random manner = draw(plan.seed, "manner of lying", self.value);
     for (uint64_t* percent :
          {&drops_, &repeats_, &withholds_, &contradicts_, &exaggerates_, &forges_})
@@ -42,8 +45,10 @@ std::vector<Buffer> Liar::instead_of(NodeId to, const Buffer& message) {
     if (message->empty()) return {message};
     if (message->front() != tag_) {
         auto other = forges_ > 0 ? node::decode_message(*message) : Result<node::Message>();
-        if (forges_ == 0 || !other || !forge(*other, to)) return {message};
-        return {node::encode_message(*other)};
+        const bool is_forged = forges_ != 0 && other && forge(*other, to);
+        out.push_back(is_forged ? node::encode_message(*other) : message);
+        if (more_lies_ != 0) add_versions(to, message, out);
+        return out;
     }
     auto body = bft::decode(ByteView(*message).subspan(1));
     if (!body) return {message};
@@ -318,13 +323,17 @@ void Liar::tell_vote(const bft::Vote& vote, std::vector<Buffer>& out) {
     const Hash32 other = some_digest(statement);
     if (!random_.chance(withholds_, 100)) out.push_back(message(vote));
     if (!random_.chance(contradicts_, 100)) return;
-    Statement lie = statement;
     constexpr std::array kinds{StatementKind::notarize, StatementKind::skip,
                                StatementKind::finalize};
-    lie.kind = kinds.at(random_.below(kinds.size()));
-    lie.digest = lie.kind == StatementKind::skip ? Hash32{} : other;
-    if (random_.chance(1, 8)) lie.view += random_.between(1, 3);
-    out.push_back(message(bft::Vote{say(lie)}));
+    for (uint64_t told = 0; told <= more_lies_; ++told) {
+        Statement lie = statement;
+        lie.kind = kinds.at(random_.below(kinds.size()));
+        lie.digest = other;
+        lie.digest.bytes[1] ^= static_cast<uint8_t>(told);
+        if (lie.kind == StatementKind::skip) lie.digest = {};
+        if (random_.chance(1, 8)) lie.view += random_.between(1, 3);
+        out.push_back(message(bft::Vote{say(lie)}));
+    }
 }
 
 Buffer Liar::message(const bft::Body& body) const {

@@ -9,6 +9,7 @@
 
 #include "chain/genesis.h"
 #include "consensus/bft/messages.h"
+#include "env/state_store.h"
 #include "node/shared/messages.h"
 #include "sim/plan/draw.h"
 #include "sim/plan/plan.h"
@@ -17,8 +18,9 @@ namespace holdfast::sim {
 
 class Liar {
   public:
-    /// `which` distinguishes a node from its twin.
-    Liar(const Plan& plan, const Hash32& genesis, NodeId self, uint64_t which);
+    /// `which` distinguishes a node from its twin. `store` is its node's, and outlives it.
+    Liar(const Plan& plan, const Hash32& genesis, NodeId self, uint64_t which,
+         const env::StateView& store);
 
     /// What `to` gets instead of this message, as node/shared/messages.h encodes it.
     std::vector<Buffer> instead_of(NodeId to, const Buffer& message);
@@ -37,6 +39,9 @@ class Liar {
     void forge(chain::Attestation& attestation);
     void forge(chain::Certificate& certificate);
     bool forge_words(node::Message& message);
+    /// Adds other versions of a message that is not the engine's, before and after it.
+    void add_versions(NodeId to, const Buffer& message, std::vector<Buffer>& out);
+    void attest_another(chain::Attestation& attestation, uint64_t version) const;
     void attest_alone(chain::CertifiedHeader& block, uint64_t epoch) const;
     void tell(bft::Body body, NodeId to, std::vector<Buffer>& out);
     void tell_propose(bft::Propose propose, NodeId to, std::vector<Buffer>& out);
@@ -53,6 +58,9 @@ class Liar {
     Random random_;
     uint64_t common_seed_;  ///< of lies that are the same for all, also from its twin
     uint8_t tag_;
+    const env::StateView& store_;
+    uint64_t more_lies_;
+    std::map<NodeId, Buffer> last_version_;  ///< by receiver, which gets it again later
     // In percent of the messages that allow it. Some runs have none of some.
     uint64_t drops_ = 0, repeats_ = 0, withholds_ = 0, contradicts_ = 0, exaggerates_ = 0,
              forges_ = 0;

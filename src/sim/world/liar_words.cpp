@@ -1,6 +1,8 @@
 // Forged messages between nodes, except those of engines. For blocks, snapshots and members, see
 // liar.cpp.
 #include "base/overload.h"
+#include "base/sometimes.h"
+#include "ledger/reader.h"
 #include "sim/world/liar.h"
 
 namespace holdfast::sim {
@@ -46,6 +48,34 @@ void Liar::forge(chain::Certificate& certificate) {
             break;
         default:
             certificate.block_hash.bytes[0] ^= 1;
+    }
+}
+
+// Valid, but for a block that no node has.
+void Liar::attest_another(chain::Attestation& attestation, uint64_t version) const {
+    const auto members = ledger::reader_at_head(store_).members(attestation.height.previous());
+    if (!members) return;
+    attestation.block_hash.bytes[1] ^= static_cast<uint8_t>(version);
+    attestation = chain::attest(key_, self_, genesis_, members->epoch, attestation.height,
+                                attestation.block_hash);
+    if (version > 1) HF_SOMETIMES("sim.second_false_attestation");
+}
+
+void Liar::add_versions(NodeId to, const Buffer& message, std::vector<Buffer>& out) {
+    if (!random_.chance(1, 3)) return;
+    if (const Buffer earlier = std::exchange(last_version_[to], {})) out.push_back(earlier);
+    for (uint64_t version = random_.between(1, 1 + more_lies_); version > 0; --version) {
+        auto other = node::decode_message(*message);
+        if (!other) return;
+        if (auto* all = std::get_if<node::Attestations>(&*other))
+            for (chain::Attestation& one : all->attestations) attest_another(one, version);
+        else if (auto* again = std::get_if<node::AttestationAgain>(&*other))
+            attest_another(again->attestation, version);
+        else if (!forge(*other, to))
+            continue;
+        // Mostly first: the truth would settle the matter.
+        last_version_[to] = node::encode_message(*other);
+        out.insert(random_.chance(3, 4) ? out.begin() : out.end(), last_version_[to]);
     }
 }
 

@@ -2,6 +2,7 @@
 #include "sim/world/machine.h"
 
 #include "base/check.h"
+#include "base/sometimes.h"
 #include "ledger/contracts/own_member.h"
 #include "sim/plan/draw.h"
 #include "sim/plan/fixture.h"
@@ -26,10 +27,11 @@ Machine::Machine(Surroundings& around, NodeId id, Twin twin)
         if (written != nullptr) return around_.watch.piece_written(id_, name, *written);
         around_.watch.piece_removed(id_, name);
     });
+    clock_.leap(std::chrono::milliseconds(around.plan.age_ms));
     if (twin == Twin::none)
         around_.network.plug(id_, *this);
     else
-        liar_.emplace(around.plan, around.genesis_hash, id, number());
+        liar_.emplace(around.plan, around.genesis_hash, id, number(), store_disk_);
 }
 
 Machine::~Machine() = default;
@@ -130,7 +132,10 @@ void Machine::start() {
         store_disk_.attach(&process_->pulse());
         pieces_disk_.attach(&process_->pulse());
         Status opened;
-        act([&] { opened = process_->open(); });
+        act([&] {
+            HF_SOMETIMES("sim.start");
+            opened = process_->open();
+        });
         if (process_->pulse().ended()) return die(*process_->pulse().ended());
         if (opened) break;
         // The operator reads the error message, and does what it says.

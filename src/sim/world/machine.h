@@ -58,8 +58,9 @@ class Machine final : public Socket {
     void pause();
     void resume();
     void set_slowness(uint64_t factor) { slowness_ = factor; }
-    /// Until then, the device with its voting key does not answer.
-    void hang_device(Duration until) { device_hangs_until_ = until; }
+    /// Until then, no new job of this lane begins.
+    void stall(env::Lane lane, Duration until) { stalls_.at(static_cast<size_t>(lane)) = until; }
+    void end_stalls() { stalls_ = {}; }
     void set_hash_rate(uint64_t per_mille) { hash_rate_ = per_mille; }
     [[nodiscard]] uint64_t hash_rate() const { return hash_rate_; }
     void set_sync_latency(Duration most) { sync_latency_ = most; }
@@ -170,7 +171,8 @@ class Machine final : public Socket {
     chain::MemberSet bootstrap_;  ///< of epoch 0 if the operator gave none
     uint64_t slowness_ = 1;
     uint64_t hash_rate_ = 1000;  ///< per mille of its usual one
-    Duration sync_latency_{}, device_hangs_until_{};
+    Duration sync_latency_{};
+    std::array<Duration, env::lane_count> stalls_{};
     uint64_t lives_ = 0;
     uint64_t keys_ = 1;  ///< key pairs that it has had, or will have
     uint64_t incarnation_ = 0;

@@ -1,6 +1,8 @@
 // The ports of a node, on the virtual world.
 #include "sim/world/process.h"
 
+#include "base/portion.h"
+#include "base/sometimes.h"
 #include "ledger/continuations.h"
 #include "ledger/rules_vote.h"
 #include "sim/plan/book.h"
@@ -36,6 +38,18 @@ class SlowSigner final : public crypto::VotingDevice {
 /// A node that wakes up more often has a deadline that stays in the past. In production, its core
 /// would be busy with nothing.
 constexpr unsigned alarms_a_second_max = 5'000;
+
+mempool::Limits pool_limits(const Plan& plan) {
+    const uint64_t most = plan.pool_transactions;
+    if (most == 0) return {};
+    return {.transactions_max = most, .per_sender_max = most, .nonce_ahead_max = most};
+}
+
+session::Limits session_limits() {
+    session::Limits limits;
+    limits.in_flight_bytes_max = portion(limits.in_flight_bytes_max, 8'192);
+    return limits;
+}
 
 }  // namespace
 
@@ -92,15 +106,18 @@ Status Process::open() {
         .private_hash = crypto::PrivateHash(voting_seed(machine_.id_, key_)),
         .fee_recipient = fee_recipient(seed),
         .report_key = around_.plan.reports(machine_.id_)
-                          ? std::optional(secret_key(reporter_number(machine_.id_)))
+                          ? std::optional(secret_key(
+                                reporter_number(around_.plan.first_of_operator(machine_.id_))))
                           : std::nullopt,
         .fresh_incarnation = draw(seed, "fresh", machine_.number(), life_).next() | 1,
-        .mempool = {},
+        .mempool = pool_limits(around_.plan),
         .bootstrap = std::move(bootstrap),
         .blocks_kept = machine_.keeps_all_blocks() ? 0 : around_.plan.blocks_kept,
         .block_bytes_kept = around_.plan.block_bytes_kept,
         .engine = [this](const node::RestoreArguments& it) { return make_engine(it); },
         .newest_rules = machine_.is_old() ? chain::RuleSet{} : chain::newest_rules};
+    config.old_states = around_.plan.portions != 0 && machine_.id_.value % 2 == 0;
+    config.state_cache_bytes = portion(config.state_cache_bytes, 4'096);
     look_at_rules();  // the last life may have executed the vote, and died before it noted that
     // A node that is not a member yet knows the founders from genesis.
     const ledger::Reader reader(machine_.store_disk_.snapshot());
@@ -133,6 +150,7 @@ void Process::idle() {
     if (!node_) return;
     if (around_.plan.is_pow()) tell_neighbours();
     node_->on_idle();
+    look_at_leader();
 }
 
 void Process::tick() {
@@ -208,6 +226,7 @@ void Process::hear(NodeId from, const Buffer& message) {
     if (++heard_ % every == 0)
         if (const auto read = node::decode_message(*heard); !read)
             around_.watch.blamed(machine_.id_, from, read.error());
+    look_at_message(heard);
     node_->on_message(from, heard);
 }
 
@@ -234,17 +253,19 @@ void Process::run(env::Lane lane, std::function<void()> work, std::function<void
     const Duration now = around_.schedule.now();
     Duration& free = lane_free_[static_cast<size_t>(lane)];
     const bool in_order = lane != env::Lane::verify;
-    const Duration begins =
-        lane == env::Lane::sign ? std::max(now, machine_.device_hangs_until_) : now;
+    const Duration begins = std::max(now, machine_.stalls_[static_cast<size_t>(lane)]);
     const Duration finish = (in_order ? std::max(free, begins) : begins) + machine_.lane_time(lane);
     if (in_order) free = finish;
-    machine_.handle_at(finish, [this, work = std::move(work), done = std::move(done)] {
-        work();
-        // Work may be done although the node never learns of it.
-        Random dice = machine_.random("hand-over");
-        const auto us = static_cast<int64_t>(dice.between(1, 40));
-        machine_.handle_at(around_.schedule.now() + Duration(us), [done] { done(); });
-    });
+    machine_.handle_at(
+        finish, [this, lane, leaders = leaders_, work = std::move(work), done = std::move(done)] {
+            work();
+            if (leaders != leaders_ && lane == env::Lane::journal) HF_SOMETIMES("sim.late_write");
+            if (leaders != leaders_ && lane != env::Lane::journal) HF_SOMETIMES("sim.late_job");
+            // Work may be done although the node never learns of it.
+            Random dice = machine_.random("hand-over");
+            const auto us = static_cast<int64_t>(dice.between(1, 40));
+            machine_.handle_at(around_.schedule.now() + Duration(us), [done] { done(); });
+        });
 }
 
 void Process::on_block(const std::shared_ptr<const ledger::Executed>& executed) {
@@ -263,6 +284,9 @@ void Process::look_at_rules() {
 }
 
 void Process::on_rolled_back(const std::shared_ptr<const ledger::RolledBack>& taken) {
+    HF_SOMETIMES("sim.rollback");
+    for (const chain::Block& block : taken->blocks)
+        if (!block.transactions.empty()) HF_SOMETIMES("sim.transaction_rolled_back");
     if (pulse_.beat()) around_.watch.rolled_back(machine_.id_, *taken);
 }
 
@@ -320,7 +344,7 @@ void Process::set_peers(const node::PeerSet& peers) {
     });
     for (const auto& [id, calls] : wanted) {
         const auto [at, fresh] = links_.try_emplace(
-            id, Link{.session = session::Session(identity_, id, session::Limits{}),
+            id, Link{.session = session::Session(identity_, id, session_limits()),
                      .backoff = Retry({.first = backoff_first, .cap = backoff_cap},
                                       identity_.incarnation ^ id.value),
                      .connection = {},

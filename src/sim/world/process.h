@@ -69,6 +69,9 @@ class Process final : public env::Transport, public env::Lanes, public node::Eve
     void lost(NodeId peer, Link& link);
     void tell_neighbours();
     void count_alarm();
+    // Moments for ambushes.
+    void look_at_leader();
+    void look_at_message(const Buffer& message) const;
     /// Checks whether an old program has reached the end of its rules.
     void look_at_rules();
     [[nodiscard]] std::unique_ptr<consensus::Engine> restore(
@@ -92,6 +95,8 @@ class Process final : public env::Transport, public env::Lanes, public node::Eve
     std::vector<NodeId> neighbours_;  ///< as last reported to the node
     uint64_t heard_ = 0;              ///< messages received
     uint64_t key_ = 0;                ///< number of this life's voting key
+    NodeId leader_;                   ///< the last that its engine knew
+    uint64_t leaders_ = 0;            ///< how often that changed
     const consensus::Engine* engine_ = nullptr;
     std::unique_ptr<node::Node> node_;
     std::optional<Duration> armed_;

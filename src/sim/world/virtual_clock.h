@@ -30,16 +30,21 @@ class VirtualClock final : public env::Clock {
         rate_ = per_mille;
     }
     void step_wall(int64_t ms) { wall_offset_ms_ += ms; }
+    /// So much more time has passed, on both clocks and in the world.
+    void leap(Duration time) {
+        base_ += time;
+        leapt_ += time;
+    }
     /// The operator corrects the wall clock.
     void correct_wall_clock() {
-        wall_offset_ms_ = (Instant(start + schedule_.now()) - now()) / 1ms;
+        wall_offset_ms_ = (Instant(start + leapt_ + schedule_.now()) - now()) / 1ms;
     }
 
   private:
     const Schedule& schedule_;
     static constexpr Duration start{1'000'000};
     Instant base_{start};
-    Duration anchor_{};
+    Duration anchor_{}, leapt_{};
     int64_t rate_ = 1000;
     int64_t wall_offset_ms_ = 0;
 };
