@@ -108,7 +108,22 @@ describe("holdfast sim", () => {
             assert.ok(refused.includes(scenario), refused);
         });
 
+    for (const bounds of ["--engine bft --views 1", "--ledgers 2 --bundles 1"])
+        it(`explores every schedule with ${bounds}`, async () => {
+            const out = await holdfast_ok(["sim", "--exhaustive", ...bounds.split(" ")]);
+            assert.match(out, /^states: [1-9]\d{2,}$/m);
+            assert.match(out, /^No schedule within these bounds breaks a rule/m);
+        });
+
+    it("gives no verdict on an exploration that it gave up", async () => {
+        const stopped = await holdfast(["sim", "--exhaustive", "--states-max", "100"]);
+        assert.equal(stopped.code, 1);
+        assert.match(stopped.out, /^no verdict: .*--states-max/m);
+    });
+
     const bad_options = [
+        [["--exhaustive", "--engine", "pow"], /sim\.cannot_explore.*pow/],
+        [["--exhaustive", "--seed", "3"], /--seed excludes --exhaustive/],
         [["--engine", "abacus"], /sim\.bad_options.*abacus/],
         [["--faults", "gremlins"], /sim\.unknown_profile.*gremlins/],
         [["--nodes", "0"], /sim\.bad_options.*1 to 16/],
