@@ -39,13 +39,22 @@ std::string_view text_at(const chain::Json& json, std::string_view name) {
                : std::string_view(value->text);
 }
 
-/// Existing keys stay. Without settings, an interrupted call may have left only some of them.
+/// Both are written after the keys.
+bool has_settings_or_member_file(const fs::path& folder) {
+    std::error_code error;
+    return std::ranges::any_of(fs::directory_iterator(folder, error), [](const fs::path& file) {
+        const std::string name = file.filename().string();
+        return name == "config.toml" || (name.starts_with("member") && name.ends_with(".json"));
+    });
+}
+
+/// Existing keys stay. An interrupted call may have left only some of them.
 Status take_keys(const fs::path& folder, NewNode& node) {
     std::error_code error;
     if (!fs::exists(folder / "keys", error)) return write_keys(folder, node);
     const Config config;
     const auto complete = [&](const fs::path& file, ByteView key) {
-        const bool stays = fs::exists(file, error) || fs::exists(folder / "config.toml", error);
+        const bool stays = fs::exists(file, error) || has_settings_or_member_file(folder);
         return stays ? Status() : write_key(file, key);
     };
     TRY(complete(folder / config.voting_key, node.voting.view()));

@@ -7,6 +7,7 @@
 #include "app/backup/verify.h"
 #include "app/begin/init.h"
 #include "app/begin/new_genesis.h"
+#include "app/begin/new_node.h"
 #include "app/folder/testing/test_folder.h"
 #include "storage/files.h"
 
@@ -69,6 +70,14 @@ TEST_F(Founders, ASlipIsCorrectedInPlaceAndTheKeysStay) {
     // Once founded, a node keeps its number.
     ASSERT_TRUE(init_found(read_config(right.config).value(), {}, agree({right.file})));
     EXPECT_EQ(make(4, "two").error().code, errc::init_exists);
+}
+
+TEST_F(Founders, AKeyThatOthersKnowIsNotReplacedWhenItIsAway) {
+    const auto founder = make(2, "two").value();
+    fs::remove(founder.config);
+    fs::remove(folder / "two" / operator_key_file);
+    EXPECT_FALSE(make(2, "two"));
+    EXPECT_EQ(read_founders({founder.file}).value().front(), founder.member);
 }
 
 TEST_F(Founders, TwoOfOneKindAreNamedWithTheirFiles) {
