@@ -15,7 +15,7 @@ namespace holdfast::ledger::untidy {
 namespace {
 
 using namespace testing;  // NOLINT(google-build-using-namespace)
-using testing::ether;  // another test of this program has its own
+using testing::ether;     // another test of this program has its own
 using Signatures = std::vector<crypto::RecoverableSignature>;
 
 constexpr uint64_t operators_max = 5;
