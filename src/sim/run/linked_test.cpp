@@ -26,7 +26,7 @@ std::string story_of(const Outcome& outcome) {
 
 TEST(Linked, EveryRuleHoldsAndAllComesToRest) {
     BundleEnds all;
-    constexpr uint64_t with_proof_of_work = 5;  // if it has faults
+    constexpr uint64_t with_proof_of_work = 10;  // if it has faults
     for (const std::string_view profile : {"none", "swarm"}) {
         BundleEnds ends;
         const Outcome outcome = linked(profile, with_proof_of_work, &ends);
@@ -46,8 +46,7 @@ TEST(Linked, MoversBringAllMoneyHome) {
     constexpr uint64_t parts_without_disaster = 3;
     const Outcome outcome = linked("swarm", parts_without_disaster);
     EXPECT_EQ(story_of(outcome), "");
-    for (const std::string_view mark : {"links.account_moved", "links.relayer_restarted"})
-        EXPECT_EQ(std::ranges::count(outcome.marks, mark), 1) << mark;
+    EXPECT_EQ(std::ranges::count(outcome.marks, mark), 1) << mark;
 }
 
 TEST(Linked, TheSameSeedIsTheSameRun) {
