@@ -46,7 +46,7 @@ TEST(Linked, MoversBringAllMoneyHome) {
     constexpr uint64_t parts_without_disaster = 3;
     const Outcome outcome = linked("swarm", parts_without_disaster);
     EXPECT_EQ(story_of(outcome), "");
-    EXPECT_EQ(std::ranges::count(outcome.marks, mark), 1) << mark;
+    EXPECT_EQ(std::ranges::count(outcome.marks, "links.account_moved"), 1);
 }
 
 TEST(Linked, TheSameSeedIsTheSameRun) {
