@@ -6,6 +6,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "app/client/ask_status.h"
 #include "app/client/json_at.h"
 #include "app/folder/keys.h"
 #include "chain/genesis.h"
@@ -38,7 +39,7 @@ Result<chain::MemberSet> ask_operators(RpcClient& client) {
 Status check_enough(RpcClient& client, const std::string& text,
                     const std::vector<crypto::RecoverableSignature>& approvals) {
     const auto members = TRY(ask_operators(client));
-    const auto status = TRY(client.call("holdfast_status"));
+    const auto status = TRY(ask_status(client));
     const auto engine = chain::engine_kind_from(text_at(status, "/engine"));
     const chain::QuorumRule rule = chain::quorum_rule_of(engine.value_or(chain::EngineKind::bft));
     const auto approved =

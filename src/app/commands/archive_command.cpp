@@ -8,6 +8,7 @@
 #include "app/backup/backup.h"
 #include "app/backup/car_file.h"
 #include "app/backup/part_cipher.h"
+#include "app/client/ask_status.h"
 #include "app/client/connection.h"
 #include "app/client/json_at.h"
 #include "app/client/member_changes.h"
@@ -73,7 +74,7 @@ void print_status(const json::value& status) {
 
 Result<ExitCode> show(const ArchiveArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
-    const auto status = TRY(client->call("holdfast_status"));
+    const auto status = TRY(ask_status(*client));
     boost::system::error_code error;
     const json::value* archive = status.find_pointer("/archive", error);
     if (options.json)
@@ -113,7 +114,7 @@ void print_plan(const ArchivePlan& plan, const ArchiveShape& shape) {
 
 Result<ExitCode> plan(const ArchiveArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
-    const auto status = TRY(client->call("holdfast_status"));
+    const auto status = TRY(ask_status(*client));
     const auto now = ask_notes(*client);
     const ArchiveShape shape = shape_of(status);
     if (now.empty() || shape.ranges == 0) {

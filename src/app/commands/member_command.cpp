@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "app/client/ask_status.h"
 #include "app/client/connection.h"
 #include "app/client/json_at.h"
 #include "app/client/member_changes.h"
@@ -104,7 +105,7 @@ void report_approval(const MemberArguments& options, const Executed& done) {
 /// Uses the members that this node reports as missing.
 Status check_remaining_quorum(RpcClient& client, const MemberChanges& changes,
                               const ledger::PendingChange& change) {
-    const auto status = TRY(client.call("holdfast_status"));
+    const auto status = TRY(ask_status(client));
     const auto engine = chain::engine_kind_from(text_at(status, "/engine"));
     boost::system::error_code error;
     const json::value* missing = status.find_pointer("/missing", error);

@@ -4,6 +4,7 @@
 
 #include <fmt/format.h>
 
+#include "app/client/ask_status.h"
 #include "app/client/connection.h"
 #include "app/client/json_at.h"
 #include "app/client/operators_words.h"
@@ -47,7 +48,7 @@ Status check_changeable(RpcClient& client, chain::EngineKind engine) {
 /// Each operator signs an approval, and one of them sends all.
 Result<ExitCode> change(const ParametersArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
-    const auto status = TRY(client->call("holdfast_status"));
+    const auto status = TRY(ask_status(*client));
     const auto engine =
         chain::engine_kind_from(text_at(status, "/engine")).value_or(chain::EngineKind::raft);
     TRY(check_changeable(*client, engine));

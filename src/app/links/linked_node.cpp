@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "app/client/ask_status.h"
 #include "app/client/contract_client.h"
 #include "app/client/json_at.h"
 #include "app/client/member_changes.h"
@@ -151,7 +152,7 @@ Result<std::unique_ptr<LinkedNode>> LinkedNode::connect(const LedgerPlace& place
 }
 
 Result<bool> LinkedNode::is_private() {
-    const auto status = TRY(client_.call("holdfast_status"));
+    const auto status = TRY(ask_status(client_));
     return text_at(status, "/engine") == chain::to_string(chain::EngineKind::hosted);
 }
 

@@ -1,0 +1,16 @@
+// A blank status has no engine: see api/node_status.h.
+#include "app/client/ask_status.h"
+
+#include "app/client/json_at.h"
+
+namespace holdfast::app {
+
+Result<boost::json::value> ask_status(RpcClient& client) {
+    auto status = TRY(client.call("holdfast_status"));
+    const std::string trouble = text_at(status, "/trouble");
+    if (text_at(status, "/engine").empty() && !trouble.empty())
+        return fail(errc::rpc_refused, trouble + "; try again, or ask another node");
+    return status;
+}
+
+}  // namespace holdfast::app

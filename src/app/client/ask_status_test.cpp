@@ -1,0 +1,32 @@
+// Zeros of an overloaded node would pass for "no member is missing".
+#include "app/client/ask_status.h"
+
+#include <gtest/gtest.h>
+
+#include "api/rpc.h"
+#include "api/testing/test_backend.h"
+
+namespace holdfast::app {
+namespace {
+
+Result<boost::json::value> status_told_as(const std::string& json) {
+    api::OwnMethods methods;
+    methods.by_name["holdfast_status"] = {
+        .name = "holdfast_status",
+        .run = [&](api::Service&, const api::Call&) -> api::Answer { return json; }};
+    api::testing::TestBackend backend;
+    const auto server =
+        TRY(api::Server::start({.listen = "127.0.0.1:0", .own_methods = &methods}, backend, {}));
+    RpcClient client(fmt::format("127.0.0.1:{}", server->port()));
+    return ask_status(client);
+}
+
+TEST(AskStatus, RefusesTheBlankStatusOfAnOverloadedNode) {
+    EXPECT_TRUE(status_told_as(R"({"engine":"raft","trouble":"no quorum"})"));
+    const auto blank = status_told_as(R"({"engine":"","trouble":"node.overloaded","missing":[]})");
+    ASSERT_FALSE(blank);
+    EXPECT_TRUE(blank.error().detail.starts_with("node.overloaded")) << describe(blank.error());
+}
+
+}  // namespace
+}  // namespace holdfast::app
