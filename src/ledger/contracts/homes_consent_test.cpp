@@ -49,6 +49,31 @@ TEST_F(HomesTest, MoneyComesToTheContractThatItIsFor) {
     EXPECT_EQ(parts[3]->balance(contract), ether * U256(2));
 }
 
+TEST_F(HomesTest, AContractThatNoTransactionNamesIsFoundByItsLog) {
+    const Address caller = plain_address(0xca11), contract = plain_address(0xc0de);
+    Bytes calls = *from_hex("6000600060006000600073");  // CALL(GAS, contract, 0, 0, 0, 0, 0)
+    append(calls, contract.view());
+    append(calls, *from_hex("5af1"));
+    chain::Genesis genesis = make_part(3, parts[0]->id);
+    genesis.alloc[caller] = {.balance = {}, .nonce = 1, .code = calls, .storage = {}};
+    genesis.alloc[contract] = {
+        .balance = {}, .nonce = 1, .code = *from_hex("60006000a0"), .storage = {}};  // LOG0
+    add(genesis);
+    LinkedLedger& part = *parts[3];
+    const Height from = part.chain.ledger().head().next();
+    part.chain.execute({make_transaction({.from = 1,
+                                          .nonce = part.nonce(1),
+                                          .to = caller,
+                                          .data = {1},
+                                          .gas_limit = 100'000,
+                                          .tip = {},
+                                          .cap = {}},
+                                         genesis.chain_id)});
+    spread_all({128, 0, 0, 0});
+    EXPECT_EQ(find_astray(part.chain.reader(), from, {}).contracts,
+              (std::vector{contract, caller}));
+}
+
 // Any ledger can create bundles, and its members can be dishonest.
 TEST_F(HomesTest, ALedgerThatIsNoPartMovesNobody) {
     spread_all({128, 128, 128});

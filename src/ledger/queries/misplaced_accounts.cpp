@@ -1,4 +1,4 @@
-// Names are in transactions, in genesis, and in bundles from elsewhere.
+// Names are in transactions and their logs, in genesis, and in bundles from elsewhere.
 #include "ledger/queries/misplaced_accounts.h"
 
 #include <set>
@@ -14,6 +14,15 @@ namespace {
 
 constexpr size_t transactions_in_page = 20'000;
 constexpr uint64_t blocks_in_page = 5'000;
+
+// No transaction names a contract that a factory creates, and that only contracts call.
+void add_contracts_with_logs(const Reader& reader, Height height, std::set<Address>& named) {
+    const auto receipts = reader.receipts(height);
+    if (!receipts) return;
+    for (const chain::Receipt& receipt : *receipts)
+        for (const chain::Log& log : receipt.logs)
+            if (log.address != links_address()) named.insert(log.address);
+}
 
 }  // namespace
 
@@ -34,14 +43,16 @@ AstrayPage find_astray(const Reader& reader, Height from,
         const auto block = reader.block(page.next);
         if (!block) continue;
         transactions += block->transactions.size();
-        bool has_bundles = false;
+        bool has_bundles = false, has_calls = false;
         for (const auto& one : block->transactions) {
             named.insert(one->sender);
             named.insert(one->transaction.to
                              ? *one->transaction.to
                              : chain::contract_address(one->sender, one->transaction.nonce));
             has_bundles |= one->transaction.to == links_address();
+            has_calls |= !one->transaction.data.empty();
         }
+        if (has_calls) add_contracts_with_logs(reader, page.next, named);
         if (!has_bundles) continue;
         for (const chain::Bundle& bundle : decided_bundles(reader, page.next))
             for (const chain::Move& move : bundle.moves) {
