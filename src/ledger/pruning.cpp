@@ -2,6 +2,7 @@
 #include "ledger/pruning.h"
 
 #include "ledger/block_records.h"
+#include "ledger/bundle_logs.h"
 #include "ledger/state/meta.h"
 #include "ledger/state/store_layout.h"
 
@@ -19,6 +20,7 @@ void prune_bodies(env::StateStore& store, Height keep_from, Places places) {
     const uint64_t pruned = meta_number(store, pruned_key).value_or(0);
     const uint64_t lowest = meta_number(store, keys::lowest_block).value_or(0);
     if (keep_from.value <= pruned) return;
+    keep_open_bundles(store, keep_from);
     // First the blocks are hidden, then deleted. An interruption leaves only hidden ones, and the
     // next call deletes them, because `pruned` has not moved.
     if (keep_from.value > lowest)

@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "ledger/bundle_logs.h"
+#include "ledger/queries/link_proof.h"
 #include "ledger/testing/mined_ledger.h"
 #include "links/testing/relayed_ledgers.h"
 
@@ -88,6 +90,30 @@ TEST_F(RelayerTest, FinishesAPaymentAndHasItForgottenAfterItsDeadline) {
     for (const Hash32& bundle : {early, late}) EXPECT_EQ(all[0]->fate(bundle), Fate::unknown);
     EXPECT_EQ(all[0]->slot(ledger::open_count_slot()), U256{});
     EXPECT_EQ(all[1]->slot(ledger::open_count_slot()), U256{});
+}
+
+// Every step names the moves, so without them not even the payer could get the money back.
+TEST_F(RelayerTest, FinishesPaymentsWhoseBlocksWereDeletedBeforeItStarted) {
+    const auto prune = [this] { all[0]->chain.ledger().prune(all[0]->chain.ledger().head()); };
+    // First with more blocks than open bundles, then with fewer.
+    for (int round = 0; round < 2; ++round) {
+        for (int i = 0; i < 2; ++i) begin_payment(60);
+        all[0]->pass(0);
+        prune();
+    }
+    Ledgers between = ledgers();
+    Relayer relayer(between);
+    relay(relayer, 6);
+    EXPECT_EQ(arrived(), ether * U256(4));
+
+    const auto open = ledger::open_bundles(all[0]->chain.reader(), 0, 4);
+    for (const auto& ledger : all) ledger->pass(100);
+    now += 60s;
+    relay(relayer, 3);
+    prune();
+    ASSERT_EQ(open.size(), 4U);
+    for (const ledger::OpenBundle& one : open)
+        EXPECT_FALSE(ledger::kept_bundle(all[0]->chain.reader(), one.name)) << "it is cleared";
 }
 
 TEST_F(RelayerTest, AsksNothingAboutPaymentsThatOnlyWaitForTheirDeadline) {

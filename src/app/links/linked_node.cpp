@@ -11,6 +11,7 @@
 #include "app/client/member_changes.h"
 #include "app/client/sender.h"
 #include "app/folder/keys.h"
+#include "ledger/bundle_logs.h"
 #include "ledger/contracts/links.h"
 #include "ledger/queries/link_proof.h"
 #include "mempool/mempool.h"

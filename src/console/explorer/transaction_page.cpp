@@ -8,6 +8,7 @@
 #include "console/explorer/sentence.h"
 #include "console/format.h"
 #include "console/proof_section.h"
+#include "ledger/bundle_logs.h"
 #include "ledger/contracts/links.h"
 #include "ledger/queries/link_proof.h"
 #include "ledger/validators_slots.h"

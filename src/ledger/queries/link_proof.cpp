@@ -3,6 +3,7 @@
 
 #include <map>
 
+#include "ledger/bundle_logs.h"
 #include "ledger/continuations.h"
 #include "ledger/contracts/links.h"
 #include "ledger/ledger.h"
@@ -14,28 +15,17 @@
 namespace holdfast::ledger {
 namespace {
 
-std::vector<chain::Log> links_logs(const Reader& reader, Height height, std::string_view event) {
-    const Hash32 topic = abi::topic(event);
-    std::vector<chain::Log> found;
-    for (const chain::Receipt& receipt :
-         reader.receipts(height).value_or(std::vector<chain::Receipt>{}))
-        for (const chain::Log& log : receipt.logs)
-            if (log.address == links_address() && log.topics.size() == 3 && log.topics[0] == topic)
-                found.push_back(log);
-    return found;
-}
-
 /// Bundles by name. Many begin in one block, so each block is read once.
 class BegunBundles {
   public:
     explicit BegunBundles(const Reader& reader) : reader_(reader) {}
 
-    /// Null: the block is deleted.
-    const chain::Bundle* find(const Hash32& name, Height since) {
+    /// Null: this node never had the block.
+    std::optional<chain::Bundle> find(const Hash32& name, Height since) {
         const auto [block, is_new] = blocks_.try_emplace(since);
         if (is_new) read(since, block->second);
         const auto bundle = block->second.find(name);
-        return bundle == block->second.end() ? nullptr : &bundle->second;
+        return bundle == block->second.end() ? kept_bundle(reader_, name) : bundle->second;
     }
 
   private:
@@ -101,13 +91,6 @@ Result<std::vector<StepAt>> member_steps_from(const Reader& reader, Height heigh
     return steps;
 }
 
-std::optional<chain::Bundle> bundle_in(ByteView log_data) {
-    abi::Decoder in(log_data);
-    in.expect(abi::word_bytes);
-    auto bundle = chain::decode_bundle(in.bytes(chain::bundle_bytes_max));
-    return bundle ? std::optional(std::move(*bundle)) : std::nullopt;
-}
-
 // The block in which a bundle became known has a log with its moves.
 std::vector<chain::Bundle> begun_bundles(const Reader& reader, Height height) {
     std::vector<chain::Bundle> found;
@@ -123,7 +106,7 @@ std::vector<chain::Bundle> decided_bundles(const Reader& reader, Height height) 
     for (const chain::Log& log : links_logs(reader, height, bundle_fate_event)) {
         const FateRecord record = decode_fate(read(fate_slot(log.topics[1])));
         if (!is_over(record.fate)) continue;
-        if (const auto* bundle = begun.find(log.topics[1], record.since)) found.push_back(*bundle);
+        if (const auto bundle = begun.find(log.topics[1], record.since)) found.push_back(*bundle);
     }
     return found;
 }
@@ -138,8 +121,7 @@ std::vector<OpenBundle> open_bundles(const Reader& reader, uint64_t from, size_t
         const Hash32 name{read(open_slot(place)).to_big_endian()};
         const FateRecord record = decode_fate(read(fate_slot(name)));
         found.push_back({.name = name, .record = record, .bundle = {}});
-        if (told == Told::names) continue;
-        if (const auto* bundle = begun.find(name, record.since)) found.back().bundle = *bundle;
+        if (told == Told::moves) found.back().bundle = begun.find(name, record.since);
     }
     return found;
 }

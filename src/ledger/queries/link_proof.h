@@ -30,8 +30,6 @@ inline Height ask_steps_after(Height height) {
 Result<std::vector<StepAt>> member_steps_from(const Reader& reader, Height height,
                                               const Hash32& members);
 
-/// The bundle in a log of bundle_begun_event with this data; null: there is none.
-std::optional<chain::Bundle> bundle_in(ByteView log_data);
 /// Bundles that became known here in this block.
 std::vector<chain::Bundle> begun_bundles(const Reader& reader, Height height);
 /// Bundles that were committed or aborted here in this block, and are not cleared yet.
@@ -41,7 +39,7 @@ std::vector<chain::Bundle> decided_bundles(const Reader& reader, Height height);
 struct OpenBundle {
     Hash32 name;
     FateRecord record;
-    std::optional<chain::Bundle> bundle;  ///< null: its block is deleted
+    std::optional<chain::Bundle> bundle;  ///< null: this node never had its block
 };
 enum class Told : uint8_t { names, moves };
 /// At most `count_max`, starting at `from`. Moves are read from their blocks, which costs more.
