@@ -50,8 +50,12 @@ describe("what is advised where accounts are spread", () => {
         });
 
     it("costs no payment", async () => {
-        const balance = () => spread.gateway.call("eth_getBalance", [world.payee, "latest"]);
-        await until("the payment to be there", async () => BigInt(await balance()) === ether);
+        // Not through the gateway: the payee may now belong to the new part, which it lacks.
+        const balance = (part) => part.rpc.call("eth_getBalance", [world.payee, "latest"]);
+        await until("the payment to be there", async () => {
+            const all = await Promise.all(spread.parts.map(balance));
+            return all.reduce((sum, one) => sum + BigInt(one), 0n) === ether;
+        });
         await Promise.all(spread.parts.map((node) => node.stop()));
         for (const node of spread.parts) assert.match(await node.verify(), /./);
     });
