@@ -220,16 +220,17 @@ bool Relayer::is_vote_stuck(const Hash32& name, const Hash32& at, const Hash32& 
 }
 
 // Where blocks may be rolled back, a ledger's own steps follow its newest block, and what it takes
-// for final of the others.
+// for final of the others. Forgetting needs no proof, so it follows what is final at the others.
 std::vector<ledger::LinkStep> Relayer::steps_of(const Hash32& name, const chain::Bundle& bundle) {
     std::vector<ledger::LinkStep> found;
     for (const auto& [at, own] : reports_) {
         if (!own.contains(name)) continue;
-        std::map<Hash32, ledger::BundlePart> known, newest;
+        std::map<Hash32, ledger::BundlePart> known, newest, final;
         for (const auto& [ledger, reports] : reports_) {
             const auto report = reports.find(name);
             if (report == reports.end()) continue;
             newest.emplace(ledger, report->second.newest);
+            final.emplace(ledger, ledger == at ? report->second.newest : report->second.part);
             const auto view = views_.find({at, ledger});
             if (ledger == at) {
                 known.emplace(ledger, report->second.newest);
@@ -244,7 +245,9 @@ std::vector<ledger::LinkStep> Relayer::steps_of(const Hash32& name, const chain:
         }
         for (auto& [ledger, part] : known) part.is_provable = !is_vote_stuck(name, at, ledger);
         for (const ledger::LinkStep& step : ledger::next_steps(bundle, known))
-            if (step.at == at) found.push_back(step);
+            if (step.at == at && step.act != ledger::LinkAct::forget) found.push_back(step);
+        for (const ledger::LinkStep& step : ledger::next_steps(bundle, final))
+            if (step.at == at && step.act == ledger::LinkAct::forget) found.push_back(step);
         for (const ledger::LinkStep& step : ledger::next_steps(bundle, newest))
             if (step.at == at && views_.contains({at, step.word_of}) &&
                 std::ranges::find(found, step) == found.end())

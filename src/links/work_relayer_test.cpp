@@ -99,5 +99,20 @@ TEST_F(WorkRelayerTest, APaymentToWorkArrives) {
     EXPECT_EQ(ledger::decode_fate(slot).fate, Fate::committed);
 }
 
+// No step needs a proof here, so no headers are sent.
+TEST_F(WorkRelayerTest, ABundleIsClearedThoughTheHeadersOfItsTimeAreUnknown) {
+    Ledgers between = ledgers();
+    Relayer relayer(between);
+    chain::Bundle exchange = payment(mined.id, signing.id);
+    exchange.moves.front().amount = {};  // so the coordinator waits for the payment to it
+    exchange.moves.push_back(payment(signing.id, mined.id).moves.front());
+    exchange.deadline = signing.chain.genesis().timestamp + 20;
+    ASSERT_EQ(signing.call(payer, ledger::encode_refuse(exchange)), "");
+    relay(relayer, 2);
+    EXPECT_EQ(signing.slot(ledger::open_count_slot()), U256(1));
+    relay(relayer, 40);
+    EXPECT_EQ(signing.slot(ledger::open_count_slot()), U256{});
+}
+
 }  // namespace
 }  // namespace holdfast::links
