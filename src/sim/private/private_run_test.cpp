@@ -42,7 +42,7 @@ TEST(PrivateRun, EveryRuleHolds) {
 }
 
 TEST(PrivateRun, ALinkedOnePaysAndIsPaid) {
-    const auto plans = draw_linked_plans({.seed = 6, .lasts = 12s, .load_per_second = 1}, 3);
+    const auto plans = draw_linked_plans({.seed = 20, .lasts = 12s, .load_per_second = 1}, 3);
     const Outcome outcome = run_linked_with_private_ledgers(plans.value());
     EXPECT_EQ(story_of(outcome), "");
     EXPECT_EQ(std::ranges::count(outcome.marks, "links.paid_with_a_private_ledger"), 1);

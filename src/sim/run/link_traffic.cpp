@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/sometimes.h"
 #include "ledger/contracts/links.h"
 #include "ledger/queries/link_proof.h"
 #include "links/local_ledger.h"
@@ -32,6 +33,7 @@ LinkTraffic::LinkTraffic(std::vector<Run*> runs, const LinkedChains& chains)
     : runs_(std::move(runs)),
       chains_(chains),
       random_(draw(runs_.front()->plan().seed, "link traffic")),
+      again_(draw(runs_.front()->plan().seed, "bundles again")),
       honest_(
           [this] {
               std::vector<RelayedLedger> ledgers;
@@ -137,7 +139,16 @@ void LinkTraffic::begin(size_t at) {
                       .name = name,
                       .patience = patience,
                       .left_out = random_.below(2 * runs_.size()),
-                      .left_out_until = now_ + 2 * patience});
+                      .left_out_until = now_ + 2 * patience,
+                      .payers = std::move(payers)});
+}
+
+void LinkTraffic::begin_again(const Begun& one) {
+    const size_t decides = one.payers.front().first;
+    if (chains_.all[decides].forgotten().contains(one.name))
+        HF_SOMETIMES("links.forgotten_bundle_begun_again");
+    for (const auto& [ledger, who] : one.payers) send(ledger, who, ledger::encode_agree(one.name));
+    send(decides, one.payers.front().second, ledger::encode_begin(one.bundle), 50ms);
 }
 
 void LinkTraffic::interfere(uint64_t relayer) {
@@ -145,6 +156,7 @@ void LinkTraffic::interfere(uint64_t relayer) {
     if (!begun_.empty()) {
         const size_t last = random_.below(std::min(remembered, begun_.size()));
         bring(relayer, begun_[begun_.size() - 1 - last]);
+        if (again_.chance(1, 16)) begin_again(begun_[again_.below(begun_.size())]);
     }
     later(0, microseconds(1 + exponential(random_, interferes_every_us)),
           [this, relayer] { interfere(relayer); });

@@ -30,6 +30,7 @@ class LinkTraffic {
         /// no ledger at that place.
         size_t left_out = 0;
         Duration left_out_until{};
+        std::vector<std::pair<size_t, uint64_t>> payers;  ///< the ledger and the account of each
     };
     /// A statement that was true once.
     struct Heard {
@@ -40,6 +41,8 @@ class LinkTraffic {
 
     void begin_bundles(size_t at);
     void begin(size_t at);
+    /// Its payers ask for the same bundle again, perhaps after its end or its deadline.
+    void begin_again(const Begun& one);
     void interfere(uint64_t relayer);
     void bring(uint64_t relayer, const Begun& one);
     void take_step(uint64_t relayer, const Begun& one, const ledger::LinkStep& step,
@@ -64,7 +67,7 @@ class LinkTraffic {
 
     std::vector<Run*> runs_;
     const LinkedChains& chains_;
-    Random random_;
+    Random random_, again_;
     /// Steps on a ledger with proof of work, or on a private one, take so many times as long.
     uint64_t slowness_ = 1;
     Relayers honest_;

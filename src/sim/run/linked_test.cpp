@@ -46,7 +46,8 @@ TEST(Linked, MoversBringAllMoneyHome) {
     constexpr uint64_t parts_without_disaster = 3;
     const Outcome outcome = linked("swarm", parts_without_disaster);
     EXPECT_EQ(story_of(outcome), "");
-    EXPECT_EQ(std::ranges::count(outcome.marks, "links.account_moved"), 1);
+    for (const std::string_view mark : {"links.account_moved", "links.relayer_restarted"})
+        EXPECT_EQ(std::ranges::count(outcome.marks, mark), 1) << mark;
 }
 
 TEST(Linked, TheSameSeedIsTheSameRun) {

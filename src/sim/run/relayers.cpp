@@ -26,11 +26,11 @@ Relayers::Relayers(std::vector<RelayedLedger> ledgers, Schedule& schedule, uint6
       dice_(draw(seed, "relayers")),
       mishaps_(draw(seed, "mishaps of relayers")),
       all_(2) {
-    for (size_t number = 0; number < all_.size(); ++number) add(number);
+    for (size_t number = 0; number < all_.size(); ++number) restart(number);
 }
 
 // The second one belongs to a node, and looks after that node's ledger first.
-void Relayers::add(size_t number) {
+void Relayers::restart(size_t number) {
     const bool is_first = number == 0;
     const std::string own = is_first ? "" : std::to_string(mishaps_.below(ledgers_.size()));
     all_[number] = std::make_unique<One>(places(), own, is_first ? 0ms : 500ms, mishaps_.next());
@@ -70,11 +70,12 @@ std::vector<links::Ledgers::Place> Relayers::places() {
                     .pay = [this, at](const std::vector<links::PaidCall>& calls)
                         -> Result<std::vector<Status>> {
                         for (const links::PaidCall& one : calls) send(at, one.data);
+                        if (has_mishap(12)) return fail(links::errc::no_answer);
                         return std::vector<Status>(calls.size());
                     },
                     .are_sending =
-                        [](const std::vector<Address>& accounts) -> Result<std::vector<bool>> {
-                        return std::vector<bool>(accounts.size());
+                        [this](const std::vector<Address>& accounts) -> Result<std::vector<bool>> {
+                        return std::vector<bool>(accounts.size(), has_mishap(6));
                     }});
         };
         places.push_back({.name = name, .connect = connect});
@@ -101,6 +102,11 @@ void Relayers::introduce() {
 }
 
 void Relayers::relay() {
+    constexpr uint64_t rounds_a_life = 20;
+    if (has_mishap(rounds_a_life)) {
+        HF_SOMETIMES("links.relayer_restarted");
+        restart(mishaps_.below(all_.size()));
+    }
     for (const auto& one : all_) {
         if (one->mover.move(Instant(schedule_.now())).moved != 0)
             HF_SOMETIMES("links.account_moved");

@@ -1,5 +1,6 @@
 // The relayers and movers that nodes run (src/links), between simulated ledgers. Until calm_down,
-// their calls may be lost, late or repeated. Those in link_traffic.h forge.
+// their calls may be lost, late or repeated, answers get lost, and they restart. Those in
+// link_traffic.h forge.
 #pragma once
 
 #include <set>
@@ -41,7 +42,7 @@ class Relayers {
     [[nodiscard]] bool is_money_in_flight();
 
   private:
-    /// A node's relayer and mover, each with its own view of the ledgers.
+    /// One life of a node's relayer and mover, each with its own view of the ledgers.
     struct One {
         links::Ledgers relayed, moved;
         links::Relayer relayer;
@@ -53,7 +54,10 @@ class Relayers {
               relayer(relayed, wait),
               mover(moved, seed, wait) {}
     };
-    void add(size_t number);
+    void restart(size_t number);
+    [[nodiscard]] bool has_mishap(uint64_t one_in) {
+        return !is_calm_ && mishaps_.chance(1, one_in);
+    }
     [[nodiscard]] std::vector<links::Ledgers::Place> places();
     /// Like a proxy that soon chooses another node: one may be stopped, and return old blocks.
     [[nodiscard]] AskNode through_proxy(size_t at);
