@@ -69,6 +69,8 @@ void draw_habits(Plan& plan, const Allowed& allowed) {
 
 void fit_to_company(Plan& plan) {
     plan.age_ms = plan.pool_transactions = 0;
+    // Calls carry proofs of some kilobytes. The smallest windows could not pass on a pool of them.
+    plan.portions *= 8;
     std::erase_if(plan.faults, [](const Fault& it) { return it.kind == FaultKind::leap; });
 }
 
