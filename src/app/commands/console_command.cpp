@@ -4,6 +4,7 @@
 
 #include "api/console_access.h"
 #include "app/commands/verbs.h"
+#include "app/folder/config.h"
 #include "app/folder/keys.h"
 #include "app/folder/node_address.h"
 

@@ -4,6 +4,7 @@
 
 #include "app/client/contract_client.h"
 #include "app/folder/development.h"
+#include "app/folder/keys.h"
 #include "app/lab/errors.h"
 #include "app/lab/lesson.h"
 #include "app/links/link_service.h"

@@ -57,7 +57,9 @@ void prepare_child(int input, int log, int parent_signal, pid_t parent) {
     sigset_t none;
     sigemptyset(&none);
     sigprocmask(SIG_SETMASK, &none, nullptr);
-    dup2(input >= 0 ? input : open("/dev/null", O_RDONLY), STDIN_FILENO);
+    if (input < 0) input = open("/dev/null", O_RDONLY);
+    if (input < 0) _exit(127);
+    dup2(input, STDIN_FILENO);
     dup2(log, STDOUT_FILENO);
     dup2(log, STDERR_FILENO);
     // A socket of the parent would stay open for as long as the child runs.

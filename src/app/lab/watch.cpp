@@ -124,7 +124,7 @@ void Watch::follow(const ClusterNode& node) {
         if (!fetch_blocks(client, head, hash)) continue;
         add({{"type", "head"}, {"member", node.id}, {"height", head}, {"hash", hash}},
             fmt::format("head {}", node.id));
-        if (audit_ != nullptr) static_cast<void>(check_transfers(client, node.id, head));
+        if (audit_ != nullptr) std::ignore = check_transfers(client, node.id, head);
     }
 }
 
