@@ -1,3 +1,3 @@
 find_package(Boost 1.81 REQUIRED COMPONENTS json)
-holdfast_module(app_links DEPS base crypto ledger_contracts mempool ledger_queries links app_folder
-                app_client LIBRARIES Boost::json Threads::Threads EXCEPTIONS)
+holdfast_module(app_links DEPS base crypto ledger_contracts ledger mempool ledger_queries links
+                app_folder app_client LIBRARIES Boost::json Threads::Threads EXCEPTIONS)
