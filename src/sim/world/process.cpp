@@ -335,6 +335,9 @@ void Process::set_peers(const node::PeerSet& peers) {
         for (const chain::Member& it : peers.followers) wanted[it.id] = false;
         for (const chain::Member& it : peers.members.members) wanted[it.id] = true;
     }
+    // With proof of work, the transport admits any node: a former member stays connected.
+    for (uint64_t id = 1; around_.plan.is_pow() && id <= around_.plan.nodes; ++id)
+        wanted[NodeId(id)] = true;
     wanted.erase(machine_.id_);
     std::erase_if(links_, [&](auto& item) {
         auto& [peer, link] = item;
