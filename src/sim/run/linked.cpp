@@ -35,6 +35,19 @@ bool has_paid_across(const LinkedChain& ledger) {
     });
 }
 
+// The members of a private ledger can remove one that has not signed its last blocks. Then no other
+// ledger can follow that change (docs/private.md).
+bool lacks_proof_of_its_members(const Run* run) {
+    if (!run->plan().is_hosted()) return false;
+    Height changed, certified;
+    for (const auto& [id, machine] : run->machines()) {
+        const ledger::Reader reader = ledger::reader_at_head(machine->store_disk());
+        changed = std::max(changed, reader.members_since(reader.head()));
+        certified = std::max(certified, reader.certified());
+    }
+    return certified < changed;
+}
+
 }  // namespace
 
 void add_outcome(Outcome& sum, Outcome one, std::string_view ledger) {
@@ -76,7 +89,13 @@ Outcome link_and_run(std::vector<Run*> runs, BundleEnds* ends) {
         if (!is_private(run)) run->step();  // the stage is set
     std::vector<Run*> under_way = runs;
     LinkTraffic between(runs, *chains);
-    for (Run* run : runs) run->outlast([&between] { return between.is_over(); });
+    const auto is_over = [&] {
+        if (!between.is_over()) return false;
+        if (!chains->are_at_rest() && std::ranges::any_of(runs, lacks_proof_of_its_members))
+            chains->is_one_lost = true;
+        return true;
+    };
+    for (Run* run : runs) run->outlast(is_over);
     runs.front()->outlast([&] { return std::ranges::none_of(under_way, is_private); });
     while (!under_way.empty()) {
         const auto first = std::ranges::min_element(under_way, {}, &Run::next_event);
