@@ -1,27 +1,28 @@
 // Which hosts are this machine. No name is resolved.
 #pragma once
 
+#include <cstdint>
 #include <string_view>
 
 namespace holdfast {
 
-/// "127.example.org" and "127.999.0.1" are names, and can lead anywhere. "127.1" is an address.
+/// "127.example.org" and "127.999.0.1" are names, and can lead anywhere. As for inet_aton, the last
+/// number of an address fills the remaining bytes ("127.1"), and a leading 0 means octal.
 constexpr bool is_loopback(std::string_view host) {
     if (host == "localhost" || host == "::1" || host == "[::1]") return true;
     if (!host.starts_with("127.")) return false;
-    constexpr unsigned byte_max = 255, dots_max = 3;
-    unsigned number = 0, dots = 0;
-    bool is_octal = false;
+    uint64_t number = 0, number_max = UINT32_MAX, base = 10;
     char before = '.';
     for (const char next : host) {
         if (next == '.') {
-            if (before == '.' || ++dots > dots_max) return false;
+            if (before == '.' || number > UINT8_MAX || number_max == UINT8_MAX) return false;
             number = 0;
+            number_max >>= 8;
         } else {
-            if (before == '.') is_octal = next == '0';
-            if (next < '0' || next > (is_octal ? '7' : '9')) return false;
-            number = number * 10 + static_cast<unsigned>(next - '0');
-            if (number > byte_max) return false;
+            if (before == '.') base = next == '0' ? 8 : 10;
+            const auto digit = static_cast<uint64_t>(next - '0');
+            number = number * base + digit;
+            if (digit >= base || number > number_max) return false;
         }
         before = next;
     }
