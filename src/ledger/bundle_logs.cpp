@@ -1,6 +1,8 @@
 // Keeping the blocks instead would let any account fill the disk, with one bundle that never ends.
 #include "ledger/bundle_logs.h"
 
+#include <algorithm>
+#include <array>
 #include <set>
 
 #include "ledger/contracts/links.h"
@@ -20,11 +22,12 @@ Bytes key_of(const Hash32& name) {
 }
 
 /// Includes all blocks in [from, end) in which an open bundle began. Reads the shorter list: that
-/// of the blocks, or that of the bundles.
-std::set<Height> blocks_to_read(const ReadSlot& read, Height from, Height end) {
+/// of the blocks, or that of the bundles, which is only valid if the head is final.
+std::set<Height> blocks_to_read(const Reader& reader, Height from, Height end) {
+    const ReadSlot read = links_slots(reader);
     const uint64_t open = read(open_count_slot()).low64();
     std::set<Height> heights;
-    if (end - from < open) {
+    if (end - from < open || reader.is_pow()) {
         for (Height height = from; height < end; ++height) heights.insert(height);
         return heights;
     }
@@ -36,14 +39,17 @@ std::set<Height> blocks_to_read(const ReadSlot& read, Height from, Height end) {
     return heights;
 }
 
-bool is_open(const ReadSlot& read, const Hash32& name) {
-    const FateRecord record = decode_fate(read(fate_slot(name)));
-    return record.fate != chain::Fate::unknown && !record.is_kept;
+/// Also if the block that cleared it can be rolled back.
+bool is_open(const Reader& reader, const Hash32& name) {
+    return std::ranges::any_of(std::array{reader.head(), reader.finalized()}, [&](Height height) {
+        const FateRecord record =
+            decode_fate(reader.slot(links_address(), fate_slot(name), height).value_or(U256{}));
+        return record.fate != chain::Fate::unknown && !record.is_kept;
+    });
 }
 
 /// Checks the names from `start` on, and then those before it.
 void drop_cleared(const Reader& reader, const Hash32& start, size_t count_max, env::Batch& batch) {
-    const ReadSlot read = links_slots(reader);
     const ByteView prefix = view_of(kept_prefix);
     std::set<Hash32> names;
     for (const Hash32& from : {start, Hash32{}})
@@ -56,7 +62,8 @@ void drop_cleared(const Reader& reader, const Hash32& start, size_t count_max, e
             return names.size() < count_max && names.insert(name).second;
         });
     for (const Hash32& name : names)
-        if (!is_open(read, name)) batch.push_back({env::Column::meta, key_of(name), std::nullopt});
+        if (!is_open(reader, name))
+            batch.push_back({env::Column::meta, key_of(name), std::nullopt});
 }
 
 }  // namespace
@@ -82,13 +89,12 @@ std::optional<chain::Bundle> bundle_in(ByteView log_data) {
 void keep_open_bundles(env::StateStore& store, Height keep_from) {
     if (!store.get(env::Column::meta, view_of(keys::head))) return;  // no block yet
     const Reader reader = reader_at_head(store);
-    const ReadSlot read = links_slots(reader);
     const Height from = reader.lowest_block(), end = std::min(keep_from, reader.head().next());
     if (end <= from) return;
     env::Batch batch;
-    for (const Height height : blocks_to_read(read, from, end))
+    for (const Height height : blocks_to_read(reader, from, end))
         for (chain::Log& log : links_logs(reader, height, bundle_begun_event))
-            if (is_open(read, log.topics[1]))
+            if (is_open(reader, log.topics[1]))
                 batch.push_back({env::Column::meta, key_of(log.topics[1]), std::move(log.data)});
     // A block's hash starts each call at another name.
     drop_cleared(reader, reader.block_hash(reader.head()).value_or(Hash32{}),

@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include "ledger/bundle_logs.h"
 #include "ledger/testing/mined_ledger.h"
 #include "links/relayer.h"
 #include "links/testing/relayed_ledgers.h"
@@ -112,6 +113,22 @@ TEST_F(WorkRelayerTest, ABundleIsClearedThoughTheHeadersOfItsTimeAreUnknown) {
     EXPECT_EQ(signing.slot(ledger::open_count_slot()), U256(1));
     relay(relayer, 40);
     EXPECT_EQ(signing.slot(ledger::open_count_slot()), U256{});
+}
+
+TEST_F(WorkRelayerTest, TheMovesOfABundleStayUntilItsEndIsFinal) {
+    chain::Bundle exchange = payment(signing.id, mined.id);
+    exchange.moves.push_back(payment(mined.id, signing.id).moves.front());
+    exchange.deadline = signing.chain.genesis().timestamp + 5;
+    ASSERT_TRUE(mined.call(payer, ledger::encode_refuse(exchange)));
+    const auto is_kept_after = [&](int blocks) {
+        while (blocks-- > 0) mined.mine();
+        mined.chain.ledger().prune(mined.chain.ledger().head());
+        return ledger::kept_bundle(mined.chain.reader(), exchange.name()).has_value();
+    };
+    EXPECT_TRUE(is_kept_after(10));
+    ASSERT_TRUE(mined.call(payer, ledger::encode_forget(exchange)));
+    EXPECT_TRUE(is_kept_after(1));
+    EXPECT_FALSE(is_kept_after(10));
 }
 
 }  // namespace
