@@ -64,7 +64,7 @@ TEST_F(HomesTest, AContractThatNoTransactionNamesIsFoundByItsLog) {
     part.chain.execute({make_transaction({.from = 1,
                                           .nonce = part.nonce(1),
                                           .to = caller,
-                                          .data = {1},
+                                          .data = {},
                                           .gas_limit = 100'000,
                                           .tip = {},
                                           .cap = {}},

@@ -14,6 +14,7 @@ namespace {
 
 constexpr size_t transactions_in_page = 20'000;
 constexpr uint64_t blocks_in_page = 5'000;
+constexpr uint64_t payment_gas = 21'000;  ///< of a transaction that runs no code
 
 // No transaction names a contract that a factory creates, and that only contracts call.
 void add_contracts_with_logs(const Reader& reader, Height height, std::set<Address>& named) {
@@ -43,16 +44,16 @@ AstrayPage find_astray(const Reader& reader, Height from,
         const auto block = reader.block(page.next);
         if (!block) continue;
         transactions += block->transactions.size();
-        bool has_bundles = false, has_calls = false;
+        bool has_bundles = false;
         for (const auto& one : block->transactions) {
             named.insert(one->sender);
             named.insert(one->transaction.to
                              ? *one->transaction.to
                              : chain::contract_address(one->sender, one->transaction.nonce));
             has_bundles |= one->transaction.to == links_address();
-            has_calls |= !one->transaction.data.empty();
         }
-        if (has_calls) add_contracts_with_logs(reader, page.next, named);
+        if (block->header.gas_used > payment_gas * block->transactions.size())
+            add_contracts_with_logs(reader, page.next, named);
         if (!has_bundles) continue;
         for (const chain::Bundle& bundle : decided_bundles(reader, page.next))
             for (const chain::Move& move : bundle.moves) {
