@@ -2,6 +2,7 @@
 #include "console/api_url.h"
 
 #include <charconv>
+#include <memory>
 
 #include "base/loopback.h"
 
@@ -29,8 +30,8 @@ std::optional<HostAndPort> host_and_port(std::string_view endpoint) {
     if (colon == std::string_view::npos) return std::nullopt;
     HostAndPort place{.host = endpoint.substr(0, colon)};
     const std::string_view digits = endpoint.substr(colon + 1);
-    const char* last = digits.data() + digits.size();
-    const auto [end, error] = std::from_chars(digits.data(), last, place.port);
+    const char* last = std::to_address(digits.end());
+    const auto [end, error] = std::from_chars(std::to_address(digits.begin()), last, place.port);
     if (error != std::errc{} || end != last || !is_host(place.host)) return std::nullopt;
     return place;
 }
