@@ -256,16 +256,20 @@ void Process::run(env::Lane lane, std::function<void()> work, std::function<void
     const Duration begins = std::max(now, machine_.stalls_[static_cast<size_t>(lane)]);
     const Duration finish = (in_order ? std::max(free, begins) : begins) + machine_.lane_time(lane);
     if (in_order) free = finish;
-    machine_.handle_at(
-        finish, [this, lane, leaders = leaders_, work = std::move(work), done = std::move(done)] {
-            work();
-            if (leaders != leaders_ && lane == env::Lane::journal) HF_SOMETIMES("sim.late_write");
-            if (leaders != leaders_ && lane != env::Lane::journal) HF_SOMETIMES("sim.late_job");
-            // Work may be done although the node never learns of it.
-            Random dice = machine_.random("hand-over");
-            const auto us = static_cast<int64_t>(dice.between(1, 40));
-            machine_.handle_at(around_.schedule.now() + Duration(us), [done] { done(); });
+    const auto job = jobs_.insert(jobs_.end(), {.work = std::move(work), .done = std::move(done)});
+    machine_.handle_at(finish, [this, lane, leaders = leaders_, job] {
+        job->work();
+        if (leaders != leaders_ && lane == env::Lane::journal) HF_SOMETIMES("sim.late_write");
+        if (leaders != leaders_ && lane != env::Lane::journal) HF_SOMETIMES("sim.late_job");
+        // Work may be done although the node never learns of it.
+        Random dice = machine_.random("hand-over");
+        const auto us = static_cast<int64_t>(dice.between(1, 40));
+        machine_.handle_at(around_.schedule.now() + Duration(us), [this, job] {
+            const auto hand_over = std::move(job->done);
+            jobs_.erase(job);
+            hand_over();
         });
+    });
 }
 
 void Process::on_block(const std::shared_ptr<const ledger::Executed>& executed) {

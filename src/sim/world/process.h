@@ -2,6 +2,8 @@
 // virtual world. Its pulse ends it, and only what is on the machine's disk remains.
 #pragma once
 
+#include <list>
+
 #include "base/retry.h"
 #include "sim/world/machine.h"
 #include "sim/world/miner.h"
@@ -90,6 +92,11 @@ class Process final : public env::Transport, public env::Lanes, public node::Eve
     session::Identity identity_;  ///< of the next session: each has an incarnation of its own
     std::map<NodeId, Link> links_;
     std::array<Duration, env::lane_count> lane_free_{};
+    struct Job {
+        std::function<void()> work, done;
+    };
+    /// Not in the schedule: a job may hold a view of the store, which must end with the process.
+    std::list<Job> jobs_;
     Miner miner_;
     std::optional<Selfish> selfish_;
     std::vector<NodeId> neighbours_;  ///< as last reported to the node
