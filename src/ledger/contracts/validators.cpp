@@ -6,6 +6,7 @@
 #include <functional>
 #include <set>
 
+#include "chain/operators_word.h"
 #include "crypto/hash.h"
 #include "ledger/contracts/abi.h"
 #include "ledger/contracts/archive.h"
