@@ -271,6 +271,32 @@ TEST_F(ArchiveNodeTest, WhoHasNoRoomForItsPiecesForgetsNoBlocks) {
     EXPECT_GT(lowest(2), Height(5));
 }
 
+TEST_F(ArchiveNodeTest, BlocksWithoutPiecesStayOnANodeThatKeepsOnlyAFew) {
+    begin(4, 0);
+    for (uint64_t id = 1; id <= 4; ++id) say_room(id, 0);
+    execute(130);
+    machine(2).crash();
+    machine(2).start(16);
+    pass(10s);
+    execute(70);
+    ASSERT_GT(archive(2).upto, Height(8));
+    EXPECT_LE(lowest(2), Height(8));
+}
+
+TEST_F(ArchiveNodeTest, NamesOfPiecesThatNoNodeHasAreComputedFromTheBlocks) {
+    begin(4, 0);
+    execute(130);
+    pass(10s);
+    const Bytes key = ledger::keys::manifest_at(0);
+    const auto manifest = machine(1).store.get(env::Column::meta, key);
+    ASSERT_TRUE(manifest);
+    machine(2).crash();
+    for (auto& one : machines_) one->store.write({{env::Column::meta, key, std::nullopt}});
+    machine(2).start();
+    pass(60s);
+    EXPECT_EQ(machine(2).store.get(env::Column::meta, key), manifest);
+}
+
 // It was away until the others had replaced it as a keeper, and let go of the blocks that it lacks.
 TEST_F(ArchivedBlocks, StayUntilThereIsRoomForTheirPieces) {
     cut_.insert(3);
