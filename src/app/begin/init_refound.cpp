@@ -12,6 +12,7 @@
 #include "app/folder/data_folder.h"
 #include "app/folder/genesis_file.h"
 #include "app/folder/keys.h"
+#include "app/folder/node_keys.h"
 #include "journal/recovery.h"
 #include "ledger/continuations.h"
 #include "ledger/ledger.h"
