@@ -480,5 +480,16 @@ TEST(Mempool, EachLaterOneThatMakesWayIsToldItsOwnReason) {
     EXPECT_EQ(pool.dropped_because(later[1]->hash)->code, errc::pool_full);
 }
 
+TEST(GasLimit, ALowerOneDropsWhatNoBlockCanTake) {
+    Mempool pool({}, 100'000,
+                 [](const Address&) { return chain::Account{.balance = gwei * gwei}; });
+    const auto large = make({.sender = "a", .cap = 1, .gas = 50'001});
+    ASSERT_TRUE(pool.add(large, {}, Admit::any));
+    ASSERT_TRUE(pool.add(make({.sender = "b", .cap = 1, .gas = 50'000}), {}, Admit::any));
+    pool.set_block_gas_limit(50'000);
+    EXPECT_EQ(pool.size(), 1U);
+    EXPECT_EQ(pool.dropped_because(large->hash).value().code, errc::gas_above_block);
+}
+
 }  // namespace
 }  // namespace holdfast::mempool
