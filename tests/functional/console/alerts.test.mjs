@@ -172,9 +172,12 @@ describe(`alerts with ${engine}`, { concurrency: 3 }, () => {
         const call = { jsonrpc: "2.0", method: "eth_getTransactionCount" };
         const params = [recipient(0), "pending"];
         const batch = Array.from({ length: 2_000 }, (_, id) => ({ ...call, id, params }));
-        await during(prometheus.expect({ HoldfastOverloaded: last }), async () => {
-            await Promise.all([load.more(senders), last.rpc.post(batch)]);
-        });
+        // The calls must not wait for the transfers: with proof of work, a block can take long.
+        const fired = prometheus.expect({ HoldfastOverloaded: last });
+        await Promise.all([
+            during(fired, () => load.more(senders)),
+            during(fired, () => last.rpc.post(batch)),
+        ]);
         await prometheus.to_be_silent();
     });
 
