@@ -4,7 +4,6 @@
 
 #include <algorithm>
 #include <functional>
-#include <set>
 
 #include "chain/operators_word.h"
 #include "crypto/hash.h"
