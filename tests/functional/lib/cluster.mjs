@@ -158,7 +158,12 @@ export class Cluster {
         const all = [...this.nodes, ...this.hosts];
         await Promise.allSettled(all.map((node) => node.kill()));
         for (const node of all) node.close();
-        if (!process.env.HOLDFAST_KEEP) rmSync(this.folder, { recursive: true, force: true });
+        if (process.env.HOLDFAST_KEEP) return;
+        // The node of a private ledger ends after its host, and writes until then.
+        await until("the folder to be removed", () => {
+            rmSync(this.folder, { recursive: true, force: true });
+            return true;
+        });
     }
 
     async start() {
