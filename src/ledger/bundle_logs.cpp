@@ -50,16 +50,12 @@ bool is_open(const Reader& reader, const Hash32& name) {
 
 /// Checks the names from `start` on, and then those before it.
 void drop_cleared(const Reader& reader, const Hash32& start, size_t count_max, env::Batch& batch) {
-    const ByteView prefix = view_of(kept_prefix);
     std::set<Hash32> names;
     for (const Hash32& from : {start, Hash32{}})
         reader.view().scan(env::Column::meta, key_of(from), [&](ByteView key, ByteView) {
-            Hash32 name;
-            if (key.size() != prefix.size() + name.bytes.size() ||
-                !std::ranges::equal(key.first(prefix.size()), prefix))
-                return false;
-            std::ranges::copy(key.subspan(prefix.size()), name.bytes.begin());
-            return names.size() < count_max && names.insert(name).second;
+            if (!text_of(key).starts_with(kept_prefix)) return false;
+            const auto name = Hash32::from(key.subspan(kept_prefix.size()));
+            return name && names.size() < count_max && names.insert(*name).second;
         });
     for (const Hash32& name : names)
         if (!is_open(reader, name))
