@@ -34,9 +34,10 @@ describe("a separate ledger", { skip: Machines.lacking ?? false }, () => {
         for (const id of ids) cpSync(path.join(from.folder, name), path.join(of(id).folder, to));
     };
     const to_show = (id, words, command) =>
-        until(`machine ${id} to show ${words}`, async () =>
-            words.test(await of(id).run(`${command} || true`)),
-        );
+        until(`machine ${id} to show ${words}`, async () => {
+            assert.match(await of(id).run(`${command} || true`), words);
+            return true;
+        });
 
     before(async () => {
         machines = await Machines.create(5);
@@ -90,6 +91,8 @@ describe("a separate ledger", { skip: Machines.lacking ?? false }, () => {
     });
 
     it("is not needed where the shared ledger keeps encrypted data", async () => {
+        // Empty blocks follow a payment within seconds, so no exact height can be awaited.
+        const some_blocks = String.raw`[1-9]\d*`;
         const is_at = (id, height) =>
             to_show(
                 id,
@@ -99,16 +102,16 @@ describe("a separate ledger", { skip: Machines.lacking ?? false }, () => {
         await each([1, 2], page.take("private on"));
         await follow(of(1), page.take("private new"));
         await follow(of(2), page.take("private join"));
-        await Promise.all([1, 2].map((id) => is_at(id, 0)));
+        await Promise.all([1, 2].map((id) => is_at(id, String.raw`\d+`)));
         const pay = `holdfast transfer --rpc 127.0.0.1:8600 --to ${payee} --value 0`;
         await of(1).run(`${pay} --key node1/private/keys/operator.key`);
-        await is_at(2, 1);
+        await is_at(2, some_blocks);
         const node = of(2).running.find(({ command }) => command.includes("private/deal"));
         signal_group(node.child, "SIGTERM");
         await node.ended;
         const printed = await follow(of(2), page.take("private again"));
-        assert.match(printed, /^blocks up to 1 are still .*\nno transaction was lost/);
-        await is_at(2, 1);
+        assert.match(printed, /^blocks up to [1-9]\d* are still .*\nno transaction was lost/);
+        await is_at(2, some_blocks);
     });
 
     it("is tried on one machine", async () => {
