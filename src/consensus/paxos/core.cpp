@@ -124,10 +124,11 @@ void Core::on_synced(const consensus::Synced& synced) {
         // What was accepted here up to the mark may be older than the chosen values.
         slots_.restart_at(std::move(*mark));
         start_changed_ = start_leaps_ = true;
-        next_slot_ = std::max(next_slot_, slots_.chosen().next());
-        std::erase_if(recovered_, [&](const auto& one) { return one.first <= slots_.chosen(); });
     }
     learn();
+    // Only now: a candidate may have learnt slots after the mark too.
+    next_slot_ = std::max(next_slot_, slots_.chosen().next());
+    std::erase_if(recovered_, [&](const auto& one) { return one.first <= slots_.chosen(); });
     if (self_.leader != NodeId{} && self_.leader != self_.id)
         send_after_persist(self_.leader, standing(0));
 }
