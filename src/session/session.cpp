@@ -306,7 +306,9 @@ bool Session::write_resent(Bytes& batch, size_t bytes_max) {
     return true;
 }
 
-void Session::write_new(Bytes& batch, size_t bytes_max, size_t priority) {
+/// False if a frame waits for the window. Lower priorities must wait too: else their smaller frames
+/// could take all room that becomes free.
+bool Session::write_new(Bytes& batch, size_t bytes_max, size_t priority) {
     const size_t window = priority == index_of(env::Priority::consensus)
                               ? limits_.in_flight_bytes_max
                               : limits_.in_flight_bytes_max / 4 * 3;
@@ -317,9 +319,10 @@ void Session::write_new(Bytes& batch, size_t bytes_max, size_t priority) {
                         .offset = next.sent_bytes,
                         .priority = static_cast<env::Priority>(priority)};
         const size_t size = sent.size() + frame_overhead_bytes;
-        if (!batch.empty() && batch.size() + size > bytes_max) return;
+        if (!batch.empty() && batch.size() + size > bytes_max) break;
         // An empty window takes any frame, or a small limit could stop the link permanently.
-        if (counters_.in_flight_bytes > 0 && counters_.in_flight_bytes + size > window) return;
+        if (counters_.in_flight_bytes > 0 && counters_.in_flight_bytes + size > window)
+            return false;
         write_sent(batch, sent, acked_ + unacked_.size() + 1);
         counters_.in_flight_bytes += size;
         next.sent_bytes += sent.size();
@@ -330,6 +333,7 @@ void Session::write_new(Bytes& batch, size_t bytes_max, size_t priority) {
         unacked_.push_back(sent);
         resend_next_ = unacked_.size();
     }
+    return true;
 }
 
 Output Session::writable(Instant now, size_t bytes_max) {
@@ -339,7 +343,7 @@ Output Session::writable(Instant now, size_t bytes_max) {
     batch.reserve(std::min(bytes_max, counters_.queued_bytes + frame_overhead_bytes));
     if (write_resent(batch, bytes_max))
         for (size_t priority = 0; priority < env::priority_count; ++priority)
-            write_new(batch, bytes_max, priority);
+            if (!write_new(batch, bytes_max, priority)) break;
     if (batch.empty()) {
         if (ack_due_ || (ack_at_ && *ack_at_ <= now))
             write_frame(batch, Ack{peer_->received});

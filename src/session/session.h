@@ -142,7 +142,7 @@ class Session {
     void make_room(size_t priority, size_t cost, size_t bytes_max);
     void release(const Sent& sent);
     bool write_resent(Bytes& batch, size_t bytes_max);
-    void write_new(Bytes& batch, size_t bytes_max, size_t priority);
+    bool write_new(Bytes& batch, size_t bytes_max, size_t priority);
     void write_sent(Bytes& batch, const Sent& sent, uint64_t sequence) const;
 
     Identity identity_;
