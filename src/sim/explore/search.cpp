@@ -126,7 +126,10 @@ class Search {
         if (!world.is_suspect() && !is_stuck) return;
         result_.violation = confirm(world, moves_, histories_, is_stuck ? &progress_ : nullptr);
         result_.incomplete =
-            result_.violation ? "" : "a rule may be broken, but no schedule for that was found";
+            result_.violation
+                ? ""
+                : fmt::format("a rule may be broken ({}), but no schedule for that was found",
+                              is_stuck ? "progress" : world.suspicion());
         ++unconfirmed_;
         // With more promises, a real run may get there.
         if (!has_ended()) world.complete();

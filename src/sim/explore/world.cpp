@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include <fmt/format.h>
+
 namespace holdfast::sim::explore {
 namespace {
 
@@ -130,17 +132,14 @@ void World::take(const Waiting& next) {
         return waits_.push_back(pledge);
     }
     if (next.change->broken)
-        is_suspect_ = true;
+        suspect("promises", moves_.promise(*next.change->broken).subject);
     else
         arrive(next.seat, next.change->history, next.step);
 }
 
 void World::arrive(size_t seat, HistoryId history, StepId id) {
     const Step& step = moves_.step(id);
-    if (step.violation != nullptr) {
-        is_suspect_ = true;
-        return;
-    }
+    if (step.violation != nullptr) return suspect(step.violation->rule, step.violation->what);
     if (note(grown_to(reached_with_, step.target), history))
         sides_[seat].places.push_back({history, step.target});
     for (const InputId fact : step.facts) add(fact);
@@ -158,7 +157,11 @@ void World::add(InputId id) {
     if (claimed == 0)
         claimed = id;
     else
-        is_suspect_ = true;
+        suspect(fact.rule, fact.subject);
+}
+
+void World::suspect(std::string_view rule, std::string_view what) {
+    if (!std::exchange(is_suspect_, true)) suspicion_ = fmt::format("{}: {}", rule, what);
 }
 
 }  // namespace holdfast::sim::explore

@@ -37,6 +37,8 @@ class World {
     }
     /// A rule is broken here. Then the world may be incomplete, until `complete` is called.
     [[nodiscard]] bool is_suspect() const { return is_suspect_; }
+    /// The first rule that made it suspect, and about what.
+    [[nodiscard]] const std::string& suspicion() const { return suspicion_; }
     void complete() { close(true); }
     [[nodiscard]] uint64_t view_max() const { return view_max_; }
 
@@ -69,12 +71,14 @@ class World {
     void take(const Waiting& next);
     void arrive(size_t seat, HistoryId history, StepId id);
     void add(InputId id);
+    void suspect(std::string_view rule, std::string_view what);
 
     Moves& moves_;
     Histories& histories_;
     uint64_t view_max_;
     std::vector<Side> sides_;
     bool is_suspect_ = false;
+    std::string suspicion_;
     std::vector<Mark> marks_;
     std::vector<Pledged> pledges_;
     std::vector<PledgeId> included_, offered_;
