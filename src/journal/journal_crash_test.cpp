@@ -222,6 +222,28 @@ TEST(JournalCrash, AfterForgettingTheMarkThatSaysSoIsThere) {
     }
 }
 
+// A mark from before the segment would fit the remaining files, and the node would vote without the
+// promises of that segment.
+TEST(JournalCrash, ANewSegmentThatIsLostAfterAPowerFailureIsMissed) {
+    for (uint64_t seed = 1; seed <= 200; ++seed) {
+        MemoryDevice device;
+        Random random(seed);
+        filled(device, upto(random.between(1, 30)), 400);
+        {
+            Journal journal(device, 400);
+            ASSERT_TRUE(journal.open(me(), 8));
+            const size_t files = device.list().size();
+            for (uint64_t token = 31; device.list().size() == files; ++token)
+                journal.append_group(numbered({token}));
+        }
+        device.lose_power(random);
+        device.lose_file(device.list().back());
+        const auto opened = Journal(device, 400).open(me(), 9);
+        ASSERT_TRUE(opened);
+        ASSERT_NE(opened->health, JournalHealth::intact) << "seed " << seed;
+    }
+}
+
 // An unsynced slot of the mark may be torn like any other data, but never both slots.
 TEST(JournalCrash, TheMarkIsReadableAfterAnyPowerFailure) {
     for (uint64_t seed = 1; seed <= 500; ++seed) {

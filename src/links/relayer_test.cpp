@@ -180,6 +180,21 @@ TEST_F(RelayerTest, ContinuesWhenALedgerIsBack) {
     EXPECT_EQ(all[1]->fate(bundle), Fate::committed);
 }
 
+TEST_F(RelayerTest, ClearsABundleOnALedgerThatWasAwayWhileTheOthersForgotIt) {
+    Ledgers between = ledgers();
+    Relayer relayer(between);
+    const Hash32 bundle = begin_payment(60);
+    relay(relayer, 6);
+    for (const auto& ledger : all) ledger->pass(100);
+    questions[1].is_away = true;
+    for (int i = 0; i < 3; ++i) EXPECT_EQ(relayer.relay(now += 60s).open, 1U);
+    ASSERT_EQ(all[0]->fate(bundle), Fate::unknown);
+    questions[1].is_away = false;
+    now += 60s;
+    relay(relayer, 5);
+    EXPECT_EQ(all[1]->slot(ledger::open_count_slot()), U256{});
+}
+
 TEST_F(RelayerTest, WakesWhatWaitedForALedgerWhateverElseIsDone) {
     Ledgers between = ledgers();
     Relayer relayer(between);

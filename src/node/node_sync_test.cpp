@@ -178,6 +178,8 @@ TEST_F(NodeTest, ABlockWithoutACertificateIsPassedOverUnlessItChangedTheMembers)
     execute_each(0, 5);
     pass(10s);
     EXPECT_EQ(machine(2).status().certified, machine(2).status().head);
+    // Snapshots are offered by what the store says.
+    EXPECT_EQ(ledger::reader_at_head(machine(2).store).certified(), machine(2).status().head);
 
     for (const uint8_t voter : {uint8_t{2}, uint8_t{3}, uint8_t{4}}) {
         kept_back = machine(1).status().head.next();
@@ -221,6 +223,18 @@ TEST_F(HasLeft, StaysAPeerUntilTheEngineHasFollowed) {
     pass(5s);
     ASSERT_TRUE(machine(1).engine->heard());
     EXPECT_EQ(machine(1).membership->members.size(), 2U);
+}
+
+TEST_F(HasLeft, IsAskedForBlocksToo) {
+    std::set<NodeId> asked;
+    tamper_ = [&](Wire::Item& item) {
+        const auto message = decode_message(*item.bytes);
+        if (item.from == NodeId(2) && message && std::holds_alternative<BlocksRequest>(*message))
+            asked.insert(item.to);
+    };
+    cut_.insert(1);
+    pass(30s);
+    EXPECT_TRUE(asked.contains(NodeId(3)));
 }
 
 TEST_F(HasLeft, GivesTheCertificateOfItsLastBlock) {

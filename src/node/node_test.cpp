@@ -191,6 +191,36 @@ TEST_F(NodeTest, TheEngineHearsOfAChangeOfMembersOnceItIsCertified) {
     EXPECT_EQ(machine(2).membership->members.back().id, NodeId(4));
 }
 
+// Members that leave may have the only other copies of that certificate.
+TEST_F(NodeTest, TheEngineHearsOfAChangeOfMembersOnlyOnceItsCertificateIsFlushed) {
+    make(3);
+    start_all();
+    const Bytes call = ledger::encode_remove_member(NodeId(3));
+    for (const uint8_t voter : {uint8_t{1}, uint8_t{2}})
+        EXPECT_TRUE(machine(1).node->submit(
+            make_transaction(voter, 0, ledger::validators_address(), 0, call)));
+    settle();
+    ASSERT_TRUE(machine(2).engine->heard());
+    const Height boundary = machine(2).engine->heard()->boundary;
+    machine(2).crash();
+    machine(2).store.undo_to(0);
+    EXPECT_GE(ledger::reader_at_head(machine(2).store).certified(), boundary);
+}
+
+// No journal has the records that led to that head.
+TEST_F(NodeTest, AJournalWithoutRecordsBeginsOnlyAtAHeadThatIsFlushed) {
+    make(3);
+    start_all();
+    execute_each(0, 3);
+    const Height head = machine(2).status().head;
+    machine(2).crash();
+    ASSERT_GT(machine(2).store.unflushed(), 0U);
+    machine(2).start();
+    machine(2).crash();
+    machine(2).store.undo_to(0);
+    EXPECT_EQ(ledger::reader_at_head(machine(2).store).head(), head);
+}
+
 TEST_F(NodeTest, GarbageFromAPeerIsCountedAndForgotten) {
     make(2);
     start_all();

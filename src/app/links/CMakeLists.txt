@@ -1,3 +1,4 @@
 find_package(Boost 1.81 REQUIRED COMPONENTS json)
 holdfast_module(app_links DEPS base crypto ledger_contracts ledger mempool ledger_queries links
-                app_folder app_client LIBRARIES Boost::json Threads::Threads EXCEPTIONS)
+                app_folder app_client TEST_DEPS api
+                LIBRARIES Boost::json Threads::Threads EXCEPTIONS)
