@@ -84,10 +84,14 @@ class Trial:
         self._asked: set[str] = set()
 
     def by_tests(self) -> Result:
-        """First the judge that the patch names: a test, or the seeds for a rule."""
+        """First the judge that the patch names: a test, or the seeds for a rule. Bugs of the
+        exploration score meet the seeds first, because that page compares the two."""
         checker = self.mutant.checker
         judges = [self._unit_tests, self._seeds, self._scenarios, self._functional_tests]
-        if checker.endswith("_test"):
+        if "Explore" in self.mutant.fields:
+            judges = [self._seeds, self._named_unit_tests, self._scenarios, self._unit_tests,
+                      self._functional_tests]
+        elif checker.endswith("_test"):
             judges.insert(0, self._named_unit_tests)
         elif checker.endswith(".test"):
             judges.insert(0, lambda: self._functional_test(f"{checker}.mjs"))
