@@ -57,6 +57,7 @@ const elsewhere = {
     "genesis.foreign": "files_by_hand.test.mjs",
     "ledger.went_both_ways": "recover.test.mjs",
     "links.old_rules": "private_released.test.mjs",
+    "member.too_few_sign": "private_ledger.test.mjs",
     "node.diverged": "advice_rules.test.mjs",
     "private.joined": "private_mistakes.test.mjs",
     "private.no_card": "private_mistakes.test.mjs",

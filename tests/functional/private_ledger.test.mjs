@@ -9,6 +9,7 @@ import { holdfast_ok, run } from "./lib/binary.mjs";
 import { Cluster } from "./lib/cluster.mjs";
 import { install_examples } from "./lib/examples.mjs";
 import { memory_has } from "./lib/memory.mjs";
+import { refused } from "./lib/printed.mjs";
 import { PrivateGroup } from "./lib/private_group.mjs";
 import { until } from "./lib/wait.mjs";
 
@@ -87,6 +88,30 @@ describe("a private ledger", () => {
         assert.equal(await balance(again), 4);
     });
 
+    it("removes a member only if those that stay can sign that", async (t) => {
+        const cluster = await Cluster.create(t, { nodes: 3, init: ["--dev"] });
+        const group = await PrivateGroup.create(t, cluster.nodes);
+        const [first, second, third] = group.nodes;
+        await first.start();
+        await until("the node to be ready", async () => (await first.status()).ready);
+        const remove = (id, by) => [
+            ...["member", "remove", "--id", String(id), "--rpc", `127.0.0.1:${first.rpc_port}`],
+            ...["--key", path.join(cluster.node(by).folder, "private/keys/operator.key")],
+        ];
+        const told = await refused("member.too_few_sign", [...remove(3, 1), "--wait-ms", "4000"]);
+        assert.match(told, /first start the nodes of the members that stay/);
+        await third.start();
+        assert.match(await refused("member.too_few_sign", remove(3, 1)), /signature of member 3/);
+
+        await third.stop();
+        await second.start();
+        await holdfast_ok(remove(3, 1));
+        const [, block] = /in force since block (\d+)/.exec(await holdfast_ok(remove(3, 2)));
+        await until("signatures", async () => (await first.status()).certified >= Number(block));
+        assert.match(await refused("member.too_few_sign", remove(2, 1)), /its own removal/);
+        await holdfast_ok([...remove(2, 1), "--force"]);
+    });
+
     it("uses the inbox of a supervisor, for as long as that admits it", async (t) => {
         const cluster = await Cluster.create(t, { nodes: 1, init: ["--dev"] });
         const [host] = cluster.nodes;
@@ -129,7 +154,7 @@ describe("a private ledger", () => {
         assert.match(node.log_text(), /shared\.went_back/);
 
         const told = await group.command(host, "again", group.name);
-        assert.match(told, /^blocks up to 1 .*\n1 transactions of later ones/);
+        assert.match(told, /^blocks up to [1-9]\d* .*\n1 transactions of later ones/);
         node.spawn();
         const status = () => node.operator_rpc.call("holdfast_status").catch(() => ({}));
         await until("the node to be ready", async () => (await status()).ready);

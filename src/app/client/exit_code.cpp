@@ -148,6 +148,12 @@ constexpr std::array advices{
            "without this member too few would be connected, and the ledger would stop",
            "first start the members that are away, or remove one of them; --force removes this one "
            "anyway"},
+    Advice{"member.too_few_sign", ExitCode::failed,
+           "too few members of this private ledger sign its blocks, so no proof would be valid "
+           "after the removal",
+           "first start the nodes of the members that stay, and stop that of the member that "
+           "leaves; of two members, first admit a third; --force removes this one anyway, and "
+           "payments in flight to other ledgers then stay held"},
     Advice{
         "init.other_ledger", ExitCode::bad_config, "the genesis belongs to another ledger",
         "nothing was changed; use genesis.json of that node's ledger, or name another node: --rpc"},

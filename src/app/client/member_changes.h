@@ -43,6 +43,7 @@ bool is_done(const MemberChanges& changes, const ledger::PendingChange& proposed
 namespace errc {
 inline constexpr Errc no_such_proposal{"member.no_such_proposal"};
 inline constexpr Errc too_few_left{"member.too_few_left"};
+inline constexpr Errc too_few_sign{"member.too_few_sign"};
 }  // namespace errc
 
 /// Checks that the ledger keeps working after the change while the members in `away` are absent.

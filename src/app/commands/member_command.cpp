@@ -1,5 +1,7 @@
 // holdfast member: shows the members and the proposed changes, and sends an operator's approval.
+#include <chrono>
 #include <memory>
+#include <thread>
 
 #include <fmt/format.h>
 
@@ -102,11 +104,60 @@ void report_approval(const MemberArguments& options, const Executed& done) {
             to_hex0x(approval->proposal.view()).substr(0, 10));
 }
 
+/// Sends a payment of nothing, and returns the members that have certified its block or a later
+/// one.
+Result<std::set<NodeId>> ask_who_signs(RpcClient& client, const crypto::AccountKey& key,
+                                       uint64_t wait_ms) {
+    const auto trial = TRY(
+        execute(client, key, {.to = account_of(key), .value = {}, .data = {}, .wait_ms = wait_ms}));
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(wait_ms);
+    uint64_t certified = 0;
+    while ((certified = number_at(TRY(ask_status(client)), "/certified")) < trial.height()) {
+        if (std::chrono::steady_clock::now() >= deadline)
+            return fail(errc::too_few_sign, fmt::format("block {} has no certificate after {} ms",
+                                                        trial.height(), wait_ms));
+        std::this_thread::sleep_for(std::chrono::milliseconds(100));
+    }
+    const auto certificate =
+        TRY(client.call("holdfast_certificate", {U256(certified).to_hex_quantity()}));
+    boost::system::error_code error;
+    const json::value* signatures = certificate.find_pointer("/signatures", error);
+    if (signatures == nullptr || !signatures->is_array())
+        return fail(errc::rpc_malformed, "no certificate");
+    std::set<NodeId> signers;
+    for (const json::value& one : signatures->get_array())
+        signers.emplace(number_at(one, "/signer"));
+    return signers;
+}
+
+/// A private ledger makes blocks without a quorum, but a removal that the old members never sign
+/// voids all later proofs. The member that leaves cannot sign it: it may not post any more.
+Status check_private_removal(RpcClient& client, const crypto::AccountKey& key, uint64_t wait_ms,
+                             const chain::MemberSet& members, NodeId leaving) {
+    const auto are_enough = [&](const auto& signs) {
+        uint64_t weight = 0;
+        for (const chain::Member& one : members.members)
+            if (one.id != leaving && signs(one.id)) weight += one.weight;
+        return chain::is_quorum(weight, members.total_weight(), chain::QuorumRule::majority);
+    };
+    if (!are_enough([](NodeId) { return true; }))
+        return fail(
+            errc::too_few_sign,
+            fmt::format("member {} cannot sign its own removal, and the others are no majority",
+                        leaving));
+    const auto signers = TRY(ask_who_signs(client, key, wait_ms));
+    if (are_enough([&](NodeId id) { return signers.contains(id); })) return {};
+    return fail(errc::too_few_sign,
+                fmt::format("the newest certificate needs the signature of member {}", leaving));
+}
+
 /// Uses the members that this node reports as missing.
-Status check_remaining_quorum(RpcClient& client, const MemberChanges& changes,
-                              const ledger::PendingChange& change) {
+Status check_removal(RpcClient& client, const crypto::AccountKey& key, uint64_t wait_ms,
+                     const MemberChanges& changes, const ledger::PendingChange& change) {
     const auto status = TRY(ask_status(client));
     const auto engine = chain::engine_kind_from(text_at(status, "/engine"));
+    if (engine == chain::EngineKind::hosted)
+        return check_private_removal(client, key, wait_ms, changes.members, change.member.id);
     boost::system::error_code error;
     const json::value* missing = status.find_pointer("/missing", error);
     if (!engine || missing == nullptr || !missing->is_array()) return {};
@@ -146,7 +197,7 @@ Result<ExitCode> approve(const MemberArguments& options, RpcClient& client,
         fmt::print(stderr, "holdfast: {}\n", doubt);
     const bool adds = change.action == ledger::Action::add;
     if (change.action == ledger::Action::remove && !options.force)
-        TRY(check_remaining_quorum(client, changes, change));
+        TRY(check_removal(client, key, options.wait_ms, changes, change));
     warn_of_losses(client, changes, change);
     if (adds) warn_of_no_money(client, change.member.operator_account);
     Bytes call = adds ? ledger::encode_add_member(change.member)
