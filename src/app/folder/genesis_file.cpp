@@ -78,6 +78,13 @@ void warn_of_old_rules(const chain::Genesis& genesis, std::vector<std::string>& 
 Result<chain::Genesis> read_first_genesis(const fs::path& file) {
     chain::GenesisRemarks remarks(chain::LedgerAge::begins);
     auto genesis = TRY(read_with(file, remarks));
+    // An empty account is not stored, so `holdfast verify` would find slots without an account.
+    for (const auto& [address, account] : genesis.alloc)
+        if (!account.storage.empty() && account.balance.is_zero() && account.nonce == 0 &&
+            account.code.empty())
+            return fail(chain::errc::genesis_invalid,
+                        fmt::format("{}: {} has only storage: give it code or a nonce",
+                                    file.string(), to_hex0x(address.view())));
     std::vector<std::string> warnings = remarks.warnings();
     warn_of_old_rules(genesis, warnings);
     for (const std::string& warning : warnings)
