@@ -162,8 +162,10 @@ Status each_piece(const BackupOrigin& origin, const std::function<Status(ByteVie
     }
 }
 
-Status check_empty(const fs::path& folder) {
+Status check_empty(const fs::path& given) {
     std::error_code error;
+    // "" and "new/.." do not exist, but name folders that do.
+    const fs::path folder = given.empty() ? "." : given.lexically_normal();
     if (!fs::exists(folder, error)) return {};
     if (is_unfinished(folder))
         return fail(errc::backup_not_empty,
