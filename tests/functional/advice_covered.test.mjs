@@ -52,6 +52,7 @@ const elsewhere = {
     "backup.no_recipient": "backup_encrypted.test.mjs",
     "contract.bad_input": "console/explorer_sources.test.mjs",
     "contract.no_compiler": "console/explorer_sources.test.mjs",
+    "export.needs_state": "export.test.mjs",
     "key.shared": "advice/commands.mjs",
     "key.not_in_device": "keys_device.test.mjs",
     "genesis.foreign": "files_by_hand.test.mjs",

@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "app/backup/backup_file.h"
 #include "app/backup/vault.h"
 #include "app/folder/data_folder.h"
 #include "app/folder/genesis_file.h"
@@ -30,6 +31,20 @@ std::string_view to_string(journal::Finding finding) {
             return "damaged";
     }
     return "unknown";
+}
+
+// config.toml is the last file of a backup, so an incomplete one has none.
+Result<Config> read_settings_of_data(const std::filesystem::path& file) {
+    const auto folder = file.has_parent_path() ? file.parent_path() : std::filesystem::path(".");
+    std::error_code error;
+    if (is_backup_file(folder.string()) || std::filesystem::exists(folder / encrypted_mark, error))
+        return fail(app::errc::backup_locked, folder.string());
+    if (is_unfinished(folder))
+        return fail(app::errc::backup_unfinished,
+                    fmt::format("{}: the backup was interrupted, or is still being written; if it "
+                                "was interrupted, delete the folder and create another one",
+                                folder.string()));
+    return read_config(file);
 }
 
 Result<Verified> verify_data(const Config& config, const std::function<void(Height)>& progress) {

@@ -22,6 +22,9 @@ struct Verified {
     }
 };
 
+/// Of a node or a backup. Errors: also errc::backup_locked, errc::backup_unfinished.
+Result<Config> read_settings_of_data(const std::filesystem::path& file);
+
 /// Errors: the folder cannot be read, which is not the same as damage; errc::backup_unfinished for
 /// a backup. The folder is locked meanwhile, and nothing in it is changed.
 Result<Verified> verify_data(const Config& config, const std::function<void(Height)>& progress);

@@ -243,6 +243,16 @@ constexpr std::array advices{
     Advice{"bucket.unreachable", ExitCode::failed, "the bucket's server does not answer",
            "check AWS_ENDPOINT_URL and the network, then run the command again: it skips what was "
            "already sent"},
+    Advice{"export.lacks_blocks", ExitCode::bad_data,
+           "this data lacks old blocks, and an export needs all",
+           "export a new backup of a running node: it gets old blocks from the other members"},
+    Advice{"export.needs_state", ExitCode::bad_data,
+           "an export needs the file of imported accounts exactly if the ledger began with one",
+           "give the original file as --state FILE, or none; a file that has only hashes of "
+           "addresses cannot be exported"},
+    Advice{"export.differs", ExitCode::bad_data,
+           "executed again, a block has another hash than the stored one",
+           "the data is damaged: export a backup of another member"},
     Advice{"backup.busy", ExitCode::failed, "this node is already making other backups",
            "wait until they end; an interrupted one is forgotten after two minutes"},
     Advice{"backup.ended", ExitCode::failed, "the node has forgotten this backup",

@@ -29,6 +29,7 @@ void add_genesis_command(CLI::App& app, Run& chosen);
 void add_genesis_new_command(CLI::App& app, Run& chosen);  ///< a subcommand of the one before
 void add_doctor_command(CLI::App& app, Run& chosen);
 void add_verify_command(CLI::App& app, Run& chosen);
+void add_export_command(CLI::App& app, Run& chosen);
 void add_verify_proof_command(CLI::App& app, Run& chosen);
 void add_recover_command(CLI::App& app, Run& chosen);
 void add_install_command(CLI::App& app, Run& chosen);

@@ -4,8 +4,6 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "app/backup/backup_file.h"
-#include "app/backup/vault.h"
 #include "app/backup/verify.h"
 #include "app/client/operators_line.h"
 #include "app/commands/verbs.h"
@@ -68,20 +66,6 @@ boost::json::object json_of(const Verified& found) {
             {"problems", std::move(problems)}};
 }
 
-/// config.toml is the last file of a backup, so an incomplete one has none.
-Result<Config> read_settings(const std::filesystem::path& file) {
-    const auto folder = file.has_parent_path() ? file.parent_path() : std::filesystem::path(".");
-    std::error_code error;
-    if (is_backup_file(folder.string()) || std::filesystem::exists(folder / encrypted_mark, error))
-        return fail(app::errc::backup_locked, folder.string());
-    if (is_unfinished(folder))
-        return fail(app::errc::backup_unfinished,
-                    fmt::format("{}: the backup was interrupted, or is still being written; if it "
-                                "was interrupted, delete the folder and create another one",
-                                folder.string()));
-    return read_config(file);
-}
-
 }  // namespace
 
 void add_verify_command(CLI::App& app, Run& chosen) {
@@ -104,7 +88,7 @@ void add_verify_command(CLI::App& app, Run& chosen) {
             const std::filesystem::path file =
                 options->config.empty() ? std::filesystem::path(options->folder) / "config.toml"
                                         : std::filesystem::path(options->config);
-            const auto config = TRY(read_settings(file));
+            const auto config = TRY(read_settings_of_data(file));
             const auto found = verify_data(config, [](Height) {});
             if (!found) return report_for(config, file, found.error());
             if (options->json)

@@ -1,0 +1,148 @@
+// A ledger leaves: @ethereumjs reads the exported state, and the history is checked without
+// Holdfast. HOLDFAST_EVERY_STEP=1 exports every stored ledger of tests/compat.
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { describe, it } from "node:test";
+import { fileURLToPath } from "node:url";
+import { keccak256 } from "viem";
+import { holdfast, holdfast_ok } from "./lib/binary.mjs";
+import { Cluster } from "./lib/cluster.mjs";
+import { check_export, json_in, state_root_of } from "./lib/exported.mjs";
+import { load_alloc, sender, sign_transfer } from "./lib/load.mjs";
+import { refused } from "./lib/printed.mjs";
+import { is_missing, program_of } from "./lib/released.mjs";
+import { until } from "./lib/wait.mjs";
+
+const word = (number) => `0x${number.toString(16).padStart(64, "0")}`;
+
+function scratch(t) {
+    const folder = mkdtempSync(path.join(tmpdir(), "holdfast-export-"));
+    t.after(() => rmSync(folder, { recursive: true, force: true }));
+    return folder;
+}
+
+/** Returns once its block is certified. */
+async function send(cluster, nonce, fields) {
+    const [node] = cluster.nodes;
+    const raw = await sign_transfer(sender(0), cluster.chain_id, nonce, {
+        gas: 500_000n,
+        ...fields,
+    });
+    const receipt = await node.rpc.call("eth_sendRawTransactionSync", [raw], 30_000);
+    assert.equal(receipt.status, "0x1");
+    const height = Number(receipt.blockNumber);
+    await until("a certificate", async () => (await node.status()).certified >= height);
+    return { raw, receipt, height };
+}
+
+describe("an export", () => {
+    it("has accounts and slots that no transaction names, also after a restart", async (t) => {
+        const cluster = await Cluster.create(t, { nodes: 1, alloc: load_alloc(1) });
+        const [node] = cluster.nodes;
+        const at = (name) => path.join(cluster.folder, name);
+        // Stores 7 at Keccak(0), and pays its value to the address 0x10000 + 0x10000.
+        const data = "0x600760205f20555f5f5f5f346201000080015af100";
+        const created = await send(cluster, 0, { to: null, data, value: 5n });
+        await node.stop();
+        await holdfast_ok(["init", "--refound", "--discard", "--config", node.config]);
+        await cluster.start();
+        await send(cluster, 1, {});
+        await holdfast_ok(["backup", at("backup"), "--config", node.config]);
+        await refused("storage.in_use", ["export", node.folder, "--out", at("out")]);
+
+        await holdfast_ok(["export", at("backup"), "--out", at("out")]);
+        const blocks = await check_export(at("out"));
+        assert.deepEqual(blocks[created.height].transactions, [created.raw]);
+        assert.ok(json_in(at("out"), "export.json").continuations);
+        const { alloc } = json_in(at("out"), "genesis.json");
+        assert.equal(alloc[`0x${"20000".padStart(40, "0")}`].balance, "0x5");
+        assert.deepEqual(alloc[created.receipt.contractAddress].storage, {
+            [keccak256(word(0))]: word(7),
+        });
+        const files = ["export.json", "genesis.json", "history.jsonl", "holdfast-genesis.json"];
+        assert.deepEqual(readdirSync(at("out")).sort(), files);
+        await refused("backup.not_empty", ["export", at("backup"), "--out", at("out")]);
+        for (const out of ["", "new/.."]) {
+            const told = await holdfast(["export", at("backup"), "--out", out], { cwd: at("out") });
+            assert.match(told.error_out, /backup\.not_empty/);
+            assert.deepEqual(readdirSync(at("out")).sort(), files);
+        }
+    });
+
+    // Only an older program founds such a ledger.
+    const skip = is_missing("2daa690");
+    it("has all storage next to an account that has only storage", { skip }, async (t) => {
+        const cluster = await Cluster.create(t, { nodes: 1, start: false });
+        const [node] = cluster.nodes;
+        for (let i = 16; i < 24; i++)
+            cluster.genesis.alloc[`0x${String(i).repeat(20)}`] = {
+                ...{ balance: "0x0", storage: { [word(1)]: word(i) } },
+                ...(i % 2 === 0 && { code: "0x00" }),
+            };
+        cluster.genesis.holdfast.rules = 5;
+        writeFileSync(cluster.genesis_file, JSON.stringify(cluster.genesis));
+        rmSync(node.data, { recursive: true });
+        const found = ["init", "--found", "--config", node.config];
+        await refused("has only storage", found);
+        const older = path.join(node.folder, "older.toml");
+        writeFileSync(older, 'id = 1\n[listen]\npeers = "127.0.0.1:1"\n');
+        await holdfast_ok(found.with(-1, older), { program: program_of(t, "2daa690") });
+        const out = path.join(cluster.folder, "out");
+        await holdfast_ok(["export", node.folder, "--out", out]);
+        const root = await state_root_of(json_in(out, "genesis.json"));
+        assert.equal(root, json_in(out, "export.json").stateRoot);
+    });
+
+    it("needs the file of imported accounts, and leaves nothing after a refusal", async (t) => {
+        const at = (name) => path.join(folder, name);
+        const folder = scratch(t);
+        const contract = `0x${"c0".repeat(20)}`;
+        const write = (name, balance) => {
+            const account = { balance, code: "0x00", storage: { [word(3)]: word(4) } };
+            writeFileSync(at(name), JSON.stringify({ alloc: { [contract]: account } }));
+        };
+        write("state.json", "0x1");
+        write("other.json", "0x2");
+        const init = ["--state", at("state.json")];
+        const cluster = await Cluster.create(t, { nodes: 1, alloc: load_alloc(1), init });
+        await send(cluster, 0, {});
+        await cluster.stop();
+        const command = ["export", cluster.node(1).folder, "--out", at("out")];
+        assert.match(await refused("export.needs_state", command), /--state FILE/);
+        await refused("ledger.no_import", [...command, "--state", at("other.json")]);
+        assert.ok(!existsSync(at("out")));
+
+        await holdfast_ok([...command, "--state", at("state.json")]);
+        await check_export(at("out"));
+        const { storage } = json_in(at("out"), "genesis.json").alloc[contract];
+        assert.deepEqual(storage, { [word(3)]: word(4) });
+    });
+
+    it("refuses a node that has deleted blocks", async (t) => {
+        const configure = (node) => node.set_config("store", "blocks_kept", 16);
+        const cluster = await Cluster.create(t, { nodes: 1, alloc: load_alloc(1), configure });
+        for (let nonce = 0; nonce < 70; nonce++) await send(cluster, nonce, {});
+        await cluster.stop();
+        const out = path.join(cluster.folder, "out");
+        await refused("export.lacks_blocks", ["export", cluster.node(1).folder, "--out", out]);
+    });
+
+    // It executes each block again, so this also compares the hashes with those of each release.
+    const stored = fileURLToPath(new URL("../compat/", import.meta.url));
+    const sample = /^(daa9130\/(raft|pow)|rules-5\/bft-dpos|rules-7\/(bft-poa|paxos))\./;
+    for (const file of readdirSync(stored, { recursive: true }).sort()) {
+        if (!file.endsWith(".tar.zst")) continue;
+        if (!process.env.HOLDFAST_EVERY_STEP && !sample.test(file)) continue;
+        it(`of the stored ledger ${file} has its hashes`, async (t) => {
+            const folder = scratch(t);
+            execFileSync("tar", ["--zstd", "-xf", path.join(stored, file), "-C", folder]);
+            const out = path.join(folder, "out");
+            await holdfast_ok(["export", path.join(folder, "ledger/node1"), "--out", out]);
+            const blocks = await check_export(out);
+            assert.ok(blocks.some(({ transactions }) => transactions.length > 0));
+        });
+    }
+});
