@@ -253,6 +253,12 @@ constexpr std::array advices{
     Advice{"export.differs", ExitCode::bad_data,
            "executed again, a block has another hash than the stored one",
            "the data is damaged: export a backup of another member"},
+    Advice{"drill.failed", ExitCode::failed, "the drill has failed",
+           "correct the cause, and repeat it: until it passes, do not rely on this backup and "
+           "these keys"},
+    Advice{"drill.no_network", ExitCode::failed,
+           "the drill cannot create a network of its own, which keeps it from reaching real nodes",
+           "run it as root, and not in a container"},
     Advice{"backup.busy", ExitCode::failed, "this node is already making other backups",
            "wait until they end; an interrupted one is forgotten after two minutes"},
     Advice{"backup.ended", ExitCode::failed, "the node has forgotten this backup",

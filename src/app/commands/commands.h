@@ -63,6 +63,7 @@ void add_mine_command(CLI::App& app, Run& chosen);
 void add_proof_command(CLI::App& app, Run& chosen);   ///< or a stopped one
 void add_backup_command(CLI::App& app, Run& chosen);  ///< or a stopped one
 void add_restore_command(CLI::App& app, Run& chosen);
+void add_drill_command(CLI::App& app, Run& chosen);
 void add_archive_command(CLI::App& app, Run& chosen);
 
 }  // namespace holdfast::app

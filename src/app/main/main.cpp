@@ -44,6 +44,7 @@ int run(int argc, char** argv) {
     holdfast::app::add_mine_command(app, chosen);
     holdfast::app::add_backup_command(app, chosen);
     holdfast::app::add_restore_command(app, chosen);
+    holdfast::app::add_drill_command(app, chosen);
     holdfast::app::add_export_command(app, chosen);
     holdfast::app::add_archive_command(app, chosen);
     holdfast::app::add_contract_command(app, chosen);
