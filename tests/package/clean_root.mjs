@@ -8,8 +8,8 @@ import { fileURLToPath } from "node:url";
 import { signal_group, spawn_owned } from "../functional/lib/children.mjs";
 import { until } from "../functional/lib/wait.mjs";
 
-const sources = ["/etc/apt/sources.list.d/debian.sources", "/etc/apt/sources.list"].find((file) =>
-    fs.existsSync(file),
+export const sources = ["/etc/apt/sources.list.d/debian.sources", "/etc/apt/sources.list"].find(
+    (file) => fs.existsSync(file),
 );
 /** Beside an empty system: its own manager of services, and who rotates logs. */
 const packages = "systemd,systemd-sysv,dbus,logrotate";
@@ -25,7 +25,7 @@ export function run(command, args, options = {}) {
         throw error;
     }
 }
-const has = (program) => {
+export const has = (program) => {
     try {
         return run("sh", ["-c", `command -v ${program}`]) !== "";
     } catch {

@@ -123,7 +123,15 @@ void print_table(const std::vector<Asked>& all) {
             fmt::print("THE NODES DISAGREE about block {}: see docs/operations.md\n", head);
 }
 
-ExitCode show_status(const std::vector<std::string>& endpoints, bool as_json) {
+/// A node that abstains or learns can be ready too, but it adds nothing to the quorum.
+bool is_voting(const Asked& asked) {
+    if (!asked.status || field(*asked.status, {"ready"}) != "true") return false;
+    constexpr auto voters =
+        std::to_array<std::string_view>({"leader", "follower", "validator", "member", "miner"});
+    return std::ranges::find(voters, field(*asked.status, {"agreement", "role"})) != voters.end();
+}
+
+ExitCode show_status(const std::vector<std::string>& endpoints, bool as_json, bool must_vote) {
     std::vector<Asked> all;
     bool all_answer = true;
     for (const std::string& endpoint : endpoints) {
@@ -147,7 +155,8 @@ ExitCode show_status(const std::vector<std::string>& endpoints, bool as_json) {
     } else {
         print_table(all);
     }
-    return all_answer ? ExitCode::ok : ExitCode::failed;
+    const bool is_good = must_vote ? std::ranges::all_of(all, is_voting) : all_answer;
+    return is_good ? ExitCode::ok : ExitCode::failed;
 }
 
 }  // namespace
@@ -155,15 +164,17 @@ ExitCode show_status(const std::vector<std::string>& endpoints, bool as_json) {
 void add_status_command(CLI::App& app, Run& chosen) {
     struct Options {
         Connection connection;
-        bool json = false;
+        bool json = false, voting = false;
     };
     auto options = std::make_shared<Options>();
     CLI::App* command = app.add_subcommand("status", "Show the state of running nodes");
     add_nodes_options(*command, options->connection);
     command->add_flag("--json", options->json, "Print JSON, with all details");
+    command->add_flag("--voting", options->voting,
+                      "Exit with 1 unless each node is ready, and votes");
     command->callback([options, &chosen] {
-        chosen = [endpoints = endpoints_of(options->connection), as_json = options->json] {
-            return show_status(endpoints, as_json);
+        chosen = [endpoints = endpoints_of(options->connection), options] {
+            return show_status(endpoints, options->json, options->voting);
         };
     });
 }

@@ -1,0 +1,76 @@
+// The files for Kubernetes fit its schemas. Real nodes are evicted as early as their budget and
+// their probe allow. tests/package/image.test.mjs runs their containers.
+import assert from "node:assert/strict";
+import { cpSync, readdirSync, rmSync } from "node:fs";
+import path from "node:path";
+import { it } from "node:test";
+import { holdfast, holdfast_ok } from "./lib/binary.mjs";
+import { check_everything } from "./lib/check.mjs";
+import { Cluster, is_voter } from "./lib/cluster.mjs";
+import { object_in, objects_in } from "./lib/kubernetes.mjs";
+import { all_recipients, Load, load_alloc } from "./lib/load.mjs";
+import { is_missing, program_of } from "./lib/released.mjs";
+import { until } from "./lib/wait.mjs";
+
+const { minAvailable, selector } = object_in("ledger.yaml", "PodDisruptionBudget").spec;
+const { template, updateStrategy } = object_in("node.yaml", "StatefulSet").spec;
+const [, ...probe] = template.spec.containers[0].readinessProbe.exec.command;
+const is_ready = async (node) =>
+    (await holdfast([...probe, "--rpc", `127.0.0.1:${node.rpc_port}`])).code === 0;
+
+it("each object fits the schema of its kind", async () => {
+    const files = readdirSync(new URL("../../packaging/kubernetes", import.meta.url));
+    const objects = files.flatMap((file) => objects_in(file));
+    assert.equal(objects.length, 7);
+    for (const object of objects) {
+        const models = await import(`kubernetes-models/${object.apiVersion}`);
+        new models[object.kind](object).validate();
+    }
+});
+
+it("only evictions stop nodes, and the budget covers them", () => {
+    assert.equal(updateStrategy.type, "OnDelete");
+    const { labels } = template.metadata;
+    assert.deepEqual({ ...labels, ...selector.matchLabels }, labels);
+});
+
+it("upgrades, drains and moves under load never take the quorum", async (t) => {
+    const release = "2daa690";
+    if (is_missing(release)) t.diagnostic(`no real upgrade: ${is_missing(release)}`);
+    const program = is_missing(release) ? null : program_of(t, release);
+    const cluster = await Cluster.create(t, { nodes: 4, alloc: load_alloc(8), program });
+    cluster.also_watch(all_recipients);
+    const load = new Load({ cluster, senders: 8 }).start();
+    const changes = {
+        upgrade: (node) => (node.program = null),
+        drain: () => {},
+        move(node) {
+            const elsewhere = path.join(node.folder, "moved");
+            cpSync(node.data, elsewhere, { recursive: true });
+            rmSync(node.data, { recursive: true });
+            cpSync(elsewhere, node.data, { recursive: true });
+        },
+        // To a machine without its disk.
+        async replace(node) {
+            rmSync(node.data, { recursive: true });
+            await holdfast_ok(["init", "--rejoin", "--config", node.config]);
+        },
+    };
+    for (const [name, change] of Object.entries(changes))
+        for (const node of cluster.nodes) {
+            const others = cluster.nodes.filter((one) => one !== node);
+            const allowed = async () =>
+                (await Promise.all(others.map(is_ready))).filter(Boolean).length >= minAvailable;
+            await until(`the budget to allow the ${name} of node ${node.id}`, allowed, {
+                within: 90_000,
+            });
+            await node.stop();
+            const voters = await Promise.all(others.map(is_voter));
+            assert.ok(voters.every(Boolean), `the ${name} of node ${node.id} leaves ${voters}`);
+            await load.more(16);
+            await change(node);
+            await node.start();
+        }
+    await load.stop();
+    await check_everything(cluster, [load]);
+});

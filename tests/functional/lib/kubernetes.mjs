@@ -1,0 +1,15 @@
+// The files in packaging/kubernetes, filled in as docs/deploy.md does it.
+import { readFileSync } from "node:fs";
+import { parseAllDocuments } from "yaml";
+
+export function objects_in(file, { id = 1, init = "--found" } = {}) {
+    const text = readFileSync(new URL(`../../../packaging/kubernetes/${file}`, import.meta.url))
+        .toString()
+        .replaceAll("@N@", id)
+        .replaceAll("@INIT@", init)
+        .replaceAll("@IMAGE@", "registry.example/holdfast:0.2.0");
+    return parseAllDocuments(text).map((one) => one.toJS());
+}
+
+export const object_in = (file, kind, options) =>
+    objects_in(file, options).find((one) => one.kind === kind);
