@@ -5,6 +5,7 @@ configure_file(logrotate "${made}/logrotate/holdfast" COPYONLY)
 install(CODE "
     set(HOLDFAST_BINARY \"$<TARGET_FILE:holdfast>\")
     set(HOLDFAST_SOURCE \"${PROJECT_SOURCE_DIR}\")
+    set(HOLDFAST_VERSION ${PROJECT_VERSION})
     set(HOLDFAST_MADE \"${made}\")
     include(\"${CMAKE_CURRENT_SOURCE_DIR}/install.cmake\")")
 

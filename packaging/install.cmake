@@ -1,6 +1,7 @@
 # Runs when Holdfast is installed. What names the place is written here, for `cmake --install
 # --prefix` chooses it that late; manual and completions come from the program, which knows them.
-# Given: HOLDFAST_BINARY, the program as built; HOLDFAST_SOURCE; HOLDFAST_MADE, a folder.
+# Given: HOLDFAST_BINARY, the program as built; HOLDFAST_SOURCE; HOLDFAST_MADE, a folder;
+# HOLDFAST_VERSION.
 set(place "${CMAKE_INSTALL_PREFIX}")
 if(place MATCHES "/_CPack_Packages/")
     set(place /usr/local)  # of the archive: docs/install.md unpacks it there
@@ -48,8 +49,17 @@ put(share/holdfast/hardhat ${plugin} "${HOLDFAST_SOURCE}/packaging/hardhat/packa
 file(GLOB monitoring "${HOLDFAST_SOURCE}/packaging/monitoring/*")
 put(share/holdfast/monitoring ${monitoring})
 
+file(GLOB kubernetes "${HOLDFAST_SOURCE}/packaging/kubernetes/*")
+put(share/holdfast/kubernetes ${kubernetes})
+
+if(EXISTS /etc/debian_version)
+    include("${HOLDFAST_SOURCE}/packaging/parts.cmake")
+    write_parts("${HOLDFAST_MADE}/holdfast.cdx.json")
+    put(share/doc/holdfast "${HOLDFAST_MADE}/holdfast.cdx.json")
+endif()
+
 put(share/doc/holdfast "${HOLDFAST_SOURCE}/README.md" "${HOLDFAST_SOURCE}/LICENSE"
-    "${HOLDFAST_SOURCE}/packaging/copyright")
+    "${HOLDFAST_SOURCE}/SECURITY.md" "${HOLDFAST_SOURCE}/packaging/copyright")
 file(GLOB pages "${HOLDFAST_SOURCE}/docs/*")
 put(share/doc/holdfast/docs ${pages})
 if(place STREQUAL "/usr")

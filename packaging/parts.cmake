@@ -1,0 +1,50 @@
+# write_parts(FILE): the list of what the program is built with, in CycloneDX. It has no date and no
+# serial number, so that two builds give the same file. Given: HOLDFAST_SOURCE, HOLDFAST_VERSION.
+function(write_parts file)
+    set(parts "")
+    macro(add_part name version purl)
+        list(APPEND parts "\n    {\"type\": \"library\", \"name\": \"${name}\", \
+\"version\": \"${version}\",\n     \"purl\": \"${purl}\"}")
+    endmacro()
+
+    # Under the names of their sources, which Debian's security notices use.
+    file(READ "${HOLDFAST_SOURCE}/scripts/setup" setup)
+    string(REGEX MATCH "run_packages=\"[^\"]*\"" setup "${setup}")
+    string(REGEX MATCHALL "lib[a-z0-9.+-]+-dev" packages "${setup}")
+    execute_process(COMMAND dpkg-query -W "-f=\${source:Package} \${source:Version};"
+                            libc6-dev libstdc++6 ${packages}
+                    OUTPUT_VARIABLE sources COMMAND_ERROR_IS_FATAL ANY)
+    set(sources ${sources})
+    list(REMOVE_DUPLICATES sources)
+    list(SORT sources)
+    foreach(source ${sources})
+        string(REGEX MATCH "^([^ ]+) (.+)$" source "${source}")
+        set(name "${CMAKE_MATCH_1}")
+        set(version "${CMAKE_MATCH_2}")
+        string(REPLACE "+" "%2B" escaped "${name}@${version}")
+        add_part("${name}" "${version}" "pkg:deb/debian/${escaped}?arch=source")
+    endforeach()
+
+    # The console's checker of proofs.
+    file(READ "${HOLDFAST_SOURCE}/src/console/proof/package-lock.json" lock)
+    string(REGEX MATCHALL "node_modules/@noble/[a-z0-9]+" folders "${lock}")
+    foreach(folder ${folders})
+        string(JSON version GET "${lock}" packages "${folder}" version)
+        get_filename_component(name "${folder}" NAME)
+        add_part("@noble/${name}" "${version}" "pkg:npm/%40noble/${name}@${version}")
+    endforeach()
+
+    list(JOIN parts "," parts)
+    file(WRITE "${file}" "{
+  \"bomFormat\": \"CycloneDX\",
+  \"specVersion\": \"1.6\",
+  \"version\": 1,
+  \"metadata\": {
+    \"component\": {\"type\": \"application\", \"name\": \"holdfast\", \
+\"version\": \"${HOLDFAST_VERSION}\"}
+  },
+  \"components\": [${parts}
+  ]
+}
+")
+endfunction()
