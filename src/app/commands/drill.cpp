@@ -191,6 +191,7 @@ class Drill {
         TRY(storage::write_file(folder_ / "genesis.json", view_of(chain::genesis_to_json(genesis_)),
                                 0600));
         std::vector<std::string> addresses;
+        addresses.reserve(members_.size());
         for (const Member& one : members_)
             addresses.push_back(fmt::format("{}={}", one.config.id, one.config.listen.peers));
         std::string missing;
