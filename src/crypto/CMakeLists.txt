@@ -5,18 +5,25 @@ holdfast_module(crypto DEPS base
                 LIBRARIES OpenSSL::Crypto PkgConfig::HOLDFAST_SODIUM
                           PkgConfig::HOLDFAST_SECP256K1)
 
-# One source, compiled twice: each alone, since in a unity build its flags would apply to others.
+# One source, compiled three times: each alone, or a unity build would apply its flags to others.
 # Always optimised, since otherwise a list of signatures takes seconds.
-set_source_files_properties(lanes_plain.cpp lanes_ifma.cpp PROPERTIES
+set_source_files_properties(lanes_plain.cpp lanes_ifma.cpp lanes_fma.cpp PROPERTIES
     SKIP_UNITY_BUILD_INCLUSION ON COMPILE_OPTIONS "-O3;-Wno-psabi")
 if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|AMD64|amd64)$")
     set_property(SOURCE lanes_ifma.cpp APPEND PROPERTY COMPILE_OPTIONS
                  -mavx512f -mavx512dq -mavx512vl -mavx512ifma)
+    set_property(SOURCE lanes_fma.cpp APPEND PROPERTY COMPILE_OPTIONS
+                 -mavx2 -mfma -fno-fast-math -frounding-math -DHOLDFAST_LANES_FMA)
+    # With 16 registers, gcc's own order of the products needs the stack more often: a tenth slower.
+    set_property(SOURCE lanes_fma.cpp APPEND PROPERTY COMPILE_OPTIONS
+                 $<$<CXX_COMPILER_ID:GNU>:-fno-tree-ter>)
 endif()
 if(HOLDFAST_TESTS AND NOT HOLDFAST_SANITIZE)
-    # That file exports one name. The linker could use its copy of an inline function everywhere,
+    # Each file exports one name. The linker could use its copy of an inline function everywhere,
     # which stops the program on a processor without the instructions.
-    add_test(NAME crypto.lanes_ifma_shares_nothing
-             COMMAND sh -c "${CMAKE_NM} -A --defined-only '$<TARGET_FILE:holdfast_crypto>' |\
- grep -c 'lanes_ifma[^ ]*:[0-9a-f]* [A-Zu] ' | grep -qx 1")
+    foreach(file lanes_ifma lanes_fma)
+        add_test(NAME crypto.${file}_shares_nothing
+                 COMMAND sh -c "${CMAKE_NM} -A --defined-only '$<TARGET_FILE:holdfast_crypto>' |\
+ grep -c '${file}[^ ]*:[0-9a-f]* [A-Zu] ' | grep -qx 1")
+    endforeach()
 endif()

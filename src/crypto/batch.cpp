@@ -1,6 +1,10 @@
 // Uses lanes if the processor has them and the list is long enough, otherwise single calls.
 #include "crypto/batch.h"
 
+#ifdef __x86_64__
+#include <xmmintrin.h>
+#endif
+
 #include "base/check.h"
 #include "crypto/hash.h"
 #include "crypto/in_lanes.h"
@@ -9,9 +13,19 @@
 namespace holdfast::crypto {
 namespace {
 
-/// From this length on, lanes are faster: eight items take as long as one, which takes a fifth
-/// longer than a single call.
-constexpr size_t lanes_length_min = 2;
+#ifdef __x86_64__
+/// Some emulators, such as Valgrind, always round to the nearest. The lanes would then recover
+/// wrong senders.
+[[gnu::target("fma")]] bool obeys_rounding() {
+    // Volatile, so that the product is computed between the two changes.
+    const volatile double three_quarters = 0.75;
+    const unsigned before = _mm_getcsr();
+    _mm_setcsr(_MM_MASK_MASK | _MM_ROUND_TOWARD_ZERO);
+    const volatile double sum = __builtin_fma(three_quarters, 0x1p52, 0x1p104);
+    _mm_setcsr(before);
+    return sum == 0x1p104;
+}
+#endif
 
 Result<Address> recover_address(const SignedDigest& item) {
     const auto key = recover(item.digest, item.signature);
@@ -21,27 +35,32 @@ Result<Address> recover_address(const SignedDigest& item) {
 
 }  // namespace
 
+bool can_run(const Lanes& lanes) {
 #ifdef __x86_64__
-const Lanes* fast_lanes() {
     // These also check that the operating system supports the registers.
-    static const bool has_them = [] {
-        __builtin_cpu_init();
+    __builtin_cpu_init();
+    if (&lanes == &ifma_lanes)
         return __builtin_cpu_supports("avx512f") != 0 && __builtin_cpu_supports("avx512dq") != 0 &&
                __builtin_cpu_supports("avx512vl") != 0 && __builtin_cpu_supports("avx512ifma") != 0;
-    }();
-    return has_them ? &ifma_lanes : nullptr;
-}
-#else
-const Lanes* fast_lanes() {
-    return nullptr;
-}
+    if (&lanes == &fma_lanes)
+        return __builtin_cpu_supports("avx2") != 0 && __builtin_cpu_supports("fma") != 0 &&
+               obeys_rounding();
 #endif
+    return &lanes == &plain_lanes;
+}
+
+const Lanes* fast_lanes() {
+    static const Lanes* const fastest = can_run(ifma_lanes)  ? &ifma_lanes
+                                        : can_run(fma_lanes) ? &fma_lanes
+                                                             : nullptr;
+    return fastest;
+}
 
 std::vector<Result<Address>> recover_addresses(std::span<const SignedDigest> items) {
     const Lanes* const lanes = fast_lanes();
     std::vector<std::optional<Address>> found(items.size());
     // A cached result is faster still.
-    if (lanes != nullptr && items.size() >= lanes_length_min && !verdicts::are_remembered())
+    if (lanes != nullptr && items.size() >= lanes->length_min && !verdicts::are_remembered())
         found = recover_in_lanes(*lanes, items);
     std::vector<Result<Address>> addresses;
     addresses.reserve(items.size());
@@ -53,7 +72,7 @@ std::vector<Result<Address>> recover_addresses(std::span<const SignedDigest> ite
 void keccak256_each(std::span<const ByteView> messages, std::span<Hash32> hashes) {
     CHECK(messages.size() == hashes.size(), "a place for each hash");
     const Lanes* const lanes = fast_lanes();
-    if (lanes != nullptr && messages.size() >= lanes_length_min)
+    if (lanes != nullptr && messages.size() >= lanes->length_min)
         return keccak256_in_lanes(*lanes, messages, hashes);
     for (size_t i = 0; i < messages.size(); ++i) hashes[i] = keccak256(messages[i]);
 }

@@ -2,6 +2,7 @@
 // and the plain ones everywhere.
 #include "crypto/in_lanes.h"
 
+#include <cfenv>
 #include <cstdlib>
 
 #include <gtest/gtest.h>
@@ -15,7 +16,8 @@ namespace {
 
 std::vector<const Lanes*> lanes_here() {
     std::vector<const Lanes*> lanes{&plain_lanes};
-    if (fast_lanes() != nullptr) lanes.push_back(fast_lanes());
+    for (const Lanes* special : {&fma_lanes, &ifma_lanes})
+        if (can_run(*special)) lanes.push_back(special);
     return lanes;
 }
 
@@ -130,6 +132,22 @@ TEST(InLanes, NumbersAtTheirLimits) {
             }
     size_t unknown = 0;
     expect_same_where_known(items, unknown);
+}
+
+TEST(InLanes, TheRoundingOfTheCallerNeitherCountsNorChanges) {
+    Random random(5);
+    std::vector<SignedDigest> items(20);
+    for (SignedDigest& item : items) item = random_signature(random);
+    const auto expected = one_by_one(items);
+    const volatile double one = 1, tiny = 0x1p-60;
+    for (const Lanes* lanes : lanes_here()) {
+        ASSERT_EQ(std::fesetround(FE_UPWARD), 0);
+        const auto found = recover_in_lanes(*lanes, items);
+        const volatile double sum = one + tiny;
+        std::fesetround(FE_TONEAREST);
+        EXPECT_EQ(found, expected);
+        EXPECT_TRUE(sum > 1);
+    }
 }
 
 TEST(InLanes, ListsOfEveryLength) {

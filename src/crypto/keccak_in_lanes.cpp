@@ -21,7 +21,7 @@ void keccak256_in_lanes(const Lanes& lanes, std::span<const ByteView> messages,
     alignas(64) uint64_t states[keccak_lanes][lane_count];
     std::array<Hashing, lane_count> running;
     for (size_t next = 0;;) {
-        size_t busy = 0;
+        unsigned busy = 0;  // a bit for each lane
         std::array<Hash32*, lane_count> ended{};
         for (size_t lane = 0; lane < lane_count; ++lane) {
             Hashing& one = running[lane];
@@ -31,12 +31,12 @@ void keccak256_in_lanes(const Lanes& lanes, std::span<const ByteView> messages,
                 ++next;
                 for (auto& state : states) state[lane] = 0;
             }
-            ++busy;
+            busy |= 1U << lane;
             if (keccak_absorb(states[0] + lane, lane_count, one.rest))
                 ended[lane] = std::exchange(one.hash, nullptr);
         }
         if (busy == 0) return;
-        lanes.permute(states);
+        lanes.permute(states, busy);
         for (size_t lane = 0; lane < lane_count; ++lane) {
             if (ended[lane] == nullptr) continue;
             for (size_t i = 0; i < 4; ++i)

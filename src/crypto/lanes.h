@@ -1,6 +1,6 @@
 // The interface of the files lanes_*.h, which process eight signatures or hashes at once: arrays of
-// numbers and two functions. They are compiled twice, with AVX-512 and its multiplication of 52
-// bits ("IFMA"), and as plain C++ that tests run on every machine.
+// numbers and two functions. They are compiled three times: with AVX-512 and its multiplication of
+// 52 bits ("IFMA"), with AVX2 and fused multiply-adds ("FMA"), and as plain C++ for tests.
 #pragma once
 
 #include <cstddef>
@@ -35,15 +35,20 @@ struct alignas(64) GeneratorTable {
 };
 
 struct Lanes {
-    void (*recover)(const SignatureLanes* signatures, KeyLanes* keys, size_t groups,
+    /// Of the first `count` columns.
+    void (*recover)(const SignatureLanes* signatures, KeyLanes* keys, size_t count,
                     const GeneratorTable& generator);
-    /// Keccak-f[1600] of eight states.
-    void (*permute)(uint64_t (*state)[lane_count]);
+    /// Keccak-f[1600] of eight states, or at least of those with a bit in `wanted`.
+    void (*permute)(uint64_t (*state)[lane_count], unsigned wanted);
+    /// For shorter lists, single calls are faster.
+    size_t length_min;
 };
 
 extern const Lanes plain_lanes;
-/// Null if this processor, or its operating system, lacks the instructions.
+extern const Lanes ifma_lanes, fma_lanes;  ///< only if `can_run` says so
+/// Whether this processor and its operating system have the instructions.
+bool can_run(const Lanes& lanes);
+/// The fastest that can run; null if single calls are faster.
 const Lanes* fast_lanes();
-extern const Lanes ifma_lanes;  ///< only `fast_lanes` knows whether they may be called
 
 }  // namespace holdfast::crypto

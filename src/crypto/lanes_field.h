@@ -138,7 +138,7 @@ template <int size>
 [[gnu::always_inline]] inline Factor factor(const Sum<size>& sum) {
     Factor x;
     for (int i = 0; i < 5; ++i) x.limb[i] = sum.limb[i];
-    x.limb[0] = add_low(x.limb[0], x.limb[4] >> top_bits, all(fold_256));
+    x.limb[0] = add_small<fold_256>(x.limb[0], x.limb[4] >> top_bits);
     x.limb[4] &= top_mask;
     for (int i = 0; i < 4; ++i) x.limb[i + 1] += x.limb[i] >> limb_bits;
     return x;

@@ -5,6 +5,7 @@
 
 namespace holdfast::crypto {
 
-constinit const Lanes ifma_lanes{.recover = recover_lanes, .permute = permute_lanes};
+constinit const Lanes ifma_lanes{
+    .recover = recover_lanes, .permute = permute_lanes, .length_min = 2};
 
 }  // namespace holdfast::crypto

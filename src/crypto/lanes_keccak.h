@@ -7,11 +7,14 @@
 namespace holdfast::crypto {
 namespace {
 
-void permute_lanes(uint64_t (*state)[lane_count]) {
-    Vector lanes[25];
-    for (int i = 0; i < 25; ++i) lanes[i] = load(state[i]);
-    all_rounds(lanes);
-    for (int i = 0; i < 25; ++i) store(state[i], lanes[i]);
+void permute_lanes(uint64_t (*state)[lane_count], unsigned wanted) {
+    for (size_t first = 0; first < lane_count; first += width) {
+        if ((wanted >> first) % (1U << width) == 0) continue;
+        Vector lanes[25];
+        for (int i = 0; i < 25; ++i) lanes[i] = load(state[i], first);
+        all_rounds(lanes);
+        for (int i = 0; i < 25; ++i) store(state[i], first, lanes[i]);
+    }
 }
 
 }  // namespace

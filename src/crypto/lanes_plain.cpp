@@ -4,6 +4,7 @@
 
 namespace holdfast::crypto {
 
-constinit const Lanes plain_lanes{.recover = recover_lanes, .permute = permute_lanes};
+constinit const Lanes plain_lanes{
+    .recover = recover_lanes, .permute = permute_lanes, .length_min = 1};
 
 }  // namespace holdfast::crypto

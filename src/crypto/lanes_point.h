@@ -27,12 +27,12 @@ inline Element from_words(const Vector (&words)[4]) {
     x.limb[4] = words[3] >> 16;
     return x;
 }
-inline void to_words(uint64_t (&words)[4][lane_count], const Element& canonical) {
+inline void to_words(uint64_t (&words)[4][lane_count], size_t first, const Element& canonical) {
     const Vector* const limb = canonical.limb;
-    store(words[0], limb[0] | limb[1] << 52);
-    store(words[1], limb[1] >> 12 | limb[2] << 40);
-    store(words[2], limb[2] >> 24 | limb[3] << 28);
-    store(words[3], limb[3] >> 36 | limb[4] << 16);
+    store(words[0], first, limb[0] | limb[1] << 52);
+    store(words[1], first, limb[1] >> 12 | limb[2] << 40);
+    store(words[2], first, limb[2] >> 24 | limb[3] << 28);
+    store(words[3], first, limb[3] >> 36 | limb[4] << 16);
 }
 
 // Both are called, not inlined: the loop would exceed the cache of decoded instructions.
@@ -114,19 +114,20 @@ struct Digit {
     Vector is_minus, at;
 };
 template <int bits, int in_word, size_t words>
-[[gnu::always_inline]] inline Digit digit(const uint64_t (&windows)[words][lane_count], int index) {
-    const Vector window = load(windows[index / in_word]) >> (bits * (index % in_word));
+[[gnu::always_inline]] inline Digit digit(const uint64_t (&windows)[words][lane_count],
+                                          size_t column, int index) {
+    const Vector window = load(windows[index / in_word], column) >> (bits * (index % in_word));
     const Vector is_minus = (window >> (bits - 1) & 1) - 1;
     return {.is_minus = is_minus, .at = (window ^ is_minus) & ((1 << (bits - 1)) - 1)};
 }
 
 inline Element pick(const Element (&from)[Multiples::count], Vector at) {
-    constexpr Vector lane = {0, 1, 2, 3, 4, 5, 6, 7};
+    Vector lane{};
+    for (size_t i = 0; i < width; ++i) lane[i] = i;
     const auto* const numbers = reinterpret_cast<const uint64_t*>(from);
     Element picked;
     for (int i = 0; i < 5; ++i)
-        picked.limb[i] =
-            gather(numbers + static_cast<size_t>(i) * lane_count, at * (5 * lane_count) + lane);
+        picked.limb[i] = gather(numbers + static_cast<size_t>(i) * width, at * (5 * width) + lane);
     return picked;
 }
 
@@ -139,12 +140,13 @@ void add_generator(Point& sum, const uint64_t (&table)[512][8], Digit digit, con
     add_point(sum, from_words(x), from_words(y), digit.is_minus, reduce(sum.z * z));
 }
 
-/// The sum that `SignatureLanes` describes, for R = (x, y).
-[[gnu::noinline]] Point sum_of_multiples(const SignatureLanes& lanes, const Element& x,
-                                         const Element& y, const GeneratorTable& generator) {
+/// The sum that `SignatureLanes` describes from `column` on, for R = (x, y).
+[[gnu::noinline]] Point sum_of_multiples(const SignatureLanes& lanes, size_t column,
+                                         const Element& x, const Element& y,
+                                         const GeneratorTable& generator) {
     const Multiples r(x, y);
     constexpr int windows = 26;
-    Digit first = digit<5, 12>(lanes.first, windows - 1);
+    Digit first = digit<5, 12>(lanes.first, column, windows - 1);
     const Element first_y = pick(r.y, first.at);
     Point sum{.x = pick(r.x, first.at),
               .y = select(first.is_minus, reduce(negative(first_y)), first_y),
@@ -152,15 +154,16 @@ void add_generator(Point& sum, const uint64_t (&table)[512][8], Digit digit, con
     for (int window = windows - 1; window >= 0; --window) {
         if (window < windows - 1) {
             for (int i = 0; i < 5; ++i) double_point(sum);
-            first = digit<5, 12>(lanes.first, window);
+            first = digit<5, 12>(lanes.first, column, window);
             add_point(sum, pick(r.x, first.at), pick(r.y, first.at), first.is_minus, sum.z);
         }
-        const Digit second = digit<5, 12>(lanes.second, window);
+        const Digit second = digit<5, 12>(lanes.second, column, window);
         add_point(sum, pick(r.beta_x, second.at), pick(r.y, second.at), second.is_minus, sum.z);
         if (window % 2 != 0) continue;
         const int low = window / 2;
-        add_generator(sum, generator.words[0], digit<10, 6>(lanes.of_generator, low), r.z);
-        add_generator(sum, generator.words[1], digit<10, 6>(lanes.of_generator, low + 13), r.z);
+        add_generator(sum, generator.words[0], digit<10, 6>(lanes.of_generator, column, low), r.z);
+        add_generator(sum, generator.words[1], digit<10, 6>(lanes.of_generator, column, low + 13),
+                      r.z);
     }
     sum.z = reduce(sum.z * r.z);
     return sum;

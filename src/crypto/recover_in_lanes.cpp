@@ -62,8 +62,7 @@ void recover_some(const Lanes& lanes, std::span<const SignedDigest> items,
                            .s = number_of(signature.s.view())});
     }
     write_factors(scalars, signatures);
-    const size_t groups = (places.size() + lane_count - 1) / lane_count;
-    lanes.recover(signatures.data(), found.data(), groups, generator_table());
+    lanes.recover(signatures.data(), found.data(), places.size(), generator_table());
 
     std::array<PublicKey, signatures_max> keys;
     std::array<Hash32, signatures_max> hashes;
