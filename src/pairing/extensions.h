@@ -61,6 +61,21 @@ struct Field12 {
         const Half all = multiply(add(x.even(), x.odd()), add(y.even(), y.odd()));
         return join(add(even, raised(odd)), subtract(subtract(all, even), odd));
     }
+    /// The same for a `line` with few parts that are not zero, one of which is in the base field.
+    [[nodiscard]] Field12 times_line(const Field12& line) const {
+        std::array<Part, 11> sum{};
+        for (size_t j = 0; j < line.c.size(); ++j) {
+            const Part& factor = line.c[j];
+            if (factor.is_zero()) continue;
+            const bool is_real = factor.b.is_zero();
+            for (size_t i = 0; i < c.size(); ++i)
+                sum[i + j] = sum[i + j] + (is_real ? c[i] * factor.a : c[i] * factor);
+        }
+        Field12 result;
+        for (size_t i = 0; i < 5; ++i) result.c[i] = sum[i] + Curve::times_xi(sum[i + 6]);
+        result.c[5] = sum[5];
+        return result;
+    }
     [[nodiscard]] Field12 squared() const {
         const Half product = multiply(even(), odd());
         const Half all = multiply(add(even(), odd()), add(even(), raised(odd())));

@@ -1,9 +1,20 @@
-// Inverses, by the extended Euclidean algorithm.
+// What the processor offers, and inverses by the extended Euclidean algorithm.
 #include "pairing/field.h"
 
 #include <gmp.h>
+#ifdef __x86_64__
+#include <cpuid.h>
+#endif
 
 namespace holdfast::pairing {
+
+#ifdef __x86_64__
+const bool has_adx = [] {
+    unsigned eax = 0, ebx = 0, ecx = 0, edx = 0;
+    constexpr unsigned both = bit_ADX | bit_BMI2;
+    return __get_cpuid_count(7, 0, &eax, &ebx, &ecx, &edx) != 0 && (ebx & both) == both;
+}();
+#endif
 
 void invert(std::span<const uint64_t> number, std::span<const uint64_t> modulus,
             std::span<uint64_t> inverse) {

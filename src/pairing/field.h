@@ -1,15 +1,10 @@
 // Numbers modulo a prime of several limbs, in Montgomery's form. [Montgomery 1985]
 #pragma once
 
-#include <array>
-
 #include "base/bytes.h"
-#include "base/wide.h"
+#include "pairing/limbs.h"
 
 namespace holdfast::pairing {
-
-template <size_t n>
-using Limbs = std::array<uint64_t, n>;
 
 /// Big-endian, of 8 n bytes.
 template <size_t n>
@@ -24,18 +19,22 @@ Limbs<n> read_limbs(ByteView bytes) {
 void invert(std::span<const uint64_t> number, std::span<const uint64_t> modulus,
             std::span<uint64_t> inverse);
 
-/// In any of the fields.
+/// In any of the fields. Takes four bits of the exponent at a time.
 template <class Number, size_t n>
 constexpr Number power(const Number& base, const Limbs<n>& exponent) {
+    constexpr size_t bits = 4;
+    std::array<Number, 1 << bits> powers{Number(1)};
+    for (size_t i = 1; i < powers.size(); ++i) powers[i] = powers[i - 1] * base;
     Number result(1);
-    for (size_t i = 64 * n; i-- > 0;) {
-        result = result.squared();
-        if ((exponent[i / 64] >> (i % 64) & 1) != 0) result = result * base;
+    for (size_t at = 64 * n; at > 0;) {
+        at -= bits;
+        for (size_t i = 0; i < bits; ++i) result = result.squared();
+        result = result * powers[(exponent[at / 64] >> (at % 64)) % powers.size()];
     }
     return result;
 }
 
-/// Least significant first. `Curve::modulus` is odd and leaves the highest bit free.
+/// `Curve::modulus` is odd and leaves the highest bit free.
 template <class Curve>
 class Field {
   public:
@@ -70,38 +69,36 @@ class Field {
 
     // Inlined, since a call would write the numbers to memory, and wait for them.
     [[gnu::always_inline]] friend constexpr Field operator+(const Field& a, const Field& b) {
-        Field sum;
-        bool carry = false;
-        for (size_t i = 0; i < limbs; ++i) sum.value_[i] = add(a.value_[i], b.value_[i], carry);
-        return sum.reduced();
+        return difference(sum(a.value_, b.value_), Curve::modulus);
     }
     [[gnu::always_inline]] friend constexpr Field operator-(const Field& a, const Field& b) {
-        Field difference;
-        const bool is_below = subtract(a.value_, b.value_, difference.value_);
-        bool carry = false;
-        for (size_t i = 0; i < limbs; ++i)
-            difference.value_[i] =
-                add(difference.value_[i], is_below ? Curve::modulus[i] : 0, carry);
-        return difference;
+        return difference(a.value_, b.value_);
     }
     constexpr Field operator-() const { return Field{} - *this; }
 
     friend constexpr Field operator*(const Field& a, const Field& b) {
-        Field product;
-        Number& sum = product.value_;
-        for (size_t i = 0; i < limbs; ++i) {
-            // Adds a multiple of the modulus to clear the lowest limb, and moves the others down.
-            uint64_t carry = 0, carry_of_zero = 0;
-            const uint64_t lowest = add_product(a.value_[0], b.value_[i], sum[0], carry);
-            const uint64_t factor = lowest * inverse;
-            add_product(factor, Curve::modulus[0], lowest, carry_of_zero);
-            for (size_t j = 1; j < limbs; ++j) {
-                const uint64_t limb = add_product(a.value_[j], b.value_[i], sum[j], carry);
-                sum[j - 1] = add_product(factor, Curve::modulus[j], limb, carry_of_zero);
-            }
-            sum[limbs - 1] = carry + carry_of_zero;
+#ifdef __x86_64__
+        if !consteval {
+            if (has_adx) return product<add_row_adx<limbs>>(a, b);
         }
-        return product.reduced();
+#endif
+        return product<add_row<limbs>>(a, b);
+    }
+    /// `add` is `add_row` or another form of it.
+    template <auto add>
+    [[gnu::noinline]] static constexpr Field product(const Field& a, const Field& b) {
+        Limbs<limbs + 1> rows{};
+#pragma GCC unroll 6
+        for (size_t i = 0; i < limbs; ++i) {
+            add(rows, a.value_, b.value_[i]);
+            // Adds a multiple of the modulus to clear the lowest limb, and moves the others down.
+            add(rows, Curve::modulus, rows[0] * inverse);
+            for (size_t j = 0; j < limbs; ++j) rows[j] = rows[j + 1];
+            rows[limbs] = 0;
+        }
+        Number whole{};
+        for (size_t i = 0; i < limbs; ++i) whole[i] = rows[i];
+        return difference(whole, Curve::modulus);
     }
 
     [[nodiscard]] constexpr Field squared() const { return *this * *this; }
@@ -114,38 +111,34 @@ class Field {
     }
 
   private:
-    /// Compilers need more steps than this to add two 128-bit numbers.
-    static constexpr uint64_t add_product(uint64_t a, uint64_t b, uint64_t to, uint64_t& carry) {
-        const Wide product = Wide{a} * b;
-        uint64_t sum = 0, high = static_cast<uint64_t>(product >> 64);
-        high += uint64_t{__builtin_add_overflow(static_cast<uint64_t>(product), to, &sum)};
-        high += uint64_t{__builtin_add_overflow(sum, carry, &sum)};
-        carry = high;
-        return sum;
-    }
-    static constexpr uint64_t add(uint64_t a, uint64_t b, bool& carry) {
-        uint64_t sum = 0;
-        const bool first = __builtin_add_overflow(a, b, &sum);
-        carry = __builtin_add_overflow(sum, uint64_t{carry}, &sum) || first;
-        return sum;
+    [[gnu::always_inline]] static constexpr Number sum(const Number& a, const Number& b) {
+        Number result{};
+        Carry carry = 0;
+#pragma GCC unroll 6
+        for (size_t i = 0; i < limbs; ++i) result[i] = add_limb(a[i], b[i], carry);
+        return result;
     }
     /// Returns the borrow.
-    static constexpr bool subtract(const Number& a, const Number& b, Number& difference) {
-        bool borrow = false;
-        for (size_t i = 0; i < limbs; ++i) {
-            const bool first = __builtin_sub_overflow(a[i], b[i], &difference[i]);
-            borrow =
-                __builtin_sub_overflow(difference[i], uint64_t{borrow}, &difference[i]) || first;
-        }
+    [[gnu::always_inline]] static constexpr Carry subtract(const Number& a, const Number& b,
+                                                           Number& result) {
+        Carry borrow = 0;
+#pragma GCC unroll 6
+        for (size_t i = 0; i < limbs; ++i) result[i] = subtract_limb(a[i], b[i], borrow);
         return borrow;
+    }
+    /// a - b, plus the modulus if that is negative. A branch would be mispredicted half the time.
+    [[gnu::always_inline]] static constexpr Field difference(const Number& a, const Number& b) {
+        Number less{}, back{};
+        const uint64_t is_negative = uint64_t{0} - subtract(a, b, less);
+#pragma GCC unroll 6
+        for (size_t i = 0; i < limbs; ++i) back[i] = Curve::modulus[i] & is_negative;
+        Field result;
+        result.value_ = sum(less, back);
+        return result;
     }
     static constexpr bool is_below(const Number& a, const Number& b) {
         Number ignored{};
-        return subtract(a, b, ignored);
-    }
-    [[nodiscard, gnu::always_inline]] constexpr Field reduced() const {
-        Field less;
-        return subtract(value_, Curve::modulus, less.value_) ? *this : less;
+        return subtract(a, b, ignored) != 0;
     }
 
     /// -1/modulus modulo 2^64. Each of Newton's steps doubles the correct bits.

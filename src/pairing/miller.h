@@ -59,7 +59,7 @@ class MillerPoints {
             inverse = inverse * below[i];
             Affine<F2>& point = points_[i];
             const F2 constant = lambda * point.x - point.y;
-            product = product * Curve::line(lambda, constant, pairs_[i].p);
+            product = product.times_line(Curve::line(lambda, constant, pairs_[i].p));
             const F2 x = lambda.squared() - point.x - others[i].x;
             point = {x, lambda * (point.x - x) - point.y};
         }

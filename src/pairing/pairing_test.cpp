@@ -1,8 +1,11 @@
 // Points of the curves that are not in the groups are refused, however close they are: alone,
-// without their part in the group, and with a point of the group added.
+// without their part in the group, and with a point of the group added. And each form of the
+// arithmetic gives the same results.
 #include <gtest/gtest.h>
 
+#include "base/random.h"
 #include "pairing/bls12_381.h"
+#include "pairing/bls12_381_curve.h"
 #include "pairing/bn254.h"
 
 namespace holdfast::pairing {
@@ -40,6 +43,52 @@ TEST(Bn254, PointsOutsideOfTheGroupAreRefused) {
         EXPECT_FALSE(bn254::check_pairing(joined(infinity, hex(outside)))) << outside;
     }
 }
+
+/// Limbs of all ones or none reach the carries that random numbers miss.
+Limbs<6> rough_number(Random& random) {
+    Limbs<6> number{};
+    for (size_t i = 0; i < number.size(); ++i)
+        number[i] = std::array{uint64_t{0}, ~uint64_t{0}, bls12_381::Curve::modulus[i] - 1,
+                               random.next()}[random.below(4)];
+    number.back() %= bls12_381::Curve::modulus.back();
+    return number;
+}
+
+TEST(Field, ProductsAreTheSameOnEveryProcessor) {
+    using bls12_381::F;
+    Random random(1);
+    for (size_t count = 0; count < 20'000; ++count) {
+        const Limbs<6> number = rough_number(random);
+        const F a(number), b(rough_number(random)), c(rough_number(random));
+        ASSERT_EQ(a.plain(), number);
+        ASSERT_EQ(a * b, F::product<add_row<6>>(a, b));
+        ASSERT_EQ((a + b) * c - a * c, b * c);
+    }
+}
+
+#ifdef __x86_64__
+template <size_t n>
+void expect_same_rows() {
+    Random random(n);
+    for (size_t count = 0; count < 20'000; ++count) {
+        Limbs<n> row{};
+        Limbs<n + 1> sum{};
+        std::copy_n(rough_number(random).begin(), n, row.begin());
+        std::copy_n(rough_number(random).begin(), n, sum.begin());
+        const uint64_t factor = rough_number(random).front();
+        Limbs<n + 1> with_adx = sum;
+        add_row<n>(sum, row, factor);
+        add_row_adx<n>(with_adx, row, factor);
+        ASSERT_EQ(with_adx, sum);
+    }
+}
+
+TEST(Field, RowsWithTwoCarryFlagsAreThePlainOnes) {
+    if (!has_adx) GTEST_SKIP() << "this processor lacks the instructions";
+    expect_same_rows<4>();
+    expect_same_rows<6>();
+}
+#endif
 
 using Sum = std::optional<Bytes>(ByteView two_points);
 
