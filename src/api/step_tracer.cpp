@@ -33,8 +33,9 @@ void StepTracer::begin_step(const evm::Frame& frame) {
     const evm::Registers& now = frame.registers;
     op_ = *now.pc;
     gas_before_ = now.gas;
-    slot_ = now.top[0];
-    value_ = now.top == frame.bottom() ? U256{} : now.top[-1];
+    const auto words = now.top - frame.bottom();
+    slot_ = words < 1 ? U256{} : now.top[0];
+    value_ = words < 2 ? U256{} : now.top[-1];
     steps_.object().key("pc").number(static_cast<uint64_t>(now.pc - frame.code->begin()));
     steps_.key("op").text(evm::name_of(op_)).key("gas").number(static_cast<uint64_t>(now.gas));
     steps_.key("depth").number(depth_);

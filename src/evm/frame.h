@@ -71,6 +71,9 @@ struct Registers {
 inline constexpr size_t stack_words_max = 1'024;
 
 struct Frame {
+    // NOLINTNEXTLINE(modernize-use-equals-default): it leaves the stack as it is
+    Frame() {}
+
     Message message;
     CodePointer code;
     Registers registers;
@@ -85,7 +88,10 @@ struct Frame {
 
     /// The stack is empty if its top is here.
     [[nodiscard]] const U256* bottom() const { return stack.data(); }
-    std::array<U256, stack_words_max + 1> stack;
+    /// No word is read before it was written. To clear them would take as long as a short call.
+    union {
+        std::array<U256, stack_words_max + 1> stack;
+    };
 };
 
 }  // namespace holdfast::evm
