@@ -10,6 +10,11 @@
 namespace holdfast {
 namespace {
 
+/// Between the processor's order of bytes and big-endian.
+uint64_t swapped(uint64_t word) {
+    return std::endian::native == std::endian::little ? std::byteswap(word) : word;
+}
+
 constexpr size_t limb_count = 4;
 constexpr size_t decimal_digits_max = 78;  // of 2^256-1
 constexpr size_t hex_digits_max = 64;
@@ -263,8 +268,10 @@ unsigned U256::bit_length() const {
 
 std::array<uint8_t, 32> U256::to_big_endian() const {
     std::array<uint8_t, 32> bytes{};
-    for (size_t i = 0; i < bytes.size(); ++i)
-        bytes[31 - i] = static_cast<uint8_t>(limbs[i / 8] >> (8 * (i % 8)));
+    for (size_t i = 0; i < limb_count; ++i) {
+        const uint64_t word = swapped(limbs[limb_count - 1 - i]);
+        std::memcpy(bytes.data() + sizeof word * i, &word, sizeof word);
+    }
     return bytes;
 }
 
@@ -277,8 +284,13 @@ Bytes U256::to_minimal_bytes() const {
 std::optional<U256> U256::from_big_endian(ByteView bytes) {
     if (bytes.size() > 32) return std::nullopt;
     U256 value;
-    for (size_t i = 0; i < bytes.size(); ++i)
-        value.limbs[i / 8] |= static_cast<uint64_t>(bytes[bytes.size() - 1 - i]) << (8 * (i % 8));
+    size_t limb = 0;
+    for (uint64_t word = 0; bytes.size() >= sizeof word;
+         bytes = bytes.first(bytes.size() - sizeof word)) {
+        std::memcpy(&word, bytes.last(sizeof word).data(), sizeof word);
+        value.limbs[limb++] = swapped(word);
+    }
+    for (const uint8_t byte : bytes) value.limbs[limb] = value.limbs[limb] << 8 | byte;
     return value;
 }
 

@@ -4,7 +4,7 @@
 #include "chain/errors.h"
 #include "chain/rlp.h"
 #include "chain/trie.h"
-#include "crypto/hash.h"
+#include "crypto/batch.h"
 
 namespace holdfast::chain {
 namespace {
@@ -36,8 +36,7 @@ Log decode_log(rlp::Decoder& in) {
 }
 
 /// Three bits of 2048, each from the low 11 bits of a pair of bytes of the hash. [YP §4.4.3]
-void add_to_bloom(Bloom& bloom, ByteView item) {
-    const Hash32 hash = crypto::keccak256(item);
+void add_to_bloom(Bloom& bloom, const Hash32& hash) {
     for (size_t i = 0; i < 6; i += 2) {
         const size_t bit = (size_t{hash.bytes[i]} << 8 | hash.bytes[i + 1]) & 2047;
         bloom.bytes[255 - bit / 8] |= static_cast<uint8_t>(1U << (bit % 8));
@@ -87,11 +86,16 @@ Result<Receipt> decode_receipt(ByteView bytes) {
 }
 
 Bloom bloom_of(const std::vector<Log>& logs) {
-    Bloom bloom;
+    std::vector<ByteView> items;
+    items.reserve(logs.size() * (1 + log_topics_max));
     for (const Log& log : logs) {
-        add_to_bloom(bloom, log.address.view());
-        for (const Hash32& topic : log.topics) add_to_bloom(bloom, topic.view());
+        items.push_back(log.address.view());
+        for (const Hash32& topic : log.topics) items.push_back(topic.view());
     }
+    std::vector<Hash32> hashes(items.size());
+    crypto::keccak256_each(items, hashes);
+    Bloom bloom;
+    for (const Hash32& hash : hashes) add_to_bloom(bloom, hash);
     return bloom;
 }
 

@@ -182,11 +182,12 @@ Bytes hex_prefix(ByteView nibbles, bool is_leaf) {
     const bool odd = nibbles.size() % 2 != 0;
     uint8_t first = is_leaf ? leaf_flag : 0;
     if (odd) first = static_cast<uint8_t>(first | odd_flag | nibbles[0]);
-    Bytes bytes;
-    bytes.reserve(1 + nibbles.size() / 2);
-    bytes.push_back(first);
-    for (size_t i = odd ? 1 : 0; i < nibbles.size(); i += 2)
-        bytes.push_back(static_cast<uint8_t>(nibbles[i] << 4 | nibbles[i + 1]));
+    Bytes bytes(1 + nibbles.size() / 2, first);
+    auto next = nibbles.begin() + (odd ? 1 : 0);
+    for (uint8_t& byte : std::span(bytes).subspan(1)) {
+        byte = static_cast<uint8_t>(next[0] << 4 | next[1]);
+        next += 2;
+    }
     return bytes;
 }
 
@@ -195,11 +196,11 @@ Bytes hex_prefix(ByteView nibbles, bool is_leaf) {
 namespace holdfast::chain {
 
 Nibbles to_nibbles(ByteView key) {
-    Nibbles nibbles;
-    nibbles.reserve(key.size() * 2);
+    Nibbles nibbles(key.size() * 2);
+    auto next = nibbles.begin();
     for (const uint8_t byte : key) {
-        nibbles.push_back(byte >> 4);
-        nibbles.push_back(byte & 15);
+        *next++ = byte >> 4;
+        *next++ = byte & 15;
     }
     return nibbles;
 }
