@@ -4,21 +4,11 @@
 #include <utility>
 
 namespace holdfast::ledger {
-namespace {
-
-/// As many entries as two tables of this size hold. With one more, a table would double.
-size_t entries_in(size_t bytes_max, size_t entry_bytes) {
-    size_t places = 15;
-    while (2 * (2 * places) * (entry_bytes + 1) <= bytes_max) places *= 2;
-    return 2 * (places / 8 * 7);
-}
-
-}  // namespace
 
 AccountCache::AccountCache(size_t bytes_max, uint64_t seed)
-    : plain_(entries_in(bytes_max / 16 * 15, sizeof(std::pair<Hash32, Plain>)), Hasher{seed}),
-      others_(entries_in(bytes_max / 16, sizeof(std::pair<Hash32, chain::Account>)), Hasher{seed}) {
-}
+    : plain_(entries_in(bytes_max / 16 * 15, sizeof(std::pair<Hash32, Plain>)), KeyHasher{seed}),
+      others_(entries_in(bytes_max / 16, sizeof(std::pair<Hash32, chain::Account>)),
+              KeyHasher{seed}) {}
 
 std::optional<chain::Account> AccountCache::find(const Hash32& key) {
     if (const Plain* plain = plain_.find(key)) {

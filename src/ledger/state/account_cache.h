@@ -10,6 +10,17 @@
 
 namespace holdfast::ledger {
 
+/// Keys are hashes, but with enough work, some with the same beginning can be found.
+struct KeyHasher {
+    uint64_t seed = 0;
+    size_t operator()(const Hash32& key) const noexcept {
+        std::array<uint64_t, 2> words{};
+        std::memcpy(words.data(), key.bytes.data(), sizeof words);
+        const uint64_t mixed = (words[0] ^ seed) * 0x94d049bb133111eb ^ words[1];
+        return (mixed ^ mixed >> 32) * 0x9e3779b97f4a7c15;
+    }
+};
+
 class AccountCache {
   public:
     /// `seed` must be unpredictable: otherwise keys could be chosen that collide in the table.
@@ -27,19 +38,9 @@ class AccountCache {
         uint64_t nonce = 0;
         std::array<uint64_t, 2> balance{};  ///< lowest first
     };
-    /// Keys are hashes, but with enough work, some with the same beginning can be found.
-    struct Hasher {
-        uint64_t seed = 0;
-        size_t operator()(const Hash32& key) const noexcept {
-            std::array<uint64_t, 2> words{};
-            std::memcpy(words.data(), key.bytes.data(), sizeof words);
-            const uint64_t mixed = (words[0] ^ seed) * 0x94d049bb133111eb ^ words[1];
-            return (mixed ^ mixed >> 32) * 0x9e3779b97f4a7c15;
-        }
-    };
 
-    GenerationCache<Hash32, Plain, Hasher> plain_;
-    GenerationCache<Hash32, chain::Account, Hasher> others_;
+    GenerationCache<Hash32, Plain, KeyHasher> plain_;
+    GenerationCache<Hash32, chain::Account, KeyHasher> others_;
 };
 
 }  // namespace holdfast::ledger

@@ -9,6 +9,13 @@
 
 namespace holdfast::ledger {
 
+/// As many entries as two tables of this size hold. With one more, a table would double.
+inline size_t entries_in(size_t bytes_max, size_t entry_bytes) {
+    size_t places = 15;
+    while (2 * (2 * places) * (entry_bytes + 1) <= bytes_max) places *= 2;
+    return 2 * (places / 8 * 7);
+}
+
 template <class Key, class Value, class Hasher>
 class GenerationCache {
   public:

@@ -74,8 +74,10 @@ JournaledState::SlotEntry& JournaledState::slot_entry(const Address& address, co
     auto found = slots.find(key);
     if (found == slots.end()) {
         source_.prepare_slot(address, key);
-        const U256 value = source_.slot(entry(address).key, crypto::keccak256(key.view()));
-        found = slots.emplace(key, SlotEntry{.before = value, .original = {}, .now = value}).first;
+        const Hash32 hashed = crypto::keccak256(key.view());
+        const U256 value = source_.slot(entry(address).key, hashed);
+        const SlotEntry fresh{.hashed_key = hashed, .before = value, .original = {}, .now = value};
+        found = slots.emplace(key, fresh).first;
     }
     last_ = {address, key, &found->second};
     return found->second;

@@ -23,6 +23,7 @@ class JournaledState final : public Host {
         uint64_t accessed_in = 0, created_in = 0;  ///< the last transactions that did so
     };
     struct SlotEntry {
+        Hash32 hashed_key;
         U256 before;    ///< before the block
         U256 original;  ///< before transaction `written_in`
         U256 now;

@@ -5,7 +5,6 @@
 
 #include "base/check.h"
 #include "chain/rlp.h"
-#include "crypto/hash.h"
 #include "ledger/state/meta.h"
 #include "ledger/state/store_layout.h"
 #include "ledger/state/undo.h"
@@ -15,16 +14,14 @@ namespace {
 
 using env::Column;
 
+/// Storage gets this part of the cache.
+constexpr size_t storage_share = 16;
+
 U256 slot_from(const std::optional<Bytes>& stored) {
     if (!stored) return {};
     const auto value = U256::from_big_endian(*stored);
     CHECK(value.has_value(), "the store gives back the slots that we wrote");
     return *value;
-}
-
-Buffer stored_node(const env::StateView& store, Column column, ByteView key) {
-    auto node = store.get(column, key);
-    return node ? make_buffer(std::move(*node)) : nullptr;
 }
 
 void put_nodes(std::vector<chain::NodeChange> changes, Column column, ByteView prefix,
@@ -34,32 +31,6 @@ void put_nodes(std::vector<chain::NodeChange> changes, Column column, ByteView p
         if (undo != nullptr) undo->add_node(column, key, node);
         batch.push_back({column, std::move(key), std::move(node.now)});
     }
-}
-
-// Updates one account's storage trie and returns its new root.
-Hash32 commit_slots(const env::StateView& store, const Hash32& account_key,
-                    const JournaledState::Slots& slots, const Hash32& old_root, UndoRecorder* undo,
-                    env::Batch& batch) {
-    std::vector<std::pair<Hash32, const JournaledState::SlotEntry*>> changed;
-    for (const auto& [slot_key, slot] : slots)  // Any order: sorted below.
-        if (slot.before != slot.now) changed.emplace_back(slot_key, &slot);
-    std::ranges::sort(changed, {}, [](const auto& item) { return item.first; });
-    chain::TrieChanges changes;
-    for (const auto& [slot_key, entry] : changed) {
-        const JournaledState::SlotEntry& slot = *entry;
-        const Hash32 hashed = crypto::keccak256(slot_key.view());
-        changes.emplace_back(hashed, slot_trie_value(slot.now), slot_trie_value(slot.before));
-        Bytes key = keys::joined(account_key.view(), hashed.view());
-        if (undo != nullptr) undo->add(Column::slots, key, stored_form(slot.before));
-        batch.push_back({Column::slots, std::move(key), stored_form(slot.now)});
-    }
-    if (changes.empty()) return old_root;
-    const chain::NodeSource nodes = [&](ByteView path) {
-        return stored_node(store, Column::slot_trie, keys::joined(account_key.view(), path));
-    };
-    chain::TrieUpdate update = chain::update_trie(nodes, changes);
-    put_nodes(std::move(update.nodes), Column::slot_trie, account_key.view(), undo, batch);
-    return update.root;
 }
 
 }  // namespace
@@ -96,7 +67,8 @@ LiveState::LiveState(const env::StateView& store, uint64_t seed, size_t cache_by
       trie_({[&store](ByteView path) { return stored_node(store, Column::account_trie, path); },
              is_forked_ ? chain::ItemSource()
                         : [&store](ByteView path) { return accounts_below(store, path); }},
-            cache_bytes / 3 * 2) {}
+            cache_bytes / 3 * 2 - cache_bytes / storage_share),
+      storage_(store, cache_bytes / storage_share, seed) {}
 
 chain::Account LiveState::account(const Hash32& key) {
     if (const auto cached = accounts_.find(key)) return *cached;
@@ -127,7 +99,11 @@ chain::Account LiveState::read_account(const Hash32& key) {
 }
 
 U256 LiveState::slot(const Hash32& account_key, const Hash32& slot_key) {
-    return slot_from(store_.get(Column::slots, keys::joined(account_key.view(), slot_key.view())));
+    if (const U256* cached = storage_.find(account_key, slot_key)) return *cached;
+    const U256 value =
+        slot_from(store_.get(Column::slots, keys::joined(account_key.view(), slot_key.view())));
+    storage_.put(account_key, slot_key, value);
+    return value;
 }
 
 Bytes LiveState::code(const Hash32& code_hash) {
@@ -138,6 +114,30 @@ void LiveState::reset(const Hash32& root) {
     root_ = root;
     accounts_.clear();
     trie_.forget();
+    storage_.clear();
+}
+
+// Updates one account's storage trie and returns its new root.
+Hash32 LiveState::commit_slots(const Hash32& account_key, const JournaledState::Slots& slots,
+                               const Hash32& old_root, UndoRecorder* undo, env::Batch& batch) {
+    std::vector<std::pair<Hash32, const JournaledState::SlotEntry*>> changed;
+    for (const auto& [slot_key, slot] : slots)  // Any order: sorted below.
+        if (slot.before != slot.now) changed.emplace_back(slot.hashed_key, &slot);
+    if (changed.empty()) return old_root;
+    std::ranges::sort(changed, {}, [](const auto& item) { return item.first; });
+    chain::TrieChanges changes;
+    changes.reserve(changed.size());
+    for (const auto& [hashed, entry] : changed) {
+        const JournaledState::SlotEntry& slot = *entry;
+        changes.emplace_back(hashed, slot_trie_value(slot.now), slot_trie_value(slot.before));
+        storage_.put(account_key, hashed, slot.now);
+        Bytes key = keys::joined(account_key.view(), hashed.view());
+        if (undo != nullptr) undo->add(Column::slots, key, stored_form(slot.before));
+        batch.push_back({Column::slots, std::move(key), stored_form(slot.now)});
+    }
+    chain::TrieUpdate update = storage_.update(account_key, changes);
+    put_nodes(std::move(update.nodes), Column::slot_trie, account_key.view(), undo, batch);
+    return update.root;
 }
 
 Hash32 LiveState::commit(const JournaledState& state, UndoRecorder* undo, env::Batch& batch) {
@@ -157,7 +157,7 @@ Hash32 LiveState::commit(const JournaledState& state, UndoRecorder* undo, env::B
         chain::Account now = entry.now;
         if (const auto slots = state.slots().find(address); slots != state.slots().end()) {
             now.storage_root =
-                commit_slots(store_, entry.key, slots->second, now.storage_root, undo, batch);
+                commit_slots(entry.key, slots->second, now.storage_root, undo, batch);
         }
         if (now == entry.before) continue;
         accounts_.put(entry.key, now);

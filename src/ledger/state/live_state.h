@@ -6,6 +6,7 @@
 #include "env/state_store.h"
 #include "ledger/state/account_cache.h"
 #include "ledger/state/journaled_state.h"
+#include "ledger/state/storage_cache.h"
 
 namespace holdfast::ledger {
 
@@ -35,6 +36,8 @@ class LiveState final : public StateSource {
 
   private:
     chain::Account read_account(const Hash32& key);
+    Hash32 commit_slots(const Hash32& account_key, const JournaledState::Slots& slots,
+                        const Hash32& old_root, UndoRecorder* undo, env::Batch& batch);
 
     const env::StateView& store_;
     /// See keys::forked_from. The tries then have only what was written here, and the column of
@@ -43,6 +46,7 @@ class LiveState final : public StateSource {
     Hash32 root_;
     AccountCache accounts_;
     chain::Trie trie_;  ///< of accounts
+    StorageCache storage_;
 };
 
 /// The state after one height, through the same interface: for calls on old states.
