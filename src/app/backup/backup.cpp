@@ -4,6 +4,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
+#include "app/backup/all_cores.h"
 #include "app/backup/old_blocks.h"
 #include "app/client/json_at.h"
 #include "app/folder/data_folder.h"
@@ -39,12 +40,21 @@ Status check_room(const fs::path& folder, uint64_t bytes, std::string_view when)
 Status copy_records(const fs::path& store, BackupOrigin& origin,
                     const std::function<void(uint64_t)>& progress) {
     auto copy = TRY(storage::StoreCopy::begin(store));
-    const Status copied = each_piece(origin, [&](ByteView piece) -> Status {
-        TRY(copy->add(piece));
+    // The next piece is read while the last one is written.
+    for (auto piece = TRY(origin.next()); piece;) {
+        Result<std::optional<Bytes>> next;
+        Status added;
+        on_all_cores(2, [&](size_t job) {
+            if (job == 0)
+                added = copy->add(*piece);
+            else
+                next = origin.next();
+        });
+        TRY(added);
         progress(copy->bytes());
-        return {};
-    });
-    return copied ? copy->finish() : copied;
+        piece = TRY(std::move(next));
+    }
+    return copy->finish();
 }
 
 /// Rolls back the blocks above the newest final one: they have no certificate yet or, with proof of

@@ -52,7 +52,7 @@ TEST_F(Backup, IsANodesFolderWithoutKeysAndJournal) {
     EXPECT_EQ(config.listen.peers, node.listen.peers);
     EXPECT_FALSE(fs::exists(config.path(config.voting_key)));
     EXPECT_TRUE(is_restored(config.path(config.data)));
-    const auto found = verify_data(config, [](Height) {});
+    const auto found = verify_data(config);
     ASSERT_TRUE(found) << describe(found.error());
     EXPECT_TRUE(found->is_sound()) << found->ledger.problems.size();
     EXPECT_FALSE(found->has_journal);
@@ -66,7 +66,7 @@ TEST_F(Backup, IsCheckedWhereNothingCanBeWritten) {
     if (!view.is_there()) GTEST_SKIP() << "mounting needs root";
     for (const char* name : {"backup", "node2"}) {
         const Config config = read_config(view.path() / name / "config.toml").value();
-        const auto found = verify_data(config, [](Height) {});
+        const auto found = verify_data(config);
         ASSERT_TRUE(found) << describe(found.error());
         EXPECT_TRUE(found->is_sound()) << name;
     }
@@ -110,9 +110,9 @@ TEST_F(Backup, KnowsTheBlockThatItWasMadeOf) {
     const size_t at = text.find("\"hash\":\"0x") + 10;
     text[at] = text[at] == '0' ? '1' : '0';
     ASSERT_TRUE(storage::write_file(file, view_of(text), 0644));
-    EXPECT_FALSE(verify_data(config, [](Height) {})->is_sound());
+    EXPECT_FALSE(verify_data(config)->is_sound());
     ASSERT_TRUE(storage::write_file(file, view_of("{"), 0644));
-    EXPECT_EQ(verify_data(config, [](Height) {}).error().code, errc::backup_unfinished);
+    EXPECT_EQ(verify_data(config).error().code, errc::backup_unfinished);
 }
 
 TEST_F(Backup, BesideOthersIsReadAgainThoughItsNodeWasAskedByAddress) {
@@ -226,7 +226,7 @@ TEST_F(Backup, AMemberBeginsAgainOnlyWithoutAJournalThatKnowsMore) {
     EXPECT_EQ(init_refound(node, Discard::nothing).error().code.name, "journal.exists");
     fs::remove_all(journal_folder(node.path(node.data)));
     EXPECT_EQ(init_refound(node, Discard::nothing).value(), Height(0));
-    EXPECT_TRUE(verify_data(node, [](Height) {})->is_sound());
+    EXPECT_TRUE(verify_data(node)->is_sound());
     EXPECT_EQ(init_refound(node, Discard::everything).value(), Height(0));
     EXPECT_TRUE(fs::exists(node.path(node.data) / "journal.discarded-1"));
     fs::remove_all(store_folder(node.path(node.data)));

@@ -66,7 +66,7 @@ class EncryptedBackups : public testing::Test {
         const auto written = write_backup(folder / "restored", *origin, [](uint64_t) {});
         if (!written) return written.error().code;
         const auto config = read_config(folder / "restored/config.toml").value();
-        return verify_data(config, [](Height) {})->is_sound() ? Errc{"none"} : Errc{"unsound"};
+        return verify_data(config)->is_sound() ? Errc{"none"} : Errc{"unsound"};
     }
 
     TestFolder folder;

@@ -66,7 +66,7 @@ class OldBlocks : public testing::Test {
     /// Checks the backup, and returns its number of blocks.
     static size_t blocks_in(const fs::path& folder) {
         const auto config = read_config(folder / "config.toml");
-        const auto found = verify_data(config.value(), [](Height) {});
+        const auto found = verify_data(config.value());
         for (const std::string& problem : found.value().ledger.problems) ADD_FAILURE() << problem;
         return found->ledger.blocks;
     }

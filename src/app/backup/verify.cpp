@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "app/backup/all_cores.h"
 #include "app/backup/backup_file.h"
 #include "app/backup/vault.h"
 #include "app/folder/data_folder.h"
@@ -47,7 +48,7 @@ Result<Config> read_settings_of_data(const std::filesystem::path& file) {
     return read_config(file);
 }
 
-Result<Verified> verify_data(const Config& config, const std::function<void(Height)>& progress) {
+Result<Verified> verify_data(const Config& config) {
     const auto genesis = TRY(read_genesis(config.path(config.genesis)));
     const auto data = config.path(config.data);
     const auto lock = TRY(storage::FolderLock::take_to_read(data));
@@ -68,7 +69,7 @@ Result<Verified> verify_data(const Config& config, const std::function<void(Heig
         if (const auto whole = storage::open_rocks_store(store_folder(data), options); !whole)
             return std::unexpected(of_backup(whole.error()));
     const ledger::Reader reader((*store)->snapshot());
-    result.ledger = ledger::verify(reader, genesis, progress);
+    result.ledger = ledger::verify(reader, genesis, on_all_cores);
     if (result.backup && reader.block_hash(result.backup->height) != result.backup->hash)
         result.ledger.problems.push_back(fmt::format(
             "block {}: not the one that the backup was made of, or none", result.backup->height));

@@ -27,7 +27,7 @@ Result<Config> read_settings_of_data(const std::filesystem::path& file);
 
 /// Errors: the folder cannot be read, which is not the same as damage; errc::backup_unfinished for
 /// a backup. The folder is locked meanwhile, and nothing in it is changed.
-Result<Verified> verify_data(const Config& config, const std::function<void(Height)>& progress);
+Result<Verified> verify_data(const Config& config);
 
 std::string_view to_string(journal::Finding finding);
 

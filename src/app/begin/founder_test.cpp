@@ -51,7 +51,7 @@ TEST_F(Founders, EachBeginsOnTheCommonGenesis) {
         EXPECT_EQ(hash.value_or(*found), *found);
         hash = *found;
         EXPECT_TRUE(fs::exists(founder.config.parent_path() / "genesis.json"));
-        EXPECT_TRUE(verify_data(config, [](Height) {})->is_sound());
+        EXPECT_TRUE(verify_data(config)->is_sound());
         const auto again = init_found(config, {}, genesis);
         ASSERT_FALSE(again);
         EXPECT_EQ(again.error().code, errc::init_exists);

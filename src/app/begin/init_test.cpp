@@ -44,7 +44,7 @@ TEST_F(Init, MakesALedgerThatVerifies) {
     EXPECT_EQ(nodes[1].peers, "127.0.0.1:8556");
     std::optional<Hash32> hash;
     for (const ClusterNode& node : nodes) {
-        const auto found = verify_data(config(node.id), [](Height) {});
+        const auto found = verify_data(config(node.id));
         ASSERT_TRUE(found) << describe(found.error());
         EXPECT_TRUE(found->is_sound()) << found->journal_note;
         EXPECT_EQ(found->ledger.head, Height(0));
@@ -196,7 +196,7 @@ TEST_F(Init, RejoinMakesALostStoreAnewAndNeverTrustsTheJournalAlone) {
     fs::remove_all(store_folder(data));
     ASSERT_TRUE(init_rejoin(node, Discard::nothing));
     EXPECT_TRUE(fs::exists(data / "journal.discarded-1"));
-    const auto found = verify_data(node, [](Height) {});
+    const auto found = verify_data(node);
     ASSERT_TRUE(found) << describe(found.error());
     EXPECT_TRUE(found->ledger.problems.empty());
 }
@@ -228,7 +228,7 @@ TEST_F(Init, JoinPreparesAMemberToBe) {
     EXPECT_EQ(joined->member.endpoint, "127.0.0.1:9501");
     const auto node = read_config(joined->config);
     ASSERT_TRUE(node);
-    EXPECT_TRUE(verify_data(*node, [](Height) {})->is_sound());
+    EXPECT_TRUE(verify_data(*node)->is_sound());
     EXPECT_EQ(init_join(join).error().code, errc::init_exists);
     join.id = 1;
     join.out = folder / "other";
@@ -270,13 +270,13 @@ TEST_F(Init, AFoundingThatWasBrokenOffIsDoneAgain) {
 
     fs::remove_all(store);  // the journal was created, the store was not
     ASSERT_TRUE(init_found(node));
-    EXPECT_TRUE(verify_data(node, [](Height) {})->is_sound());
+    EXPECT_TRUE(verify_data(node)->is_sound());
 
     fs::remove_all(store);  // the store was created, and has no ledger yet
     fs::create_directories(store);
     ASSERT_TRUE(storage::open_rocks_store(store, {.create = true}));
     ASSERT_TRUE(init_found(node));
-    EXPECT_TRUE(verify_data(node, [](Height) {})->is_sound());
+    EXPECT_TRUE(verify_data(node)->is_sound());
 
     fs::remove_all(store);  // but a journal with promises belongs to a node that has run
     {
@@ -302,7 +302,7 @@ TEST_F(Init, AFounderBeginsOnAGenesisMadeElsewhere) {
                                     view_of(chain::genesis_to_json(genesis)), 0644));
     fs::remove_all(data);
     ASSERT_TRUE(init_found(node));
-    EXPECT_TRUE(verify_data(node, [](Height) {})->is_sound());
+    EXPECT_TRUE(verify_data(node)->is_sound());
     EXPECT_EQ(init_found(node).error().code, errc::init_exists);
 }
 
@@ -356,7 +356,7 @@ TEST_F(Restart, TakesTheApprovalOfEachMemberAndThenHolds) {
     for (const uint64_t id : {1U, 4U}) {
         ASSERT_TRUE(restart(id));
         EXPECT_EQ(instance(id), planned());
-        EXPECT_TRUE(verify_data(config(id), [](Height) {})->is_sound());
+        EXPECT_TRUE(verify_data(config(id))->is_sound());
     }
     forget_restart_file(config(1), planned());
     EXPECT_FALSE(fs::exists(plan()));

@@ -111,7 +111,7 @@ TEST_F(StateFile, BeginsALedger) {
     for (const auto* node : {"node1", "node2"}) {
         const Config config =
             read_config(folder / ("ledger/" + std::string(node) + "/config.toml")).value();
-        const auto found = verify_data(config, [](Height) {});
+        const auto found = verify_data(config);
         ASSERT_TRUE(found) << describe(found.error());
         EXPECT_TRUE(found->is_sound());
         const auto store =

@@ -275,7 +275,7 @@ Result<ExitCode> list(const BackupArguments& options) {
 Result<ExitCode> check(const BackupArguments& options) {
     if (!is_vault(options) && !is_backup_file(options.folder)) {
         const auto config = TRY(read_config(std::filesystem::path(options.folder) / "config.toml"));
-        const auto found = TRY(verify_data(config, [](Height) {}));
+        const auto found = TRY(verify_data(config));
         for (const std::string& problem : found.ledger.problems) fmt::print("{}\n", problem);
         fmt::print("{}: {}, up to block {}\n", options.folder,
                    found.is_sound() ? "sound" : "damaged", found.ledger.head);

@@ -47,7 +47,7 @@ Result<Manifest> write_verified(const fs::path& folder, BackupOrigin& origin) {
     if (!origin.note.empty())
         fmt::print(stderr, "holdfast: the backup may lack blocks: {}\n", origin.note);
     const auto config = TRY(read_config(folder / "config.toml"));
-    const auto found = TRY(verify_data(config, [](Height) {}));
+    const auto found = TRY(verify_data(config));
     if (found.is_sound()) return made;
     return fail(errc::backup_damaged,
                 fmt::format("{}: {}", folder.string(),

@@ -190,7 +190,7 @@ class Tour {
         say("All nodes are stopped. Now all data on each disk is checked, from genesis on.");
         for (const ClusterNode& node : cluster_->nodes()) {
             const auto config = TRY(read_config(node.config_file));
-            auto verified = TRY(verify_data(config, [](Height) {}));
+            auto verified = TRY(verify_data(config));
             if (!verified.is_sound())
                 return failed("node {}: {}", node.id,
                               verified.ledger.problems.empty() ? verified.journal_note

@@ -89,7 +89,7 @@ void add_verify_command(CLI::App& app, Run& chosen) {
                 options->config.empty() ? std::filesystem::path(options->folder) / "config.toml"
                                         : std::filesystem::path(options->config);
             const auto config = TRY(read_settings_of_data(file));
-            const auto found = verify_data(config, [](Height) {});
+            const auto found = verify_data(config);
             if (!found) return report_for(config, file, found.error());
             if (options->json)
                 print_json(json_of(*found));

@@ -98,7 +98,7 @@ class StoppedNodes : public ::testing::Test {
     }
 
     static void expect_sound(const Config& node, Height head, bool has_journal = true) {
-        const auto found = verify_data(node, [](Height) {});
+        const auto found = verify_data(node);
         ASSERT_TRUE(found) << describe(found.error());
         EXPECT_EQ(found->ledger.problems, std::vector<std::string>{});
         EXPECT_TRUE(found->is_sound()) << found->journal_note;

@@ -9,7 +9,6 @@ namespace holdfast::ledger {
 /// Checks a whole store: parent links, header hashes, transaction and receipt roots, every
 /// certificate against the members of its height, the head's state root against a trie that is
 /// rebuilt from the flat state, the sum of balances, and that no record belongs to a missing block.
-/// Calls `progress` now and then.
 struct VerifyReport {
     uint64_t blocks = 0, transactions = 0, certificates = 0, accounts = 0;
     uint64_t continuations = 0;  ///< see chain/continuation.h
@@ -18,7 +17,9 @@ struct VerifyReport {
     U256 total_balance;
     std::vector<std::string> problems;  ///< empty: the store is sound
 };
-VerifyReport verify(const Reader& reader, const chain::Genesis& genesis,
-                    const std::function<void(Height)>& progress);
+/// Calls `job` for each number below `count`, on any threads, and returns when all have ended.
+using RunJobs = std::function<void(size_t count, const std::function<void(size_t)>& job)>;
+/// Without `run_jobs`, one job follows the other. The report is the same.
+VerifyReport verify(const Reader& reader, const chain::Genesis& genesis, const RunJobs& run_jobs);
 
 }  // namespace holdfast::ledger

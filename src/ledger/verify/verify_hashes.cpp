@@ -107,9 +107,8 @@ U256 HashSum::take() {
 
 HashSum::HashSum(const env::StateView& view) : key_(key_of_hashes(view)) {}
 
-void verify_hashes(const Reader& reader, HashSum& of_blocks, VerifyReport& report) {
+std::optional<U256> sum_stored_hashes(const Reader& reader, HashSum found) {
     const Height lowest = reader.lowest_block();
-    HashSum found = of_blocks.another();
     bool is_readable = true;
     reader.view().scan(Column::hashes, {}, [&](ByteView key, ByteView value) {
         const auto hash = Hash32::from(key);
@@ -120,7 +119,10 @@ void verify_hashes(const Reader& reader, HashSum& of_blocks, VerifyReport& repor
             found.add(*hash, *height, place ? place->index : HashSum::block_itself);
         return is_readable;
     });
-    if (is_readable && found.take() == of_blocks.take()) return;
+    return is_readable ? std::optional(found.take()) : std::nullopt;
+}
+
+void name_wrong_hashes(const Reader& reader, VerifyReport& report) {
     for (Height height; height <= report.head && !is_full(report); ++height)
         look_up_block(reader, height, report);
     look_for_others(reader, report);

@@ -5,6 +5,7 @@
 
 #include "base/codec.h"
 #include "base/u256.h"
+#include "chain/continuation.h"
 #include "ledger/reader.h"
 #include "ledger/verify/verify.h"
 
@@ -48,8 +49,22 @@ class HashSum {
     U256 sum_;
 };
 
-/// Checks that the stored hashes are those of the blocks, whose sum is `of_blocks`.
-void verify_hashes(const Reader& reader, HashSum& of_blocks, VerifyReport& report);
+/// What is the same for all blocks.
+struct StoreFacts {
+    Height head, lowest, certified;
+    Hash32 genesis_hash;
+    chain::QuorumRule quorum_rule;
+    chain::Continuations continuations;
+};
+
+/// Checks headers, bodies, receipts, senders and certificates. Adds their hashes to `hashes`.
+void verify_blocks(const Reader& reader, const StoreFacts& facts, Height from, Height upto,
+                   HashSum& hashes, VerifyReport& report);
+
+/// Adds the stored hashes to an empty sum. Null: one of them cannot be read.
+std::optional<U256> sum_stored_hashes(const Reader& reader, HashSum found);
+/// Looks up each hash. For a store whose sum differs from that of the blocks.
+void name_wrong_hashes(const Reader& reader, VerifyReport& report);
 
 /// Rebuilds the tries from the flat state, and compares them with the stored ones and with the root
 /// of `head`. Checks the sum of the balances.

@@ -3,6 +3,7 @@
 #include "ledger/verify/verify.h"
 
 #include "ledger/block_records.h"
+#include "ledger/state/store_layout.h"
 #include "ledger/testing/test_chain.h"
 
 namespace holdfast::ledger {
@@ -95,6 +96,43 @@ TEST(Verify, TellsHashesApartThatAreAllThereButStandForEachOther) {
               (Problems{"block 2: not found by its hash",
                         "4 transactions are found by their hash where 3 belong"}));
     EXPECT_EQ(problems_with(chain, block_good), Problems{});
+}
+
+void last_job_first(size_t count, const std::function<void(size_t)>& job) {
+    while (count > 0) job(--count);
+}
+
+// Blocks are checked in ranges. Neither their borders nor their order may hide a problem.
+TEST(Verify, FindsDamageInEveryBlockInAnyOrderOfJobs) {
+    TestChain chain;
+    for (uint64_t nonce = 0; nonce < 10; ++nonce) chain.execute({transfer(nonce)});
+    chain.certify_all();
+    const VerifyReport sound = verify(chain.reader(), chain.genesis(), last_job_first);
+    EXPECT_EQ(sound.problems, std::vector<std::string>{});
+    EXPECT_EQ(std::tuple(sound.blocks, sound.transactions, sound.certificates),
+              std::tuple(11U, 10U, 10U));
+    const auto expect_found = [&](env::BatchItem damage, const std::string& problem) {
+        const env::BatchItem good{damage.column, damage.key,
+                                  chain.store->get(damage.column, damage.key)};
+        const auto problems = problems_with(chain, {std::move(damage)});
+        EXPECT_TRUE(std::ranges::any_of(problems, [&](const std::string& one) {
+            return one.starts_with(problem);
+        })) << problem;
+        EXPECT_EQ(verify(chain.reader(), chain.genesis(), last_job_first).problems, problems);
+        chain.store->write({good});
+    };
+    for (Height height(1); height <= Height(10); ++height) {
+        chain::Header orphan = chain.reader().header(height).value();
+        orphan.parent_hash = {};
+        expect_found({env::Column::blocks, keys::block_part(keys::BlockPart::header, height),
+                      encode_header_record(chain::header_hash(orphan), orphan)},
+                     fmt::format("block {}: does not name its parent", height));
+        chain::Certificate forged = chain.reader().certificate(height).value();
+        forged.signatures.front().second.bytes[0] ^= 1;
+        expect_found(
+            {env::Column::certificates, keys::of_height(height), encoded(forged)},
+            fmt::format("block {}: {}", height, chain::errc::certificate_bad_signature.name));
+    }
 }
 
 }  // namespace
