@@ -337,6 +337,8 @@ rocksdb::Options options_for(const std::filesystem::path& folder, const RocksOpt
     // No memtable_insert_with_hint_prefix_extractor: a memtable's keys and range deletions share
     // its hints, so the second erase_range would corrupt the list of the deletions.
     options.max_open_files = static_cast<int>(wanted.open_files_max);
+    // By default, each opening starts 15 threads for each column, which takes longer than it saves.
+    options.max_file_opening_threads = 1;
     options.level_compaction_dynamic_level_bytes = true;
     options.max_bgerror_resume_count = 0;
     // Space that is reserved for a log and freed when the store closes would make a full disk look

@@ -77,6 +77,7 @@ class TableCopy final : public StoreCopy {
         TRY(end_table());
         rocksdb::Options options;
         options.max_open_files = open_tables_max;
+        options.max_file_opening_threads = 1;
         std::vector<std::string> names;
         auto status = rocksdb::DB::ListColumnFamilies(options, folder_.native(), &names);
         if (!status.ok()) return std::unexpected(error_from(folder_, status));
