@@ -98,6 +98,9 @@ Status RpcClient::connect() {
     if (!endpoint) return fail(errc::rpc_unreachable, endpoint.error().detail);
     if (place_.is_https && https_ == nullptr) https_ = TRY(HttpsCaller::create(place_.ca));
     auto connection = std::make_unique<Connection>();
+    // Beast reads as much as the buffer has room for, which is 512 bytes at first.
+    constexpr size_t read_bytes = 64 << 10;
+    connection->buffer.reserve(read_bytes);
     beast::error_code failure;
     const auto take_error = [&failure](const beast::error_code& error, auto&&...) {
         failure = error;
