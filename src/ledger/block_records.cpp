@@ -2,6 +2,7 @@
 #include "ledger/block_records.h"
 
 #include "base/codec.h"
+#include "crypto/batch.h"
 #include "crypto/hash.h"
 #include "ledger/state/store_layout.h"
 
@@ -71,14 +72,22 @@ std::optional<std::vector<std::shared_ptr<const chain::RecoveredTransaction>>> d
     return body;
 }
 
-std::vector<Hash32> body_hashes(ByteView record) {
+std::optional<std::vector<ByteView>> body_transactions(ByteView record) {
     holdfast::Reader in(record);
-    std::vector<Hash32> hashes;
+    std::vector<ByteView> transactions;
     const size_t count = in.count(chain::payload_transactions_max);
     for (size_t i = 0; i < count && !in.failed(); ++i) {
         in.raw(Address::size_bytes);
-        hashes.push_back(crypto::keccak256(in.bytes(chain::transaction_bytes_max)));
+        transactions.push_back(in.bytes(chain::transaction_bytes_max));
     }
+    if (!in.finish()) return std::nullopt;
+    return transactions;
+}
+
+std::vector<Hash32> body_hashes(ByteView record) {
+    const auto transactions = body_transactions(record).value_or(std::vector<ByteView>{});
+    std::vector<Hash32> hashes(transactions.size());
+    crypto::keccak256_each(transactions, hashes);
     return hashes;
 }
 

@@ -37,6 +37,8 @@ Bytes encode_head(const Head& head);
 std::optional<HeaderRecord> decode_header_record(ByteView record);
 std::optional<std::vector<std::shared_ptr<const chain::RecoveredTransaction>>> decode_body(
     ByteView record);
+/// Only the transactions as they were signed: what a peer needs.
+std::optional<std::vector<ByteView>> body_transactions(ByteView record);
 /// Only the hashes of the transactions: what pruning needs.
 std::vector<Hash32> body_hashes(ByteView record);
 std::optional<std::vector<chain::Receipt>> decode_receipts(ByteView record);

@@ -3,6 +3,7 @@
 
 #include "archive/range.h"
 #include "base/portion.h"
+#include "ledger/block_records.h"
 #include "ledger/queries/prove.h"
 #include "ledger/rules_vote.h"
 #include "ledger/snapshot.h"
@@ -32,14 +33,16 @@ Height lowest_served(const ledger::Reader& reader) {
 
 /// All that a peer needs to execute the block again.
 std::optional<SyncBlock> read_sync_block(const ledger::Reader& reader, Height height) {
-    auto block = reader.block(height);
+    const Bytes key = keys::block_part(keys::BlockPart::body, height);
+    const auto body = reader.view().get(env::Column::blocks, key);
+    const auto transactions = body ? ledger::body_transactions(*body) : std::nullopt;
+    auto header = reader.header(height);
     auto mark = reader.mark(height);
-    if (!block || !mark) return std::nullopt;
-    SyncBlock result{.header = std::move(block->header),
+    if (!transactions || !header || !mark) return std::nullopt;
+    SyncBlock result{.header = std::move(*header),
                      .mark = std::move(*mark),
                      .certificate = reader.certificate(height)};
-    for (const TransactionPtr& transaction : block->transactions)
-        result.transactions.push_back(transaction->raw);
+    for (const ByteView raw : *transactions) result.transactions.push_back(to_bytes(raw));
     return result;
 }
 
