@@ -102,6 +102,13 @@ void Attestor::on_executed(const chain::Attestation& own, const chain::MemberSet
     if (!is_signed(own)) sign_next();
 }
 
+void Attestor::on_executed_certified(const chain::Certificate& certificate,
+                                     const chain::MemberSet& attesting) {
+    Slot& slot = slots_[certificate.height];
+    slot.attesting = attesting;
+    store(certificate.height, slot, certificate);
+}
+
 void Attestor::speak(const chain::Attestation& own) {
     ++context_.counters.attestations_made;
     unsent_.push_back(own);

@@ -31,6 +31,10 @@ class Attestor {
     /// A block was executed. `attesting` is the set in the state before it. A device may still have
     /// to sign `own`.
     void on_executed(const chain::Attestation& own, const chain::MemberSet& attesting);
+    /// A fetched block was executed, and the certificate is known to be valid for its hash. No
+    /// member needs this node's attestation: one that waits for it gets the certificate.
+    void on_executed_certified(const chain::Certificate& certificate,
+                               const chain::MemberSet& attesting);
     void on_attestations(NodeId from, const Attestations& message);
     void on_attestation_again(NodeId from, const chain::Attestation& attestation);
     void on_certificate(const chain::Certificate& certificate);

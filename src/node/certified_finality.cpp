@@ -102,8 +102,12 @@ void CertifiedFinality::on_executed(PipelineItem& item) {
     parts_.peers.on_executed(executed);
     parts_.intake.on_executed(executed);
     context_.ports.events.on_block(item.executed);
-    attestor_.on_executed(item.attestation, attesting);
-    if (item.certificate) attestor_.on_certificate(*item.certificate);
+    if (item.certified_by) {
+        attestor_.on_executed_certified(*item.certificate, *item.certified_by);
+    } else {
+        attestor_.on_executed(item.attestation, attesting);
+        if (item.certificate) attestor_.on_certificate(*item.certificate);
+    }
     change_rules(height.next(), executed.next_rules);
     if (executed.next_genesis) announce_parameters();
     parts_.reads.on_executed(context_.head.number);

@@ -4,6 +4,7 @@
 #include <ranges>
 
 #include "base/check.h"
+#include "crypto/batch.h"
 #include "crypto/hash.h"
 #include "ledger/certificates.h"
 #include "node/attestor.h"
@@ -35,10 +36,11 @@ void Pipeline::deliver_synced(const SyncBlock& block) {
     auto item = std::make_shared<PipelineItem>();
     const auto extra = chain::extra_of(block.header).value_or(chain::Extra{});
     item->payload = std::make_shared<KnownPayload>();
-    for (const Bytes& raw : block.transactions) {
-        item->payload->hashes.push_back(crypto::keccak256(raw));
-        item->payload->transactions.push_back(find_(item->payload->hashes.back()));
-    }
+    const std::vector<ByteView> raw(block.transactions.begin(), block.transactions.end());
+    item->payload->hashes.resize(raw.size());
+    crypto::keccak256_each(raw, item->payload->hashes);
+    for (const Hash32& hash : item->payload->hashes)
+        item->payload->transactions.push_back(find_(hash));
     // No proposal names this block as an ancestor. So it needs no payload bytes, only a unique
     // buffer.
     item->payload->bytes = make_buffer({});
@@ -102,6 +104,7 @@ void Pipeline::push(std::shared_ptr<PipelineItem> item) {
 }
 
 void Pipeline::prepare(const std::shared_ptr<PipelineItem>& item) {
+    if (item->expected_hash) return synced_checks_.add(item);
     // If nothing else waits, the execution lane is free, and need not be woken a second time.
     const env::Lane lane = items_.size() == 1 ? env::Lane::execute : env::Lane::verify;
     Payloads::recover(context_, item->payload, find_, lane, [this, item] {
@@ -134,13 +137,15 @@ void Pipeline::execute_block(const std::shared_ptr<PipelineItem>& item) {
         if (transaction) item->ordered.transactions.push_back(transaction);
     const uint64_t epoch = context_.members.epoch;
     const crypto::VotingKey& key = context_.key_in(context_.members);
+    if (item->certified_by && *item->certified_by != context_.members) item->certified_by.reset();
     context_.ports.lanes.run(
         env::Lane::execute,
         [this, item, epoch, &key] {
             // A snapshot has replaced this block, on the same lane; or a recovery starts here.
             if (item->ordered.height != ledger_.head().next() || ledger_.is_at_turn()) return;
             auto executed = std::make_shared<ledger::Executed>(ledger_.execute(item->ordered));
-            if (context_.finality.members_sign)
+            if (executed->block.hash != item->expected_hash) item->certified_by.reset();
+            if (context_.finality.members_sign && !item->certified_by)
                 item->attestation =
                     attest(key, context_, epoch, item->ordered.height, executed->block.hash);
             item->executed = std::move(executed);

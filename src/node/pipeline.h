@@ -6,31 +6,10 @@
 #include <deque>
 #include <functional>
 
-#include "node/payloads.h"
-#include "node/shared/context.h"
+#include "node/pipeline_item.h"
+#include "node/synced_checks.h"
 
 namespace holdfast::node {
-
-/// A block in the pipeline, or an event between two blocks.
-struct PipelineItem {
-    enum class Kind : uint8_t {
-        block,
-        roll_back,  ///< all above the height
-        settle,     ///< all up to the height is final
-    };
-    Kind kind = Kind::block;
-    ledger::OrderedPayload ordered;
-    std::shared_ptr<KnownPayload> payload;
-    /// The hash that execution must give, for a block from a peer.
-    std::optional<Hash32> expected_hash;
-    bool by_first_rules = false;  ///< that peer used the first rules: it may know no others
-    std::optional<chain::Certificate> certificate;
-
-    bool prepared = false;
-    std::shared_ptr<const ledger::Executed> executed;
-    chain::Attestation attestation;  ///< ours; a device signs it later
-    Result<ledger::RolledBack> taken;
-};
 
 class Pipeline {
   public:
@@ -43,7 +22,8 @@ class Pipeline {
           ledger_(ledger),
           payloads_(payloads),
           find_(std::move(find)),
-          done_(std::move(done)) {}
+          done_(std::move(done)),
+          synced_checks_(context, [this] { pump(); }) {}
 
     void deliver(const consensus::Deliver& delivered);
     /// A block that a peer executed.
@@ -76,8 +56,11 @@ class Pipeline {
     Payloads& payloads_;
     Find find_;
     Done done_;
+    SyncedChecks synced_checks_;
     std::deque<std::shared_ptr<PipelineItem>> items_;
     bool executing_ = false;
+    Instant executing_since_;
+    bool is_slow_ = false;
 };
 
 }  // namespace holdfast::node

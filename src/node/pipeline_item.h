@@ -1,0 +1,34 @@
+// What is known of a block on its way through the pipeline.
+#pragma once
+
+#include "node/payloads.h"
+#include "node/shared/context.h"
+
+namespace holdfast::node {
+
+/// A block in the pipeline, or an event between two blocks.
+struct PipelineItem {
+    enum class Kind : uint8_t {
+        block,
+        roll_back,  ///< all above the height
+        settle,     ///< all up to the height is final
+    };
+    Kind kind = Kind::block;
+    ledger::OrderedPayload ordered;
+    std::shared_ptr<KnownPayload> payload;
+    /// The hash that execution must give, for a block from a peer.
+    std::optional<Hash32> expected_hash;
+    bool by_first_rules = false;  ///< that peer used the first rules: it may know no others
+    std::optional<chain::Certificate> certificate;
+    /// The members whose quorum has signed `certificate` for `expected_hash`. After the execution,
+    /// null unless that makes the block certified.
+    std::shared_ptr<const chain::MemberSet> certified_by;
+
+    size_t checks_open = 0;  ///< see SyncedChecks
+    bool prepared = false;
+    std::shared_ptr<const ledger::Executed> executed;
+    chain::Attestation attestation;  ///< ours; a device signs it later. None if `certified_by`
+    Result<ledger::RolledBack> taken;
+};
+
+}  // namespace holdfast::node
