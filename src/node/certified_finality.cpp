@@ -13,6 +13,9 @@ namespace {
 
 /// Blocks delivered but not executed. With more, the node proposes nothing.
 constexpr size_t pipeline_busy_depth = 16;
+/// The same while blocks are slow. Transactions then wait in the pool, where a higher tip goes
+/// first, and not in ordered blocks, which nothing overtakes.
+constexpr size_t pipeline_busy_depth_if_slow = 2;
 
 }  // namespace
 
@@ -198,7 +201,9 @@ Height CertifiedFinality::keep_from(Height wanted) const {
 }
 
 bool CertifiedFinality::is_busy() const {
-    return parts_.pipeline.depth() >= pipeline_busy_depth;
+    const Pipeline& pipeline = parts_.pipeline;
+    return pipeline.depth() >=
+           (pipeline.is_slow() ? pipeline_busy_depth_if_slow : pipeline_busy_depth);
 }
 
 // Otherwise blocks without certificates would pile up. But where members do not need each other,

@@ -12,6 +12,9 @@
 namespace holdfast::node {
 namespace {
 
+/// Several times as long as a block full of payments takes.
+constexpr Duration slow_block = 200ms;
+
 chain::Origin to_chain(const consensus::Origin& origin) {
     return {.proposer = origin.proposer, .epoch = origin.epoch, .view = origin.view};
 }
@@ -116,6 +119,7 @@ void Pipeline::prepare(const std::shared_ptr<PipelineItem>& item) {
 void Pipeline::pump() {
     if (executing_ || items_.empty() || !items_.front()->prepared || context_.stopped()) return;
     executing_ = true;
+    executing_since_ = context_.now();
     execute(items_.front());
 }
 
@@ -159,6 +163,7 @@ void Pipeline::finished(const std::shared_ptr<PipelineItem>& item) {
         if (item->ordered.height <= context_.head.number) return on_jumped();
         if (!item->executed) return;  // on_jumped follows
         payloads_.forget(item->payload->bytes);
+        is_slow_ = context_.now() - executing_since_ >= slow_block;
     }
     items_.pop_front();
     done_(*item);

@@ -39,6 +39,8 @@ class Pipeline {
     /// Payloads delivered and not yet executed, oldest first.
     [[nodiscard]] std::vector<Buffer> unexecuted() const;
     [[nodiscard]] size_t depth() const { return items_.size(); }
+    /// The last block took so long that a few more like it would delay payments by seconds.
+    [[nodiscard]] bool is_slow() const { return is_slow_; }
     /// The height after the newest in the pipeline.
     [[nodiscard]] Height next_height() const;
 
