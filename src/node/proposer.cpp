@@ -9,6 +9,9 @@ namespace {
 
 /// So many new transactions are worth a payload, however many are in flight.
 constexpr size_t worth_a_payload = 1024;
+/// If nothing is executed for this long, the payloads in flight wait for the network, not for a
+/// processor. Waiting for them would then cost a round trip, and save nothing that is scarce.
+constexpr Duration gathering_max = 10ms;
 
 }  // namespace
 
@@ -52,12 +55,13 @@ std::vector<std::shared_ptr<KnownPayload>> Proposer::on_their_way() {
 
 // Each payload costs a sync, some messages and some signatures on every node, however small it is.
 // So a payload that follows others closely has as many transactions as they have together, or
-// waits.
+// waits a little.
 bool Proposer::is_worth_it(size_t under_way) const {
     return intake_.pool().ready() >= under_way + std::min(under_way, worth_a_payload);
 }
 
 void Proposer::poke() {
+    gathering_until_.reset();
     if (!ask_ || context_.stopped() || hooks_.busy()) return;
     std::string why = hooks_.hold();
     if (why != holding_) {
@@ -72,7 +76,14 @@ void Proposer::poke() {
     size_t under_way = 0;
     for (const auto& payload : payloads) under_way += payload->hashes.size();
     const bool is_due = context_.now() >= due();
-    if (!is_due && !is_worth_it(under_way)) return;
+    if (!is_due && !is_worth_it(under_way)) {
+        if (intake_.pool().ready() <= under_way || pipeline_.depth() > 0) return;
+        const Instant until = std::min(*asked_at_, quiet_since_) + gathering_max;
+        if (context_.now() < until) {
+            gathering_until_ = until;
+            return;
+        }
+    }
     std::unordered_set<Hash32> excluded;
     excluded.reserve(under_way);
     for (const auto& payload : payloads)
@@ -82,7 +93,7 @@ void Proposer::poke() {
 
 std::optional<Instant> Proposer::deadline() const {
     if (!ask_ || !holding_.empty() || hooks_.busy()) return std::nullopt;
-    return due();
+    return std::min(due(), gathering_until_.value_or(Instant::max()));
 }
 
 Instant Proposer::due() const {

@@ -50,6 +50,8 @@ class Proposer {
     Hooks hooks_;
     std::optional<consensus::NeedPayload> ask_;
     std::optional<Instant> asked_at_;
+    /// Transactions wait for others until then, unless a block is being executed.
+    std::optional<Instant> gathering_until_;
     Buffer worked_on_;     ///< with proof of work: the newest payload
     Instant quiet_since_;  ///< neither proposed nor executed anything since
     std::string holding_;
