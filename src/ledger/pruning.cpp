@@ -1,6 +1,7 @@
 // Deletes bodies. Headers and certificates stay.
 #include "ledger/pruning.h"
 
+#include "base/portion.h"
 #include "ledger/block_records.h"
 #include "ledger/bundle_logs.h"
 #include "ledger/state/meta.h"
@@ -13,6 +14,9 @@ using env::Column;
 using keys::BlockPart;
 
 constexpr std::string_view pruned_key = "pruned";  ///< bodies below are erased
+/// Of the bodies in one step: some 30,000 payments, or as many empty blocks.
+constexpr size_t step_bytes = 4 << 20, step_bytes_least = 4 << 10;
+constexpr size_t block_cost_bytes = 128;
 
 }  // namespace
 
@@ -43,6 +47,21 @@ void prune_bodies(env::StateStore& store, Height keep_from, Places places) {
                           keys::block_part(part, keep_from));
     }
     store.write({{Column::meta, to_bytes(pruned_key), encode_number(keep_from.value)}});
+}
+
+Height pruning_step(const env::StateView& store, Height keep_from) {
+    const Height lowest(meta_number(store, keys::lowest_block).value_or(0));
+    const Bytes first = keys::block_part(BlockPart::body, lowest);
+    Height step = keep_from;
+    size_t bytes = 0;
+    store.scan(Column::blocks, first, [&](ByteView key, ByteView body) {
+        if (key.front() != first.front()) return false;
+        const Height height(keys::read_big_endian(key.subspan(1)));
+        if (bytes >= portion(step_bytes, step_bytes_least)) step = std::min(step, height);
+        bytes += block_cost_bytes + body.size();
+        return height < step;
+    });
+    return step;
 }
 
 void set_lowest_block(const env::StateView& store, Height lowest, env::Batch& batch) {

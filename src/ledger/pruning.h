@@ -13,6 +13,9 @@ enum class Places : uint8_t { of_archived, stay };
 /// blocks stay, so that transactions can be found there. Safe to interrupt.
 void prune_bodies(env::StateStore& store, Height keep_from, Places places = Places::of_archived);
 
+/// How far to prune at once, on the way to `keep_from`: a fraction of a second of work.
+Height pruning_step(const env::StateView& store, Height keep_from);
+
 /// Adds the record that the store now begins at `lowest`. `batch` has the blocks from there on.
 void set_lowest_block(const env::StateView& store, Height lowest, env::Batch& batch);
 

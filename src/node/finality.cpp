@@ -4,6 +4,7 @@
 #include "base/portion.h"
 #include "base/sometimes.h"
 #include "chain/terms.h"
+#include "ledger/pruning.h"
 #include "ledger/rules_vote.h"
 #include "node/certified_finality.h"
 #include "node/work_finality.h"
@@ -74,9 +75,29 @@ void Finality::prune() {
     const uint64_t kept = context_.config.blocks_kept;
     const Height head = context_.head.number;
     if (kept == 0 || head.value <= kept || head.value % portion(prune_every_blocks, 4) != 0) return;
-    parts_.archive.before_prune(keep_from(head - kept), [this](Height from) {
+    prune_a_step();
+}
+
+// New blocks are executed between the steps. So a node whose setting was just changed deletes years
+// of blocks without falling behind. The archive is asked before each step: its answer may change.
+void Finality::prune_a_step() {
+    const Height wanted = keep_from(context_.head.number - context_.config.blocks_kept);
+    parts_.archive.before_prune(wanted, [this](Height from) {
+        if (std::exchange(is_pruning_, true)) return;
+        const auto has_more = std::make_shared<bool>(false);
         context_.ports.lanes.run(
-            env::Lane::execute, [this, from] { parts_.ledger.prune(from); }, [] {});
+            env::Lane::execute,
+            [this, from, has_more] {
+                const Height step = ledger::pruning_step(context_.ports.store, from);
+                parts_.ledger.prune(step);
+                const Height lowest = ledger::reader_at_head(context_.ports.store).lowest_block();
+                *has_more = step < from && lowest == step;
+            },
+            [this, has_more] {
+                is_pruning_ = false;
+                if (*has_more && context_.head.number.value > context_.config.blocks_kept)
+                    prune_a_step();
+            });
     });
 }
 

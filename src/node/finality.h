@@ -107,7 +107,10 @@ class Finality {
         consensus::Token upto;
         Height after;  ///< the last position delivered at that time
     };
+    void prune_a_step();
+
     std::deque<PendingForget> forgets_;
+    bool is_pruning_ = false;  ///< a step is on the execution lane
 };
 
 /// The one that the ledger's engine needs.
