@@ -37,12 +37,32 @@ void Sync::on_blocks(NodeId from, BlocksReply& reply) {
     if (!source_.expects_blocks(from)) return snapshot_.on_blocks(from, reply);
     source_.on_useful_answer();
     if (source_.wanted() == Wanted::news && !learn_news(from, reply)) return;
-    if (reply.lowest <= pipeline_.next_height()) return blocks_.on_blocks(reply);
-    context_.log().info("sync", "node {} keeps blocks from {} only; fetching a snapshot", from,
-                        reply.lowest);
+    is_by_choice_ = reply.lowest <= pipeline_.next_height();
+    if (is_by_choice_ && !prefers_snapshot(from, reply.head)) return blocks_.on_blocks(reply);
+    if (is_by_choice_)
+        context_.log().info("sync", "node {} is at block {}; fetching a snapshot", from,
+                            reply.head);
+    else
+        context_.log().info("sync", "node {} keeps blocks from {} only; fetching a snapshot", from,
+                            reply.lowest);
     source_.want(Wanted::snapshot);
     blocks_.pause();
     snapshot_.start();
+}
+
+// Only a node without blocks has the choice: a snapshot deletes the blocks and the old states that
+// are here, and they may be the last copy.
+bool Sync::prefers_snapshot(NodeId from, Height its_head) {
+    const uint64_t most = context_.config.catch_up_blocks_max;
+    return most != 0 && its_head.value > most && pipeline_.next_height() == Height(1) &&
+           asked_by_choice_.insert(from).second;
+}
+
+// The blocks are there, and their certificates may be waiting for this node's attestation.
+void Sync::on_offer(NodeId from, SnapshotOffer& offer) {
+    if (is_by_choice_ && !offer.block && source_.expects_snapshot(from))
+        return source_.give_up("it has no snapshot yet");
+    snapshot_.on_offer(from, offer);
 }
 
 // False: the peer has nothing new.

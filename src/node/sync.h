@@ -2,6 +2,8 @@
 // blocks (node/block_fetch.h) or a snapshot (node/snapshot_fetch.h).
 #pragma once
 
+#include <set>
+
 #include "node/block_fetch.h"
 #include "node/snapshot_fetch.h"
 
@@ -28,7 +30,7 @@ class Sync {
     /// head. If there is nothing, nothing happens.
     void explore();
     void on_blocks(NodeId from, BlocksReply& reply);
-    void on_offer(NodeId from, SnapshotOffer& offer) { snapshot_.on_offer(from, offer); }
+    void on_offer(NodeId from, SnapshotOffer& offer);
     void on_history(NodeId from, HistoryReply& reply) { snapshot_.on_history(from, reply); }
     void on_chunk(NodeId from, ChunkReply& reply) { snapshot_.on_chunk(from, reply); }
     /// A block left the pipeline; the head has moved.
@@ -47,6 +49,7 @@ class Sync {
     using Wanted = SyncSource::Wanted;
 
     [[nodiscard]] bool learn_news(NodeId from, const BlocksReply& reply);
+    [[nodiscard]] bool prefers_snapshot(NodeId from, Height its_head);
     void on_snapshot(const SnapshotOffer& taken);
     void finish_if_caught_up();
 
@@ -58,6 +61,9 @@ class Sync {
     SnapshotFetch snapshot_;
     bool found_ = false;
     bool is_notable_ = false;  ///< worth a line in the log
+    /// Peers that were asked for a snapshot although they have the blocks. Each is asked once.
+    std::set<NodeId> asked_by_choice_;
+    bool is_by_choice_ = false;  ///< the present snapshot
 };
 
 }  // namespace holdfast::node

@@ -85,8 +85,9 @@ struct Config {
     } mempool;
 
     struct Store {
-        uint64_t blocks_kept = 0;       ///< 0: all
-        uint64_t block_bytes_kept = 0;  ///< 0: all
+        uint64_t blocks_kept = 0;          ///< 0: all
+        uint64_t block_bytes_kept = 0;     ///< 0: all
+        uint64_t catch_up_blocks_max = 0;  ///< 0: any number
         bool old_states = false;
         uint64_t cache_bytes = 64 << 20;
         uint64_t state_cache_bytes = 384 << 20;

@@ -133,19 +133,20 @@ void visit_machine(AnyConfig& c, Visitor& v) {
     v.field("block_bytes_kept", c.store.block_bytes_kept, Bounds{0, INT64_MAX},
             "Size of the newest blocks that stay; 0: all. Older ones move to the archive once all\n"
             "its keepers have their pieces, and are read from there.");
+    v.field("catch_up_blocks_max", c.store.catch_up_blocks_max, Bounds{0, INT64_MAX},
+            "If the ledger is longer, a node without blocks takes the state from a peer. It gets\n"
+            "the blocks later, and gives no proofs about them. 0: it executes each block.");
     v.field(
         "old_states", c.store.old_states,
         "Keep the state of all accounts at each block from now on, for explorers and auditors;\n"
         "otherwise only at the newest 256 blocks. A payment needs some 300 bytes more.");
     v.field("cache_bytes", c.store.cache_bytes, Bounds{1 << 20, uint64_t{1} << 40},
             "Block cache of the store.");
-    v.field(
-        "state_cache_bytes", c.store.state_cache_bytes, Bounds{1 << 20, uint64_t{1} << 40},
-        "Cache for used accounts and the upper part of their trie. The default has room for 1.5\n"
-        "million accounts.");
-    v.field(
-        "write_buffer_bytes", c.store.write_buffer_bytes, Bounds{1 << 20, uint64_t{4} << 30},
-        "Size at which a buffer is written to disk. A larger one gives fewer, but longer pauses.");
+    v.field("state_cache_bytes", c.store.state_cache_bytes, Bounds{1 << 20, uint64_t{1} << 40},
+            "Cache for used accounts and slots, and the upper part of their tries. The default\n"
+            "has room for 1.5 million accounts.");
+    v.field("write_buffer_bytes", c.store.write_buffer_bytes, Bounds{1 << 20, uint64_t{4} << 30},
+            "Size at which a buffer is written to disk. If larger: fewer, but longer pauses.");
 
     v.section("mining");
     v.field("on", c.mining.on,

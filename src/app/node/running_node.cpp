@@ -407,6 +407,7 @@ Status RunningNode::open_node(const EngineMaker& maker) {
         .bootstrap = node_bootstrap(config_.bootstrap),
         .blocks_kept = config_.store.blocks_kept,
         .block_bytes_kept = config_.store.block_bytes_kept,
+        .catch_up_blocks_max = config_.store.catch_up_blocks_max,
         .old_states = config_.store.old_states,
         .state_cache_bytes = config_.store.state_cache_bytes,
         .engine = std::move(engine)};

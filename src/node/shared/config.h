@@ -72,8 +72,11 @@ struct Config {
     uint64_t blocks_kept = 0;  ///< bodies and receipts of this many newest blocks; 0: of all
     /// More bytes are deleted once the archive has them, the oldest first; 0: all stay.
     uint64_t block_bytes_kept = 0;
+    /// A node that is further behind takes a snapshot, although its peers have the blocks; 0:
+    /// never.
+    uint64_t catch_up_blocks_max = 0;
     bool old_states = false;               ///< all are kept, not only the newest
-    size_t state_cache_bytes = 384 << 20;  ///< for accounts and their trie
+    size_t state_cache_bytes = 384 << 20;  ///< for accounts, slots and their tries
     EngineFactory engine;
     /// The newest that this node knows. The simulator gives some nodes fewer.
     chain::RuleSet newest_rules = chain::newest_rules;

@@ -27,6 +27,7 @@ struct Machine final : Events {
         config.bootstrap = std::move(bootstrap);
         config.blocks_kept = blocks_kept;
         config.block_bytes_kept = block_bytes_kept;
+        config.catch_up_blocks_max = catch_up_blocks_max;
         config.newest_rules = newest_rules;
         config.report_key = report_key;
         config.engine =
@@ -84,6 +85,7 @@ struct Machine final : Events {
     HandMiner miner;
     env::MemoryPieces pieces;
     uint64_t block_bytes_kept = 0;
+    uint64_t catch_up_blocks_max = 0;
     std::optional<journal::Journal> journal;
     std::unique_ptr<Node> node;
     Logger logger;

@@ -1,0 +1,191 @@
+// Nodes with a backlog: many blocks to fetch or to delete, slow ones, or payloads on a long way.
+#include "base/portion.h"
+#include "ledger/verify/verify.h"
+#include "node/testing/cluster_test.h"
+
+namespace holdfast::node {
+namespace {
+
+using namespace testing;  // NOLINT(google-build-using-namespace)
+
+class Backlog : public NodeTest {
+  protected:
+    void TearDown() override { portion_factor = 0; }
+    /// Node 3 misses so many blocks, after those that it has seen.
+    void miss(uint64_t blocks, uint64_t catch_up_blocks_max = 0, uint64_t seen = 0) {
+        make(3);
+        machine(3).catch_up_blocks_max = catch_up_blocks_max;
+        start_all();
+        execute_each(0, seen);
+        cut_.insert(3);
+        execute_each(seen, seen + blocks);
+        cut_.clear();
+    }
+    ledger::Reader reader(uint64_t id) { return ledger::Reader(machine(id).store.snapshot()); }
+    void expect_all_blocks_and_sound() {
+        expect_same_heads();
+        EXPECT_EQ(machine(3).status().certified, machine(1).status().certified);
+        EXPECT_EQ(reader(3).lowest_block(), Height(0));
+        EXPECT_EQ(ledger::verify(reader(3), genesis_, {}).problems, std::vector<std::string>{});
+    }
+};
+
+TEST_F(Backlog, CertifiedBlocksAreNotAttestedAgain) {
+    miss(100);
+    pass(5s);
+    expect_all_blocks_and_sound();
+    EXPECT_LT(machine(3).status().counters.attestations_made, 10U);
+    for (Height height(1); height <= Height(100); ++height)
+        EXPECT_TRUE(reader(3).certificate(height)) << height.value;
+}
+
+TEST_F(Backlog, FetchedCertificatesThatDoNotHoldAreNotKept) {
+    miss(40);
+    size_t changed = 0;
+    tamper_ = [&](Wire::Item& item) {
+        auto message = decode_message(*item.bytes);
+        auto* reply = message ? std::get_if<BlocksReply>(&*message) : nullptr;
+        if (reply == nullptr || reply->blocks.size() < 40) return;
+        auto& blocks = reply->blocks;
+        blocks[10].certificate.value().signatures.back().second.bytes[0] ^= 1;
+        blocks[20].certificate.value().signatures.pop_back();
+        blocks[30].certificate = blocks[29].certificate;
+        item.bytes = encode_message(*message);
+        ++changed;
+    };
+    pass(8s);
+    EXPECT_GT(changed, 0U);
+    expect_all_blocks_and_sound();
+}
+
+TEST_F(Backlog, BeyondItsLimitANodeTakesTheStateAndThenTheBlocks) {
+    miss(100, 50);
+    pass(15s);
+    EXPECT_EQ(machine(3).status().counters.snapshots_synced, 1U);
+    EXPECT_LT(machine(3).status().counters.blocks_synced, 10U);
+    EXPECT_EQ(machine(3).balance(account(9)), U256(100));
+    expect_all_blocks_and_sound();
+}
+
+TEST_F(Backlog, WithinItsLimitANodeExecutesEachBlock) {
+    miss(40, 50);
+    pass(5s);
+    EXPECT_EQ(machine(3).status().counters.snapshots_synced, 0U);
+    expect_all_blocks_and_sound();
+}
+
+TEST_F(Backlog, ANodeWithBlocksNeverGivesThemUpByChoice) {
+    miss(100, 50, 1);
+    pass(5s);
+    EXPECT_EQ(machine(3).status().counters.snapshots_synced, 0U);
+    expect_all_blocks_and_sound();
+}
+
+TEST_F(Backlog, ANodeDoesNotWaitForASnapshotThatNeedsItsOwnAttestation) {
+    make(2);
+    machine(2).catch_up_blocks_max = 5;
+    start_all();
+    cut_.insert(2);
+    execute_each(0, 10);
+    cut_.clear();
+    pass(20s);
+    expect_same_heads();
+    EXPECT_GE(machine(1).status().certified, Height(10));
+}
+
+TEST_F(Backlog, WithoutAGoodSnapshotANodeExecutesEachBlock) {
+    miss(100, 50);
+    tamper_ = [](Wire::Item& item) {
+        auto message = decode_message(*item.bytes);
+        auto* offer = message ? std::get_if<SnapshotOffer>(&*message) : nullptr;
+        if (offer == nullptr) return;
+        offer->members.members.pop_back();
+        item.bytes = encode_message(*message);
+    };
+    pass(20s);
+    EXPECT_EQ(machine(3).status().counters.snapshots_synced, 0U);
+    expect_all_blocks_and_sound();
+}
+
+TEST_F(Backlog, ManyOldBlocksAreDeletedInStepsWithPaymentsBetween) {
+    make(2);
+    start_all();
+    execute_each(0, 199);
+    machine(2).crash();
+    portion_factor = 1;
+    machine(2).start(16);
+    std::set<Height> lowest_at_receipts;
+    for (uint64_t nonce = 199; nonce < 230; ++nonce) {
+        ASSERT_TRUE(machine(1).node->submit(make_transaction(1, nonce, account(9), 1)));
+        do machine(1).node->on_idle();
+        while (machine(1).lanes.run_any());
+        deliver();
+        while (machine(2).balance(account(9)) == U256(nonce))
+            ASSERT_TRUE(machine(2).lanes.run_any());
+        lowest_at_receipts.insert(reader(2).lowest_block());
+    }
+    const auto is_halfway = [](Height lowest) { return lowest.value > 0 && lowest.value < 150; };
+    EXPECT_GE(std::ranges::count_if(lowest_at_receipts, is_halfway), 3);
+    settle();
+    execute_each(230, 240);
+    EXPECT_GT(reader(2).lowest_block(), Height(200));
+    EXPECT_EQ(ledger::verify(reader(2), genesis_, {}).problems, std::vector<std::string>{});
+}
+
+TEST_F(Backlog, FewBlocksAreOrderedAheadOfASlowOne) {
+    make(1);
+    machine(1).start();
+    uint64_t nonce = 0;
+    // How many payloads are proposed while nothing is executed.
+    const auto ordered_ahead = [&] {
+        const uint64_t before = machine(1).status().counters.payloads_proposed;
+        for (size_t count = 0; count < 40; ++count) {
+            EXPECT_TRUE(machine(1).node->submit(make_transaction(1, nonce++, account(9), 1)));
+            machine(1).node->on_idle();
+            while (machine(1).lanes.run_one(env::Lane::journal)) machine(1).node->on_idle();
+        }
+        return machine(1).status().counters.payloads_proposed - before;
+    };
+    EXPECT_GT(ordered_ahead(), 4U);
+    settle();
+    EXPECT_TRUE(machine(1).node->submit(make_transaction(1, nonce++, account(9), 1)));
+    machine(1).node->on_idle();
+    while (machine(1).lanes.run_one(env::Lane::journal)) machine(1).node->on_idle();
+    clock_.advance(500ms);
+    run_and_deliver();
+    EXPECT_EQ(ordered_ahead(), 2U);
+    settle();
+    EXPECT_EQ(machine(1).balance(account(9)), U256(nonce));
+    EXPECT_GT(ordered_ahead(), 4U);
+}
+
+TEST_F(Backlog, APaymentDoesNotWaitForPayloadsThatWaitForTheNetwork) {
+    make(1);
+    consensus::NeedPayload ask{.ask = {}, .ancestors = {}, .bytes_max = chain::payload_bytes_max};
+    const auto ask_again = [&ask](consensus::Effects& out) {
+        ++ask.ask;
+        out.emplace_back(ask);
+    };
+    machine(1).restore = [&](const RestoreArguments& arguments) {
+        ask_again(arguments.effects);
+        return std::make_unique<ScriptedEngine>([&](const auto& input, consensus::Effects& out) {
+            const auto* ready = std::get_if<consensus::PayloadReady>(&input);
+            if (ready == nullptr) return;
+            ask.ancestors.push_back(ready->payload);
+            ask_again(out);
+        });
+    };
+    machine(1).start();
+    for (uint64_t nonce = 0; nonce < 3; ++nonce) {
+        ASSERT_TRUE(machine(1).node->submit(make_transaction(1, nonce, account(9), 1)));
+        run_and_deliver();
+    }
+    EXPECT_EQ(ask.ancestors.size(), 2U) << "one is too few to follow two";
+    EXPECT_LE(machine(1).node->deadline().value(), clock_.now() + 10ms);
+    settle();
+    EXPECT_EQ(ask.ancestors.size(), 3U);
+    EXPECT_GT(machine(1).node->deadline().value(), clock_.now());
+}
+
+}  // namespace
+}  // namespace holdfast::node
