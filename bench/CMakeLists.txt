@@ -12,6 +12,9 @@ target_compile_options(holdfast_requests PRIVATE ${HOLDFAST_WARNINGS})
 target_link_libraries(holdfast_requests PRIVATE CLI11::CLI11 Boost::headers Threads::Threads
                       fmt::fmt)
 
+add_executable(holdfast_distance distance.cpp)
+target_compile_options(holdfast_distance PRIVATE ${HOLDFAST_WARNINGS})
+
 add_executable(holdfast_limits limits.cpp)
 target_compile_options(holdfast_limits PRIVATE ${HOLDFAST_WARNINGS})
 target_link_libraries(holdfast_limits PRIVATE holdfast_crypto Threads::Threads)

@@ -6,7 +6,7 @@ import { rmSync, writeFileSync } from "node:fs";
 import { loadavg } from "node:os";
 import path from "node:path";
 import { until } from "../tests/functional/lib/wait.mjs";
-import { back_up, data_bytes, measure_restore } from "./archive_files.mjs";
+import { back_up, data_bytes } from "./archive_files.mjs";
 import { report } from "./archive_report.mjs";
 import { folder, here, machine, quick, whole } from "./figures.mjs";
 import { Holdfast } from "./systems.mjs";
@@ -64,16 +64,20 @@ async function send_data(system) {
 }
 
 /** Of the same ledger, before and after old blocks left the nodes' stores. */
-async function measure_disk({ cluster }, full_store) {
-    const full = data_bytes(cluster);
+async function measure_disk({ cluster }) {
+    const compacted = async () => {
+        const copy = path.join(folder, "archive/compact");
+        const { bytes } = await back_up(cluster.nodes[0], copy);
+        rmSync(copy, { recursive: true });
+        return bytes;
+    };
+    const [full, full_store] = [data_bytes(cluster), await compacted()];
     for (const node of cluster.nodes) node.set_config("store", "block_bytes_kept", 1);
     await cluster.start();
     await to_be_settled(cluster);
     const [{ needed, pieces }] = await archives(cluster);
     await cluster.stop();
-    const copy = path.join(folder, "archive/compact");
-    const compact = { full: full_store, archived: (await back_up(cluster.nodes[0], copy)).bytes };
-    rmSync(copy, { recursive: true });
+    const compact = { full: full_store, archived: await compacted() };
     return { full, archived: data_bytes(cluster), compact, needed, pieces, nodes };
 }
 
@@ -132,19 +136,15 @@ async function measure() {
     const change = (genesis) => (genesis.gasLimit = 120_000_000);
     await system.start(path.join(folder, "archive"), change);
     try {
-        const rates = [await send_transfers(system, transfers / 2)];
-        const restore = await measure_restore(system.cluster, Math.min(rounds, 3), async () => {
-            rates.push(await send_transfers(system, transfers / 2));
-            await system.cluster.stop();
-        });
-        said("restoring measured");
-        const disk = await measure_disk(system, restore.bytes);
+        const rate = await send_transfers(system, transfers);
+        await system.cluster.stop();
+        const disk = await measure_disk(system);
         said("disks measured");
         await system.cluster.start();
         await send_data(system);
-        const per_second = Math.round(Math.min(...rates) / 2);
+        const per_second = Math.round(rate / 2);
         const repair = await measure_repair(system, per_second);
-        return { coding, restore, disk, repair, per_second };
+        return { coding, disk, repair, per_second };
     } finally {
         await system.stop();
     }

@@ -1,8 +1,6 @@
 // Writes the figures of bench/archive.mjs as a page.
-import { command, facts, middle, ms, whole } from "./figures.mjs";
+import { command, facts, middle, ms, table, whole } from "./figures.mjs";
 
-const table = (heads, rows) =>
-    [heads, heads.map(() => "---"), ...rows].map((row) => `| ${row.join(" | ")} |`).join("\n");
 const percent = (share) => `${Math.round(100 * share)} %`;
 const megabytes = (bytes) => whole(bytes / 1e6);
 
@@ -68,37 +66,6 @@ ${table(
     ],
     sealing,
 )}`;
-}
-
-function restore_part({ bytes, shared, took }) {
-    const of = (name, which) => middle(took[name].map((one) => one[which]));
-    const row = (label, name) => [
-        label,
-        of(name, "passed").toFixed(2),
-        whole(bytes / of(name, "passed") / 1e6),
-        (of("copied", "passed") / of(name, "passed")).toFixed(2),
-        of(name, "used").toFixed(2),
-    ];
-    const share = (name) => percent(of("examined", "used") / of(name, "used"));
-    const [size, common] = [megabytes(bytes), percent(shared)];
-    const [plain, added] = [share("plain"), share("increments")];
-    return `## Restoring
-
-A ledger of ${size} MB is restored on the disk that has the backup, and synced. Figures are medians
-of runs in turns. The incremental backup shares ${common} of its data with the one before it.
-
-${table(
-    ["", "s", "MB/s", "speed / `cp`", "processor s"],
-    [
-        row("`cp -r` and `sync`", "copied"),
-        row("`holdfast restore` of a plain backup", "plain"),
-        row("`holdfast restore` of the second incremental backup", "increments"),
-        row("`holdfast verify` alone", "examined"),
-    ],
-)}
-
-\`verify\` hashes every block and every account, and recovers every sender. So does \`restore\`:
-this is ${plain} of its processor time with a plain backup, and ${added} with an incremental one.`;
 }
 
 function repair_part(rounds, per_second) {
@@ -170,11 +137,11 @@ ${table(
 )}`;
 }
 
-export const report = ({ coding, restore, disk, repair, per_second }, machine) =>
+export const report = ({ coding, disk, repair, per_second }, machine) =>
     `# Old blocks in pieces, measured by bench/run --archive
 
 Members can keep old blocks [in pieces](../docs/backup.md#old-blocks-in-pieces). This page shows
-what that costs, and how long it takes to restore a ledger from a backup.
+what that costs.
 
 ${facts([
     command(" --archive"),
@@ -182,8 +149,6 @@ ${facts([
 ])}
 
 ${coding_part(coding)}
-
-${restore_part(restore)}
 
 ${repair_part(repair, per_second)}
 

@@ -14,6 +14,7 @@ import {
     ms,
     options_for,
     quick,
+    ratio_of,
     repetitions,
     row,
     row_head,
@@ -99,10 +100,9 @@ function report(limits, cells, silences) {
     const limit = (recoveries * cores) / 3;
     const best = Math.max(...in_flight.map((clients) => rate(`Holdfast transfer ${clients}`)));
     const ratios = in_flight.map((clients) => {
-        const ours = rate(`Holdfast transfer ${clients}`);
-        const put = rate(`etcd put ${clients}`);
-        const transfer = rate(`etcd transfer ${clients}`);
-        return `| ${clients} | ${(ours / put).toFixed(2)} | ${(ours / transfer).toFixed(2)} |`;
+        const rates = (what) => cells[`${what} ${clients}`]?.map((one) => one.per_second) ?? [];
+        const over = (what) => ratio_of(rates("Holdfast transfer"), rates(what));
+        return `| ${clients} | ${over("etcd put")} | ${over("etcd transfer")} |`;
     });
     const counted = in_flight.map((clients) =>
         counted_row(clients, cells[`Holdfast transfer ${clients}`]),
@@ -140,7 +140,8 @@ ${Object.entries(cells)
     .map(([key, list]) => row(key.replace(/ \d+$/, ""), key.split(" ").at(-1), list))
     .join("\n")}
 
-Requests a second of Holdfast, divided by those of etcd. A put is less work than a transfer:
+Requests a second of Holdfast, divided by those of etcd in the same turn: the median, and the
+quartiles in brackets. A put is less work than a transfer.
 
 | in flight | Holdfast / etcd put | Holdfast / etcd transfer |
 |---|---|---|

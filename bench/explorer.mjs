@@ -72,7 +72,8 @@ const cluster = await Cluster.create(null, {
 try {
     const [node] = cluster.nodes;
     const tool = path.join(process.env.BENCH_TOOLS, "holdfast_long_ledger");
-    const words = [cluster.genesis_file, path.join(node.data, "store"), `${blocks}`, sender_key(0)];
+    const store = path.join(node.data, "store");
+    const words = [cluster.genesis_file, store, `${blocks}`, sender_key(0), "1"];
     const filled = await timed(() => execFileSync(tool, words, { stdio: "inherit" }));
     await node.start();
     // The search ends at genesis only once the index has nearly all blocks.

@@ -1,4 +1,5 @@
 // Settings that the measurements share, and how their pages show numbers.
+import { readFileSync } from "node:fs";
 import { cpus, totalmem } from "node:os";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
@@ -7,23 +8,46 @@ export const here = path.dirname(fileURLToPath(import.meta.url));
 export const quick = process.argv.includes("--quick");
 export const folder = process.env.BENCH_DIR ?? path.join(here, "data");
 export const repetitions = Number(process.env.BENCH_REPETITIONS ?? (quick ? 2 : 5));
-export const seconds = quick ? 2 : 5;
+export const seconds = Number(process.env.BENCH_SECONDS ?? (quick ? 2 : 5));
 export const in_flight = [1, 64, 1024];
-const signed_before = { 1: 30_000, 64: 120_000, 1024: 160_000 };
+const signed_a_second = { 1: 5_000, 64: 20_000, 1024: 27_000 };
 
 export const middle = (numbers) =>
     [...numbers].sort((a, b) => a - b)[Math.floor(numbers.length / 2)];
+/** The lower quartile, the median and the upper quartile. */
+export function quartiles(numbers) {
+    const sorted = [...numbers].sort((a, b) => a - b);
+    const outside = Math.floor((sorted.length - 1) / 4);
+    return [sorted[outside], middle(sorted), sorted.at(-1 - outside)];
+}
+/** The ratios of two lists, turn by turn: their median, and their quartiles in brackets. */
+export function ratio_of(above, below) {
+    const ratios = above.map((one, turn) => one / below[turn]);
+    const [lower, median, upper] = quartiles(ratios).map((one) => one.toFixed(2));
+    return `${median} (${lower} to ${upper})`;
+}
 export const whole = (number) => Math.round(number).toLocaleString("en-US");
 export const ms = (microseconds) => (microseconds / 1000).toFixed(2);
+/** It decides how fast senders are recovered. */
+const has_ifma = () => /\bavx512ifma\b/.test(readFileSync("/proc/cpuinfo", "utf8"));
 export const machine = () =>
-    `${cpus()[0].model}, ${cpus().length} cores, ${whole(totalmem() / 2 ** 30)} GiB`;
+    `${cpus()[0].model} ${has_ifma() ? "with" : "without"} AVX-512 IFMA, ` +
+    `${cpus().length} cores, ${whole(totalmem() / 2 ** 30)} GiB`;
+
+/** The programs to measure in turns: this one, and that of an earlier commit if BEFORE names it. */
+export const programs = [process.env.HOLDFAST, ...(process.env.BEFORE ? [process.env.BEFORE] : [])];
+export const before_fact = () =>
+    process.env.BEFORE ? [["before", `the program of \`${process.env.BEFORE_COMMIT}\``]] : [];
+
+export const table = (heads, rows) =>
+    [heads, heads.map(() => "---"), ...rows].map((cells) => `| ${cells.join(" | ")} |`).join("\n");
 
 /** The options of a system's `load` for this number of transfers in flight. */
 export const options_for = (clients) => ({
     clients,
     seconds,
     warm: 1,
-    transfers_max: signed_before[clients],
+    transfers_max: signed_a_second[clients] * (seconds + 1),
 });
 
 /** A table's row: what was measured, then the medians of its runs. */

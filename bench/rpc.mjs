@@ -11,7 +11,6 @@ import { find_binary, holdfast } from "../tests/functional/lib/binary.mjs";
 import { start_dev } from "../tests/functional/lib/dev_network.mjs";
 import { free_port_block } from "../tests/functional/lib/ports.mjs";
 import { HttpRpc } from "../tests/functional/lib/rpc.mjs";
-import { compile } from "../tests/functional/lib/solidity.mjs";
 import { until } from "../tests/functional/lib/wait.mjs";
 import {
     command,
@@ -23,25 +22,22 @@ import {
     quick,
     repetitions,
     seconds,
+    table,
     whole,
 } from "./figures.mjs";
 
 process.env.HOLDFAST_ENGINE = "bft";
 const { cpu_of, Holdfast, run, ticks_per_second, with_cpu } = await import("./systems.mjs");
+const { coins, deploy_token, holders, list_holders, send, user } = await import("./tokens.mjs");
 const require = createRequire(new URL("../tests/functional/package.json", import.meta.url));
-const { id, Interface, toQuantity, Wallet, zeroPadValue } = require("ethers");
+const { toQuantity, zeroPadValue } = require("ethers");
 
 const project = path.join(here, "../tests/functional/hardhat");
 const tool = (name) => path.join(process.env.BENCH_TOOLS, name);
 const turns = 4 * repetitions; // short ones: a disturbance of some does not change the median
-const holders = 512;
 const signed_before = { 1: 8_000, 64: 60_000, [holders]: 80_000 };
 const history = 300; // transfers of coins, a block each
 const payees = ["aa", "bb", "cc"].map((end) => "0x" + end.padStart(40, "0"));
-const token = compile("Coins", new URL("./", import.meta.url));
-const coins = new Interface(token.abi);
-/** The first sender of holdfast_load. */
-const user = new Wallet(id("bench sender 0"));
 
 class Anvil {
     async start() {
@@ -94,25 +90,13 @@ class Nodes extends Holdfast {
  * the token's address, and the first and last block of the transfers.
  */
 async function write_history(system) {
-    const accounts = await run(tool("holdfast_load"), ["accounts", "--count", String(holders)]);
-    const owners = accounts.trim().split("\n");
-    await system.fund(owners);
-    const chainId = Number(await system.rpc.call("eth_chainId"));
-    let nonce = 0;
-    const send = async (transaction) => {
-        const fees = { maxFeePerGas: 10n ** 12n, maxPriorityFeePerGas: 10n ** 9n };
-        const signed = { type: 2, chainId, nonce: nonce++, ...fees, ...transaction };
-        const raw = await user.signTransaction(signed);
-        const receipt = await system.rpc.call("eth_sendRawTransactionSync", [raw]);
-        if (receipt.status !== "0x1") throw new Error("the token rejected a transaction");
-        return receipt;
-    };
-    const data = token.bytecode + coins.encodeDeploy([owners]).slice(2);
-    const { contractAddress, blockNumber } = await send({ data, gasLimit: 16_000_000 });
+    await system.fund(await list_holders());
+    const { contractAddress, blockNumber } = await deploy_token(system.rpc);
     let newest = Number(blockNumber);
     for (let turn = 0; turn < history; turn++) {
         const call = coins.encodeFunctionData("transfer", [payees[turn % payees.length], 1]);
-        const receipt = await send({ to: contractAddress, data: call, gasLimit: 100_000 });
+        const transaction = { to: contractAddress, data: call, gasLimit: 100_000 };
+        const receipt = await send(system.rpc, transaction);
         newest = Number(receipt.blockNumber);
     }
     return { token: contractAddress, oldest: Number(blockNumber) + 1, newest };
@@ -269,9 +253,6 @@ async function measure_suites() {
         ];
     });
 }
-
-const table = (heads, rows) =>
-    [heads, heads.map(() => "---"), ...rows].map((cells) => `| ${cells.join(" | ")} |`).join("\n");
 
 const file = path.join(here, "rpc.md");
 const suites_title = "## Testing contracts";

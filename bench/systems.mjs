@@ -47,12 +47,14 @@ export async function with_cpu(pids, load) {
 
 export class Holdfast {
     name = "Holdfast";
+    /** Another one than $HOLDFAST. */
+    program = null;
     /** `accounts` in genesis, in addition to those that send. */
     constructor(nodes = 3, accounts = 0) {
         this.nodes = nodes;
         this.accounts = accounts;
     }
-    /** `change` may alter genesis. */
+    /** `change` may alter genesis, and the settings of the nodes. */
     async start(folder, change = null) {
         rmSync(folder, { recursive: true, force: true });
         mkdirSync(folder, { recursive: true });
@@ -62,10 +64,11 @@ export class Holdfast {
             .split("\n")
             .map((address) => [address, 1_000_000_000_000]);
         const start = this.accounts === 0 && change === null;
-        this.cluster = await Cluster.create(null, { nodes: this.nodes, alloc, folder, start });
+        const { nodes, program } = this;
+        this.cluster = await Cluster.create(null, { nodes, program, alloc, folder, start });
         if (this.accounts > 0) return this.start_with_accounts();
         if (start) return;
-        change(this.cluster.genesis);
+        change(this.cluster.genesis, this.cluster.nodes);
         await this.cluster.found_again();
         await this.cluster.start();
     }

@@ -27,12 +27,12 @@ function power(random) {
 
 // BN254 [EIP-196], [EIP-197]: points on the curve, and pairs whose product is one.
 const bn_modulus = 21888242871839275222246405745257275088696311157297823662689037894645226208583n;
-const bn_points = [
+export const bn_points = [
     [0n, 0n],
     [1n, 2n],
     [1n, bn_modulus - 2n],
 ].map(([x, y]) => word(x) + word(y));
-const bn_second = [
+export const bn_second = [
     11559732032986387107991004021392285783925812861821192530917403151452391805634n,
     10857046999023057135944570762232829481370756359578518086990519993285655852781n,
     4082367875863433681332203403145435568316851327593401208105741076214120093531n,
@@ -42,7 +42,7 @@ const bn_second = [
     .join("");
 
 // BLS12-381 [EIP-2537]: nothing, and the generators of both groups.
-const bls_first = [
+export const bls_first = [
     "0".repeat(256),
     long(
         "17f1d3a73197d7942695638c4fa9ac0fc3688c4f9774b905a14e3a3f171bac58" +
@@ -53,7 +53,7 @@ const bls_first = [
                 "d03cc744a2888ae40caa232946c5e7e1",
         ),
 ];
-const bls_second = [
+export const bls_second = [
     "0".repeat(512),
     [
         "024aa2b2f08f0a91260805272dc51051c6e47ad4fa403b02b4510b647ae3d177" +
@@ -70,7 +70,7 @@ const bls_second = [
 ];
 
 // The first signature of [RFC 6979 §A.2.5] with SHA-256, and its key.
-const p256 =
+export const p256 =
     "af2bdbe1aa9b6ec1e2ade1d694f41fc71a831d0268e9891562113d8a62add1bf" +
     "efd48b2aacb6a8fd1140dd9cd45e81d69d2c877b56aaf991c34d0ea84eaf3716" +
     "f7cb1c942d657c41d436c7a1b6e29f65f3e900dbb9aff4064dc4ab2f843acda8" +
