@@ -31,9 +31,11 @@ const certificate_signatures = 3;
 /** Seconds from the first block that the member executes until it has `height`. */
 async function catch_up(cluster, program, height) {
     const late = cluster.nodes.at(-1);
-    late.program = program;
-    await late.stop();
+    for (const node of cluster.nodes) node.program = program;
+    await cluster.stop();
     await cluster.lose_disk(late);
+    await Promise.all(cluster.nodes.filter((node) => node !== late).map((node) => node.start()));
+    await cluster.wait_leader();
     await late.start();
     const reach = (least) =>
         until(`block ${least}`, async () => (await late.height()) >= least, { within: 300_000 });
@@ -129,8 +131,8 @@ signatures of members, of which a block has ${certificate_signatures}.
 
 ## Catching up
 
-A member loses its disk, and fetches all blocks from the three others, which are idle. The time
-counts from its first block.
+A member loses its disk, and fetches all blocks from the three others, which are idle and run the
+same program. The time counts from its first block.
 
 ${table(["ledger", "blocks", "payments", ...heads], results.map(caught_row))}
 
