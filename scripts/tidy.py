@@ -49,7 +49,8 @@ def tidy(build, path, stamps):
     stamp = os.path.join(stamps, fingerprint(path))
     if os.path.exists(stamp):
         return None
-    command = [TOOL, "-p", build, "--quiet", "--extra-arg=-Wno-unknown-warning-option", path]
+    command = [TOOL, "-p", build, "--quiet", "--extra-arg=-Wno-unknown-warning-option",
+               "--extra-arg=-Wno-ignored-optimization-argument", path]
     run = subprocess.run(command, capture_output=True, text=True,
                          check=False)
     if run.returncode == 0:

@@ -5,7 +5,7 @@
 #include <array>
 
 #ifdef __x86_64__
-#include <x86gprintrin.h>
+#include <immintrin.h>
 #endif
 
 #include "base/wide.h"
