@@ -72,8 +72,7 @@ class WithGiven final : public env::StateView {
         for (const auto& [address, slots] : state.slots())
             for (const auto& [slot, entry] : slots)
                 put(Column::slots,
-                    keys::joined(crypto::keccak256(address.view()).view(),
-                                 crypto::keccak256(slot.view()).view()),
+                    keys::joined(crypto::keccak256(address.view()).view(), entry.hashed_key.view()),
                     stored_form(entry.now));
         for (const auto& [hash, code] : state.new_code())
             now_[{Column::code, to_bytes(hash.view())}] = code;

@@ -73,12 +73,9 @@ void RangeVerifier::check_header(Height height) {
     if (header->number != height) problem("block {}: the header says {}", height, header->number);
     if (previous_hash_ && header->parent_hash != *previous_hash_)
         problem("block {}: does not name its parent", height);
-    if (height.value == 0) {
-        const auto extra = chain::extra_of(*header);
-        if (!extra || extra->payload_hash != facts_.genesis_hash)
-            problem("block 0: was not made from this genesis");
-    }
     const auto extra = chain::extra_of(*header);
+    if (height.value == 0 && (!extra || extra->payload_hash != facts_.genesis_hash))
+        problem("block 0: was not made from this genesis");
     const bool others_go_on = chain::last_before(facts_.continuations, height.next()) != nullptr;
     if (members_ && !others_go_on && (!extra || extra->next_members_hash != members_->hash()))
         problem("block {}: the members kept here are not those that the header names", height);
