@@ -140,11 +140,10 @@ try {
             const options = { clients: 1024, transfers_max: delay_ms > 50 ? 30_000 : 70_000 };
             row.rates.push((await load(system, delay_ms, options)).per_second);
         });
-    if (kills > 0)
-        await each_row(async (row, delay_ms) => {
-            row.silences_ms = await measure_failover(system, delay_ms);
-            row.catching_up_s = await measure_catching_up(system, wire, delay_ms);
-        });
+    await each_row(async (row, delay_ms) => {
+        row.silences_ms = await measure_failover(system, delay_ms);
+        row.catching_up_s = await measure_catching_up(system, wire, delay_ms);
+    });
 } finally {
     await system.stop();
     wire.kill();
