@@ -264,8 +264,11 @@ void Core::refuse_append(NodeId to, const Append& append) {
 void Core::on_behind(NodeId from, const Behind& behind) {
     if (self_.leads()) return;
     follow(from);
-    send(from, AppendReply{
-                   .index = log_.last_index().next(), .hint = log_.last(), .round = behind.round});
+    // The hint is what is known to match. With a later entry that does not, the leader would probe,
+    // be refused and send Behind again, without a pause and ahead of all blocks.
+    const EntryId committed{*log_.term_at(commit_), commit_};
+    send(from,
+         AppendReply{.index = log_.last_index().next(), .hint = committed, .round = behind.round});
     out_.catch_up(behind.upto, from);
 }
 
