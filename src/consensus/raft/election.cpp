@@ -133,6 +133,13 @@ void Core::on_vote_request(NodeId from, const Header& header, const VoteRequest&
     // A poll asks about the term after the asker's. [RaftDiss §9.6]
     const bool granted = header.term == hard_state_.term && !loyal && log_is_current &&
                          seat_is_ours && (!is_vote || vote_is_free);
+    // Deviation [RaftDiss §9.6]: of two that poll at once, one gives way. Otherwise both would win
+    // their polls and split the vote, the more often the further apart they are.
+    const bool goes_first = request.last > log_.last() || from < self_.id;
+    if (granted && !is_vote && self_.role == Role::poller && goes_first) {
+        HF_SOMETIMES("raft.poller_gave_way");
+        self_.role = Role::follower;
+    }
     if (granted && is_vote) {
         if (hard_state_.vote != from) {
             hard_state_.vote = from;
