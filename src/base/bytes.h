@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <compare>
 #include <cstddef>
 #include <cstdint>
@@ -50,6 +51,11 @@ struct ByteOrder {
     bool operator()(ByteView a, ByteView b) const { return text_of(a) < text_of(b); }
 };
 
+/// Converts between the processor's order of bytes and big-endian, in both directions.
+constexpr uint64_t big_endian(uint64_t word) {
+    return std::endian::native == std::endian::little ? std::byteswap(word) : word;
+}
+
 /// A byte string of N bytes with a type of its own: FixedBytes of two tags do not mix.
 template <size_t N, class Tag>
 struct FixedBytes {
@@ -68,7 +74,21 @@ struct FixedBytes {
     [[nodiscard]] bool is_zero() const {
         return std::ranges::all_of(bytes, [](uint8_t byte) { return byte == 0; });
     }
-    auto operator<=>(const FixedBytes&) const = default;
+    /// Word by word: the default calls memcmp, which costs more than the comparison.
+    constexpr std::strong_ordering operator<=>(const FixedBytes& other) const {
+        size_t at = 0;
+        if !consteval {
+            for (uint64_t mine = 0, its = 0; at + sizeof mine <= N; at += sizeof mine) {
+                std::memcpy(&mine, bytes.data() + at, sizeof mine);
+                std::memcpy(&its, other.bytes.data() + at, sizeof its);
+                if (mine != its) return big_endian(mine) <=> big_endian(its);
+            }
+        }
+        for (; at < N; ++at)
+            if (bytes[at] != other.bytes[at]) return bytes[at] <=> other.bytes[at];
+        return std::strong_ordering::equal;
+    }
+    constexpr bool operator==(const FixedBytes& other) const { return std::is_eq(*this <=> other); }
 };
 
 /// A 32-byte hash. Its use determines the hash function.

@@ -23,6 +23,18 @@ TEST(Bytes, HexBothWays) {
     EXPECT_EQ(from_hex("0x"), Bytes{});
 }
 
+TEST(Bytes, FixedOnesAreOrderedByTheirFirstDifferentByte) {
+    for (size_t at = 0; at < Address::size_bytes; ++at) {
+        Address low, high;
+        low.bytes.fill(0xff);
+        std::fill_n(low.bytes.begin(), at + 1, 0x7f);
+        std::fill_n(high.bytes.begin(), at, 0x7f);
+        high.bytes[at] = 0x80;
+        EXPECT_TRUE(low < high && high > low && low != high) << at;
+        EXPECT_TRUE(low == Address(low)) << at;
+    }
+}
+
 TEST(Bytes, HexRefusesOddAndStrange) {
     for (const auto* text : {"0", "0x0", "0g", "g0", " 00", "00 ", "0x0x00", "-1"})
         EXPECT_EQ(from_hex(text), std::nullopt) << text;

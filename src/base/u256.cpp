@@ -10,11 +10,6 @@
 namespace holdfast {
 namespace {
 
-/// Between the processor's order of bytes and big-endian.
-uint64_t swapped(uint64_t word) {
-    return std::endian::native == std::endian::little ? std::byteswap(word) : word;
-}
-
 constexpr size_t limb_count = 4;
 constexpr size_t decimal_digits_max = 78;  // of 2^256-1
 constexpr size_t hex_digits_max = 64;
@@ -197,13 +192,6 @@ U256 multiply_modulo(const U256& a, const U256& b, const U256& modulus) {
     return remainder >> shift;
 }
 
-std::strong_ordering U256::operator<=>(const U256& other) const {
-    for (size_t i = limb_count; i-- > 0;) {
-        if (limbs[i] != other.limbs[i]) return limbs[i] <=> other.limbs[i];
-    }
-    return std::strong_ordering::equal;
-}
-
 U256& U256::operator+=(const U256& other) {
     add_carry(*this, other);
     return *this;
@@ -269,7 +257,7 @@ unsigned U256::bit_length() const {
 std::array<uint8_t, 32> U256::to_big_endian() const {
     std::array<uint8_t, 32> bytes{};
     for (size_t i = 0; i < limb_count; ++i) {
-        const uint64_t word = swapped(limbs[limb_count - 1 - i]);
+        const uint64_t word = big_endian(limbs[limb_count - 1 - i]);
         std::memcpy(bytes.data() + sizeof word * i, &word, sizeof word);
     }
     return bytes;
@@ -288,7 +276,7 @@ std::optional<U256> U256::from_big_endian(ByteView bytes) {
     for (uint64_t word = 0; bytes.size() >= sizeof word;
          bytes = bytes.first(bytes.size() - sizeof word)) {
         std::memcpy(&word, bytes.last(sizeof word).data(), sizeof word);
-        value.limbs[limb++] = swapped(word);
+        value.limbs[limb++] = big_endian(word);
     }
     for (const uint8_t byte : bytes) value.limbs[limb] = value.limbs[limb] << 8 | byte;
     return value;

@@ -21,8 +21,15 @@ class U256 {
 
     std::array<uint64_t, 4> limbs{};  ///< least significant first
 
-    bool operator==(const U256&) const = default;
-    std::strong_ordering operator<=>(const U256& other) const;
+    constexpr bool operator==(const U256& other) const {
+        return ((limbs[0] ^ other.limbs[0]) | (limbs[1] ^ other.limbs[1]) |
+                (limbs[2] ^ other.limbs[2]) | (limbs[3] ^ other.limbs[3])) == 0;
+    }
+    constexpr std::strong_ordering operator<=>(const U256& other) const {
+        for (size_t i = limbs.size(); i-- > 1;)
+            if (limbs[i] != other.limbs[i]) return limbs[i] <=> other.limbs[i];
+        return limbs[0] <=> other.limbs[0];
+    }
 
     U256& operator+=(const U256& other);
     U256& operator-=(const U256& other);

@@ -23,10 +23,12 @@ class Writer {
 
     template <std::unsigned_integral T>
     void number(T value) {
+        std::array<uint8_t, sizeof(T)> bytes{};
         for (size_t i = 0; i < sizeof(T); ++i)
-            out_.push_back(static_cast<uint8_t>(static_cast<uint64_t>(value) >> (8 * i)));
+            bytes[i] = static_cast<uint8_t>(static_cast<uint64_t>(value) >> (8 * i));
+        raw(bytes);
     }
-    void u8(uint8_t value) { number(value); }
+    void u8(uint8_t value) { out_.push_back(value); }
     void u16(uint16_t value) { number(value); }
     void u32(uint32_t value) { number(value); }
     void u64(uint64_t value) { number(value); }

@@ -2,7 +2,6 @@
 #include "storage/write_layer.h"
 
 #include <algorithm>
-#include <bit>
 #include <cstring>
 #include <mutex>
 
@@ -18,8 +17,7 @@ constexpr size_t entry_cost_bytes = 128;
 uint64_t first_bytes_of(ByteView key) {
     uint64_t number = 0;
     std::memcpy(&number, key.data(), std::min(key.size(), sizeof number));
-    if constexpr (std::endian::native == std::endian::little) number = std::byteswap(number);
-    return number;
+    return big_endian(number);
 }
 
 }  // namespace

@@ -9,22 +9,6 @@
 #include "crypto/hash.h"
 
 namespace holdfast::ledger {
-namespace {
-
-/// Operator == is a call here, which costs as much as the rest of finding a slot again.
-template <class Fixed>
-bool is_same(const Fixed& a, const Fixed& b) {
-    uint32_t difference = 0;
-    for (size_t i = 0; i < Fixed::size_bytes; i += sizeof difference) {
-        uint32_t mine = 0, its = 0;
-        std::memcpy(&mine, a.bytes.data() + i, sizeof mine);
-        std::memcpy(&its, b.bytes.data() + i, sizeof its);
-        difference |= mine ^ its;
-    }
-    return difference == 0;
-}
-
-}  // namespace
 
 JournaledState::JournaledState(StateSource& source, const BlockContext& block, uint64_t seed)
     : source_(source),
@@ -46,7 +30,9 @@ JournaledState::AccountEntry& JournaledState::add(const Address& address, const 
 }
 
 void JournaledState::expect(const std::vector<Address>& accounts) {
+    accounts_.reserve(accounts.size());
     std::vector<ByteView> addresses;
+    addresses.reserve(accounts.size());
     for (const Address& address : accounts)
         if (!accounts_.contains(address)) addresses.push_back(address.view());
     std::vector<Hash32> keys(addresses.size());
@@ -68,8 +54,7 @@ JournaledState::AccountEntry& JournaledState::writable(const Address& address) {
 }
 
 JournaledState::SlotEntry& JournaledState::slot_entry(const Address& address, const Hash32& key) {
-    if (last_.slot != nullptr && is_same(last_.key, key) && is_same(last_.address, address))
-        return *last_.slot;
+    if (last_.slot != nullptr && last_.key == key && last_.address == address) return *last_.slot;
     Slots& slots = slots_.try_emplace(address, 8, slots_.hash_function()).first->second;
     auto found = slots.find(key);
     if (found == slots.end()) {
