@@ -17,6 +17,11 @@ if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|AMD64|amd64)$")
     # With 16 registers, gcc's own order of the products needs the stack more often: a tenth slower.
     set_property(SOURCE lanes_fma.cpp APPEND PROPERTY COMPILE_OPTIONS
                  $<$<CXX_COMPILER_ID:GNU>:-fno-tree-ter>)
+    # It also builds each constant again from an integer register: loading it is a tenth faster.
+    if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_BUILD_TYPE STREQUAL "Release")
+        set_property(SOURCE lanes_fma.cpp APPEND PROPERTY COMPILE_OPTIONS
+                     -mtune-ctrl=^inter_unit_moves_to_vec)
+    endif()
 endif()
 if(HOLDFAST_TESTS AND NOT HOLDFAST_SANITIZE)
     # Each file exports one name. The linker could use its copy of an inline function everywhere,
