@@ -21,6 +21,8 @@ namespace holdfast::storage {
 namespace {
 
 constexpr uint64_t room_bytes = 4 << 20;
+/// Linux caches what one call writes as one unit, and each later sync walks through all of it.
+constexpr uint64_t zeros_bytes = 32 << 10;
 /// A larger append grows the file itself; zeros below it would only be written twice.
 constexpr uint64_t small_append_bytes = 256 << 10;
 constexpr size_t mark_page_bytes = 4096;
@@ -218,9 +220,10 @@ class JournalFolder final : public env::ByteDevice {
         if (open.end + more <= open.size || more > small_append_bytes) return;
         // The zeros follow the bytes that are written next. A torn write of them leaves zeros or
         // nothing: both mean that no record follows.
-        static const Bytes zeros(room_bytes, 0);
+        static const Bytes zeros(zeros_bytes, 0);
         const uint64_t from = std::max(open.size, open.end + more);
-        if (!write_all(open.file.fd(), zeros, from)) machine_failed("write to", path_of(file));
+        for (uint64_t at = from; at < from + room_bytes; at += zeros_bytes)
+            if (!write_all(open.file.fd(), zeros, at)) machine_failed("write to", path_of(file));
         open.size = from + room_bytes;
     }
 
