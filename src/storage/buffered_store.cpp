@@ -8,6 +8,7 @@
 
 #include <pthread.h>
 
+#include "storage/remembering_view.h"
 #include "storage/write_layer.h"
 
 namespace holdfast::storage {
@@ -63,12 +64,9 @@ struct Moment final : env::StateView {
 class BufferedStore final : public env::StateStore {
   public:
     BufferedStore(std::unique_ptr<env::StateStore> below, size_t bytes_max)
-        : below_(std::move(below)),
-          bytes_max_(bytes_max),
-          seed_(std::random_device()()),
-          thread_([this] { write_through(); }) {
-        now_.growing = growing_ = std::make_shared<WriteLayer>(seed_);
-        now_.below = below_->snapshot();
+        : below_(std::move(below)), bytes_max_(bytes_max), thread_([this] { write_through(); }) {
+        now_.growing = growing_ = std::make_shared<WriteLayer>(std::random_device()());
+        now_.below = remember_reads(below_->snapshot());
         ::pthread_setname_np(thread_.native_handle(), "store");
     }
     ~BufferedStore() override {
@@ -119,7 +117,7 @@ class BufferedStore final : public env::StateStore {
         lock.unlock();
         below_->erase_range(column, from, to);
         lock.lock();
-        now_.below = below_->snapshot();
+        now_.below = remember_reads(below_->snapshot());
     }
 
   private:
@@ -140,7 +138,7 @@ class BufferedStore final : public env::StateStore {
         wait_until_written(lock);
         if (growing_->bytes() == 0) return;
         now_.leaving = std::move(now_.growing);
-        now_.growing = growing_ = std::make_shared<WriteLayer>(seed_);
+        now_.growing = growing_ = growing_->make_next();
         lock.unlock();
         changed_.notify_all();
         lock.lock();
@@ -157,7 +155,7 @@ class BufferedStore final : public env::StateStore {
             const auto layer = now_.leaving;
             lock.unlock();
             below_->write(layer->newest());
-            auto below = below_->snapshot();
+            auto below = remember_reads(below_->snapshot());
             lock.lock();
             now_.below = std::move(below);
             now_.leaving.reset();
@@ -167,7 +165,6 @@ class BufferedStore final : public env::StateStore {
 
     const std::unique_ptr<env::StateStore> below_;
     const size_t bytes_max_;
-    const uint64_t seed_;
     std::mutex write_mutex_;               ///< one writer at a time; locked before `mutex_`
     std::shared_ptr<WriteLayer> growing_;  ///< the writer's own pointer to it
     mutable std::mutex mutex_;             ///< guards the members below

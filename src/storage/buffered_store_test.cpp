@@ -9,6 +9,7 @@
 
 #include "base/random.h"
 #include "env/memory_store.h"
+#include "storage/remembering_view.h"
 #include "storage/rocks_store.h"
 #include "storage/testing/test_support.h"
 
@@ -56,7 +57,7 @@ TEST(BufferedStore, IsTheStoreBelowToWhoeverReads) {
     for (int round = 0; round < 1500; ++round) {
         Batch batch;
         for (uint64_t i = 0; i <= random.next() % 6; ++i) {
-            const auto column = random.next() % 2 == 0 ? Column::accounts : Column::undo;
+            const auto column = random.next() % 2 == 0 ? Column::meta : Column::slots;
             std::optional<Bytes> value;
             if (random.next() % 3 != 0) value = Bytes(random.next() % 40, uint8_t(round));
             batch.push_back({column, key_of(random.next() % 300), std::move(value)});
@@ -66,13 +67,13 @@ TEST(BufferedStore, IsTheStoreBelowToWhoeverReads) {
         if (round % 97 == 0) store->flush();
         if (round % 61 == 0) {
             const Bytes from = key_of(random.next() % 300), to = key_of(random.next() % 300);
-            store->erase_range(Column::undo, from, to);
-            model.erase_range(Column::undo, from, to);
+            store->erase_range(Column::slots, from, to);
+            model.erase_range(Column::slots, from, to);
         }
         if (round % 5 == 0) seen.push_back({store->snapshot(), model.snapshot()});
         if (seen.size() > 20) seen.pop_front();
         const Seen& old = seen[random.next() % seen.size()];
-        for (const auto column : {Column::accounts, Column::undo}) {
+        for (const auto column : {Column::meta, Column::slots}) {
             const Bytes from = key_of(random.next() % 300);
             const size_t count = random.next() % 20;
             ASSERT_EQ(content(*store, column, from, count), content(model, column, from, count));
@@ -125,6 +126,28 @@ TEST(BufferedStore, ThreadsSeeWholeBatchesWhileOneWrites) {
         if (i % 500 == 0) store->flush();
         if (i % 500 == 250) store->erase_range(Column::undo, key_of(0), key_of(i));
     }
+}
+
+TEST(RememberingView, AsksOnceForASmallOrMissingValue) {
+    struct Counting final : env::StateView {
+        [[nodiscard]] std::optional<Bytes> get(Column column, ByteView key) const override {
+            ++reads;
+            return column == Column::meta ? std::optional(Bytes(key[1])) : std::nullopt;
+        }
+        void scan(Column, ByteView, const std::function<bool(ByteView, ByteView)>&) const override {
+        }
+        mutable size_t reads = 0;
+    };
+    const auto below = std::make_shared<Counting>();
+    const auto view = remember_reads(below);
+    const auto reads_for_two = [&](Column column, uint64_t key, const std::optional<Bytes>& value) {
+        below->reads = 0;
+        for (int i = 0; i < 2; ++i) EXPECT_EQ(view->get(column, key_of(key)), value);
+        return below->reads;
+    };
+    EXPECT_EQ(reads_for_two(Column::meta, 8, Bytes(8)), 1U);
+    EXPECT_EQ(reads_for_two(Column::slots, 8, std::nullopt), 1U);
+    EXPECT_EQ(reads_for_two(Column::meta, 200, Bytes(200)), 2U);
 }
 
 }  // namespace

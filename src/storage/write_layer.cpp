@@ -35,6 +35,13 @@ WriteLayer::WriteLayer(uint64_t seed) {
         table.by_key = decltype(table.by_key)(0, Hasher{.seed = seed}, Equal{});
 }
 
+std::shared_ptr<WriteLayer> WriteLayer::make_next() const {
+    auto next = std::make_shared<WriteLayer>(tables_[0].by_key.hash_function().seed);
+    for (size_t column = 0; column < tables_.size(); ++column)
+        next->tables_[column].by_key.reserve(tables_[column].by_key.size());
+    return next;
+}
+
 void WriteLayer::put(uint64_t sequence, Batch batch) {
     const std::unique_lock lock(mutex_);
     for (env::BatchItem& item : batch) {

@@ -26,6 +26,9 @@ class WriteLayer {
     /// Clients can influence keys. Without the seed, they could choose keys that collide.
     explicit WriteLayer(uint64_t seed);
 
+    /// The next layer will have about as many keys, and saves the time to grow its tables.
+    [[nodiscard]] std::shared_ptr<WriteLayer> make_next() const;
+
     void put(uint64_t sequence, env::Batch batch);
     /// Null if the key was not written up to `at`.
     [[nodiscard]] std::optional<std::optional<Bytes>> find(env::Column column, ByteView key,

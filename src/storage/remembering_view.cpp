@@ -1,0 +1,48 @@
+// A table of fixed size: a read replaces the one before it at the same place.
+#include "storage/remembering_view.h"
+
+#include <array>
+#include <mutex>
+
+namespace holdfast::storage {
+namespace {
+
+using env::Column;
+
+class RememberingView final : public env::StateView {
+  public:
+    explicit RememberingView(std::shared_ptr<const env::StateView> view) : view_(std::move(view)) {}
+
+    [[nodiscard]] std::optional<Bytes> get(Column column, ByteView key) const override {
+        if (column != Column::meta && column != Column::slots) return view_->get(column, key);
+        auto& place = reads_[std::hash<std::string_view>()(text_of(key)) % reads_.size()];
+        {
+            const std::lock_guard lock(mutex_);
+            if (place && place->column == column && equal(place->key, key)) return place->value;
+        }
+        std::optional<Bytes> value = view_->get(column, key);
+        if (value && value->size() > value_bytes_max) return value;
+        const std::lock_guard lock(mutex_);
+        place = {column, to_bytes(key), value};
+        return value;
+    }
+    void scan(Column column, ByteView from,
+              const std::function<bool(ByteView, ByteView)>& visit) const override {
+        view_->scan(column, from, visit);
+    }
+
+  private:
+    static constexpr size_t reads_max = 512, value_bytes_max = 128;
+
+    std::shared_ptr<const env::StateView> view_;
+    mutable std::mutex mutex_;  ///< guards `reads_`; never held while the view is read
+    mutable std::array<std::optional<env::BatchItem>, reads_max> reads_;
+};
+
+}  // namespace
+
+std::shared_ptr<const env::StateView> remember_reads(std::shared_ptr<const env::StateView> view) {
+    return std::make_shared<RememberingView>(std::move(view));
+}
+
+}  // namespace holdfast::storage
