@@ -17,14 +17,17 @@ constexpr size_t record_bytes_max = 1 << 30;
 
 /// False: a part of it is missing, and nothing was added.
 bool append_block(const ledger::Reader& reader, Height height, Bytes& bytes) {
-    Writer out;
+    const size_t size_before = bytes.size();
     for (const BlockPart part : parts) {
         const auto record =
             reader.view().get(env::Column::blocks, ledger::keys::block_part(part, height));
-        if (!record) return false;
-        out.bytes(*record);
+        if (!record) {
+            bytes.resize(size_before);
+            return false;
+        }
+        append(bytes, encoded(static_cast<uint32_t>(record->size())));
+        append(bytes, *record);
     }
-    append(bytes, out.take());
     return true;
 }
 

@@ -249,5 +249,27 @@ TEST(Account, ReadsBackAndKnowsWhenEmpty) {
     EXPECT_FALSE(decode_account(Bytes{0xc0}));
 }
 
+TEST(Blooms, OfSeveralReceiptsAreThoseOfEachAlone) {
+    const auto topic = [](uint8_t number) { return Hash32{{number}}; };
+    const Address token{{1}}, other{{2}};
+    std::vector<Receipt> receipts(4);
+    receipts[0].logs = {{token, {topic(1), topic(2)}, {}}};
+    receipts[2].logs = {{token, {topic(1), topic(3)}, {}}, {other, {}, {}}};
+    receipts[3].logs = {{other, {topic(3), topic(3), topic(1), topic(4)}, {}}};
+    const Bloom all = set_blooms(receipts);
+    Bloom expected_all;
+    for (const Receipt& receipt : receipts) {
+        Bloom expected;
+        for (const Log& log : receipt.logs) {
+            add_to(expected, bloom_of({{log.address, {}, {}}}));
+            for (const Hash32& one : log.topics)
+                add_to(expected, bloom_of({{log.address, {one}, {}}}));
+        }
+        EXPECT_EQ(receipt.logs_bloom, expected);
+        add_to(expected_all, expected);
+    }
+    EXPECT_EQ(all, expected_all);
+}
+
 }  // namespace
 }  // namespace holdfast::chain

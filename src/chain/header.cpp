@@ -9,6 +9,8 @@ namespace holdfast::chain {
 
 namespace {
 
+constexpr size_t header_bytes_usual = 768;
+
 void encode_fields(rlp::Encoder& out, const Header& header) {
     out.fixed(header.parent_hash);
     out.fixed(header.ommers_hash);
@@ -36,7 +38,7 @@ void encode_fields(rlp::Encoder& out, const Header& header) {
 }  // namespace
 
 Bytes ethereum_header(const Header& header) {
-    rlp::Encoder out;
+    rlp::Encoder out(header_bytes_usual);
     out.begin_list();
     encode_fields(out, header);
     out.end_list();
@@ -44,7 +46,7 @@ Bytes ethereum_header(const Header& header) {
 }
 
 Bytes encode_header(const Header& header) {
-    rlp::Encoder out;
+    rlp::Encoder out(header_bytes_usual);
     out.begin_list();
     encode_fields(out, header);
     if (!header.extra_preimage.empty()) out.string(header.extra_preimage);

@@ -46,7 +46,9 @@ void add_to_bloom(Bloom& bloom, const Hash32& hash) {
 }  // namespace
 
 Bytes encode_receipt(const Receipt& receipt) {
-    rlp::Encoder out;
+    constexpr size_t usual_bytes = 512;  // with one log
+    rlp::Encoder out(usual_bytes);
+    if (receipt.type != TxType::legacy) out.raw(std::array{static_cast<uint8_t>(receipt.type)});
     out.begin_list();
     out.number(uint64_t{receipt.success ? 1U : 0U});  // [EIP-658]
     out.number(receipt.cumulative_gas_used);
@@ -55,10 +57,7 @@ Bytes encode_receipt(const Receipt& receipt) {
     for (const Log& log : receipt.logs) encode_log(out, log);
     out.end_list();
     out.end_list();
-    Bytes bytes = out.take();
-    if (receipt.type != TxType::legacy)
-        bytes.insert(bytes.begin(), static_cast<uint8_t>(receipt.type));
-    return bytes;
+    return out.take();
 }
 
 Result<Receipt> decode_receipt(ByteView bytes) {
@@ -86,17 +85,35 @@ Result<Receipt> decode_receipt(ByteView bytes) {
 }
 
 Bloom bloom_of(const std::vector<Log>& logs) {
+    Receipt receipt{.logs_bloom = {}, .logs = logs};
+    return set_blooms({&receipt, 1});
+}
+
+// All are hashed as one list. Most logs have the address and the first topic of the log before.
+Bloom set_blooms(std::span<Receipt> receipts) {
     std::vector<ByteView> items;
-    items.reserve(logs.size() * (1 + log_topics_max));
-    for (const Log& log : logs) {
-        items.push_back(log.address.view());
-        for (const Hash32& topic : log.topics) items.push_back(topic.view());
-    }
+    std::vector<std::pair<Bloom*, size_t>> uses;      // with the index of an item
+    std::array<size_t, 1 + log_topics_max> before{};  // the last item at each place in a log
+    const auto add = [&](Bloom& bloom, size_t place, ByteView item) {
+        size_t& index = before[std::min(place, log_topics_max)];
+        if (items.empty() || !equal(items[index], item)) {
+            index = items.size();
+            items.push_back(item);
+        }
+        uses.emplace_back(&bloom, index);
+    };
+    for (Receipt& receipt : receipts)
+        for (const Log& log : receipt.logs) {
+            add(receipt.logs_bloom, 0, log.address.view());
+            for (size_t i = 0; i < log.topics.size(); ++i)
+                add(receipt.logs_bloom, 1 + i, log.topics[i].view());
+        }
     std::vector<Hash32> hashes(items.size());
     crypto::keccak256_each(items, hashes);
-    Bloom bloom;
-    for (const Hash32& hash : hashes) add_to_bloom(bloom, hash);
-    return bloom;
+    for (const auto& [bloom, index] : uses) add_to_bloom(*bloom, hashes[index]);
+    Bloom all;
+    for (const Hash32& hash : hashes) add_to_bloom(all, hash);
+    return all;
 }
 
 void add_to(Bloom& bloom, const Bloom& more) {

@@ -29,6 +29,8 @@ Bytes encode_receipt(const Receipt& receipt);  ///< [EIP-2718]
 Result<Receipt> decode_receipt(ByteView bytes);
 /// [YP §4.4.3]
 Bloom bloom_of(const std::vector<Log>& logs);
+/// Computes the blooms of receipts that have none yet, and returns their union.
+Bloom set_blooms(std::span<Receipt> receipts);
 void add_to(Bloom& bloom, const Bloom& more);
 
 /// Roots of the tries that map RLP(index) to the encoded item. [YP §4.4.2]

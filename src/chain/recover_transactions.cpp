@@ -25,27 +25,34 @@ Result<Transaction> decode_and_check(ByteView raw, const TxRules& rules) {
 std::vector<Result<RecoveredTransaction>> recover_transactions(std::span<const ByteView> raw,
                                                                const TxRules& rules) {
     std::vector<Result<RecoveredTransaction>> results;
-    std::vector<crypto::SignedDigest> to_recover;
-    std::vector<size_t> places;  // their places among the results
+    std::vector<Bytes> signed_bytes;
+    std::vector<size_t> places;  // of those that passed, among the results
+    results.reserve(raw.size());
+    signed_bytes.reserve(raw.size());
+    places.reserve(raw.size());
     for (const ByteView bytes : raw) {
         auto transaction = decode_and_check(bytes, rules);
         if (!transaction) {
             results.emplace_back(std::unexpected(std::move(transaction).error()));
             continue;
         }
-        to_recover.push_back({signing_hash(*transaction), transaction->signature});
+        signed_bytes.push_back(signing_bytes(*transaction));
         places.push_back(results.size());
         results.emplace_back(RecoveredTransaction{.transaction = std::move(*transaction),
                                                   .sender = {},
                                                   .hash = {},
                                                   .raw = to_bytes(bytes)});
     }
-    const auto senders = crypto::recover_addresses(to_recover);
-    std::vector<ByteView> messages;
-    messages.reserve(places.size());
+    // One list: first what was signed, then the whole transactions.
+    std::vector<ByteView> messages(signed_bytes.begin(), signed_bytes.end());
     for (const size_t place : places) messages.push_back(raw[place]);
     std::vector<Hash32> hashes(messages.size());
     crypto::keccak256_each(messages, hashes);
+    std::vector<crypto::SignedDigest> to_recover;
+    to_recover.reserve(places.size());
+    for (size_t i = 0; i < places.size(); ++i)
+        to_recover.push_back({hashes[i], results[places[i]]->transaction.signature});
+    const auto senders = crypto::recover_addresses(to_recover);
     for (size_t i = 0; i < places.size(); ++i) {
         auto& result = results[places[i]];
         if (!senders[i]) {
@@ -53,7 +60,7 @@ std::vector<Result<RecoveredTransaction>> recover_transactions(std::span<const B
             continue;
         }
         result->sender = *senders[i];
-        result->hash = hashes[i];
+        result->hash = hashes[places.size() + i];
     }
     return results;
 }

@@ -35,6 +35,15 @@ Prefix prefix_of(uint8_t offset, size_t length) {
     return prefix;
 }
 
+void append_prefix(Bytes& out, uint8_t offset, size_t length) {
+    const Prefix prefix = prefix_of(offset, length);
+    for (const uint8_t byte : prefix.view()) out.push_back(byte);
+}
+
+bool is_own_encoding(ByteView bytes) {
+    return bytes.size() == 1 && bytes[0] < string_offset;
+}
+
 /// The size of the item at the start of a view.
 struct Extent {
     bool is_list = false;
@@ -71,21 +80,30 @@ std::expected<Extent, Errc> read_extent(ByteView in) {
 
 }  // namespace
 
-Bytes list_start(size_t content_bytes) {
-    const Prefix prefix = prefix_of(list_offset, content_bytes);
-    Bytes out;
-    out.reserve(prefix.size + content_bytes);
-    append(out, prefix.view());
-    return out;
+size_t size_of_start(size_t content_bytes) {
+    return prefix_of(string_offset, content_bytes).size;
+}
+
+size_t size_of_string(ByteView bytes) {
+    return is_own_encoding(bytes) ? 1 : size_of_start(bytes.size()) + bytes.size();
+}
+
+void append_string_start(Bytes& out, size_t content_bytes) {
+    append_prefix(out, string_offset, content_bytes);
+}
+
+void append_list_start(Bytes& out, size_t content_bytes) {
+    append_prefix(out, list_offset, content_bytes);
+}
+
+void append_string(Bytes& out, ByteView bytes) {
+    if (is_own_encoding(bytes)) return out.push_back(bytes[0]);
+    append_string_start(out, bytes.size());
+    append(out, bytes);
 }
 
 void Encoder::string(ByteView bytes) {
-    if (bytes.size() == 1 && bytes[0] < string_offset) {
-        out_.push_back(bytes[0]);
-        return;
-    }
-    append(out_, prefix_of(string_offset, bytes.size()).view());
-    append(out_, bytes);
+    append_string(out_, bytes);
 }
 
 void Encoder::number(uint64_t value) {

@@ -35,8 +35,13 @@ class Encoder {
     size_t depth_ = 0;
 };
 
-/// The start of a list whose items take this many bytes, with space reserved for them.
-Bytes list_start(size_t content_bytes);
+/// For encoders that know their lengths in advance. A start is the prefix of a list, or of a string
+/// that is not a single byte.
+size_t size_of_start(size_t content_bytes);
+size_t size_of_string(ByteView bytes);
+void append_list_start(Bytes& out, size_t content_bytes);
+void append_string_start(Bytes& out, size_t content_bytes);
+void append_string(Bytes& out, ByteView bytes);
 
 /// Reads items in order. After the first failure, later reads return empty values, as with
 /// holdfast::Reader. Refuses numbers with leading zeros, lengths in a longer form than needed, and

@@ -152,8 +152,9 @@ Bytes encode_transaction(const Transaction& transaction) {
     return with_type(transaction.type, out);
 }
 
-Hash32 signing_hash(const Transaction& transaction) {
-    rlp::Encoder out;
+Bytes signing_bytes(const Transaction& transaction) {
+    constexpr size_t usual_bytes = 96;  // without data
+    rlp::Encoder out(usual_bytes + transaction.data.size());
     out.begin_list();
     encode_body(out, transaction);
     if (transaction.type == TxType::legacy && transaction.chain_id) {
@@ -162,7 +163,11 @@ Hash32 signing_hash(const Transaction& transaction) {
         out.number(uint64_t{0});
     }
     out.end_list();
-    return crypto::keccak256(with_type(transaction.type, out));
+    return with_type(transaction.type, out);
+}
+
+Hash32 signing_hash(const Transaction& transaction) {
+    return crypto::keccak256(signing_bytes(transaction));
 }
 
 std::optional<Address> authority_of(const Authorization& authorization) {

@@ -89,7 +89,8 @@ struct TxRules {
 Result<Transaction> decode_transaction(ByteView raw);
 Bytes encode_transaction(const Transaction& transaction);
 
-/// The digest that the sender signed.
+/// What the sender signed, and its digest.
+Bytes signing_bytes(const Transaction& transaction);
 Hash32 signing_hash(const Transaction& transaction);
 /// Fills in the signature. Errors: crypto::errc::bad_secret_key.
 Status sign_transaction(Transaction& transaction, const crypto::SecretKey& key);

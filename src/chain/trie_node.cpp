@@ -83,19 +83,42 @@ std::unique_ptr<Node> decode_branch(const std::array<ByteView, branch_items>& it
 /// Without a value of its own, as in all tries of a state. Most encoded nodes are of this kind, so
 /// it is written in one go.
 Bytes encode_branch(const Children& children) {
+    constexpr size_t hash_item_bytes = 1 + Hash32::size_bytes;
     size_t length = branch_items - children.count();
     for (const Child& child : children) length += child.ref.item().size();
-    Bytes out = rlp::list_start(length);
+    Bytes out;
+    out.reserve(rlp::size_of_start(length) + length + children.count());  // also for `record_of`
+    rlp::append_list_start(out, length);
     size_t at = out.size();
     out.resize(at + length, empty_string);
     auto next = children.begin();
     for (size_t place = 0; place < branch_width; ++place) {
-        const ByteView item =
-            children.has(place) ? (next++)->ref.item() : ByteView(&empty_string, 1);
-        std::memcpy(out.data() + at, item.data(), item.size());
+        if (!children.has(place)) {
+            ++at;
+            continue;
+        }
+        const ByteView item = (next++)->ref.item();
+        // A copy of a constant length needs no call.
+        if (item.size() == hash_item_bytes)
+            std::memcpy(out.data() + at, item.data(), hash_item_bytes);
+        else
+            std::ranges::copy(item, out.data() + at);
         at += item.size();
     }
     return out;
+}
+
+void append_hex_prefix(Bytes& out, ByteView nibbles, bool is_leaf) {
+    const bool odd = nibbles.size() % 2 != 0;
+    uint8_t first = is_leaf ? leaf_flag : 0;
+    if (odd) first = static_cast<uint8_t>(first | odd_flag | nibbles[0]);
+    const size_t at = out.size();
+    out.resize(at + 1 + nibbles.size() / 2, first);
+    auto next = nibbles.begin() + (odd ? 1 : 0);
+    for (uint8_t& byte : std::span(out).subspan(at + 1)) {
+        byte = static_cast<uint8_t>(next[0] << 4 | next[1]);
+        next += 2;
+    }
 }
 
 }  // namespace
@@ -130,27 +153,35 @@ std::unique_ptr<Node> decode_node(ByteView rlp) {
     return nullptr;
 }
 
+void append_leaf(Bytes& out, ByteView path, ByteView value) {
+    const size_t path_bytes = 1 + path.size() / 2;
+    // The first byte of a path is below 0x80: alone, it needs no start.
+    const size_t start_bytes = path_bytes == 1 ? 0 : rlp::size_of_start(path_bytes);
+    rlp::append_list_start(out, start_bytes + path_bytes + rlp::size_of_string(value));
+    if (start_bytes > 0) rlp::append_string_start(out, path_bytes);
+    append_hex_prefix(out, path, true);
+    rlp::append_string(out, value);
+}
+
 Bytes encode_node(const Node& node) {
+    if (node.kind == Kind::leaf) {
+        Bytes leaf;
+        leaf.reserve(leaf_overhead_bytes + node.path.size() / 2 + node.value.size());
+        append_leaf(leaf, node.path, node.value);
+        return leaf;
+    }
     if (node.kind == Kind::branch && node.value.empty()) return encode_branch(node.children);
-    constexpr size_t pair_bytes_max = 3 + 2 * (1 + Hash32::size_bytes) + 1;  // without the value
-    rlp::Encoder out(pair_bytes_max + node.value.size());
+    rlp::Encoder out;
     out.begin_list();
-    switch (node.kind) {
-        case Kind::leaf:
-            out.string(hex_prefix(node.path, true));
-            out.string(node.value);
-            break;
-        case Kind::extension:
-            out.string(hex_prefix(node.path, false));
-            out.raw(node.children.find(0)->ref.item());
-            break;
-        case Kind::branch:
-            for (size_t place = 0; place < branch_width; ++place) {
-                const Child* child = node.children.find(place);
-                out.raw(child != nullptr ? child->ref.item() : ByteView(&empty_string, 1));
-            }
-            out.string(node.value);
-            break;
+    if (node.kind == Kind::extension) {
+        out.string(hex_prefix(node.path, false));
+        out.raw(node.children.find(0)->ref.item());
+    } else {
+        for (size_t place = 0; place < branch_width; ++place) {
+            const Child* child = node.children.find(place);
+            out.raw(child != nullptr ? child->ref.item() : ByteView(&empty_string, 1));
+        }
+        out.string(node.value);
     }
     out.end_list();
     return out.take();
@@ -179,15 +210,8 @@ std::unique_ptr<Node> decode_record(ByteView record) {
 }
 
 Bytes hex_prefix(ByteView nibbles, bool is_leaf) {
-    const bool odd = nibbles.size() % 2 != 0;
-    uint8_t first = is_leaf ? leaf_flag : 0;
-    if (odd) first = static_cast<uint8_t>(first | odd_flag | nibbles[0]);
-    Bytes bytes(1 + nibbles.size() / 2, first);
-    auto next = nibbles.begin() + (odd ? 1 : 0);
-    for (uint8_t& byte : std::span(bytes).subspan(1)) {
-        byte = static_cast<uint8_t>(next[0] << 4 | next[1]);
-        next += 2;
-    }
+    Bytes bytes;
+    append_hex_prefix(bytes, nibbles, is_leaf);
     return bytes;
 }
 

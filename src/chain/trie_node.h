@@ -15,6 +15,8 @@ namespace holdfast::chain::trie {
 inline constexpr size_t branch_width = 16;
 /// Shorter nodes are embedded in their parent instead of referred to by hash. [YP §App. D]
 inline constexpr size_t hashed_size_min = 32;
+/// What a leaf usually needs beside the bytes of its path and value.
+inline constexpr size_t leaf_overhead_bytes = 8;
 
 /// A parent's reference to a child, as RLP: nothing, a hash, or the child itself if it is small.
 class Ref {
@@ -129,8 +131,9 @@ struct Named {
 std::vector<Named> name_nodes(Node& root, size_t few_max = 0);
 
 struct PathItem {
-    Nibbles path;
+    ByteView path;
     ByteView value;
+    Ref leaf = {};  ///< if it is known, no node is built for this item
 };
 /// The node with `items`, which are sorted by path and share their first `depth` nibbles.
 std::unique_ptr<Node> build_node(std::span<const PathItem> items, size_t depth);
@@ -141,6 +144,7 @@ std::unique_ptr<Node> build_node(const std::vector<TrieItem>& items, size_t dept
 std::unique_ptr<Node> decode_node(ByteView rlp);
 /// The `ref` of every child in memory must be up to date.
 Bytes encode_node(const Node& node);
+void append_leaf(Bytes& out, ByteView path, ByteView value);
 /// The record of a node with this RLP.
 Bytes record_of(const Node& node, Bytes rlp);
 std::unique_ptr<Node> decode_record(ByteView record);

@@ -102,7 +102,13 @@ void fields(auto& codec, Like<chain::Receipt> auto& it) {
 }
 
 Bytes encode_receipts(const std::vector<chain::Receipt>& receipts) {
-    Writer out(4 + receipts.size() * 14);
+    size_t size = 4;
+    for (const chain::Receipt& receipt : receipts) {
+        size += 14;
+        for (const chain::Log& log : receipt.logs)
+            size += 28 + log.topics.size() * Hash32::size_bytes + log.data.size();
+    }
+    Writer out(size);
     out.list(receipts, 0, [&](const chain::Receipt& receipt) { fields(out, receipt); });
     return out.take();
 }
@@ -110,11 +116,10 @@ Bytes encode_receipts(const std::vector<chain::Receipt>& receipts) {
 std::optional<std::vector<chain::Receipt>> decode_receipts(ByteView record) {
     holdfast::Reader in(record);
     std::vector<chain::Receipt> receipts;
-    in.list(receipts, chain::payload_transactions_max, [&](chain::Receipt& receipt) {
-        fields(in, receipt);
-        if (!receipt.logs.empty()) receipt.logs_bloom = chain::bloom_of(receipt.logs);
-    });
+    in.list(receipts, chain::payload_transactions_max,
+            [&](chain::Receipt& receipt) { fields(in, receipt); });
     if (!in.finish()) return std::nullopt;
+    chain::set_blooms(receipts);
     return receipts;
 }
 

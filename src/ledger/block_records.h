@@ -39,7 +39,7 @@ std::optional<std::vector<std::shared_ptr<const chain::RecoveredTransaction>>> d
     ByteView record);
 /// Only the transactions as they were signed: what a peer needs.
 std::optional<std::vector<ByteView>> body_transactions(ByteView record);
-/// Only the hashes of the transactions: what pruning needs.
+/// Only the hashes of the transactions: what pruning needs. None if the record is malformed.
 std::vector<Hash32> body_hashes(ByteView record);
 std::optional<std::vector<chain::Receipt>> decode_receipts(ByteView record);
 std::optional<TransactionPlace> decode_place(ByteView record);

@@ -294,18 +294,14 @@ Executed Ledger::execute(const OrderedPayload& payload) {
         }
         header.gas_used += applied->gas_used;
         burnt_here += applied->burnt;
-        chain::Receipt receipt{.type = transaction->transaction.type,
-                               .success = applied->success,
-                               .cumulative_gas_used = header.gas_used,
-                               .logs_bloom = {},
-                               .logs = std::move(applied->logs)};
-        if (!receipt.logs.empty()) {
-            receipt.logs_bloom = chain::bloom_of(receipt.logs);
-            chain::add_to(header.logs_bloom, receipt.logs_bloom);
-        }
-        executed.receipts.push_back(std::move(receipt));
+        executed.receipts.push_back({.type = transaction->transaction.type,
+                                     .success = applied->success,
+                                     .cumulative_gas_used = header.gas_used,
+                                     .logs_bloom = {},
+                                     .logs = std::move(applied->logs)});
         executed.block.transactions.push_back(transaction);
     }
+    header.logs_bloom = chain::set_blooms(executed.receipts);
     // If all are plain payments, this is the exact sum, and they change only accounts that they
     // name.
     constexpr uint64_t payment_gas = 21'000;
