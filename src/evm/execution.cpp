@@ -46,7 +46,7 @@ Result Execution::run(const Message& message) {
     if (tracer() != nullptr) tracer()->begin_transaction(host_);
     std::optional<Result> result = begin_traced(message);
     while (depth_ > 0) {
-        Frame& frame = *frames_[depth_ - 1];
+        Frame& frame = *frames()[depth_ - 1];
         if (result) {
             deliver(frame, *result);
             result.reset();
@@ -113,15 +113,15 @@ std::optional<Result> Execution::begin_creation(const Message& message) {
     host_.note_created(created);
     move_value(host_, message, created);
     open_frame(message, std::make_shared<Code>(to_bytes(message.input)), snapshot);
-    Message& begun = frames_[depth_ - 1]->message;
+    Message& begun = frames()[depth_ - 1]->message;
     begun.recipient = begun.code_address = created;
     begun.input = {};
     return std::nullopt;
 }
 
 void Execution::open_frame(const Message& message, CodePointer code, size_t snapshot) {
-    if (frames_.size() == depth_) frames_.push_back(std::make_unique<Frame>());
-    Frame& frame = *frames_[depth_++];
+    if (frames().size() == depth_) frames().push_back(std::make_unique<Frame>());
+    Frame& frame = *frames()[depth_++];
     frame.message = message;
     frame.code = std::move(code);
     frame.registers = {.pc = frame.code->begin(), .top = frame.stack.data(), .gas = message.gas};

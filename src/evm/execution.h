@@ -9,6 +9,9 @@
 
 namespace holdfast::evm {
 
+/// One for each depth of calls. A frame is too large to be allocated for each transaction.
+using Frames = std::vector<std::unique_ptr<Frame>>;
+
 /// What code may ask about the transaction and the chain that the host does not know.
 struct Surroundings {
     Revision revision = Revision::osaka;
@@ -23,6 +26,7 @@ struct Surroundings {
     std::function<std::optional<Result>(ledger::Host& host, const Message& message)> run_native;
     const MovedPrecompiles* moved = nullptr;  ///< in a simulation that asks for it
     Tracer* tracer = nullptr;
+    Frames* frames = nullptr;  ///< of earlier transactions, to be used again
 };
 
 class Execution {
@@ -58,12 +62,15 @@ class Execution {
     Result finish(Frame& frame, Exit exit);
     [[nodiscard]] Exit deposit(Frame& frame);
     void deliver(Frame& to, const Result& result);
+    Frames& frames() {
+        return surroundings_.frames != nullptr ? *surroundings_.frames : own_frames_;
+    }
 
     ledger::Host& host_;
     CodeCache& codes_;
     Surroundings surroundings_;
-    std::vector<std::unique_ptr<Frame>> frames_;  ///< kept for the next call
-    size_t depth_ = 0;                            ///< how many are in use
+    Frames own_frames_;
+    size_t depth_ = 0;  ///< how many frames are in use
     struct Destroyed {
         Address address;
         U256 burnt;

@@ -177,6 +177,7 @@ Exit run_log(size_t topics, Registers& r, Frame& frame, Execution& execution) {
     chain::Log log{.address = frame.message.recipient,
                    .topics = {},
                    .data = to_bytes(view_of_memory(frame, at, size))};
+    log.topics.reserve(topics);
     for (size_t i = 0; i < topics; ++i) log.topics.push_back(to_hash(*r.top--));
     if (execution.tracer() != nullptr) execution.tracer()->emit(log);
     execution.host().emit(std::move(log));

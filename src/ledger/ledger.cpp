@@ -282,11 +282,12 @@ Executed Ledger::execute(const OrderedPayload& payload) {
     begin_block(state, header, rules_, chain::last_before(continuations_, payload.height));
     if (payload.given) give(state, payload.given->accounts);
     U256 burnt_here;
+    evm::Frames frames;
     executed.block.transactions.reserve(payload.transactions.size());
     executed.receipts.reserve(payload.transactions.size());
     for (const TransactionPtr& transaction : payload.transactions) {
         auto applied = apply_transaction(state, *transaction, header.gas_limit - header.gas_used,
-                                         rules_, {*codes_});
+                                         rules_, {.codes = *codes_, .frames = &frames});
         if (!applied) {
             executed.left_out.push_back(
                 {transaction, std::move(applied.error().reason), applied.error().may_fit_later});

@@ -70,7 +70,8 @@ evm::Execution begin_execution(Host& host, const Machine& machine, const Rules& 
                  },
              .run_native = past != nullptr ? decltype(evm::Surroundings::run_native){} : native,
              .moved = machine.moved,
-             .tracer = machine.tracer}};
+             .tracer = machine.tracer,
+             .frames = machine.frames}};
 }
 
 }  // namespace holdfast::ledger

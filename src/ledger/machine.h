@@ -22,6 +22,7 @@ struct Machine {
     const evm::MovedPrecompiles* moved = nullptr;
     /// For a call in a block with another number than its state: no other blocks exist.
     const PastBlocks* existing = nullptr;
+    evm::Frames* frames = nullptr;
 };
 
 /// Which account pays for gas, and at which price.
