@@ -29,6 +29,8 @@ Nibbles to_nibbles(ByteView key);
 /// A record is the node's RLP. If one of the children has few keys, it is followed by the number of
 /// keys of each child, in one byte each (0xff: many).
 using NodeSource = std::function<Buffer(ByteView path)>;
+/// The paths from this record's node to the children that must have records. Null: it is malformed.
+std::optional<std::vector<Nibbles>> children_with_records(ByteView record);
 
 struct TrieItem {
     Hash32 key;
@@ -94,6 +96,7 @@ class Trie {
     void forget();
     /// Drops the nodes in memory that are not on the path to `key`.
     void forget_beside(const Hash32& key);
+    [[nodiscard]] size_t bytes() const { return bytes_; }
 
   private:
     using NodePtr = std::unique_ptr<trie::Node>;

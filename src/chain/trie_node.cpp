@@ -229,4 +229,16 @@ Nibbles to_nibbles(ByteView key) {
     return nibbles;
 }
 
+std::optional<std::vector<Nibbles>> children_with_records(ByteView record) {
+    const std::unique_ptr<trie::Node> node = trie::decode_record(record);
+    if (node == nullptr) return std::nullopt;
+    std::vector<Nibbles> paths;
+    node->children.each([&](size_t place, const trie::Child& child) {
+        if (!child.ref.is_hash() || child.keys != trie::many_keys) return;
+        const bool is_branch = node->kind == trie::Kind::branch;
+        paths.push_back(is_branch ? Nibbles{static_cast<uint8_t>(place)} : node->path);
+    });
+    return paths;
+}
+
 }  // namespace holdfast::chain

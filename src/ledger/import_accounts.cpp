@@ -85,7 +85,7 @@ void AccountImport::add(const AccountFromElsewhere& given) {
 /// Builds the tries of accounts with storage, and stores their roots.
 void AccountImport::finish_slots() {
     std::optional<Hash32> owner;
-    SortedTrie slots(KeptNodes::all, [&](const Bytes& path, const Bytes& record) {
+    SortedTrie slots(KeptNodes::with_many_keys, [&](const Bytes& path, const Bytes& record) {
         put(Column::slot_trie, keys::joined(owner->view(), path), record);
     });
     const auto end_owner = [&] {

@@ -178,7 +178,7 @@ Status Ledger::create(env::StateStore& store, const chain::Genesis& genesis) {
     put(batch, Column::meta, view_of(keys::lowest_block), encode_number(0));
     put(batch, Column::meta, view_of(keys::state_from), encode_number(0));
     put(batch, Column::meta, view_of(keys::undo_from), encode_number(1));
-    put(batch, Column::meta, view_of(keys::no_small_nodes), encode_number(1));
+    put(batch, Column::meta, view_of(keys::no_small_nodes), encode_number(keys::of_all_tries));
     if (genesis.is_pow()) put(batch, Column::meta, view_of(keys::final), encode_number(0));
     // The last batch makes the store a ledger. After a crash before it, the creation starts again.
     store.write(std::move(batch));

@@ -250,17 +250,17 @@ Result<AccountProof> Reader::proof(const Address& address, const std::vector<Has
     };
     const chain::TrieSource accounts(
         [&](ByteView path) { return node(Column::account_trie, path); },
-        [&](ByteView path) { return accounts_below_at(*view_, path, height, head); });
-    const chain::NodeSource slot_nodes = [&](ByteView path) {
-        return node(Column::slot_trie, keys::joined(key.view(), path));
-    };
+        [&](ByteView path) { return accounts_below(*view_, path, height, head); });
+    const chain::TrieSource storage(
+        [&](ByteView path) { return node(Column::slot_trie, keys::joined(key.view(), path)); },
+        [&](ByteView path) { return slots_below(*view_, key, path, height, head); });
     AccountProof proof{
         .account = state.account(key), .account_proof = chain::prove(accounts, key), .slots = {}};
     for (const Hash32& slot : slots) {
         const Hash32 slot_key = crypto::keccak256(slot.view());
         proof.slots.push_back({.key = slot,
                                .value = state.slot(key, slot_key),
-                               .proof = chain::prove(slot_nodes, slot_key)});
+                               .proof = chain::prove(storage, slot_key)});
     }
     return proof;
 }

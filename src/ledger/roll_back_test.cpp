@@ -457,6 +457,7 @@ TEST(Verify, FindsWhatSpeaksOfBlocksThatAreGone) {
     for (uint64_t i = 1000; many.size() <= chain::few_keys_max; ++i)
         if (crypto::keccak256(plain_address(i).view()).bytes[0] >> 4 == 7) many.push_back(i);
     chain::Genesis genesis = make_genesis();
+    genesis.rules = chain::RuleSet{3};  // with contracts
     for (const uint64_t i : many)
         if (i != many.back()) genesis.alloc[plain_address(i)].balance = gwei;
     TestChain chain(genesis);
@@ -466,6 +467,8 @@ TEST(Verify, FindsWhatSpeaksOfBlocksThatAreGone) {
     for (const uint64_t from : Ids{1, 2})
         chain.execute({make_transaction(
             {.from = from, .to = validators_address(), .data = add, .gas_limit = 2'000'000})});
+    const Bytes stores_a_slot = from_hex("6001600155").value();
+    chain.execute({make_transaction({.from = 3, .data = stores_a_slot, .gas_limit = 100'000})});
     pay(chain, 1, many.back());
     const Contents longer = contents(*chain.store);
     ASSERT_TRUE(chain.ledger().members().find(NodeId(4)));

@@ -143,13 +143,13 @@ Bytes export_chunk(const Reader& reader, Bytes& cursor, size_t bytes_max) {
     return out.take();
 }
 
-SnapshotStream::SnapshotStream(Sinks sinks, KeptNodes kept)
+SnapshotStream::SnapshotStream(Sinks sinks, KeptNodes of_accounts, KeptNodes of_slots)
     : sinks_(std::move(sinks)),
-      accounts_(kept,
+      accounts_(of_accounts,
                 [this](const Bytes& path, const Bytes& record) {
                     if (sinks_.node) sinks_.node(Column::account_trie, path, record);
                 }),
-      slots_(KeptNodes::all, [this](const Bytes& path, const Bytes& record) {
+      slots_(of_slots, [this](const Bytes& path, const Bytes& record) {
           if (sinks_.node)
               sinks_.node(Column::slot_trie, keys::joined(account_key_->view(), path), record);
       }) {}

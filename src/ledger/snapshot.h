@@ -39,8 +39,8 @@ class SnapshotStream {
         std::function<void(const SnapshotItem&, const Hash32& account)> item;
         std::function<void(env::Column, Bytes key, const Bytes& node)> node;
     };
-    /// `kept`: for the trie of accounts. Storage tries keep all nodes.
-    explicit SnapshotStream(Sinks sinks, KeptNodes kept = KeptNodes::with_many_keys);
+    explicit SnapshotStream(Sinks sinks, KeptNodes of_accounts = KeptNodes::with_many_keys,
+                            KeptNodes of_slots = KeptNodes::with_many_keys);
     SnapshotStream(const SnapshotStream&) = delete;
     SnapshotStream& operator=(const SnapshotStream&) = delete;
 

@@ -160,7 +160,7 @@ void install(env::StateStore& store, const Plan& plan) {
         meta(keys::state_from, encode_number(height.value)),
         meta(keys::undo_from, encode_number(height.value + 1)),
         meta(keys::past_from, std::nullopt),
-        meta(keys::no_small_nodes, encode_number(1)),
+        meta(keys::no_small_nodes, encode_number(keys::of_all_tries)),
         meta(keys::importing, std::nullopt),
     };
     put_certified(batch, plan.block);

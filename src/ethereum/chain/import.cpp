@@ -129,13 +129,12 @@ Result<std::unique_ptr<Import>> Import::open(env::StateStore& store, const Genes
         return import;
     }
     batch.push_back({Column::meta, to_bytes(ledger::keys::genesis), to_bytes(first.hash.view())});
-    for (const auto& [key, number] : {std::pair{ledger::keys::lowest_block, 0},
+    for (const auto& [key, number] : {std::pair{ledger::keys::lowest_block, uint64_t{0}},
                                       {ledger::keys::state_from, 0},
                                       {ledger::keys::undo_from, 1},
                                       {ledger::keys::past_from, 0},
-                                      {ledger::keys::no_small_nodes, 1}})
-        batch.push_back(
-            {Column::meta, to_bytes(key), ledger::encode_number(static_cast<uint64_t>(number))});
+                                      {ledger::keys::no_small_nodes, ledger::keys::of_all_tries}})
+        batch.push_back({Column::meta, to_bytes(key), ledger::encode_number(number)});
     batch.push_back(ledger::record_of(genesis.forks));
     store.write(std::move(batch));
     import->head_ = first.header;

@@ -31,10 +31,7 @@ class Settling {
                 writing_->batch.push_back({Column::code, to_bytes(hash.view()), code});
         const chain::TrieSource accounts(
             [&](ByteView path) { return node(Column::account_trie, to_bytes(path)); },
-            [&](ByteView path) {
-                return height_ == head_ ? accounts_below(view_, path)
-                                        : accounts_below_at(view_, path, height_, head_);
-            });
+            [&](ByteView path) { return accounts_below(view_, path, height_, head_); });
         chain::TrieUpdate update = chain::update_trie(accounts, changes);
         put_nodes(Column::account_trie, {}, std::move(update.nodes));
         if (writing_) write();
@@ -103,7 +100,10 @@ class Settling {
             put(Column::slots, place, std::move(now));
         }
         if (changes.empty()) return is_storage_cleared ? chain::empty_trie_root() : before;
-        chain::TrieUpdate update = chain::update_trie(nodes, changes);
+        const auto items = [&](ByteView path) {
+            return slots_below(view_, key, path, height_, head_);
+        };
+        chain::TrieUpdate update = chain::update_trie({nodes, items}, changes);
         put_nodes(Column::slot_trie, key.view(), std::move(update.nodes));
         return update.root;
     }

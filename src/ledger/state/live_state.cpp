@@ -54,7 +54,7 @@ std::optional<Bytes> stored_form(const U256& slot) {
 
 std::optional<Bytes> slot_trie_value(const U256& value) {
     if (value.is_zero()) return std::nullopt;
-    chain::rlp::Encoder encoder;
+    chain::rlp::Encoder encoder(1 + Hash32::size_bytes);
     encoder.number(value);
     return encoder.take();
 }

@@ -1,12 +1,17 @@
-// A third of the memory is for slots, and the tries share the rest equally.
+// A third of the memory is for slots, and the tries share the rest.
 #include "ledger/state/storage_cache.h"
 
+#include "ledger/state/meta.h"
 #include "ledger/state/store_layout.h"
+#include "ledger/state/undo.h"
 
 namespace holdfast::ledger {
 namespace {
 
-constexpr size_t cached_tries_max = 32;
+/// So many of the largest tries fit together.
+constexpr size_t large_tries = 4;
+/// What a trie takes without its nodes.
+constexpr size_t trie_overhead_bytes = 1024;
 
 }  // namespace
 
@@ -17,9 +22,10 @@ Buffer stored_node(const env::StateView& store, env::Column column, ByteView key
 
 StorageCache::StorageCache(const env::StateView& store, size_t bytes_max, uint64_t seed)
     : store_(store),
-      trie_bytes_max_(bytes_max / 3 * 2 / cached_tries_max),
+      is_forked_(is_forked(store)),
       slots_(entries_in(bytes_max / 3, sizeof(std::pair<Place, U256>)), PlaceHasher{{seed}}),
-      tries_(cached_tries_max, KeyHasher{seed}) {}
+      trie_of_(0, KeyHasher{seed}),
+      tries_bytes_max_(bytes_max / 3 * 2) {}
 
 const U256* StorageCache::find(const Hash32& account_key, const Hash32& slot_key) {
     return slots_.find({account_key, slot_key});
@@ -29,19 +35,42 @@ void StorageCache::put(const Hash32& account_key, const Hash32& slot_key, const 
     slots_.put({account_key, slot_key}, value);
 }
 
-chain::TrieUpdate StorageCache::update(const Hash32& account_key,
-                                       const chain::TrieChanges& changes) {
-    if (const auto* cached = tries_.find(account_key)) return (*cached)->update(changes);
+chain::TrieSource StorageCache::source_of(const Hash32& account_key) const {
     const auto nodes = [&store = store_, account_key](ByteView path) {
         return stored_node(store, env::Column::slot_trie, keys::joined(account_key.view(), path));
     };
-    return tries_.put(account_key, std::make_unique<chain::Trie>(nodes, trie_bytes_max_))
-        ->update(changes);
+    if (is_forked_) return nodes;
+    return {nodes, [&store = store_, account_key](ByteView path) {
+                return slots_below(store, account_key, path);
+            }};
+}
+
+chain::TrieUpdate StorageCache::update(const Hash32& account_key,
+                                       const chain::TrieChanges& changes) {
+    if (const auto known = trie_of_.find(account_key); known != trie_of_.end()) {
+        tries_.splice(tries_.begin(), tries_, known->second);
+    } else {
+        tries_.push_front(
+            {account_key, std::make_unique<chain::Trie>(source_of(account_key),
+                                                        tries_bytes_max_ / large_tries)});
+        trie_of_.emplace(account_key, tries_.begin());
+    }
+    CachedTrie& cached = tries_.front();
+    chain::TrieUpdate update = cached.trie->update(changes);
+    tries_bytes_ -= std::exchange(cached.bytes, trie_overhead_bytes + cached.trie->bytes());
+    tries_bytes_ += cached.bytes;
+    for (; tries_bytes_ > tries_bytes_max_; tries_.pop_back()) {
+        tries_bytes_ -= tries_.back().bytes;
+        trie_of_.erase(tries_.back().account_key);
+    }
+    return update;
 }
 
 void StorageCache::clear() {
     slots_.clear();
     tries_.clear();
+    trie_of_.clear();
+    tries_bytes_ = 0;
 }
 
 }  // namespace holdfast::ledger

@@ -2,6 +2,9 @@
 // the tries that changed last. Both are as in the store.
 #pragma once
 
+#include <list>
+#include <unordered_map>
+
 #include "chain/trie.h"
 #include "env/state_store.h"
 #include "ledger/state/account_cache.h"
@@ -28,11 +31,20 @@ class StorageCache {
             return KeyHasher{of_key(place.first)}(place.second);
         }
     };
+    struct CachedTrie {
+        Hash32 account_key;
+        std::unique_ptr<chain::Trie> trie;
+        size_t bytes = 0;
+    };
+
+    [[nodiscard]] chain::TrieSource source_of(const Hash32& account_key) const;
 
     const env::StateView& store_;
-    size_t trie_bytes_max_;  ///< of each
+    bool is_forked_;  ///< then the column of slots also has some that are in no trie here
     GenerationCache<Place, U256, PlaceHasher> slots_;
-    GenerationCache<Hash32, std::unique_ptr<chain::Trie>, KeyHasher> tries_;
+    std::list<CachedTrie> tries_;  ///< most recently changed first
+    std::unordered_map<Hash32, std::list<CachedTrie>::iterator, KeyHasher> trie_of_;
+    size_t tries_bytes_ = 0, tries_bytes_max_;
 };
 
 /// The record of a trie node; null if there is none.

@@ -25,8 +25,10 @@ inline constexpr std::string_view state_from =
     "state_from";  ///< no state below: height of a snapshot
 inline constexpr std::string_view undo_from = "undo_since";  ///< has all undo records from here on
 inline constexpr std::string_view past_from = "past_since";  ///< absent: no old states are kept
-/// Present if the trie of accounts never had records of nodes with few keys.
+/// Which tries never had records of nodes with few keys: one of the next two numbers. Absent: none.
 inline constexpr std::string_view no_small_nodes = "no_small_nodes";
+inline constexpr uint64_t of_accounts = 1, of_all_tries = 2;
+
 inline constexpr std::string_view burnt = "burnt";          ///< base fees and stakes, since genesis
 inline constexpr std::string_view issued = "issued";        ///< see Reader::issued; absent: nothing
 inline constexpr std::string_view supply = "supply";        ///< sum of balances at genesis

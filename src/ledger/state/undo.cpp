@@ -6,6 +6,7 @@
 #include <ranges>
 
 #include "base/check.h"
+#include "chain/rlp.h"
 #include "ledger/state/meta.h"
 #include "ledger/state/store_layout.h"
 
@@ -133,10 +134,58 @@ void each_overwritten(const env::StateView& view, Height height, Visit visit) {
     }
 }
 
-bool begins_with(ByteView key, ByteView path) {
-    for (size_t i = 0; i < path.size(); ++i)
-        if ((i % 2 == 0 ? key[i / 2] >> 4 : key[i / 2] & 15) != path[i]) return false;
-    return true;
+/// The records of a flat column whose keys are `prefix` and a hash that begins with `path`.
+struct Subtree {
+    env::Column column;
+    ByteView prefix, path;
+
+    /// The hash in this key. Null: it is not one of them.
+    [[nodiscard]] std::optional<Hash32> hash_in(ByteView key) const {
+        if (!text_of(key).starts_with(text_of(prefix))) return std::nullopt;
+        const auto hash = Hash32::from(key.subspan(prefix.size()));
+        for (size_t i = 0; hash && i < path.size(); ++i)
+            if ((i % 2 == 0 ? hash->bytes[i / 2] >> 4 : hash->bytes[i / 2] & 15) != path[i])
+                return std::nullopt;
+        return hash;
+    }
+};
+
+std::vector<chain::TrieItem> items_now(const env::StateView& view, const Subtree& part) {
+    Bytes from = to_bytes(part.prefix);
+    for (size_t i = 0; i < part.path.size(); ++i)
+        if (i % 2 == 0)
+            from.push_back(static_cast<uint8_t>(part.path[i] << 4));
+        else
+            from.back() |= part.path[i];
+    std::vector<chain::TrieItem> items;
+    view.scan(part.column, from, [&](ByteView key, ByteView value) {
+        const auto hash = part.hash_in(key);
+        if (hash) items.push_back({*hash, to_bytes(value)});
+        return hash.has_value();
+    });
+    return items;
+}
+
+std::vector<chain::TrieItem> items_after(const env::StateView& view, const Subtree& part,
+                                         Height height, Height head) {
+    if (height >= head) return items_now(view, part);
+    CHECK(!part.path.empty(), "a part of the trie, not all of it");
+    std::map<Hash32, std::optional<Bytes>> items;
+    for (auto& [key, value] : items_now(view, part)) items[key] = std::move(value);
+    // From the newest block back, each undo record restores the state before its block.
+    for (Height later = head; later > height; later = later.previous()) {
+        const auto record = view.get(env::Column::undo, record_key(later, part.path[0]));
+        if (!record) continue;
+        each_change(*record, [&](env::Column column, ByteView key, const Old& old) {
+            if (column != part.column) return true;
+            if (const auto hash = part.hash_in(key)) items[*hash] = old.value();
+            return true;
+        });
+    }
+    std::vector<chain::TrieItem> then;
+    for (auto& [key, value] : items)
+        if (value) then.push_back({key, std::move(*value)});
+    return then;
 }
 
 /// The flat state of a view, with overwritten values put back.
@@ -198,7 +247,9 @@ std::optional<Old> find_in(ByteView record, env::Column column, ByteView key) {
 
 Writer& UndoRecorder::begin(env::Column column, ByteView key) {
     CHECK(key.size() <= 0xff, "keys of state are short");
+    constexpr size_t first_bytes = 256;
     Writer& out = shards_[shard_of(column, key)];
+    if (out.size() == 0) out = Writer(first_bytes);
     out.u8(static_cast<uint8_t>(column));
     out.u8(static_cast<uint8_t>(key.size()));
     out.raw(key);
@@ -279,39 +330,20 @@ std::shared_ptr<const env::StateView> flat_state_at(std::shared_ptr<const env::S
     return then;
 }
 
-std::vector<chain::TrieItem> accounts_below(const env::StateView& view, ByteView path) {
-    Bytes from((path.size() + 1) / 2);
-    for (size_t i = 0; i < path.size(); ++i)
-        from[i / 2] = static_cast<uint8_t>(from[i / 2] | path[i] << (i % 2 == 0 ? 4 : 0));
-    std::vector<chain::TrieItem> items;
-    view.scan(env::Column::accounts, from, [&](ByteView key, ByteView value) {
-        const auto whole = Hash32::from(key);
-        if (!whole || !begins_with(key, path)) return false;
-        items.push_back({*whole, to_bytes(value)});
-        return true;
-    });
-    return items;
+std::vector<chain::TrieItem> accounts_below(const env::StateView& view, ByteView path,
+                                            Height height, Height head) {
+    return items_after(view, {env::Column::accounts, {}, path}, height, head);
 }
 
-std::vector<chain::TrieItem> accounts_below_at(const env::StateView& view, ByteView path,
-                                               Height height, Height head) {
-    CHECK(!path.empty(), "a part of the trie, not all of it");
-    std::map<Hash32, std::optional<Bytes>> items;
-    for (auto& [key, value] : accounts_below(view, path)) items[key] = std::move(value);
-    // From the newest block back, each undo record restores the state before its block.
-    for (Height later = head; later > height; later = later.previous()) {
-        const auto record = view.get(env::Column::undo, record_key(later, path[0]));
-        if (!record) continue;
-        each_change(*record, [&](env::Column column, ByteView key, const Old& old) {
-            if (column == env::Column::accounts && begins_with(key, path))
-                items[Hash32::from(key).value()] = old.value();
-            return true;
-        });
+std::vector<chain::TrieItem> slots_below(const env::StateView& view, const Hash32& account_key,
+                                         ByteView path, Height height, Height head) {
+    auto items = items_after(view, {env::Column::slots, account_key.view(), path}, height, head);
+    for (chain::TrieItem& item : items) {
+        Bytes in_trie;
+        chain::rlp::append_string(in_trie, item.value);
+        item.value = std::move(in_trie);
     }
-    std::vector<chain::TrieItem> then;
-    for (auto& [key, value] : items)
-        if (value) then.push_back({key, std::move(*value)});
-    return then;
+    return items;
 }
 
 std::optional<Bytes> value_after(const env::StateView& view, env::Column column, ByteView key,

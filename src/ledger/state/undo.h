@@ -61,11 +61,13 @@ void restore_before(const env::StateView& view, Height height, env::Batch& batch
 std::optional<Bytes> value_after(const env::StateView& view, env::Column column, ByteView key,
                                  Height height, Height head);
 
-/// The accounts whose keys begin with a path of nibbles, in order.
-std::vector<chain::TrieItem> accounts_below(const env::StateView& view, ByteView path);
-/// The same, as of `height`.
-std::vector<chain::TrieItem> accounts_below_at(const env::StateView& view, ByteView path,
-                                               Height height, Height head);
+/// The items of the trie of accounts whose keys begin with a path of nibbles, in order, after
+/// `height`. Without heights: as they are now.
+std::vector<chain::TrieItem> accounts_below(const env::StateView& view, ByteView path,
+                                            Height height = {}, Height head = {});
+/// The same for the storage trie of an account.
+std::vector<chain::TrieItem> slots_below(const env::StateView& view, const Hash32& account_key,
+                                         ByteView path, Height height = {}, Height head = {});
 
 /// Accounts and slots after `height`, in a view whose newest block is `head`; all else as it is
 /// now. Reads the undo records of the blocks between once, and keeps what they overwrote.
