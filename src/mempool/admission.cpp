@@ -102,6 +102,7 @@ Status Mempool::Impl::make_room(const Entry& entry, const chain::Account& accoun
     for (size_t evicted = 0; by_hash.size() + more > limits.transactions_max ||
                              bytes - freed + entry.bytes() > limits.bytes_max;
          ++evicted) {
+        index_all_tails();
         if (tails.empty() || evicted == evictions_max)
             return fail(errc::pool_full, "larger than what could make room for it");
         // Transactions that cannot pay the base fee are evicted first, whatever their tip.

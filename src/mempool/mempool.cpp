@@ -55,11 +55,7 @@ bool Mempool::has_ready(const std::unordered_set<Hash32>& excluded) const {
 void Mempool::executed(const std::vector<TransactionPtr>& transactions, const U256& base_fee,
                        const std::vector<Address>& touched) {
     impl_->set_base_fee(base_fee);
-    std::map<Address, uint64_t> next_nonces;  // by account touched
     for (const TransactionPtr& transaction : transactions) {
-        uint64_t& next = next_nonces[transaction->sender];
-        next = std::max(next, transaction->transaction.nonce + 1);
-        if (transaction->transaction.to) next_nonces.try_emplace(*transaction->transaction.to, 0);
         const auto place = impl_->senders.find(transaction->sender);
         const uint64_t nonce = transaction->transaction.nonce;
         if (place != impl_->senders.end() && place->second.entries.contains(nonce)) {
@@ -72,13 +68,22 @@ void Mempool::executed(const std::vector<TransactionPtr>& transactions, const U2
         }
         impl_->forget(transaction->hash);
     }
-    for (const Address& address : touched) next_nonces.try_emplace(address, 0);
+    std::map<Address, uint64_t> next_nonces;  // of the accounts touched that still have entries
+    const auto touch = [&](const Address& address, uint64_t next_nonce) {
+        if (!impl_->senders.contains(address)) return;
+        uint64_t& next = next_nonces[address];
+        next = std::max(next, next_nonce);
+    };
+    for (const TransactionPtr& transaction : transactions) {
+        touch(transaction->sender, transaction->transaction.nonce + 1);
+        if (transaction->transaction.to) touch(*transaction->transaction.to, 0);
+    }
+    for (const Address& address : touched) touch(address, 0);
     for (const auto& [address, next_nonce] : next_nonces) {
-        const auto sender = impl_->senders.find(address);
-        if (sender == impl_->senders.end()) continue;
+        Sender& sender = impl_->senders.at(address);
         const chain::Account account = impl_->accounts(address);
-        impl_->refresh(sender->second, std::max(account.nonce, next_nonce), account.balance);
-        impl_->settle(sender->second);
+        impl_->refresh(sender, std::max(account.nonce, next_nonce), account.balance);
+        impl_->settle(sender);
     }
 }
 

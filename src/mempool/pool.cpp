@@ -1,6 +1,8 @@
 // Adding and removing entries, and the indexes over them.
 #include "mempool/pool.h"
 
+#include <utility>
+
 #include "base/check.h"
 
 namespace holdfast::mempool {
@@ -85,6 +87,7 @@ void Mempool::Impl::settle(Sender& sender) {
     if (sender.entries.empty()) {
         ready -= sender.ready;
         senders.erase(Address(sender.address));
+        if (senders.empty()) has_tails = false;
         return;
     }
     index_head(sender);
@@ -120,7 +123,13 @@ void Mempool::Impl::insert_head(Sender& sender) {
     }
 }
 
+void Mempool::Impl::index_all_tails() {
+    if (std::exchange(has_tails, true)) return;
+    for (auto& [address, sender] : senders) index_tail(sender);  // Any order: the sets sort them.
+}
+
 void Mempool::Impl::index_tail(Sender& sender) {
+    if (!has_tails) return;
     if (sender.tail) {
         tails.erase(*sender.tail);
         tail_caps.erase({sender.tail->cap, sender.tail->sequence, &sender});

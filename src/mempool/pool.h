@@ -144,6 +144,8 @@ struct Mempool::Impl {
     std::unordered_map<Hash32, Place, SeededHasher> by_hash;
     std::set<Priced, HighestFirst> full_tip_heads, limited_heads;
     std::set<Priced, LowestFirst> thresholds;  ///< of all heads
+    /// Only a full pool needs the next two. They are dropped again when it is empty.
+    bool has_tails = false;
     std::set<Worth, LeastFirst> tails;
     std::set<Priced, LowestFirst> tail_caps;
     struct Dropped {
@@ -171,6 +173,7 @@ struct Mempool::Impl {
     void index_head(Sender& sender);
     void unindex_head(Sender& sender);
     void index_tail(Sender& sender);
+    void index_all_tails();
     void count_ready(Sender& sender, uint64_t ready_at_least);
     void insert_head(Sender& sender);
 };
