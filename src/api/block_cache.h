@@ -10,6 +10,8 @@
 #include <unordered_map>
 #include <vector>
 
+#include <boost/unordered/unordered_flat_map.hpp>
+
 #include "ledger/ledger.h"
 
 namespace holdfast::api {
@@ -69,7 +71,7 @@ class BlockCache {
     mutable std::mutex mutex_;
     std::deque<BlockPtr> recent_;  ///< consecutive heights
     size_t recent_transactions_ = 0;
-    std::unordered_map<Hash32, std::pair<Height, uint32_t>> index_;
+    boost::unordered_flat_map<Hash32, std::pair<Height, uint32_t>, std::hash<Hash32>> index_;
     OlderBlocks older_;
 };
 

@@ -16,18 +16,24 @@ size_t recovery_batch_max() {
 }
 
 void SenderRecovery::recover(Bytes raw, Done done) {
-    bool call = false;
+    std::vector<Item> one;
+    one.push_back({.raw = std::move(raw), .done = std::move(done)});
+    recover(std::move(one));
+}
+
+void SenderRecovery::recover(std::vector<Item> items) {
+    size_t taken = 0, calls = 0;
     {
-        std::unique_lock lock(mutex_);
-        if (waiting_.size() >= worker_queue_max) {
-            lock.unlock();
-            return done(fail(errc::overloaded, "transactions"));
-        }
-        waiting_.push_back({.raw = std::move(raw), .done = std::move(done)});
-        call = called_ + busy_ < recovering_max;
-        if (call) ++called_;
+        const std::scoped_lock lock(mutex_);
+        for (; taken < items.size() && waiting_.size() < worker_queue_max; ++taken)
+            waiting_.push_back(std::move(items[taken]));
+        const size_t batches = (taken + batch_size_max_ - 1) / batch_size_max_;
+        while (calls < batches && called_ + calls + busy_ < recovering_max) ++calls;
+        called_ += calls;
     }
-    if (call) call_worker();
+    for (const Item& item : std::span(items).subspan(taken))
+        item.done(fail(errc::overloaded, "transactions"));
+    for (; calls > 0; --calls) call_worker();
 }
 
 void SenderRecovery::call_worker() {

@@ -22,6 +22,10 @@ inline constexpr size_t recovering_max = 2;
 class SenderRecovery : public std::enable_shared_from_this<SenderRecovery> {
   public:
     using Done = std::function<void(const Result<ledger::TransactionPtr>&)>;
+    struct Item {
+        Bytes raw;
+        Done done;
+    };
     /// Runs the function that reports the results of one batch.
     using Tell = std::function<void(const std::function<void()>&)>;
 
@@ -37,15 +41,13 @@ class SenderRecovery : public std::enable_shared_from_this<SenderRecovery> {
     /// Calls `done` on a worker, with the result of chain::recover_transaction; or at once with
     /// errc::overloaded, if worker_queue_max wait.
     void recover(Bytes raw, Done done);
+    /// The same for several. No worker begins before it can take them all.
+    void recover(std::vector<Item> items);
     /// The loop has stopped: drops all waiting items, or they and this would keep each other alive.
     void abandon();
     [[nodiscard]] size_t waiting() const;
 
   private:
-    struct Item {
-        Bytes raw;
-        Done done;
-    };
     void call_worker();
     void work();
     [[nodiscard]] std::vector<Item> take();

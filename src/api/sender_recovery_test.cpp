@@ -68,6 +68,17 @@ class Senders : public ::testing::Test {
     std::vector<Bytes> told;
 };
 
+TEST_F(Senders, AListCallsOneWorkerForEachBatch) {
+    for (const size_t count : {size_t{64}, size_t{65}}) {
+        std::vector<SenderRecovery::Item> items(
+            count, {.raw = {}, .done = [this](const auto&) { told.emplace_back(); }});
+        senders->recover(std::move(items));
+        ASSERT_EQ(workers->jobs.size(), count - 63);
+        EXPECT_EQ(told_by_next(), 64U);
+    }
+    EXPECT_EQ(told_by_next(), 1U);
+}
+
 TEST_F(Senders, ALoneOneGoesAtOnce) {
     for (uint64_t nonce = 0; nonce < 3; ++nonce) {
         send(transfer(nonce));

@@ -94,7 +94,7 @@ void Service::abandon() {
 // Clients that got receipts from the same block send their next transactions at the same time. The
 // first one would be proposed alone, and a block costs much more than a transfer.
 void Service::recover(Bytes raw, SenderRecovery::Done done) {
-    arrived_.emplace_back(std::move(raw), std::move(done));
+    arrived_.push_back({.raw = std::move(raw), .done = std::move(done)});
     if (arrived_.size() > 1) return;
     post([weak = weak_from_this()] {
         if (const auto self = weak.lock()) self->recover_arrived(1);
@@ -107,8 +107,7 @@ void Service::recover_arrived(size_t seen) {
         return post([weak = weak_from_this(), now_seen = arrived_.size()] {
             if (const auto self = weak.lock()) self->recover_arrived(now_seen);
         });
-    for (auto& [raw, done] : std::exchange(arrived_, {}))
-        senders_->recover(std::move(raw), std::move(done));
+    senders_->recover(std::exchange(arrived_, {}));
 }
 
 void Service::post(std::function<void()> work) const {

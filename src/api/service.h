@@ -108,7 +108,7 @@ class Service : public std::enable_shared_from_this<Service> {
     Readers readers_;
     Metrics metrics_;
     std::shared_ptr<SenderRecovery> senders_;
-    std::vector<std::pair<Bytes, SenderRecovery::Done>> arrived_;  ///< not yet given to `senders_`
+    std::vector<SenderRecovery::Item> arrived_;  ///< not yet given to `senders_`
     std::string client_version_;
     std::atomic<WallMillis> head_time_ms_;
     Live live_;
