@@ -16,6 +16,17 @@ constexpr size_t recover_job_transactions = 64;
 
 }  // namespace
 
+void recover_senders(const std::vector<UnknownSender>& unknown, const chain::TxRules& rules) {
+    std::vector<ByteView> raw;
+    raw.reserve(unknown.size());
+    for (const auto& [payload, index] : unknown) raw.emplace_back(payload->raw[index]);
+    auto recovered = chain::recover_transactions(raw, rules);
+    for (size_t i = 0; i < unknown.size(); ++i)
+        if (recovered[i])
+            unknown[i].payload->transactions[unknown[i].index] =
+                std::make_shared<const chain::RecoveredTransaction>(std::move(*recovered[i]));
+}
+
 std::shared_ptr<KnownPayload> Payloads::know(const Buffer& bytes, const Find& find) {
     const auto found = known_.find(bytes.get());
     if (found != known_.end()) return found->second;
@@ -49,11 +60,11 @@ void Payloads::recover(const Context& context, const std::shared_ptr<KnownPayloa
         payload->waiting.push_back(std::move(done));
         return;
     }
-    std::vector<size_t> unknown;
+    std::vector<UnknownSender> unknown;
     for (size_t i = 0; i < payload->transactions.size(); ++i) {
         // A transaction may have become known since the payload was first seen.
         if (!payload->transactions[i]) payload->transactions[i] = find(payload->hashes[i]);
-        if (!payload->transactions[i]) unknown.push_back(i);
+        if (!payload->transactions[i]) unknown.push_back({payload.get(), i});
     }
     if (unknown.empty() || payload->tried) return done();
     payload->waiting.push_back(std::move(done));
@@ -61,21 +72,12 @@ void Payloads::recover(const Context& context, const std::shared_ptr<KnownPayloa
     const env::Lane where = payload->jobs == 1 ? lane : env::Lane::verify;
     for (size_t from = 0; from < unknown.size(); from += recover_job_transactions) {
         const size_t count = std::min(recover_job_transactions, unknown.size() - from);
-        std::vector<size_t> part(unknown.begin() + static_cast<ptrdiff_t>(from),
-                                 unknown.begin() + static_cast<ptrdiff_t>(from + count));
+        std::vector<UnknownSender> part(unknown.begin() + static_cast<ptrdiff_t>(from),
+                                        unknown.begin() + static_cast<ptrdiff_t>(from + count));
         context.ports.lanes.run(
             where,
             [payload, part, rules = chain::loosest_rules(context.genesis)] {
-                std::vector<ByteView> raw;
-                raw.reserve(part.size());
-                for (const size_t i : part) raw.push_back(payload->raw_of(i));
-                auto recovered = chain::recover_transactions(raw, rules);
-                for (size_t k = 0; k < part.size(); ++k) {
-                    if (!recovered[k]) continue;  // every node leaves it out
-                    payload->transactions[part[k]] =
-                        std::make_shared<const chain::RecoveredTransaction>(
-                            std::move(*recovered[k]));
-                }
+                recover_senders(part, rules);
             },
             [&context, payload, count] {
                 context.counters.signatures_recovered += count;

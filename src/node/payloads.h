@@ -23,9 +23,15 @@ struct KnownPayload {
     bool tried = false;  ///< senders that are still unknown cannot be recovered
     size_t jobs = 0;     ///< that recover senders now
     std::vector<std::function<void()>> waiting;  ///< for them
-
-    [[nodiscard]] ByteView raw_of(size_t index) const { return raw[index]; }
 };
+
+struct UnknownSender {
+    KnownPayload* payload;
+    size_t index;
+};
+/// Sets these transactions of their payloads, except those without a valid signature: every node
+/// leaves them out. For workers.
+void recover_senders(const std::vector<UnknownSender>& unknown, const chain::TxRules& rules);
 
 class Payloads {
   public:

@@ -1,7 +1,6 @@
 // Checks that arrive while a job runs follow it as one list.
 #include "node/synced_checks.h"
 
-#include "chain/recover_transactions.h"
 #include "chain/terms.h"
 
 namespace holdfast::node {
@@ -32,21 +31,6 @@ void SyncedChecks::queue(Check check) {
     if (waiting_.size() == checks_in_job) start_job();
 }
 
-void SyncedChecks::recover_senders(const std::vector<Check>& checks, const chain::TxRules& rules) {
-    std::vector<ByteView> raw;
-    for (const auto& [item, index] : checks)
-        if (index) raw.push_back(item->payload->raw_of(*index));
-    auto recovered = chain::recover_transactions(raw, rules);
-    auto next = recovered.begin();
-    for (const auto& [item, index] : checks) {
-        if (!index) continue;
-        // Every node leaves out a transaction without a sender.
-        if (auto& one = *next++)
-            item->payload->transactions[*index] =
-                std::make_shared<const chain::RecoveredTransaction>(std::move(*one));
-    }
-}
-
 // The members may change before a block's turn. So each item notes which ones signed.
 void SyncedChecks::start_job() {
     if (waiting_.empty()) return;
@@ -57,7 +41,10 @@ void SyncedChecks::start_job() {
         [checks, rules = chain::loosest_rules(context_.genesis), instance = context_.instance,
          members = std::make_shared<const chain::MemberSet>(context_.members),
          quorum = context_.genesis.quorum_rule()] {
-            recover_senders(*checks, rules);
+            std::vector<UnknownSender> unknown;
+            for (const auto& [item, index] : *checks)
+                if (index) unknown.push_back({item->payload.get(), *index});
+            recover_senders(unknown, rules);
             for (const auto& [item, index] : *checks)
                 if (!index &&
                     chain::verify_certificate(*item->certificate, *members, instance, quorum))

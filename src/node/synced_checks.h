@@ -24,7 +24,6 @@ class SyncedChecks {
     };
     void queue(Check check);
     void start_job();
-    static void recover_senders(const std::vector<Check>& checks, const chain::TxRules& rules);
 
     const Context& context_;
     std::function<void()> prepared_;
