@@ -156,7 +156,7 @@ TEST_F(Backlog, FewBlocksAreOrderedAheadOfASlowOne) {
     EXPECT_EQ(ordered_ahead(), 2U);
     settle();
     EXPECT_EQ(machine(1).balance(account(9)), U256(nonce));
-    EXPECT_GT(ordered_ahead(), 4U);
+    EXPECT_GT(ordered_ahead(), 2U);
 }
 
 TEST_F(Backlog, APaymentDoesNotWaitForPayloadsThatWaitForTheNetwork) {
@@ -185,6 +185,30 @@ TEST_F(Backlog, APaymentDoesNotWaitForPayloadsThatWaitForTheNetwork) {
     settle();
     EXPECT_EQ(ask.ancestors.size(), 3U);
     EXPECT_GT(machine(1).node->deadline().value(), clock_.now());
+}
+
+TEST_F(Backlog, RightAfterALargeBlockAFewPaymentsWaitBrieflyForOthers) {
+    make(1);
+    machine(1).start();
+    uint64_t nonce = 0;
+    // How many of all payments are not executed, if no time passes.
+    const auto pay = [&](size_t count) {
+        machine(1).node->together([&] {
+            for (; count > 0; --count)
+                EXPECT_TRUE(machine(1).node->submit(make_transaction(1, nonce++, account(9), 1)));
+        });
+        run_and_deliver();
+        return nonce - machine(1).balance(account(9)).low64();
+    };
+    EXPECT_EQ(pay(20), 0U);
+    EXPECT_EQ(pay(9), 9U);
+    EXPECT_EQ(pay(1), 0U) << "half of the block before";
+    EXPECT_EQ(pay(1), 1U);
+    EXPECT_LE(machine(1).node->deadline().value(), clock_.now() + 2ms);
+    settle();
+    EXPECT_EQ(pay(0), 0U);
+    clock_.advance(2ms);
+    EXPECT_EQ(pay(1), 0U) << "after a pause";
 }
 
 }  // namespace

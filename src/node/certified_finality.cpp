@@ -117,7 +117,7 @@ void CertifiedFinality::on_executed(PipelineItem& item) {
     sync_.on_executed();
     carry_out_forgets();
     prune();
-    parts_.proposer.on_executed(item.payload->bytes);
+    parts_.proposer.on_executed(*item.payload);
     parts_.proposer.poke();
 }
 

@@ -12,6 +12,8 @@ constexpr size_t worth_a_payload = 1024;
 /// If nothing is executed for this long, the payloads in flight wait for the network, not for a
 /// processor. Waiting for them would then cost a round trip, and save nothing that is scarce.
 constexpr Duration gathering_max = 10ms;
+/// About what a busy node needs to send a receipt and to admit the client's next transaction.
+constexpr Duration gathering_each = 100us;
 
 }  // namespace
 
@@ -36,9 +38,10 @@ void Proposer::on_cancel(consensus::AskId ask) {
     if (ask_ && ask_->ask == ask) ask_.reset();
 }
 
-void Proposer::on_executed(const Buffer& payload) {
+void Proposer::on_executed(const KnownPayload& payload) {
     quiet_since_ = context_.now();
-    if (ask_) std::erase(ask_->ancestors, payload);
+    usual_ = std::max(payload.hashes.size(), usual_ * 3 / 4);
+    if (ask_) std::erase(ask_->ancestors, payload.bytes);
 }
 
 std::vector<std::shared_ptr<KnownPayload>> Proposer::on_their_way() {
@@ -55,9 +58,16 @@ std::vector<std::shared_ptr<KnownPayload>> Proposer::on_their_way() {
 
 // Each payload costs a sync, some messages and some signatures on every node, however small it is.
 // So a payload that follows others closely has as many transactions as they have together, or
-// waits a little.
+// waits a little. It also waits for half of the usual number: the clients of a block send their
+// next transactions at about the same time, and the first would get a block for itself.
 bool Proposer::is_worth_it(size_t under_way) const {
-    return intake_.pool().ready() >= under_way + std::min(under_way, worth_a_payload);
+    const size_t wanted = std::max(under_way, usual_ / 2);
+    return intake_.pool().ready() >= under_way + std::min(wanted, worth_a_payload);
+}
+
+Instant Proposer::gathering_end(size_t under_way) const {
+    if (under_way > 0) return std::min(*asked_at_, quiet_since_) + gathering_max;
+    return quiet_since_ + std::min(static_cast<int64_t>(usual_) * gathering_each, gathering_max);
 }
 
 void Proposer::poke() {
@@ -78,7 +88,7 @@ void Proposer::poke() {
     const bool is_due = context_.now() >= due();
     if (!is_due && !is_worth_it(under_way)) {
         if (intake_.pool().ready() <= under_way || pipeline_.depth() > 0) return;
-        const Instant until = std::min(*asked_at_, quiet_since_) + gathering_max;
+        const Instant until = gathering_end(under_way);
         if (context_.now() < until) {
             gathering_until_ = until;
             return;

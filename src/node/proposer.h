@@ -27,7 +27,7 @@ class Proposer {
     void on_need_payload(const consensus::NeedPayload& ask);
     void on_cancel(consensus::AskId ask);
     /// This payload is no longer in flight.
-    void on_executed(const Buffer& payload);
+    void on_executed(const KnownPayload& payload);
     /// Something changed: a transaction arrived, a block was executed, time passed.
     void poke();
     /// None while `busy`: the part that ends it calls `poke`.
@@ -40,6 +40,7 @@ class Proposer {
     [[nodiscard]] Instant due() const;
     [[nodiscard]] std::vector<std::shared_ptr<KnownPayload>> on_their_way();
     [[nodiscard]] bool is_worth_it(size_t under_way) const;
+    [[nodiscard]] Instant gathering_end(size_t under_way) const;
     void answer(const std::unordered_set<Hash32>& excluded);
 
     const Context& context_;
@@ -52,6 +53,7 @@ class Proposer {
     std::optional<Instant> asked_at_;
     /// Transactions wait for others until then, unless a block is being executed.
     std::optional<Instant> gathering_until_;
+    size_t usual_ = 0;     ///< transactions in the larger ones of the last blocks
     Buffer worked_on_;     ///< with proof of work: the newest payload
     Instant quiet_since_;  ///< neither proposed nor executed anything since
     std::string holding_;
