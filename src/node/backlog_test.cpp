@@ -211,5 +211,49 @@ TEST_F(Backlog, RightAfterALargeBlockAFewPaymentsWaitBrieflyForOthers) {
     EXPECT_EQ(pay(1), 0U) << "after a pause";
 }
 
+class FetchedEpochs : public Backlog {
+  protected:
+    /// Node 5 misses three epochs. Returns its head when it first asks for each one's blocks.
+    std::map<uint64_t, uint64_t> heads_at_requests(bool members_change) {
+        make(5, [](chain::Genesis& genesis) {
+            genesis.engine = chain::EngineKind::bft;
+            genesis.bft.epoch_blocks = 8;
+            for (uint8_t voter = 2; voter <= 4; ++voter)
+                genesis.alloc[account(voter)] = genesis.alloc.at(account(1));
+        });
+        start_all();
+        cut_.insert(5);
+        execute_each(0, 1);
+        for (uint8_t voter = 1; members_change && voter <= 4; ++voter)
+            EXPECT_TRUE(machine(1).node->submit(
+                make_transaction(voter, voter == 1 ? 1 : 0, ledger::validators_address(), 0,
+                                 ledger::encode_remove_member(NodeId(4)))));
+        execute_each(members_change ? 2 : 1, 24);
+        std::map<uint64_t, uint64_t> heads;
+        tamper_ = [&](Wire::Item& item) {
+            const auto message = decode_message(*item.bytes);
+            const auto* request = message ? std::get_if<BlocksRequest>(&*message) : nullptr;
+            if (request != nullptr && item.from == NodeId(5))
+                heads.try_emplace(request->from.value, machine(5).status().head.value);
+        };
+        cut_.clear();
+        slow_.insert(5);
+        pass(8s);
+        tamper_ = {};
+        EXPECT_EQ(machine(5).status().head_hash, machine(1).status().head_hash);
+        return heads;
+    }
+};
+
+TEST_F(FetchedEpochs, TheNextIsRequestedAtOnceIfTheMembersStay) {
+    EXPECT_LT(heads_at_requests(false).at(9), 8U);
+}
+
+TEST_F(FetchedEpochs, TheNextWaitsUntilNewMembersAreKnown) {
+    const auto heads = heads_at_requests(true);
+    EXPECT_EQ(heads.at(9), 8U);
+    EXPECT_LT(heads.at(17), 16U);
+}
+
 }  // namespace
 }  // namespace holdfast::node

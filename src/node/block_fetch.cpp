@@ -28,10 +28,13 @@ bool BlockFetch::members_may_lie() const {
     return context_.genesis.quorum_rule() == chain::QuorumRule::two_thirds;
 }
 
-// Only the execution of this block shows which members attest the blocks above it.
+// Only the execution of this block shows which members attest the blocks above it. But the last
+// header of an epoch has their hash: if they are the present ones, the next epoch need not wait.
 Height BlockFetch::attested_upto() const {
-    const Height last =
-        chain::last_of_epoch_after(context_.head.number, context_.genesis.bft.epoch_blocks);
+    const Height head = context_.head.number;
+    const bool members_stay = epoch_end_ > head && members_after_ == context_.members.hash();
+    const Height last = chain::last_of_epoch_after(members_stay ? epoch_end_ : head,
+                                                   context_.genesis.bft.epoch_blocks);
     return context_.awaited ? std::min(last, context_.awaited->height) : last;
 }
 
@@ -117,6 +120,10 @@ void BlockFetch::take(std::span<const SyncBlock> blocks) {
                 return source_.give_up("it left out transactions by rules that hold no more");
             is_held_ = true;  // the blocks before this one show its rules once they are executed
             return source_.ask_again_later();
+        }
+        if (context_.genesis.is_boundary(block.header.number)) {
+            epoch_end_ = block.header.number;
+            members_after_ = chain::extra_of(block.header)->next_members_hash;
         }
         pipeline_.deliver_synced(block);
         ++context_.counters.blocks_synced;

@@ -64,6 +64,9 @@ class BlockFetch {
     bool is_held_ = false;    ///< the next request waits until more blocks are executed
     size_t in_vain_ = 0;      ///< answers without blocks to execute
     UncertifiedBlocks uncertified_;
+    /// The newest accepted block that ends an epoch, and the hash of the members that it names.
+    Height epoch_end_;
+    Hash32 members_after_;
 };
 
 }  // namespace holdfast::node
