@@ -1,7 +1,7 @@
 // Measures how fast a member executes the blocks that it lacks, and how fast a backup is restored.
 // Writes bench/catching-up.md. Started by `bench/run --catching-up`.
 import { execFileSync } from "node:child_process";
-import { rmSync, writeFileSync } from "node:fs";
+import { existsSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { until } from "../tests/functional/lib/wait.mjs";
 import { back_up } from "./archive_files.mjs";
@@ -33,12 +33,20 @@ async function catch_up(cluster, program, height) {
     const late = cluster.nodes.at(-1);
     for (const node of cluster.nodes) node.program = program;
     await cluster.stop();
-    await cluster.lose_disk(late);
+    // An older program cannot read what a newer one wrote, so each turn starts from the same data.
+    for (const { data } of cluster.nodes) {
+        if (!existsSync(`${data}.first`)) renameSync(data, `${data}.first`);
+        rmSync(data, { recursive: true, force: true });
+        execFileSync("cp", ["-a", `${data}.first`, data]);
+    }
+    rmSync(late.data, { recursive: true });
+    execFileSync(program, ["init", "--rejoin", "--config", late.config]);
+    execFileSync("sync");
     await Promise.all(cluster.nodes.filter((node) => node !== late).map((node) => node.start()));
     await cluster.wait_leader();
     await late.start();
     const reach = (least) =>
-        until(`block ${least}`, async () => (await late.height()) >= least, { within: 300_000 });
+        until(`block ${least}`, async () => (await late.height()) >= least, { within: 60_000 });
     await reach(1);
     const began = performance.now();
     await reach(height);
