@@ -95,7 +95,7 @@ ${by_delay(["a second", "/ no delay", "limit"], throughput)}
 
 The leader is killed with \`kill -9\` while 16 clients pay: the figures are the longest times
 without a receipt. Then a member is stopped, misses ${whole(plan.missed)} payments, and starts.
-The load ends 1.3 s after the kill, plus 25 times the delay. A time near that may have been longer.
+The load ends 2.5 s after the kill, plus 25 times the delay.
 
 ${by_delay(["without a receipt, ms", "from the start until it has them, s"], faults)}
 `;

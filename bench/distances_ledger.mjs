@@ -90,7 +90,7 @@ async function measure_failover(system, delay_ms) {
     const silences = [];
     for (let count = 0; count < kills; count++) {
         const options = { clients: 16, to: "any", transfers_max: 24_000, timeout: 1 };
-        const seconds = 1.5 + delay_ms / 40;
+        const seconds = 2.7 + delay_ms / 40;
         const times = { seconds, warm: 0.3, kill_at: 0.2 };
         silences.push((await load(system, delay_ms, { ...options, ...times })).longest_silence_ms);
         const heights = await Promise.all(system.cluster.nodes.map((node) => node.height()));
