@@ -1,5 +1,5 @@
-// Rebuilds the state of a store from its accounts. Each column is read once and in order, so that
-// the time depends on the size of the store, and not on the part that fits a cache.
+// Rebuilds the state of a store from its accounts. Each column is read in order, so that the time
+// depends on the size of the store, and not on the part that fits a cache.
 #include "crypto/hash.h"
 #include "ledger/block_records.h"
 #include "ledger/ledger.h"
