@@ -132,6 +132,8 @@ std::vector<PathItem> ordered_list(const std::vector<ByteView>& items, Nibbles& 
 Hash32 trie_root(const std::map<Bytes, Bytes>& items) {
     std::vector<Nibbles> paths;
     std::vector<PathItem> list;
+    paths.reserve(items.size());
+    list.reserve(items.size());
     for (const auto& [key, value] : items)
         list.push_back({paths.emplace_back(to_nibbles(key)), value});
     return root_of(std::move(list));
