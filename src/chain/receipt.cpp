@@ -43,6 +43,37 @@ void add_to_bloom(Bloom& bloom, const Hash32& hash) {
     }
 }
 
+struct LogsAndBloom {
+    const std::vector<Log>* logs;
+    Bloom* bloom;
+};
+
+// All are hashed as one list. Most logs have the address and the first topic of the log before.
+Bloom fill_blooms(std::span<const LogsAndBloom> all_logs) {
+    std::vector<ByteView> items;
+    std::vector<std::pair<Bloom*, size_t>> uses;      // with the index of an item
+    std::array<size_t, 1 + log_topics_max> before{};  // the last item at each place in a log
+    const auto add = [&](Bloom& bloom, size_t place, ByteView item) {
+        size_t& index = before[std::min(place, log_topics_max)];
+        if (items.empty() || !equal(items[index], item)) {
+            index = items.size();
+            items.push_back(item);
+        }
+        uses.emplace_back(&bloom, index);
+    };
+    for (const auto& [logs, bloom] : all_logs)
+        for (const Log& log : *logs) {
+            add(*bloom, 0, log.address.view());
+            for (size_t i = 0; i < log.topics.size(); ++i) add(*bloom, 1 + i, log.topics[i].view());
+        }
+    std::vector<Hash32> hashes(items.size());
+    crypto::keccak256_each(items, hashes);
+    for (const auto& [bloom, index] : uses) add_to_bloom(*bloom, hashes[index]);
+    Bloom all;
+    for (const Hash32& hash : hashes) add_to_bloom(all, hash);
+    return all;
+}
+
 }  // namespace
 
 Bytes encode_receipt(const Receipt& receipt) {
@@ -85,35 +116,15 @@ Result<Receipt> decode_receipt(ByteView bytes) {
 }
 
 Bloom bloom_of(const std::vector<Log>& logs) {
-    Receipt receipt{.logs_bloom = {}, .logs = logs};
-    return set_blooms({&receipt, 1});
+    Bloom bloom;
+    return fill_blooms(std::array{LogsAndBloom{&logs, &bloom}});
 }
 
-// All are hashed as one list. Most logs have the address and the first topic of the log before.
 Bloom set_blooms(std::span<Receipt> receipts) {
-    std::vector<ByteView> items;
-    std::vector<std::pair<Bloom*, size_t>> uses;      // with the index of an item
-    std::array<size_t, 1 + log_topics_max> before{};  // the last item at each place in a log
-    const auto add = [&](Bloom& bloom, size_t place, ByteView item) {
-        size_t& index = before[std::min(place, log_topics_max)];
-        if (items.empty() || !equal(items[index], item)) {
-            index = items.size();
-            items.push_back(item);
-        }
-        uses.emplace_back(&bloom, index);
-    };
+    std::vector<LogsAndBloom> all_logs;
     for (Receipt& receipt : receipts)
-        for (const Log& log : receipt.logs) {
-            add(receipt.logs_bloom, 0, log.address.view());
-            for (size_t i = 0; i < log.topics.size(); ++i)
-                add(receipt.logs_bloom, 1 + i, log.topics[i].view());
-        }
-    std::vector<Hash32> hashes(items.size());
-    crypto::keccak256_each(items, hashes);
-    for (const auto& [bloom, index] : uses) add_to_bloom(*bloom, hashes[index]);
-    Bloom all;
-    for (const Hash32& hash : hashes) add_to_bloom(all, hash);
-    return all;
+        if (!receipt.logs.empty()) all_logs.push_back({&receipt.logs, &receipt.logs_bloom});
+    return fill_blooms(all_logs);
 }
 
 void add_to(Bloom& bloom, const Bloom& more) {
