@@ -115,10 +115,7 @@ std::vector<PathItem> ordered_list(const std::vector<ByteView>& items, Nibbles& 
     list.reserve(items.size());
     for (size_t i = 0; i < items.size(); ++i) {
         const size_t start = nibbles.size();
-        for (const uint8_t byte : ordered_key(i)) {
-            nibbles.push_back(byte >> 4);
-            nibbles.push_back(byte & 15);
-        }
+        append(nibbles, to_nibbles(ordered_key(i)));
         list.push_back({ByteView(nibbles).subspan(start), items[i]});
     }
     // RLP(0) is 0x80 and sorts behind RLP(127). All other keys are in the order of their indexes.
