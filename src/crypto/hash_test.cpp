@@ -3,6 +3,9 @@
 
 #include <gtest/gtest.h>
 
+#include "base/random.h"
+#include "crypto/recent_hashes.h"
+
 namespace holdfast::crypto {
 namespace {
 
@@ -18,6 +21,16 @@ TEST(Keccak256, PublishedDigests) {
               "4d741b6f1eb29cb2a9b9911c82f56fa8d73b04959d3d9d222895df6c0b28aa15");
     EXPECT_EQ(keccak_hex("Transfer(address,address,uint256)"),
               "ddf252ad1be2c89b69c2b068fc378daa952ba7f163c4a11628f55a4df523b3ef");
+}
+
+// More inputs than places, and many that differ only in how many zeros they end with.
+TEST(Keccak256, RememberedHashesAreTheSame) {
+    Random random(1);
+    for (size_t count = 0; count < 50'000; ++count) {
+        Bytes input(random.chance(1, 20) ? 1 + random.below(70) : 32 * (1 + random.below(2)));
+        input[random.below(input.size())] = static_cast<uint8_t>(random.below(256));
+        ASSERT_EQ(keccak256_of_recent(input), keccak256(input)) << to_hex(input);
+    }
 }
 
 TEST(Keccak256, EveryLengthAroundABlock) {

@@ -4,6 +4,7 @@
 #include <malloc.h>
 
 #include "crypto/hash.h"
+#include "crypto/recent_hashes.h"
 #include "evm/arithmetic.h"
 #include "evm/execution.h"
 #include "evm/testing/forwarding_host_test.h"
@@ -43,6 +44,7 @@ struct Spent {
 
 Spent run(const std::string& code, int64_t gas = block_gas) {
     OneContract source(code);
+    crypto::keccak256_of_recent(Hash32{}.view());  // its table is allocated once
     const size_t before = heap_bytes();
     ledger::JournaledState state(source, {});
     CodeCache codes;

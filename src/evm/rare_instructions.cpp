@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/u256_modulo.h"
-#include "crypto/hash.h"
+#include "crypto/recent_hashes.h"
 #include "evm/arithmetic.h"
 #include "evm/memory.h"
 
@@ -81,7 +81,7 @@ Exit run_exp(Registers& r, Frame& /*frame*/, Execution& execution) {
 Exit run_keccak256(Registers& r, Frame& frame, Execution& /*execution*/) {
     if (!reach(r, frame, r.top[0], r.top[-1]) || !pay_for_words(r, r.top[-1], hashed_word_gas))
         return Exit::out_of_gas;
-    r.top[-1] = to_word(crypto::keccak256(view_of_memory(frame, r.top[0], r.top[-1])));
+    r.top[-1] = to_word(crypto::keccak256_of_recent(view_of_memory(frame, r.top[0], r.top[-1])));
     --r.top;
     return Exit::none;
 }

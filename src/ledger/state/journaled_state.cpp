@@ -7,6 +7,7 @@
 #include "base/overload.h"
 #include "crypto/batch.h"
 #include "crypto/hash.h"
+#include "crypto/recent_hashes.h"
 
 namespace holdfast::ledger {
 
@@ -59,7 +60,7 @@ JournaledState::SlotEntry& JournaledState::slot_entry(const Address& address, co
     auto found = slots.find(key);
     if (found == slots.end()) {
         source_.prepare_slot(address, key);
-        const Hash32 hashed = crypto::keccak256(key.view());
+        const Hash32 hashed = crypto::keccak256_of_recent(key.view());
         const U256 value = source_.slot(entry(address).key, hashed);
         const SlotEntry fresh{.hashed_key = hashed, .before = value, .original = {}, .now = value};
         found = slots.emplace(key, fresh).first;
