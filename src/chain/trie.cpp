@@ -146,6 +146,22 @@ void Trie::forget_beside(const Hash32& key) {
     if (root_ != nullptr) drop_beside(*root_, to_nibbles(key.view()));
 }
 
+bool Trie::surely_lacks(const Hash32& key) const {
+    if (root_ == nullptr) return is_loaded_;
+    const Nibbles nibbles = to_nibbles(key.view());
+    ByteView rest = nibbles;
+    for (const Node* node = root_.get(); node != nullptr;) {
+        if (trie::common_prefix(node->path, rest) < node->path.size()) return true;
+        if (node->kind == Kind::leaf) break;
+        const bool is_branch = node->kind == Kind::branch;
+        const Child* child = node->children.find(is_branch ? rest.front() : 0);
+        if (child == nullptr) return true;
+        rest = rest.subspan(is_branch ? 1 : node->path.size());
+        node = child->node.get();
+    }
+    return false;
+}
+
 /// The child's node in memory; `path` leads to it. Null if there is no child.
 Trie::NodePtr& Trie::load(Child& child, ByteView path) {
     child.may_be_new = true;

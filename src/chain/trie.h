@@ -92,6 +92,8 @@ class Trie {
     /// Reads only nodes on the paths to changed keys that are not in memory. The source must
     /// contain the returned changes before the next update.
     TrieUpdate update(const TrieChanges& changes);
+    /// True only if the nodes in memory show that there is no such key. It reads nothing.
+    [[nodiscard]] bool surely_lacks(const Hash32& key) const;
     /// To be called after others changed the source.
     void forget();
     /// Drops the nodes in memory that are not on the path to `key`.

@@ -146,6 +146,22 @@ TEST_P(RandomTrie, InMemoryGivesTheSame) {
     }
 }
 
+TEST_P(RandomTrie, KnowsWhichKeysItLacksAsFarAsItIsInMemory) {
+    const auto [crowded, seed] = GetParam();
+    Random random(seed + 3000);
+    Store store;
+    Items items;
+    Trie trie(store.source(), seed % 2 == 0 ? 2000 : SIZE_MAX);
+    EXPECT_FALSE(trie.surely_lacks({})) << "it has read nothing yet";
+    for (int round = 0; round < 100; ++round) {
+        const Changes changes = random_changes(random, crowded, items);
+        store.apply(trie.update(list(changes)));
+        apply(items, changes);
+        for (const auto& [key, value] : items) ASSERT_FALSE(trie.surely_lacks(*Hash32::from(key)));
+        EXPECT_TRUE(seed % 2 == 0 || trie.surely_lacks(crypto::keccak256(view_of("another"))));
+    }
+}
+
 INSTANTIATE_TEST_SUITE_P(Seeds, RandomTrie,
                          ::testing::Combine(::testing::Bool(), ::testing::Range<uint64_t>(1, 13)));
 

@@ -100,6 +100,7 @@ chain::Account LiveState::read_account(const Hash32& key) {
 
 U256 LiveState::slot(const Hash32& account_key, const Hash32& slot_key) {
     if (const U256* cached = storage_.find(account_key, slot_key)) return *cached;
+    if (storage_.is_surely_zero(account_key, slot_key)) return {};
     const U256 value =
         slot_from(store_.get(Column::slots, keys::joined(account_key.view(), slot_key.view())));
     storage_.put(account_key, slot_key, value);

@@ -31,6 +31,11 @@ const U256* StorageCache::find(const Hash32& account_key, const Hash32& slot_key
     return slots_.find({account_key, slot_key});
 }
 
+bool StorageCache::is_surely_zero(const Hash32& account_key, const Hash32& slot_key) const {
+    const auto known = trie_of_.find(account_key);
+    return !is_forked_ && known != trie_of_.end() && known->second->trie->surely_lacks(slot_key);
+}
+
 void StorageCache::put(const Hash32& account_key, const Hash32& slot_key, const U256& value) {
     slots_.put({account_key, slot_key}, value);
 }

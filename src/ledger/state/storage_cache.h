@@ -18,6 +18,8 @@ class StorageCache {
 
     /// Null if the slot is not cached; valid until the next call. Both keys are hashed.
     const U256* find(const Hash32& account_key, const Hash32& slot_key);
+    /// True only if a trie in memory shows that the slot is zero.
+    [[nodiscard]] bool is_surely_zero(const Hash32& account_key, const Hash32& slot_key) const;
     void put(const Hash32& account_key, const Hash32& slot_key, const U256& value);
     /// Updates an account's trie. The store must get the changed nodes before the next update.
     chain::TrieUpdate update(const Hash32& account_key, const chain::TrieChanges& changes);
