@@ -4,6 +4,7 @@
 #include "chain/testing/test_vectors.h"
 #include "crypto/ed25519.h"
 #include "crypto/hash.h"
+#include "crypto/known_keys.h"
 #include "crypto/secp256k1.h"
 
 namespace holdfast::chain {
@@ -18,11 +19,13 @@ TEST(Wycheproof, Ed25519) {
         const auto key =
             fixed_from_hex<crypto::NodePublicKey>(group.find("publicKey")->find("pk")->text);
         ASSERT_TRUE(key);
+        const crypto::KnownKeys known({*key}, {});
         for (const Json& vector : group.find("tests")->items) {
             const Bytes message = from_hex(vector.find("msg")->text).value();
             const auto signature = fixed_from_hex<crypto::NodeSignature>(vector.find("sig")->text);
             // Our types cannot hold a signature of another length.
             const bool verified = signature && crypto::verify(*key, message, *signature);
+            EXPECT_EQ(signature && known.confirms(*key, message, *signature), verified);
             EXPECT_EQ(verified, vector.find("result")->text == "valid")
                 << vector.find("tcId")->text << " " << vector.find("comment")->text;
             ++tests;
