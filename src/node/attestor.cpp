@@ -27,17 +27,18 @@ bool is_signed(const chain::Attestation& one) {
     return !one.signature.is_zero();
 }
 
-}  // namespace
-
-chain::Attestation attest(const crypto::VotingKey& key, const Context& context, uint64_t epoch,
-                          Height height, const Hash32& block) {
-    const auto signature =
-        key.sign_at_once(chain::attestation_bytes(context.instance, epoch, height, block));
+/// Without a signature if a device has the key.
+chain::Attestation attest(const Context& context, const chain::MemberSet& set, Height height,
+                          const Hash32& block) {
+    const auto signature = context.key_in(set).sign_at_once(
+        chain::attestation_bytes(context.instance, set.epoch, height, block));
     return {.height = height,
             .block_hash = block,
             .signer = context.config.self,
             .signature = signature.value_or(crypto::NodeSignature{})};
 }
+
+}  // namespace
 
 Attestor::Attestor(const Context& context, Hooks hooks)
     : context_(context),
@@ -53,7 +54,7 @@ Attestor::Attestor(const Context& context, Hooks hooks)
         Slot& slot = slots_[height];
         slot.certified = reader.certificate(height).has_value();
         slot.attesting = *attesting;
-        slot.own = attest(context_.key_in(*attesting), context_, attesting->epoch, height, *hash);
+        slot.own = attest(context_, *attesting, height, *hash);
     }
 }
 
@@ -91,7 +92,8 @@ void Attestor::start() {
     sign_next();
 }
 
-void Attestor::on_executed(const chain::Attestation& own, const chain::MemberSet& attesting) {
+void Attestor::on_executed(Height height, const Hash32& block, const chain::MemberSet& attesting) {
+    const chain::Attestation own = attest(context_, attesting, height, block);
     Slot& slot = slots_[own.height];
     slot.own = own;
     slot.attesting = attesting;

@@ -9,10 +9,6 @@
 
 namespace holdfast::node {
 
-/// Without a signature if a device has the key.
-chain::Attestation attest(const crypto::VotingKey& key, const Context& context, uint64_t epoch,
-                          Height height, const Hash32& block);
-
 class Attestor {
   public:
     struct Hooks {
@@ -28,9 +24,8 @@ class Attestor {
     /// From now on, it may call the hooks.
     void start();
 
-    /// A block was executed. `attesting` is the set in the state before it. A device may still have
-    /// to sign `own`.
-    void on_executed(const chain::Attestation& own, const chain::MemberSet& attesting);
+    /// A block was executed, and has this hash. `attesting` is the set in the state before it.
+    void on_executed(Height height, const Hash32& block, const chain::MemberSet& attesting);
     /// A fetched block was executed, and the certificate is known to be valid for its hash. No
     /// member needs this node's attestation: one that waits for it gets the certificate.
     void on_executed_certified(const chain::Certificate& certificate,

@@ -108,7 +108,7 @@ void CertifiedFinality::on_executed(PipelineItem& item) {
     if (item.certified_by) {
         attestor_.on_executed_certified(*item.certificate, *item.certified_by);
     } else {
-        attestor_.on_executed(item.attestation, attesting);
+        attestor_.on_executed(height, executed.block.hash, attesting);
         if (item.certificate) attestor_.on_certificate(*item.certificate);
     }
     change_rules(height.next(), executed.next_rules);

@@ -7,7 +7,6 @@
 #include "crypto/batch.h"
 #include "crypto/hash.h"
 #include "ledger/certificates.h"
-#include "node/attestor.h"
 
 namespace holdfast::node {
 namespace {
@@ -139,19 +138,14 @@ void Pipeline::execute(const std::shared_ptr<PipelineItem>& item) {
 void Pipeline::execute_block(const std::shared_ptr<PipelineItem>& item) {
     for (const TransactionPtr& transaction : item->payload->transactions)
         if (transaction) item->ordered.transactions.push_back(transaction);
-    const uint64_t epoch = context_.members.epoch;
-    const crypto::VotingKey& key = context_.key_in(context_.members);
     if (item->certified_by && *item->certified_by != context_.members) item->certified_by.reset();
     context_.ports.lanes.run(
         env::Lane::execute,
-        [this, item, epoch, &key] {
+        [this, item] {
             // A snapshot has replaced this block, on the same lane; or a recovery starts here.
             if (item->ordered.height != ledger_.head().next() || ledger_.is_at_turn()) return;
             auto executed = std::make_shared<ledger::Executed>(ledger_.execute(item->ordered));
             if (executed->block.hash != item->expected_hash) item->certified_by.reset();
-            if (context_.finality.members_sign && !item->certified_by)
-                item->attestation =
-                    attest(key, context_, epoch, item->ordered.height, executed->block.hash);
             item->executed = std::move(executed);
         },
         [this, item] { finished(item); });

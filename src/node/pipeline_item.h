@@ -27,7 +27,6 @@ struct PipelineItem {
     size_t checks_open = 0;  ///< see SyncedChecks
     bool prepared = false;
     std::shared_ptr<const ledger::Executed> executed;
-    chain::Attestation attestation;  ///< ours; a device signs it later. None if `certified_by`
     Result<ledger::RolledBack> taken;
 };
 
