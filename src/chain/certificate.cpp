@@ -34,17 +34,25 @@ Attestation attest(const crypto::NodeKey& key, NodeId signer, const Hash32& gene
             .signature = key.sign(attestation_bytes(genesis, epoch, height, block))};
 }
 
+std::shared_ptr<const crypto::KnownKeys> voting_keys_of(const MemberSet& set,
+                                                        const crypto::KnownKeys& before) {
+    std::vector<crypto::NodePublicKey> keys;
+    keys.reserve(set.members.size());
+    for (const Member& member : set.members) keys.push_back(member.voting_key);
+    return std::make_shared<const crypto::KnownKeys>(keys, before);
+}
+
 bool verify_attestation(const Attestation& attestation, const MemberSet& members,
-                        const Hash32& genesis) {
+                        const Hash32& genesis, const crypto::KnownKeys& keys) {
     const Member* member = members.find(attestation.signer);
     if (member == nullptr) return false;
     const Bytes message =
         attestation_bytes(genesis, members.epoch, attestation.height, attestation.block_hash);
-    return crypto::verify(member->voting_key, message, attestation.signature);
+    return keys.verify(member->voting_key, message, attestation.signature);
 }
 
 Status verify_certificate(const Certificate& certificate, const MemberSet& members,
-                          const Hash32& genesis, QuorumRule rule) {
+                          const Hash32& genesis, QuorumRule rule, const crypto::KnownKeys& keys) {
     // Signers and weight first: this costs nothing compared with the signatures.
     uint64_t weight = 0;
     const NodeId* previous = nullptr;
@@ -64,7 +72,7 @@ Status verify_certificate(const Certificate& certificate, const MemberSet& membe
     const Bytes message =
         attestation_bytes(genesis, members.epoch, certificate.height, certificate.block_hash);
     for (const auto& [signer, signature] : certificate.signatures) {
-        if (!crypto::verify(members.find(signer)->voting_key, message, signature))
+        if (!keys.verify(members.find(signer)->voting_key, message, signature))
             return fail(errc::certificate_bad_signature, fmt::format("member {}", signer));
     }
     return {};

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "chain/member.h"
+#include "crypto/known_keys.h"
 
 namespace holdfast::chain {
 
@@ -45,12 +46,16 @@ bool is_quorum(uint64_t weight, uint64_t total, QuorumRule rule);
 Bytes attestation_bytes(const Hash32& genesis, uint64_t epoch, Height height, const Hash32& block);
 Attestation attest(const crypto::NodeKey& key, NodeId signer, const Hash32& genesis, uint64_t epoch,
                    Height height, const Hash32& block);
-/// Checks the signature, and that `signer` is a member.
+/// Prepared for many checks. `before`: those of an earlier set.
+std::shared_ptr<const crypto::KnownKeys> voting_keys_of(const MemberSet& set,
+                                                        const crypto::KnownKeys& before = {});
+/// Checks the signature, and that `signer` is a member. `keys` only make it faster.
 bool verify_attestation(const Attestation& attestation, const MemberSet& members,
-                        const Hash32& genesis);
+                        const Hash32& genesis, const crypto::KnownKeys& keys = {});
 /// Checks for distinct known signers, valid signatures and enough weight.
 Status verify_certificate(const Certificate& certificate, const MemberSet& members,
-                          const Hash32& genesis, QuorumRule rule);
+                          const Hash32& genesis, QuorumRule rule,
+                          const crypto::KnownKeys& keys = {});
 
 void fields(auto& codec, Like<Attestation> auto& it) {
     codec(it.height, it.block_hash, it.signer, it.signature);

@@ -40,7 +40,7 @@ struct VerifyItem {
     Bytes message;
     crypto::NodeSignature signature;
 };
-/// Check these signatures on the workers.
+/// Check these signatures. The answer may come at once.
 struct Verify {
     AskId ask;
     std::vector<VerifyItem> items;

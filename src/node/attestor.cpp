@@ -232,10 +232,11 @@ void Attestor::verify_due() {
     auto job = std::make_shared<std::vector<Due>>(std::exchange(due_, {}));
     context_.ports.lanes.run(
         env::Lane::verify,
-        [job, genesis = context_.instance] {
+        [job, genesis = context_.instance, keys = context_.voting_keys] {
             for (Due& due : *job)
                 for (const chain::Attestation& one : due.claims)
-                    due.valid.push_back(chain::verify_attestation(one, due.members, genesis));
+                    due.valid.push_back(
+                        chain::verify_attestation(one, due.members, genesis, *keys));
         },
         [this, job] {
             for (const Due& checked : *job) on_verified(checked);
@@ -297,7 +298,7 @@ void Attestor::on_certificate(const chain::Certificate& certificate) {
     // Verified here, not on the workers: this is rare, after a loss or while catching up.
     context_.counters.signatures_verified += certificate.signatures.size();
     if (!chain::verify_certificate(certificate, slot.attesting, context_.instance,
-                                   context_.genesis.quorum_rule())) {
+                                   context_.genesis.quorum_rule(), *context_.voting_keys)) {
         ++context_.counters.messages_refused;
         return;
     }

@@ -66,6 +66,7 @@ void Finality::announce_parameters() {
 
 void Finality::change_members(const chain::MemberSet& members) {
     context_.members = members;
+    context_.voting_keys = chain::voting_keys_of(members, *context_.voting_keys);
     context_.log().info("node", "membership of epoch {} from block {}: {} members", members.epoch,
                         context_.head.number, members.members.size());
     parts_.peers.on_members_changed();

@@ -33,6 +33,7 @@ Context make_context(Config config, const Ports& ports, const chain::Genesis& ge
         .awaited = awaited_by(ports.store, ledger),
         .signing = std::make_unique<Signing>(ports.lanes, ports.clock, ports.logger),
         .members = ledger.members(),
+        .voting_keys = chain::voting_keys_of(ledger.members()),
         .head = ledger.head_block().header,
         .head_hash = ledger.head_block().hash,
         .rules = ledger.next_rules(),
@@ -280,22 +281,29 @@ void Node::check(const consensus::Check& question) {
     });
 }
 
+// A few good signatures take less time than two changes of threads, and far less than the wait
+// behind a list of transactions on the workers.
 void Node::verify(const consensus::Verify& question) {
-    struct Job {
-        std::vector<consensus::VerifyItem> items;
-        std::vector<bool> valid;
+    constexpr size_t at_once_max = 4;
+    const auto valid = std::make_shared<std::vector<bool>>();
+    const auto answer = [this, valid, ask = question.ask] {
+        context_.counters.signatures_verified += valid->size();
+        host_.step(consensus::Verified{.ask = ask, .valid = *valid});
     };
-    auto job = std::make_shared<Job>(Job{question.items, {}});
+    const auto is_confirmed = [this](const consensus::VerifyItem& item) {
+        return context_.voting_keys->confirms(item.key, item.message, item.signature);
+    };
+    if (question.items.size() <= at_once_max && std::ranges::all_of(question.items, is_confirmed)) {
+        valid->assign(question.items.size(), true);
+        return answer();
+    }
     context_.ports.lanes.run(
         env::Lane::verify,
-        [job] {
-            for (const auto& item : job->items)
-                job->valid.push_back(crypto::verify(item.key, item.message, item.signature));
+        [valid, items = question.items, keys = context_.voting_keys] {
+            for (const auto& item : items)
+                valid->push_back(keys->verify(item.key, item.message, item.signature));
         },
-        [this, job, ask = question.ask] {
-            context_.counters.signatures_verified += job->items.size();
-            host_.step(consensus::Verified{.ask = ask, .valid = job->valid});
-        });
+        answer);
 }
 
 // ------------------------------------------------------------------------------------- outside

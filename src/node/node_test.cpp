@@ -238,5 +238,35 @@ TEST_F(NodeTest, GarbageFromAPeerIsCountedAndForgotten) {
     EXPECT_EQ(machine(2).balance(account(9)), U256(1));
 }
 
+// The first two are answered without the workers.
+TEST_F(NodeTest, AnEngineGetsAVerdictForEachSignature) {
+    make(2);
+    const auto item = [](uint64_t signer, bool is_good) {
+        const crypto::NodeKey key(node_seed(signer, 1));
+        return consensus::VerifyItem{.key = key.public_key(),
+                                     .message = {1},
+                                     .signature = key.sign(is_good ? Bytes{1} : Bytes{2})};
+    };
+    const std::vector<std::vector<consensus::VerifyItem>> questions{
+        {item(1, true)},
+        {item(1, true), item(2, true)},
+        {item(1, true), item(2, false), item(2, true)},
+        {item(7, true), item(7, false)}};
+    std::vector<std::vector<bool>> answers;
+    machine(1).restore = [&](const RestoreArguments& arguments) {
+        for (const auto& items : questions)
+            arguments.effects.emplace_back(consensus::Verify{.items = items});
+        return std::make_unique<ScriptedEngine>([&](const auto& input, consensus::Effects&) {
+            if (const auto* verified = std::get_if<consensus::Verified>(&input))
+                answers.push_back(verified->valid);
+        });
+    };
+    machine(1).start();
+    EXPECT_EQ(answers.size(), 2U);
+    run_and_deliver();
+    EXPECT_EQ(answers, (std::vector<std::vector<bool>>{
+                           {true}, {true, true}, {true, false, true}, {true, false}}));
+}
+
 }  // namespace
 }  // namespace holdfast::node

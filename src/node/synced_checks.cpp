@@ -40,14 +40,14 @@ void SyncedChecks::start_job() {
         env::Lane::verify,
         [checks, rules = chain::loosest_rules(context_.genesis), instance = context_.instance,
          members = std::make_shared<const chain::MemberSet>(context_.members),
-         quorum = context_.genesis.quorum_rule()] {
+         keys = context_.voting_keys, quorum = context_.genesis.quorum_rule()] {
             std::vector<UnknownSender> unknown;
             for (const auto& [item, index] : *checks)
                 if (index) unknown.push_back({item->payload.get(), *index});
             recover_senders(unknown, rules);
             for (const auto& [item, index] : *checks)
-                if (!index &&
-                    chain::verify_certificate(*item->certificate, *members, instance, quorum))
+                if (!index && chain::verify_certificate(*item->certificate, *members, instance,
+                                                        quorum, *keys))
                     item->certified_by = members;
         },
         [this, checks] {

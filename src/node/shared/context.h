@@ -56,7 +56,8 @@ struct Context {
     std::unique_ptr<Signing> signing;
 
     // Changes with the head. Written by finality.
-    chain::MemberSet members;  ///< in the state after the head
+    chain::MemberSet members;                              ///< in the state after the head
+    std::shared_ptr<const crypto::KnownKeys> voting_keys;  ///< theirs; other lanes take a copy
     chain::Header head;
     Hash32 head_hash;
     chain::RuleSet rules;    ///< of the next block
