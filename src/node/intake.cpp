@@ -198,13 +198,23 @@ void Intake::on_gossip(const Transactions& transactions) {
 
 // Transactions that arrive while others are on the workers follow them as one list.
 void Intake::recover_heard() {
-    if (heard_.empty() || (recovering_ > 0 && heard_.size() < full_list)) return;
+    if (!heard_.empty() && (recovering_ == 0 || heard_.size() >= full_list)) start_list();
+}
+
+void Intake::after_gossip(std::function<void()> then) {
+    if (!heard_.empty()) start_list();
+    if (open_lists_.empty()) return then();
+    after_lists_.emplace_back(lists_, std::move(then));
+}
+
+void Intake::start_list() {
     struct Job {
         std::vector<Bytes> raw;
         std::vector<TransactionPtr> recovered;
     };
     auto job = std::make_shared<Job>(Job{std::exchange(heard_, {}), {}});
     recovering_ += job->raw.size();
+    open_lists_.insert(++lists_);
     context_.ports.lanes.run(
         env::Lane::verify,
         [job, rules = context_.genesis.tx_rules()] {
@@ -214,11 +224,18 @@ void Intake::recover_heard() {
                     job->recovered.push_back(
                         std::make_shared<const chain::RecoveredTransaction>(std::move(*one)));
         },
-        [this, job] {
+        [this, job, number = lists_] {
             recovering_ -= job->raw.size();
             recover_heard();
             context_.counters.signatures_recovered += job->recovered.size();
             admit_gossip(job->recovered, job->raw.size() - job->recovered.size());
+            open_lists_.erase(number);
+            while (!after_lists_.empty() &&
+                   (open_lists_.empty() || after_lists_.front().first < *open_lists_.begin())) {
+                const auto then = std::move(after_lists_.front().second);
+                after_lists_.pop_front();
+                then();
+            }
         });
 }
 

@@ -4,6 +4,7 @@
 
 #include <deque>
 #include <functional>
+#include <set>
 #include <unordered_set>
 
 #include "ledger/contracts/rights.h"
@@ -22,6 +23,8 @@ class Intake {
     /// sends it to all members. So this node forwards it only if it arrives again, or if any node
     /// may join.
     void on_gossip(const Transactions& transactions);
+    /// Calls `then` when the gossip that has arrived by now is in the pool, or refused.
+    void after_gossip(std::function<void()> then);
     /// Sends the transactions admitted since the last call, many in one message. While this node
     /// proposes, they wait a little, since its own payload may contain them.
     void flush(bool proposing);
@@ -50,6 +53,7 @@ class Intake {
     void admit_gossip(const std::vector<TransactionPtr>& transactions, size_t refused);
     void offer(const std::vector<TransactionPtr>& transactions);
     void recover_heard();
+    void start_list();
 
     const Context& context_;
     std::function<void()> admitted_;
@@ -71,6 +75,10 @@ class Intake {
     static constexpr size_t recovering_max = 32'768;
     std::vector<Bytes> heard_;  ///< gossiped transactions that wait for the workers
     size_t recovering_ = 0;     ///< those on the workers
+    uint64_t lists_ = 0;        ///< given to the workers so far
+    std::set<uint64_t> open_lists_;
+    /// Calls of `after_gossip`, each with the last list that it waits for.
+    std::deque<std::pair<uint64_t, std::function<void()>>> after_lists_;
 };
 
 }  // namespace holdfast::node

@@ -90,5 +90,32 @@ TEST_F(IntakeTest, ATransactionThatComesAgainIsOfferedWithEarlierOnes) {
     EXPECT_EQ(offered(), Sizes{2});
 }
 
+TEST_F(IntakeTest, APayloadDoesNotRecoverWhatGossipHasJustBrought) {
+    std::vector<consensus::Verdict> verdicts;
+    Machine& hearer = machine(2);
+    hearer.crash();
+    hearer.restore = [&](const RestoreArguments&) {
+        return std::make_unique<ScriptedEngine>([&](const auto& input, consensus::Effects& out) {
+            if (const auto* received = std::get_if<consensus::Received>(&input))
+                out.emplace_back(consensus::Check{.payload = received->bytes});
+            if (const auto* checked = std::get_if<consensus::Checked>(&input))
+                verdicts.push_back(checked->verdict);
+        });
+    };
+    hearer.start();
+    chain::Payload payload;
+    for (uint64_t nonce = 0; nonce < 5; ++nonce) {
+        const TransactionPtr one = make_transaction(1, nonce, account(9), 1);
+        payload.transactions.push_back(one);
+        if (nonce < 4) hearer.node->on_message(NodeId(3), encode_message(Transactions{{one->raw}}));
+    }
+    const Bytes bytes = chain::encode_payload(payload);
+    hearer.node->on_message(NodeId(1), encode_message(EngineMessage{bytes}));
+    while (hearer.lanes.run_any()) {
+    }
+    EXPECT_EQ(verdicts, std::vector{consensus::Verdict::ok});
+    EXPECT_EQ(hearer.status().counters.signatures_recovered, 5U);
+}
+
 }  // namespace
 }  // namespace holdfast::node

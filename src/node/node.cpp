@@ -274,11 +274,18 @@ void Node::check(const consensus::Check& question) {
     if (names_parent && payload->parent != context_.head_hash)
         return answer(consensus::Verdict::bad);
     if (payload->time_ms > latest) return answer(consensus::Verdict::later);
-    Payloads::recover(context_, payload, find, env::Lane::verify, [payload, answer] {
-        const bool all_signed = std::ranges::all_of(
-            payload->transactions, [](const TransactionPtr& one) { return one != nullptr; });
-        answer(all_signed ? consensus::Verdict::ok : consensus::Verdict::bad);
-    });
+    const auto is_signed = [payload] {
+        return std::ranges::all_of(payload->transactions,
+                                   [](const TransactionPtr& one) { return one != nullptr; });
+    };
+    const auto recover = [this, payload, find, answer, is_signed] {
+        Payloads::recover(context_, payload, find, env::Lane::verify, [answer, is_signed] {
+            answer(is_signed() ? consensus::Verdict::ok : consensus::Verdict::bad);
+        });
+    };
+    // Most unknown transactions arrived just before the payload, and would be recovered twice.
+    if (payload->jobs > 0 || is_signed()) return recover();
+    intake_.after_gossip(recover);
 }
 
 // A few good signatures take less time than two changes of threads, and far less than the wait
