@@ -46,6 +46,8 @@ struct PayloadReady {
     AskId ask;
     Buffer payload;
     WallMillis time_ms = 0;  ///< of the payload, for engines whose headers repeat it
+    /// The other nodes may learn this much later that it is final: no client of theirs waits.
+    Duration notice_delay{};
 };
 /// The answer to Check.
 struct Checked {

@@ -255,5 +255,41 @@ TEST_F(FetchedEpochs, TheNextWaitsUntilNewMembersAreKnown) {
     EXPECT_LT(heads.at(17), 16U);
 }
 
+TEST_F(Backlog, ACommitNoticeWaitsOnlyInARunOfPaymentsFromTheLeadersOwnClients) {
+    make(1);
+    std::vector<Duration> delays;
+    consensus::NeedPayload ask{.ask = {}, .ancestors = {}, .bytes_max = chain::payload_bytes_max};
+    const auto ask_again = [&ask](consensus::Effects& out) {
+        ++ask.ask;
+        out.emplace_back(ask);
+    };
+    machine(1).restore = [&](const RestoreArguments& arguments) {
+        ask_again(arguments.effects);
+        return std::make_unique<ScriptedEngine>([&](const auto& input, consensus::Effects& out) {
+            const auto* ready = std::get_if<consensus::PayloadReady>(&input);
+            if (ready == nullptr) return;
+            delays.push_back(ready->notice_delay);
+            out.emplace_back(
+                consensus::Deliver{.position = Height(delays.size()), .payload = ready->payload});
+            ask_again(out);
+        });
+    };
+    machine(1).start();
+    const auto pay_after = [&](Duration pause, bool is_own) {
+        clock_.advance(pause);
+        const TransactionPtr payment = make_transaction(1, delays.size(), account(9), 1);
+        if (is_own)
+            EXPECT_TRUE(machine(1).node->submit(payment));
+        else
+            machine(1).node->on_message(NodeId(2), encode_message(Transactions{{payment->raw}}));
+        run_and_deliver();
+    };
+    pay_after(10ms, true);
+    pay_after(1ms, true);
+    pay_after(1ms, false);
+    pay_after(3ms, true);
+    EXPECT_EQ(delays, (std::vector<Duration>{0ms, 2ms, 0ms, 0ms}));
+}
+
 }  // namespace
 }  // namespace holdfast::node

@@ -41,6 +41,8 @@ class Intake {
     void on_jumped();
     [[nodiscard]] mempool::Mempool& pool() { return pool_; }
     [[nodiscard]] const mempool::Mempool& pool() const { return pool_; }
+    /// This node repeats it: usually because a client has submitted it here.
+    [[nodiscard]] bool is_own(const Hash32& hash) const { return own_hashes_.contains(hash); }
     [[nodiscard]] size_t recovering() const { return heard_.size() + recovering_; }
     [[nodiscard]] bool is_half_full() const { return recovering() >= recovering_max / 2; }
 

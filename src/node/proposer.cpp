@@ -14,6 +14,8 @@ constexpr size_t worth_a_payload = 1024;
 constexpr Duration gathering_max = 10ms;
 /// About what a busy node needs to send a receipt and to admit the client's next transaction.
 constexpr Duration gathering_each = 100us;
+/// A payload within this time after a block is probably followed by another one as soon.
+constexpr Duration brisk = 2ms;
 
 }  // namespace
 
@@ -115,6 +117,13 @@ Instant Proposer::due() const {
     return std::max(*asked_at_, quiet_since_) + interval;
 }
 
+Duration Proposer::notice_delay(const KnownPayload& payload) const {
+    const auto is_own = [this](const Hash32& hash) { return intake_.is_own(hash); };
+    const bool may_wait = context_.now() < quiet_since_ + brisk && !payload.hashes.empty() &&
+                          std::ranges::all_of(payload.hashes, is_own);
+    return may_wait ? brisk : Duration{};
+}
+
 void Proposer::answer(const std::unordered_set<Hash32>& excluded) {
     const size_t bytes_max = std::min<size_t>(
         {ask_->bytes_max, context_.genesis.parameters.payload_bytes_max, chain::payload_bytes_max});
@@ -148,14 +157,16 @@ void Proposer::answer(const std::unordered_set<Hash32>& excluded) {
     if (is_mined) payloads_.forget(std::exchange(worked_on_, known->bytes));
     payloads_.add(known);
 
-    const consensus::AskId ask = ask_->ask;
+    consensus::PayloadReady ready{.ask = ask_->ask,
+                                  .payload = known->bytes,
+                                  .time_ms = names_parent ? known->time_ms : 0,
+                                  .notice_delay = notice_delay(*known)};
     ask_.reset();
     quiet_since_ = context_.now();
     ++context_.counters.payloads_proposed;
     // The other nodes do not get a block before a miner has found it.
     if (!is_mined) intake_.on_proposed(known->hashes);
-    host_.step(consensus::PayloadReady{
-        .ask = ask, .payload = known->bytes, .time_ms = names_parent ? known->time_ms : 0});
+    host_.step(std::move(ready));
 }
 
 }  // namespace holdfast::node

@@ -36,7 +36,7 @@ void Core::step(Instant now, consensus::Input input, consensus::Effects& out) {
                    [&](const consensus::Tick&) { on_tick(); },
                    [&](const consensus::Received& in) { on_received(in.from, in.bytes); },
                    [&](const consensus::Durable& in) { on_durable(in.token); },
-                   [&](const consensus::PayloadReady& in) { on_payload(in.ask, in.payload); },
+                   [&](const consensus::PayloadReady& in) { on_payload(in); },
                    [&](const consensus::Synced& in) { on_synced(in); },
                    [&](const consensus::MembersChanged& in) { learn_members(in.members); },
                    [&](const consensus::Read& in) { reads_.begin(in.id); },
@@ -98,12 +98,12 @@ void Core::on_durable(consensus::Token token) {
     if (proposes() && out_.hard_state_durable()) count_own_promise();
 }
 
-void Core::on_payload(consensus::AskId ask, const Buffer& payload) {
+void Core::on_payload(const consensus::PayloadReady& ready) {
     // A late answer belongs to an earlier leadership.
-    if (out_.ask != ask || !self_.leads()) return;
-    CHECK(payload->size() <= value_bytes_max, "the host answered with too large a payload");
+    if (out_.ask != ready.ask || !self_.leads()) return;
+    CHECK(ready.payload->size() <= value_bytes_max, "the host answered with too large a payload");
     out_.ask.reset();
-    propose(own_value(Kind::payload, payload));
+    propose(own_value(Kind::payload, ready.payload), ready.notice_delay);
 }
 
 // The ledger now stands where the mark says, by other means than these slots.
@@ -142,7 +142,8 @@ void Core::send_after_persist(NodeId to, const Body& body) {
 }
 
 void Core::flush(consensus::Effects& out) {
-    const Instant deadline = self_.leads() ? beat_at_ : self_.election_at;
+    const Instant deadline =
+        self_.leads() ? notice_.deadline(self_.now, beat_at_) : self_.election_at;
     out_.begin_flush(std::min(deadline, reads_.deadline().value_or(deadline)), out);
     if (writes()) flush_record(out);
     out_.end_flush(out);

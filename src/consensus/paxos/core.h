@@ -3,6 +3,7 @@
 // membership.cpp and reads.cpp.
 #pragma once
 
+#include "consensus/crash_faults/commit_notice.h"
 #include "consensus/crash_faults/outbox.h"
 #include "consensus/crash_faults/read_queue.h"
 #include "consensus/digest.h"
@@ -37,7 +38,7 @@ class Core final : public consensus::Engine {
     void on_tick();
     void on_received(NodeId from, const Buffer& bytes);
     void on_durable(consensus::Token token);
-    void on_payload(consensus::AskId ask, const Buffer& payload);
+    void on_payload(const consensus::PayloadReady& ready);
     void on_synced(const consensus::Synced& synced);
     void send(NodeId to, const Body& body);
     void send_after_persist(NodeId to, const Body& body);
@@ -86,7 +87,7 @@ class Core final : public consensus::Engine {
 
     // proposing.cpp: phase 2, the proposer's side
     void pump();
-    void propose(Value value);
+    void propose(Value value, Duration notice_delay = {});
     [[nodiscard]] bool may_propose() const;
     [[nodiscard]] Value own_value(Kind kind, Buffer data) const;
     void advance_chosen();
@@ -158,6 +159,7 @@ class Core final : public consensus::Engine {
     Slot next_slot_;
     Slot changed_at_;  ///< newest slot in which it proposed a configuration
     Instant beat_at_;
+    consensus::CommitNotice<Slot> notice_;
     uint64_t round_ = 0;
     std::optional<consensus::Transfer> transfer_;
     std::optional<EncodedAccept> last_accept_;  ///< shared by peers that need the same

@@ -25,6 +25,7 @@ Core::Core(const Core& other)
       next_slot_(other.next_slot_),
       changed_at_(other.changed_at_),
       beat_at_(other.beat_at_),
+      notice_(other.notice_),
       round_(other.round_),
       transfer_(other.transfer_),
       last_accept_(other.last_accept_),

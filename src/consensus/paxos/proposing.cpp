@@ -39,10 +39,11 @@ bool Core::may_propose() const {
 }
 
 // The leader's own acceptor accepts like any other, and counts once that is on disk.
-void Core::propose(Value value) {
+void Core::propose(Value value, Duration notice_delay) {
     if (value.kind == Kind::configuration) changed_at_ = next_slot_;
     slots_.accept(next_slot_, hard_state_.ballot, std::move(value), out_.next_token);
     accepted_.push_back(next_slot_);
+    notice_.on_proposed(next_slot_, notice_delay);
     ++next_slot_;
 }
 
@@ -61,7 +62,9 @@ void Core::advance_chosen() {
         if (static_cast<size_t>(accepted) < consensus::majority(voters.size())) break;
         choose();
     }
-    if (slots_.chosen() > before) deliver();
+    if (slots_.chosen() == before) return;
+    notice_.on_committed(before, self_.now);
+    deliver();
 }
 
 // Optimization: pipelining. Slots are independent, so values follow each other without waiting for
@@ -149,10 +152,10 @@ void Core::beat() {
     }
 }
 
-// An idle follower learns at once what is chosen, not with the next heartbeat. So every node
-// executes, and answers clients, as early as possible. If the message is lost, the next one
-// replaces it, so it needs no answer.
+// An idle follower learns what is chosen before the next heartbeat. If the message is lost, the
+// next one replaces it, so it needs no answer.
 void Core::send_chosen() {
+    if (notice_.is_held(self_.now)) return;
     for (auto& [id, peer] : peers_)
         if (peer.pace == Pace::stream && peer.chosen_sent < slots_.chosen())
             send_empty_accept(id, peer, false);

@@ -4,6 +4,7 @@
 
 #include <map>
 
+#include "consensus/crash_faults/commit_notice.h"
 #include "consensus/crash_faults/outbox.h"
 #include "consensus/crash_faults/read_queue.h"
 #include "consensus/crash_faults/succession.h"
@@ -40,7 +41,7 @@ class Core final : public consensus::Engine {
     void on_tick();
     void on_received(NodeId from, const Buffer& bytes);
     void on_durable(consensus::Token token);
-    void on_payload(consensus::AskId ask, const Buffer& payload);
+    void on_payload(const consensus::PayloadReady& ready);
     void on_synced(const consensus::Synced& synced);
     bool accept_term(NodeId from, const Message& message);
     void send(NodeId to, const Body& body);
@@ -67,7 +68,7 @@ class Core final : public consensus::Engine {
 
     // replication.cpp, the leader's side
     void pump();
-    void append_own(EntryKind kind, Buffer data);
+    void append_own(EntryKind kind, Buffer data, Duration notice_delay = {});
     void replicate(NodeId id, Peer& peer);
     void send_append(NodeId id, Peer& peer, bool wants_answer = true);
     void send_behind(NodeId id);
@@ -129,6 +130,7 @@ class Core final : public consensus::Engine {
     std::map<NodeId, Peer> peers_;
     Index term_start_;  ///< of the no-op that starts the term
     Instant beat_at_;
+    consensus::CommitNotice<Index> notice_;
     uint64_t round_ = 0;
     std::optional<consensus::Transfer> transfer_;
     struct EncodedAppend {

@@ -19,6 +19,7 @@ Core::Core(const Core& other)
       peers_(other.peers_),
       term_start_(other.term_start_),
       beat_at_(other.beat_at_),
+      notice_(other.notice_),
       round_(other.round_),
       transfer_(other.transfer_),
       last_append_(other.last_append_),

@@ -21,7 +21,7 @@ void Core::pump() {
     ask_payload();
 }
 
-void Core::append_own(EntryKind kind, Buffer data) {
+void Core::append_own(EntryKind kind, Buffer data, Duration notice_delay) {
     const Height before = log_.last_position();
     if (!first_appended_) first_appended_ = log_.last_index().next();
     log_.append({.term = hard_state_.term,
@@ -31,6 +31,7 @@ void Core::append_own(EntryKind kind, Buffer data) {
                  .epoch = log_.configuration().epoch,
                  .data = std::move(data)},
                 out_.next_token);
+    notice_.on_proposed(log_.last_index(), notice_delay);
 }
 
 // Optimization: pipelining. Once the logs are known to match, appends follow each other without
@@ -120,10 +121,10 @@ void Core::send_to_all() {
     }
 }
 
-// An idle follower learns of a commit at once, not with the next heartbeat. So every node executes,
-// and answers clients, as early as possible. If the message is lost, the next append or heartbeat
-// replaces it, so it needs no answer.
+// An idle follower learns of a commit before the next heartbeat. If the message is lost, the next
+// append or heartbeat replaces it, so it needs no answer.
 void Core::send_commit() {
+    if (notice_.is_held(self_.now)) return;
     for (auto& [id, peer] : peers_) {
         const bool news = peer.commit_sent < std::min(commit_, peer.next.previous());
         if (peer.pace == Pace::replicate && news) send_append(id, peer, false);
@@ -142,10 +143,12 @@ void Core::advance_commit() {
     if (agreed <= commit_) return;
     // Counting commits only entries of the leader's own term, and with them those before. What is
     // on a majority but of an older term may still be overwritten. [Raft §5.4.2, Fig. 8]
-    if (log_.term_at(agreed) == hard_state_.term)
-        commit_through(agreed);
-    else
+    if (log_.term_at(agreed) != hard_state_.term) {
         HF_SOMETIMES("raft.commit_waits_for_own_term");
+        return;
+    }
+    notice_.on_committed(commit_, self_.now);
+    commit_through(agreed);
 }
 
 // Optimization: adaptive batching. The next payload is requested when the last one is on this disk:

@@ -42,7 +42,14 @@ WallMillis Cluster::wall_ms() const {
 }
 
 PayloadReady Cluster::payload_for(const NeedPayload& need, std::string text) const {
-    if (!family_.may_revert) return {need.ask, make_buffer(to_bytes(std::string_view(text)))};
+    if (!family_.may_revert) {
+        const size_t end = std::min(text.find('~'), text.size());
+        int64_t delay_ms = 0;
+        if (end < text.size()) std::from_chars(&text[end + 1], text.data() + text.size(), delay_ms);
+        return {.ask = need.ask,
+                .payload = make_buffer(to_bytes(std::string_view(text).substr(0, end))),
+                .notice_delay = std::chrono::milliseconds(delay_ms)};
+    }
     if (text.find('@') == std::string::npos)
         text += fmt::format("@{}", std::max(wall_ms(), need.time_min_ms));
     const Buffer payload = make_buffer(to_bytes(std::string_view(text)));

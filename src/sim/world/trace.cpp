@@ -52,6 +52,7 @@ void mix_one(Mixer& to, const consensus::PayloadReady& input) {
     to.number(input.ask.value);
     to.buffer(input.payload);
     to.number(input.time_ms);
+    to.number(static_cast<uint64_t>(input.notice_delay.count()));
 }
 void mix_one(Mixer& to, const consensus::Checked& input) {
     to.number(input.ask.value);
