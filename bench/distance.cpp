@@ -18,6 +18,7 @@
 #include <net/if.h>
 #include <poll.h>
 #include <sys/ioctl.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 namespace {
@@ -77,6 +78,8 @@ int main(int argc, char** argv) {
         std::perror("/dev/net/tun");
         return 1;
     }
+    // A real network does not wait for the nodes' processors.
+    ::setpriority(PRIO_PROCESS, 0, PRIO_MIN);
     say_ok();
     Wire wire(device);
     std::chrono::milliseconds delay{0};
