@@ -67,7 +67,7 @@ groups:
           summary: Ledger {{ $labels.ledger }} had {{ $value }} elections in 10 minutes.
           description: >-
             Transactions wait during each election. Check the network, and the disk and load of each
-            member. `holdfast doctor` measures the disk. If members are far apart, raise
+            member. `holdfast doctor` measures the disk. If delays vary a lot, raise
             electionTimeoutMs with `holdfast parameters`.
 
       # A node that is cut off sees no pieces of others, so it counts only if no node has a quorum.

@@ -90,6 +90,8 @@ void render_node(Text& text, const node::NodeStatus& status) {
                status.missing.size());
     text.gauge("clock_apart_ms", "difference between this clock and the other members'",
                static_cast<uint64_t>(std::abs(status.clock_ahead_ms)));
+    text.gauge("round_trip_ms", "to the nearest members that make a quorum; time-outs follow it",
+               static_cast<uint64_t>(status.round_trip / 1ms));
     text.metric("engine_role", "gauge", "1, with the engine and this node's role in it")
         .value(label("engine", status.engine) + "," + label("role", status.agreement.role), 1);
     text.gauge("head_height", "number of the latest executed block", status.head.value);

@@ -103,7 +103,8 @@ struct Silent {
     std::vector<NodeId> members;
 };
 
-/// Parameters of the ledger that have changed. Other nodes may still use the ones before.
+/// Parameters of the ledger that have changed, or time-outs that follow the network. Other nodes
+/// may use other ones.
 struct Tuned {
     Duration election_timeout{}, heartbeat{};
     Duration delta{}, empty_interval{};

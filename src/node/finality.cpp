@@ -7,6 +7,7 @@
 #include "ledger/pruning.h"
 #include "ledger/rules_vote.h"
 #include "node/certified_finality.h"
+#include "node/members/distances.h"
 #include "node/work_finality.h"
 
 namespace holdfast::node {
@@ -53,15 +54,24 @@ void Finality::take_parameters(Height next, const chain::Genesis& genesis) {
 }
 
 void Finality::announce_parameters() {
-    const chain::Parameters& parameters = context_.genesis.parameters;
     parts_.intake.pool().set_block_gas_limit(context_.genesis.gas_limit);
-    parts_.host.step(consensus::Tuned{
-        .election_timeout = std::chrono::milliseconds(parameters.election_timeout_ms),
-        .heartbeat = std::chrono::milliseconds(parameters.heartbeat_ms),
-        .delta = std::chrono::milliseconds(context_.genesis.bft.delta_ms),
-        .empty_interval = std::chrono::milliseconds(parameters.empty_interval_ms),
-        .payload_bytes_max = parameters.payload_bytes_max});
+    tune_engine();
     context_.ports.events.on_parameters(context_.genesis);
+}
+
+void Finality::tune_engine() {
+    using std::chrono::milliseconds;
+    const chain::Parameters& parameters = context_.genesis.parameters;
+    const milliseconds delta(context_.genesis.bft.delta_ms);
+    const Duration configured = context_.genesis.engine == chain::EngineKind::bft
+                                    ? 2 * delta
+                                    : milliseconds(parameters.election_timeout_ms);
+    parts_.host.step(
+        consensus::Tuned{.election_timeout = timeout_for(configured, context_.hearing.round_trip),
+                         .heartbeat = milliseconds(parameters.heartbeat_ms),
+                         .delta = delta,
+                         .empty_interval = milliseconds(parameters.empty_interval_ms),
+                         .payload_bytes_max = parameters.payload_bytes_max});
 }
 
 void Finality::change_members(const chain::MemberSet& members) {

@@ -93,6 +93,7 @@ Node::Node(Config config, const Ports& ports, const chain::Genesis& genesis,
       reporter_(context_, payer_),
       peers_(context_, context_.outsiders, [this] { return host_.counted(); }),
       known_rules_(context_),
+      distances_(context_, context_.hearing, [this] { finality_->tune_engine(); }),
       turns_(context_, {.has_voice =
                             [this] {
                                 return context_.is_member() &&
@@ -204,6 +205,7 @@ void Node::dispatch(NodeId from, Message& message) {
                    [&](HistoryRequest& it) { sync_server_.on_history_request(from, it); },
                    [&](RulesKnown& it) { known_rules_.on_told(from, it); },
                    [&](JournalWord& it) { old_copies_.on_word(from, it); },
+                   [&](Echo& it) { distances_.on_echo(from, it); },
                    [](health::Pulse&) {},  // for readiness alone
                    [&](FaultWord& it) { fault_reports_.on_word(from, it); },
                    [&](ArrivalWord& it) { arrivals_.on_word(from, it); },
@@ -361,6 +363,7 @@ void Node::on_tick() {
     reads_.on_tick();
     reporter_.on_tick();
     known_rules_.on_tick();
+    distances_.on_tick();
     old_copies_.on_tick();
     readiness_.on_tick();
     fault_reports_.on_tick();
@@ -383,6 +386,7 @@ std::optional<Instant> Node::deadline() const {
     consider(reads_.deadline());
     consider(reporter_.deadline());
     consider(known_rules_.deadline());
+    consider(distances_.deadline());
     consider(old_copies_.deadline());
     consider(readiness_.deadline());
     consider(fault_reports_.deadline());
@@ -413,6 +417,7 @@ NodeStatus Node::status() const {
     status.ready_transactions = intake_.pool().ready();
     status.pending_bytes = intake_.pool().size_bytes();
     status.journal_bytes = host_.journal_bytes();
+    status.round_trip = context_.hearing.round_trip;
     status.members = context_.members;
     status.rules = context_.rules;
     status.newest_rules = context_.config.newest_rules;

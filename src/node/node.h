@@ -11,6 +11,7 @@
 #include "node/archive/archive.h"
 #include "node/finality.h"
 #include "node/members/arrivals.h"
+#include "node/members/distances.h"
 #include "node/members/fault_reports.h"
 #include "node/members/known_rules.h"
 #include "node/members/missed_recovery.h"
@@ -93,6 +94,7 @@ class Node final : private EngineClient {
     Reporter reporter_;
     Peers peers_;
     KnownRules known_rules_;
+    Distances distances_;
     Turns turns_;
     Readiness readiness_;
     FaultReports fault_reports_;

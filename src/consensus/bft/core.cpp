@@ -73,6 +73,7 @@ void Core::step(Instant now, consensus::Input input, consensus::Effects& out) {
             // A proposal over the limit of another node costs its leader the turn.
             [&](const consensus::Tuned& in) {
                 config_.delta = in.delta;
+                view_timeout_min_ = in.election_timeout;
                 config_.empty_interval = in.empty_interval;
                 config_.payload_bytes_max = in.payload_bytes_max;
             },

@@ -4,7 +4,6 @@
 
 #include <deque>
 #include <map>
-#include <ranges>
 #include <set>
 
 #include "base/random.h"
@@ -157,6 +156,7 @@ class Core final : public consensus::Engine {
     std::map<View, Slot> slots_;          ///< above what is delivered
     View current_ = 1;                    ///< the lowest view that is not cleared
     std::optional<Instant> proposal_at_;  ///< when that of the current view came
+    Duration view_timeout_min_{};         ///< for the present network, says the host
     std::set<NodeId> idle_leaders_;       ///< missed their turn, and silent since
     std::set<NodeId> silent_;             ///< no node hears them, says the host
     // finality

@@ -1,4 +1,6 @@
 // R6 and R10: delivers what is final, in order and once, and starts the next epoch.
+#include <ranges>
+
 #include "base/check.h"
 #include "base/sometimes.h"
 #include "chain/epochs.h"

@@ -222,9 +222,10 @@ std::optional<Instant> Core::skip_at() const {
         !gate_.allows(skip_in(place(current_))))
         return std::nullopt;
     const NodeId leader = epoch_.leader_of(current_);
-    if (proposal_at_) return *proposal_at_ + patience(2);
+    const Duration timeout = std::max(patience(2), view_timeout_min_);
+    if (proposal_at_) return *proposal_at_ + timeout;
     if (idle_leaders_.contains(leader)) return entered_at_;
-    return std::min(leader_heard_at_, entered_at_ + config_.empty_interval) + patience(2);
+    return std::min(leader_heard_at_, entered_at_ + config_.empty_interval) + timeout;
 }
 
 void Core::skip_if_due() {

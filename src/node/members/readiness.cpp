@@ -345,9 +345,11 @@ Duration Readiness::standstill_after() const {
     constexpr Duration least = 5s;
     constexpr int64_t intervals = 4;
     constexpr int64_t deltas = 16;
+    constexpr int64_t round_trips = 8;
     const std::chrono::milliseconds interval(context_.genesis.parameters.empty_interval_ms);
     const std::chrono::milliseconds delta(is_elected() ? 0 : context_.genesis.bft.delta_ms);
-    return std::max<Duration>(least, intervals * interval + deltas * delta);
+    return std::max<Duration>(least, intervals * interval + deltas * delta) +
+           round_trips * context_.hearing.round_trip;
 }
 
 /// Of a node that has not stopped.

@@ -11,6 +11,7 @@
 #include "node/shared/finality_facts.h"
 #include "node/shared/journal_ending.h"
 #include "node/shared/messages.h"
+#include "node/shared/other_nodes.h"
 #include "node/shared/signing.h"
 #include "node/shared/status.h"
 
@@ -18,26 +19,8 @@ namespace holdfast::node {
 
 using ledger::TransactionPtr;
 
-/// Peers without a seat. Written by Peers.
-struct Outsiders {
-    std::vector<NodeId> former_members;    ///< they stay peers for a while
-    std::vector<chain::Member> followers;  ///< as the ledger names them: ledger/queries/followers.h
-    std::string barred;                    ///< why this node gets no seat; empty: nothing bars it
-
-    [[nodiscard]] bool has_follower(NodeId id) const {
-        return std::ranges::find(followers, id, &chain::Member::id) != followers.end();
-    }
-};
-
-/// What the other members send, or fail to send. Written by Contact.
-struct Hearing {
-    std::vector<NodeId> unheard;  ///< members that this node does not hear, by ascending id
-    /// What most members' clocks show, less this machine's monotonic one; null: not known.
-    std::optional<int64_t> common_clock_ms;
-};
-
-/// Parts hold it as const. Only the node and its finality can write all of it. Peers and Contact
-/// get their own group.
+/// Parts hold it as const. Only the node and its finality can write all of it. The parts that write
+/// `outsiders` and `hearing` get only those.
 struct Context {
     static constexpr int64_t clock_apart_max_ms = 2000;
 

@@ -106,6 +106,9 @@ void fields(auto& codec, Like<EarlierReply> auto& it) {
 void fields(auto& codec, Like<JournalWord> auto& it) {
     codec(it.mine, it.yours);
 }
+void fields(auto& codec, Like<Echo> auto& it) {
+    codec(it.number, it.is_answer);
+}
 
 Result<Message> decode_message(ByteView bytes) {
     Reader in(bytes);

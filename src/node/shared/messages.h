@@ -163,12 +163,19 @@ struct JournalWord {
     JournalLife yours;  ///< by its last report to the sender
 };
 
+/// Measures a round trip: see node/members/distances.h.
+struct Echo {
+    uint64_t number = 0;
+    bool is_answer = false;
+};
+
 using Message =
     std::variant<EngineMessage, Transactions, Attestations, chain::Certificate, BlocksRequest,
                  BlocksReply, SnapshotRequest, SnapshotOffer, ChunkRequest, ChunkReply,
                  AttestationAgain, CertificatesRequest, Certificates, HistoryRequest, HistoryReply,
                  RulesKnown, health::Pulse, FaultWord, ArrivalWord, SealWord, Kept, PieceRequest,
-                 PieceReply, PieceQuestion, PieceAnswer, EarlierRequest, EarlierReply, JournalWord>;
+                 PieceReply, PieceQuestion, PieceAnswer, EarlierRequest, EarlierReply, JournalWord,
+                 Echo>;
 
 /// The sender repeats this message, or asks another peer. So it is dropped first under load.
 bool can_be_missed(ByteView message);

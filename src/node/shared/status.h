@@ -101,6 +101,7 @@ struct NodeStatus {
     WallMillis head_age_ms = 0;  ///< how old the data here may be
     int64_t clock_ahead_ms = 0;  ///< of the other members' clocks
     WallMillis clock_ms = 0;     ///< of this machine
+    Duration round_trip{};       ///< to a quorum; time-outs follow it
     Height certified;
     Height sync_target;  ///< while syncing
     uint64_t pending_transactions = 0;

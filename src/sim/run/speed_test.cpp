@@ -146,5 +146,16 @@ TEST(Speed, ThreeSilentOfTenCostAQuarterAtMost) {
                                     std::to_string(median(after).count()));
 }
 
+// A round trip takes more than three times as long as the time-outs of genesis.
+TEST(Speed, TimeOutsFollowASlowNetwork) {
+    constexpr uint64_t delay_us = 500'000, calls_per_second = 2;
+    for (const std::string engine : {"raft", "paxos", "bft"}) {
+        Plan plan = steady(4, delay_us, calls_per_second, 4);
+        plan.engine = engine;
+        plan.delta_us = Plan{}.delta_us;
+        EXPECT_GT(measured(plan).latencies.size(), 5 * calls_per_second) << engine;
+    }
+}
+
 }  // namespace
 }  // namespace holdfast::sim

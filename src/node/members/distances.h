@@ -1,0 +1,48 @@
+// How far away a quorum is, so that time-outs can follow the network. With fixed ones, members that
+// are too far apart would never elect a leader, and so could not vote for longer ones.
+//
+// Older releases do not answer an Echo. They count as near, which keeps time-outs as configured.
+#pragma once
+
+#include <functional>
+#include <map>
+
+#include "node/shared/context.h"
+
+namespace holdfast::node {
+
+/// At least `configured`, and long enough that half of it remains after a round trip.
+Duration timeout_for(Duration configured, Duration round_trip);
+
+class Distances {
+  public:
+    /// `changed` is called when `hearing` has another round trip.
+    Distances(const Context& context, Hearing& hearing, std::function<void()> changed)
+        : context_(context), hearing_(hearing), changed_(std::move(changed)) {}
+
+    void on_echo(NodeId from, const Echo& echo);
+    void on_tick();
+    [[nodiscard]] std::optional<Instant> deadline() const;
+
+  private:
+    struct Peer {
+        uint64_t awaited = 0;  ///< the number of the echo in flight; 0: none
+        Instant sent_at;
+        std::vector<Duration> samples;  ///< of the measurement in progress
+        Duration round_trip{};          ///< by the last complete one; 0 until then
+    };
+    [[nodiscard]] bool measures() const;
+    void ask(NodeId to, Peer& peer);
+    void send(NodeId to, const Echo& echo) const;
+    [[nodiscard]] std::optional<Duration> to_a_quorum() const;
+    void follow();
+
+    const Context& context_;
+    Hearing& hearing_;
+    std::function<void()> changed_;
+    std::map<NodeId, Peer> peers_;
+    uint64_t echoes_ = 0;
+    Instant next_;
+};
+
+}  // namespace holdfast::node

@@ -1,0 +1,33 @@
+// What a node knows of the others, beyond the members that its ledger names.
+#pragma once
+
+#include <algorithm>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/time.h"
+#include "chain/member.h"
+
+namespace holdfast::node {
+
+/// Peers without a seat. Written by Peers.
+struct Outsiders {
+    std::vector<NodeId> former_members;    ///< they stay peers for a while
+    std::vector<chain::Member> followers;  ///< as the ledger names them: ledger/queries/followers.h
+    std::string barred;                    ///< why this node gets no seat; empty: nothing bars it
+
+    [[nodiscard]] bool has_follower(NodeId id) const {
+        return std::ranges::find(followers, id, &chain::Member::id) != followers.end();
+    }
+};
+
+/// What the other members send, or fail to send. Written by Contact and Distances.
+struct Hearing {
+    std::vector<NodeId> unheard;  ///< members that this node does not hear, by ascending id
+    /// What most members' clocks show, less this machine's monotonic one; null: not known.
+    std::optional<int64_t> common_clock_ms;
+    Duration round_trip{};  ///< to a quorum, roughly; 0 if it is very short, or not known
+};
+
+}  // namespace holdfast::node
