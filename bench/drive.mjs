@@ -163,7 +163,7 @@ The last two rows show how this limits the transfers a second.
 | synced appends of 4 KiB, one writer | ${whole(syncs)} |
 | the same, three writers together | ${whole(of("syncs_per_second_of_3"))} |
 | senders recovered (secp256k1), in batches of 64, one core | ${whole(recoveries)} |
-| node signatures checked (Ed25519), one core | ${whole(of("ed25519_verifies_per_second"))} |
+| Ed25519 signatures checked by libsodium, one core | ${whole(of("ed25519_verifies_per_second"))} |
 | transfers, if the three nodes only recovered senders | ${whole(limit)} |
 | highest rate measured, and its share of this limit | ${share} |
 
