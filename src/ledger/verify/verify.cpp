@@ -83,7 +83,9 @@ VerifyReport verify(const Reader& reader, const chain::Genesis& genesis, const R
                            .certified = reader.certified(),
                            .genesis_hash = chain::genesis_hash(genesis),
                            .quorum_rule = genesis.quorum_rule(),
-                           .continuations = continuations(reader.view())};
+                           .continuations = continuations(reader.view()),
+                           .voting_keys = chain::voting_keys_of(
+                               reader.members(reader.head()).value_or(chain::MemberSet{}))};
     const HashSum empty_sum(reader.view());
     const uint64_t range_blocks = std::max(range_blocks_min, facts.head.value / ranges_max + 1);
     struct Range {

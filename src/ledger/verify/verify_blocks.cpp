@@ -38,8 +38,6 @@ class RangeVerifier {
     std::optional<Hash32> previous_hash_;  ///< of the header below, if it is here
     /// After the present block, and before it.
     std::optional<chain::MemberSet> members_, attesting_;
-    std::shared_ptr<const crypto::KnownKeys> keys_ = chain::voting_keys_of({});
-    std::optional<uint64_t> keys_epoch_;  ///< of the members that have these keys
     /// Signatures to recover in one batch, and the sender that each must have.
     std::vector<crypto::SignedDigest> signatures_;
     std::vector<ClaimedSender> senders_;
@@ -135,12 +133,10 @@ void RangeVerifier::check_certificate(Height height, const Hash32& hash) {
         return;
     }
     if (!attesting_) return;
-    if (std::exchange(keys_epoch_, attesting_->epoch) != attesting_->epoch)
-        keys_ = chain::voting_keys_of(*attesting_, *keys_);
     const auto good = chain::verify_certificate(
         *certificate, *attesting_,
         chain::instance_at(facts_.continuations, height, facts_.genesis_hash), facts_.quorum_rule,
-        *keys_);
+        *facts_.voting_keys);
     if (!good) problem("block {}: {}", height, describe(good.error()));
 }
 

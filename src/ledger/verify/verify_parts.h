@@ -55,6 +55,8 @@ struct StoreFacts {
     Hash32 genesis_hash;
     chain::QuorumRule quorum_rule;
     chain::Continuations continuations;
+    /// Of the newest members. Ranges share them: most are too short to be worth their own.
+    std::shared_ptr<const crypto::KnownKeys> voting_keys;
 };
 
 /// Checks headers, bodies, receipts, senders and certificates. Adds their hashes to `hashes`.
