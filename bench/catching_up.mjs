@@ -135,7 +135,8 @@ ${facts([
 
 The limit is computed: the time if all cores only checked signatures. One core recovers
 ${whole(recoveries_per_second)} senders a second. It checks ${whole(ed25519_verifies_per_second)}
-signatures of members, of which a block has ${certificate_signatures}.
+signatures of members with libsodium, of which a block has ${certificate_signatures}. Nodes check
+these faster, with prepared keys, so for small blocks the true limit is lower.
 
 ## Catching up
 
