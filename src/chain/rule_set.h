@@ -60,12 +60,28 @@ struct RuleSet {
 
     /// The members can change parameters of genesis by a vote.
     [[nodiscard]] constexpr bool changes_parameters() const { return number >= 7; }
+
+    /// The coordinator of a bundle credits money only after the paying ledger has proven its
+    /// commit, as all other ledgers do. Before, a proof that the money was held was enough.
+    [[nodiscard]] constexpr bool credits_only_commits() const { return number >= 8; }
+    /// The links contract counts what it sends and receives. After a restart from a backup, two
+    /// ledgers compare their counts, and a difference becomes a debt.
+    [[nodiscard]] constexpr bool counts_link_totals() const { return number >= 8; }
+    /// An account can take back its consent to a bundle that was never held.
+    [[nodiscard]] constexpr bool ends_consents() const { return number >= 8; }
+    /// Gas, fees, sizes and time-outs have limits that follow from their effect. Before, the limits
+    /// only prevented overflow.
+    [[nodiscard]] constexpr bool limits_by_effect() const { return number >= 8; }
+    /// A private ledger refuses a change of members that those who stay cannot certify.
+    [[nodiscard]] constexpr bool guards_private_members() const { return number >= 8; }
+    /// The headers of a private ledger show nothing about its logs.
+    [[nodiscard]] constexpr bool hides_private_logs() const { return number >= 8; }
 };
 
 /// The newest set that this program knows.
-inline constexpr RuleSet newest_rules{7};
-/// The set that new ledgers start with. It never changes, and neither do those before it. A ledger
-/// under newer rules is an experiment, and a later program may not open it.
-inline constexpr RuleSet final_rules{7};
+inline constexpr RuleSet newest_rules{8};
+/// The set that new ledgers start with. Once it is released, it never changes. A ledger under newer
+/// rules is an experiment, and a later program may not open it.
+inline constexpr RuleSet final_rules{8};
 
 }  // namespace holdfast::chain
