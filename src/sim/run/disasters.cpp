@@ -164,8 +164,10 @@ void Disasters::begin_bundle() {
     chain::Bundle bundle{.deadline = head->timestamp + dice_.between(3, patience_max_s),
                          .salt = dice_.next(),
                          .moves = {drawn_move(decides, any())}};
-    for (uint64_t more = dice_.below(moves_max); more > 0; --more)
-        bundle.moves.push_back(drawn_move(any(), any()));
+    for (uint64_t more = dice_.below(moves_max); more > 0; --more) {
+        const size_t to = any();
+        bundle.moves.push_back(drawn_move(any(), to));
+    }
     const auto ledger = [this](const Hash32& id) -> Cluster& {
         return **std::ranges::find(ledgers_, id, &Cluster::id);
     };

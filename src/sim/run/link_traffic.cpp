@@ -119,8 +119,11 @@ void LinkTraffic::begin(size_t at) {
         .deadline = head->timestamp + seconds, .salt = random_.next(), .moves = {}};
     std::vector<std::pair<size_t, uint64_t>> payers;
     for (uint64_t left = random_.between(1, moves_max); left > 0; --left) {
-        payers.emplace_back(bundle.moves.empty() ? at : any(), any_mover());
-        const size_t from = payers.back().first, to = any();
+        // Compilers evaluate arguments in different orders, so each draw has its own statement.
+        const uint64_t mover = any_mover();
+        const size_t from = bundle.moves.empty() ? at : any();
+        payers.emplace_back(from, mover);
+        const size_t to = any();
         // Money goes out, or comes back to where it began.
         const size_t asset = random_.chance(1, 12) ? any() : random_.chance(1, 2) ? from : to;
         bundle.moves.push_back({.from_ledger = chains_.ids[from],
