@@ -47,9 +47,6 @@ Hash32 approval_digest(const Hash32& genesis, chain::RuleSet rules, Height until
 std::vector<Address> approving_operators(const RulesVote& vote, const chain::MemberSet& members,
                                          const Hash32& genesis);
 
-/// Blocks with proof of work ask for no newer ones: rules 7 have nothing for such ledgers, and
-/// nodes with an older program would be left behind.
-inline constexpr chain::RuleSet final_rules_of_work{6};
 /// With proof of work, votes are counted each time `blocks` more blocks have come. If `needed` of
 /// them ask for newer rules, these take effect once the counted blocks are final.
 struct WorkVote {

@@ -136,7 +136,7 @@ void Proposer::answer(const std::unordered_set<Hash32>& excluded) {
     const WallMillis time_ms = std::max(context_.common_time(), ask_->time_min_ms);
     // Rules on trial get no votes.
     const auto asked_for = ledger::next_to_ask_for(
-        context_.rules, std::min(context_.config.newest_rules, ledger::final_rules_of_work));
+        context_.rules, std::min(context_.config.newest_rules, chain::final_rules));
     const bool asks = is_mined && asked_for > chain::RuleSet{};
     chain::Payload payload{.time_ms = asks ? ledger::asking_time(time_ms, asked_for) : time_ms,
                            .fee_recipient = context_.config.fee_recipient,
