@@ -9,6 +9,7 @@ interface IToken {
 interface ILinks {
     function agree(bytes32 bundle) external;
     function refuse(bytes calldata bundle) external;
+    function retract(bytes32 bundle) external;
     function claim(bytes32 bundle) external returns (uint64 fate);
 }
 
@@ -50,6 +51,13 @@ contract Escrow {
         bytes32 bundle = sha256(moves);
         require(offers[bundle].seller == msg.sender, "not the seller");
         links.refuse(moves);
+        settle(bundle);
+    }
+
+    /// The same for a seller who has only the bundle's name. Needs rules 8.
+    function retract(bytes32 bundle) external {
+        require(offers[bundle].seller == msg.sender, "not the seller");
+        links.retract(bundle);
         settle(bundle);
     }
 }

@@ -1,5 +1,5 @@
 // Payments on several ledgers, all or none: every step that the links contract may take, from rules
-// 6 on (ledger/contracts/links.cpp). tests/spec checks this text on small instances, and holds runs
+// 8 on (ledger/contracts/links.cpp). tests/spec checks this text on small instances, and holds runs
 // of real ledgers to it.
 //
 // It is a two-phase commit in which each party is a whole ledger. A ledger does not crash here:
@@ -160,14 +160,14 @@ module bundles {
   // --------------------------------------------------------------------------------- the decision
 
   /// The deadline does not matter: all parts are held, and stay so until the decision arrives.
+  /// Incoming money is only reserved: a proof of `Held` is not final.
   action commit(here: Ledger, name: Name): bool =
-    val incoming = credits(here, name, participantsOf(name))
-    val reserved = booksOf(here).reserve(incoming)
+    val reserved = booksOf(here).reserve(credits(here, name, participantsOf(name)))
     all {
       fateOf(here, name) == Preparing,
       participantsOf(name).forall(there => canProve(there, name, Held)),
       isCovered(reserved),
-      become(here, name, Committed, reserved.pay(incoming).handOver(here, name)),
+      become(here, name, Committed, reserved.handOver(here, name)),
     }
 
   /// After a refusal, after the deadline, or because a payer cancels. So: at any time.
@@ -196,13 +196,12 @@ module bundles {
         else books.release(reserved).pay(debits(here, name))),
     }
 
-  /// A ledger learns how a participant ended. Money between two participants arrives only now, on
-  /// the payer's own proof: so not even a dishonest coordinator can create money.
+  /// A ledger learns how a participant ended. The money of a participant arrives only now, on
+  /// its own proof: so not even a dishonest coordinator can create money.
   action hear(here: Ledger, name: Name, payer: Ledger, end: Fate): bool =
     val slot = slotOf(here, name)
-    val isDue = end == Committed and here != coordinatorOf(name)
-    val incoming = if (isDue) credits(here, name, Set(payer)) else []
-    val reserved = booksOf(here).reserve(incoming)
+    val incoming = if (end == Committed) credits(here, name, Set(payer)) else []
+    val reserved = booksOf(here).reserve(if (here == coordinatorOf(name)) [] else incoming)
     all {
       isEnd(slot.fate) and not(slot.isKept),
       not(payer.in(slot.heard)),
@@ -214,16 +213,15 @@ module bundles {
 
   // ------------------------------------------------------------------------------------ forgetting
 
-  /// The moves with money between two participants.
+  /// The moves with money from a participant to another ledger.
   pure def sidePayments(name: Name): List[Move] =
-    val others = participantsOf(name)
     movesOf(name, it =>
-      it.amount > 0 and it.source != it.target and it.source.in(others) and it.target.in(others))
+      it.amount > 0 and it.source != it.target and it.source.in(participantsOf(name)))
 
   def hasFinished(there: Ledger, name: Name): bool =
     isEnd(fateOf(there, name)) or isGone(there, name)
 
-  /// A ledger that paid another participant keeps its fate. Otherwise it would be `isGone`, and the
+  /// A participant that paid another ledger keeps its fate. Otherwise it would be `isGone`, and the
   /// receiver would take that for proof that it never paid.
   action forget(here: Ledger, name: Name, keepsFate: bool): bool =
     val slot = slotOf(here, name)
@@ -235,10 +233,10 @@ module bundles {
     all {
       isEnd(slot.fate) and not(slot.isKept),
       isLate(here, name),
-      unheard == [],
+      unheard == [] or (here == coordinatorOf(name) and slot.fate == Aborted),
       here == coordinatorOf(name) implies participantsOf(name).forall(it => hasFinished(it, name)),
       hasPaid implies keepsFate,
-      keepsFate implies slot.fate == Committed,
+      keepsFate implies slot.fate != Refused,
       store(here, name, { ...slot, fate: left, heard: Set(), isKept: keepsFate }, booksOf(here)),
     }
 

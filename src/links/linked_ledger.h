@@ -97,8 +97,14 @@ class LinkedLedger {
     virtual Result<bool> has_code(const Address& account) = 0;
     /// Which of them have transactions in the pool.
     virtual Result<std::vector<bool>> are_sending(const std::vector<Address>& accounts) = 0;
+
+    /// A slot of its links contract, after the newest block.
+    virtual Result<U256> slot(const Hash32& key) = 0;
     /// Of the ledger that its money comes from.
-    virtual Result<Hash32> money() = 0;
+    Result<Hash32> money() {
+        const U256 family = TRY(slot(ledger::family_slot()));
+        return family.is_zero() ? ledger() : Hash32{family.to_big_endian()};
+    }
 
     /// One transaction for each call of the links contract, without waiting for receipts. A call
     /// that would revert is not sent, and its reason is returned in its place. Errors of a call:

@@ -187,10 +187,9 @@ Result<bool> LocalLedger::has_code(const Address& account) {
     return !code.empty();
 }
 
-Result<Hash32> LocalLedger::money() {
+Result<U256> LocalLedger::slot(const Hash32& key) {
     const auto reader = TRY(read());
-    const U256 family = ledger::links_slots(reader)(ledger::family_slot());
-    return family.is_zero() ? id_ : Hash32{family.to_big_endian()};
+    return ledger::links_slots(reader)(key);
 }
 
 Result<std::vector<Status>> LocalLedger::send(const std::vector<Bytes>& calls) {

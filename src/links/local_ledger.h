@@ -53,7 +53,7 @@ class LocalLedger : public LinkedLedger {
     Result<std::vector<bool>> are_sending(const std::vector<Address>& accounts) override {
         return access_.are_sending(accounts);
     }
-    Result<Hash32> money() override;
+    Result<U256> slot(const Hash32& key) override;
     Result<std::vector<Status>> send(const std::vector<Bytes>& calls) override;
 
   private:

@@ -11,12 +11,14 @@ export const linksAddress: Address = "0x000000000000000000000000486f6c6400000004
 export const linksAbi = parseAbi([
     "function agree(bytes32 bundle)",
     "function refuse(bytes bundle)",
+    "function retract(bytes32 bundle)",
     "function claim(bytes32 bundle) returns (uint64)",
     "function begin(bytes bundle)",
     "function prepare(bytes bundle, bytes word)",
     "function vote(bytes32 ledger, bytes bundle, bytes word)",
     "function cancel(bytes bundle)",
     "function finish(bytes bundle, bytes word)",
+    "function acknowledge(bytes32 ledger, bytes bundle, bytes word)",
     "function fateOf(bytes32 bundle) view returns (uint64)",
     "function balanceOf(bytes32 asset, address owner) view returns (uint256)",
     "function send(bytes32 asset, address to, uint256 amount)",
@@ -33,6 +35,8 @@ export interface Part {
     fate: Fate;
     /** The participants that it has heard from, one bit each. */
     heard: number;
+    /** The participants whose proof it needs before it credits their money, one bit each. */
+    awaited?: number;
     /** The time of the block with this state, in seconds. */
     time: number;
     word: Hex;
@@ -49,7 +53,8 @@ export const partOf = (ledger: Ledger, name: Hex): Promise<Part> =>
 export const nameOf = async (ledger: Ledger): Promise<Hex> =>
     (await partOf(ledger, `0x${"00".repeat(32)}`)).ledger;
 
-type Step = ["begin" | "agree" | "refuse" | "prepare" | "vote" | "cancel" | "finish", unknown[]];
+type Act = "begin" | "agree" | "refuse" | "retract" | "cancel";
+type Step = [Act | "prepare" | "vote" | "finish" | "acknowledge", unknown[]];
 
 /** Sends one call of the links contract, and waits until it is in a block. */
 export async function call(ledger: Ledger, [functionName, args]: Step): Promise<void> {
@@ -91,11 +96,16 @@ export async function carryOnce(bundle: Bundle, ledgers: readonly Ledger[]): Pro
             await call(ledger, ["prepare", [bytes, decides.part.word]]).catch(() => undefined);
         else if (fate === "preparing" && !isHeard)
             await call(decides.ledger, ["vote", [id, bytes, part.word]]);
-                else if ((fate === "committed" || fate === "aborted") && part.fate === "held")
+        else if ((fate === "committed" || fate === "aborted") && part.fate === "held")
             await call(ledger, ["finish", [bytes, decides.part.word]]);
         // A ledger that held the bundle and no longer knows it has lost that.
         else if (fate === "committed" && part.fate === "unknown")
             await call(ledger, ["finish", [bytes, decides.part.word]]);
+        // Its money arrives only with its own proof.
+        const isGone = part.fate === "unknown" && part.time >= Number(bundle.deadline);
+        if (!isGone && !["committed", "aborted", "refused"].includes(part.fate)) continue;
+        for (const other of parts.filter(({ awaited = 0 }) => ((awaited >> place) & 1) === 1))
+            await call(at(other.ledger).ledger, ["acknowledge", [id, bytes, part.word]]);
     }
     if (fate === "preparing" && decides.part.time >= Number(bundle.deadline))
         await call(decides.ledger, ["cancel", [bytes]]);
@@ -108,7 +118,9 @@ export async function carry(bundle: Bundle, ledgers: readonly Ledger[]): Promise
     for (;;) {
         const fate = await carryOnce(bundle, ledgers);
         const parts = await Promise.all(ledgers.map((ledger) => partOf(ledger, name)));
-        const isOpen = parts.some((part) => part.fate === "preparing" || part.fate === "held");
+        const isOpen = parts.some(
+            (part) => part.fate === "preparing" || part.fate === "held" || part.awaited,
+        );
         if (!isOpen && (fate === "committed" || fate === "aborted")) return fate;
         await new Promise((resolve) => setTimeout(resolve, 200));
     }

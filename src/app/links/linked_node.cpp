@@ -369,11 +369,9 @@ Result<std::vector<bool>> LinkedNode::are_sending(const std::vector<Address>& ac
     return all;
 }
 
-Result<Hash32> LinkedNode::money() {
-    const auto family = TRY(ask_quantity(client_, "eth_getStorageAt",
-                                         {to_hex0x(ledger::links_address().view()),
-                                          to_hex0x(ledger::family_slot().view()), "latest"}));
-    return family.is_zero() ? ledger_ : Hash32{family.to_big_endian()};
+Result<U256> LinkedNode::slot(const Hash32& key) {
+    return ask_quantity(client_, "eth_getStorageAt",
+                        {to_hex0x(ledger::links_address().view()), to_hex0x(key.view()), "latest"});
 }
 
 Result<U256> LinkedNode::balance(const Hash32& asset, const Address& owner) {

@@ -66,7 +66,7 @@ class LinkedNode final : public links::LinkedLedger {
         const std::vector<Address>& accounts) override;
     Result<bool> has_code(const Address& account) override;
     Result<std::vector<bool>> are_sending(const std::vector<Address>& accounts) override;
-    Result<Hash32> money() override;
+    Result<U256> slot(const Hash32& key) override;
     Result<std::vector<Status>> send(const std::vector<Bytes>& calls) override;
 
   private:

@@ -43,6 +43,12 @@ constexpr auto native_declarations = std::to_array<std::string_view>({
     "function finish(bytes bundle, bytes proof)",
     "function acknowledge(bytes32 ledger, bytes bundle, bytes proof)",
     "function forget(bytes bundle)",
+    "function reopen(bytes32 ledger, uint64 height, bytes32 members, bytes32 instance, "
+    "bytes approvals)",
+    "function retract(bytes32 bundle)",
+    "function repay(bytes32 ledger, bytes32 asset, uint64 number, uint256 amount)",
+    "function release(bytes32 ledger, bytes32 asset, uint64 number, address to, uint256 amount, "
+    "bytes approvals)",
     "function send(bytes32 asset, address to, uint256 amount)",
     "function spread(bytes decision, bytes approvals)",
     "function adopt(uint64 rules, uint64 until, bytes approvals)",

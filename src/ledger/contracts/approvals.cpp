@@ -6,6 +6,13 @@
 
 namespace holdfast::ledger {
 
+Bytes join_approvals(const std::vector<crypto::RecoverableSignature>& approvals) {
+    Bytes all;
+    for (const crypto::RecoverableSignature& one : approvals)
+        append(all, chain::encode_approval(one));
+    return all;
+}
+
 Reason refuse_approvals(Storage& storage, const Rules& rules, ByteView approvals,
                         std::string_view text) {
     std::vector<crypto::RecoverableSignature> signatures;

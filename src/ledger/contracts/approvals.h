@@ -2,9 +2,15 @@
 // all signatures (chain/operators_word.h).
 #pragma once
 
+#include <vector>
+
+#include "crypto/secp256k1.h"
 #include "ledger/contracts/contract.h"
 
 namespace holdfast::ledger {
+
+/// As a call takes them.
+Bytes join_approvals(const std::vector<crypto::RecoverableSignature>& approvals);
 
 /// Why the operators have not approved the text; null if they have. `approvals` are whole ones,
 /// joined. Each costs gas.

@@ -2,8 +2,8 @@
 // other data, reverts.
 #include <algorithm>
 
+#include "crypto/hash.h"
 #include "ledger/contracts/links_contract.h"
-#include "ledger/contracts/links_follow.h"
 #include "ledger/contracts/links_homes.h"
 #include "ledger/contracts/links_sources.h"
 
@@ -16,6 +16,10 @@ constexpr uint64_t deadline_seconds_max = 30 * 86'400;
 
 bool is_settled(chain::Fate fate) {
     return fate == chain::Fate::committed || fate == chain::Fate::aborted;
+}
+
+bool has_failed(chain::Fate fate) {
+    return fate == chain::Fate::refused || fate == chain::Fate::aborted;
 }
 
 }  // namespace
@@ -82,6 +86,7 @@ Reason Links::hold(Case& it) {
 
 void Links::put(Case& it, FateRecord next) {
     next.is_late = it.record.is_late;  // until the bundle is forgotten
+    next.counting = it.record.counting;
     store_.put_fate(it.name, next);
     if (next.fate != it.record.fate)
         store_.storage().emit(bundle_fate_event, it.name,
@@ -107,15 +112,20 @@ bool Links::proves_new_home(const Bundle& bundle, const chain::Move& move) {
 void Links::decide(Case& it, Fate fate) {
     const bool is_committed = fate == Fate::committed;
     const bool was_held = it.record.fate == Fate::preparing || it.record.fate == Fate::held;
+    if (!is_committed) it.record.counting = 0;
+    const uint64_t counting = it.record.counting;
     if (was_held)
-        is_committed ? accounts_.settle(it.bundle) : accounts_.undo(it.bundle, it.record.is_late);
+        is_committed ? accounts_.settle(it.bundle, counting)
+                     : accounts_.undo(it.bundle, it.record.is_late);
     if (is_committed)
         for (const chain::Move& move : it.bundle.moves)
-            if (!accounts_.has_own_source(it.bundle, move) && proves_new_home(it.bundle, move))
+            if (!accounts_.has_own_source(it.bundle, move, counting) &&
+                proves_new_home(it.bundle, move))
                 record_move(store_, rules_, move);
-    const FateRecord next{
-        .fate = fate,
-        .awaited = rules_.set.asks_each_source() ? sources_of(it.bundle, here_, is_committed) : 0};
+    const FateRecord next{.fate = fate,
+                          .awaited = rules_.set.asks_each_source()
+                                         ? sources_of(it.bundle, here_, is_committed, counting)
+                                         : 0};
     tell_consenting(it, next.told());
     if (it.record.fate == Fate::unknown) log_moves(it);
     put(it, next);
@@ -126,11 +136,14 @@ void Links::tell_consenting(const Case& it, Fate fate) {
         if (move.from_ledger != here_) continue;
         const Consent consent = store_.consent(it.name, move.from);
         if (consent > Consent::given) continue;  // has its answer already, for another move
-        // Accounts that gave money need no answer: the money is gone, or returned.
+        // Accounts that gave money need no answer: the money is gone, or returned. But a contract
+        // may keep something else locked until it learns that the bundle has failed.
         const bool asks = std::ranges::any_of(it.bundle.moves, [&](const chain::Move& one) {
             return one.from_ledger == here_ && one.from == move.from && one.amount.is_zero();
         });
-        const bool is_told = asks && consent == Consent::given;
+        const bool waits = rules_.set.ends_consents() && has_failed(fate) &&
+                           is_own_code(store_.host().code(move.from));
+        const bool is_told = (asks || waits) && consent == Consent::given;
         if (is_told && fate == Fate::held) continue;  // another ledger has not paid yet
         store_.put_consent(it.name, move.from,
                            is_told ? static_cast<Consent>(fate) : Consent::none);
@@ -181,9 +194,35 @@ Reason Links::on_claim(abi::Decoder& in) {
     return std::nullopt;
 }
 
+// A consent that outlives the bundle's end was for no move of it.
+Reason Links::retract(const Hash32& bundle) {
+    if (store_.consent(bundle, caller_) != Consent::given) return std::nullopt;
+    const Fate fate = store_.fate(bundle).told();
+    if (fate == Fate::preparing || fate == Fate::held) return "too late";
+    store_.put_consent(bundle, caller_, Consent::refused);
+    return std::nullopt;
+}
+
+Reason Links::on_retract(abi::Decoder& in) {
+    if (!rules_.set.ends_consents()) return unknown_function;
+    const Hash32 bundle = in.hash();
+    return in.done() ? retract(bundle) : malformed;
+}
+
+// Contracts from before rules 8 know only this way to end their consent.
 Reason Links::on_refuse(abi::Decoder& in) {
+    in.expect(abi::word_bytes);
+    const ByteView bundle = in.bytes(argument_bytes_max);
+    if (!in.done()) return malformed;
+    const Reason why = refuse(bundle);
+    if (!rules_.set.ends_consents()) return why;
+    const Hash32 name = crypto::sha256(bundle);
+    return store_.consent(name, caller_) == Consent::given ? retract(name) : why;
+}
+
+Reason Links::refuse(ByteView bundle) {
     Case it;
-    if (const Reason why = read_case(in, it)) return why;
+    if (const Reason why = look_up(bundle, it)) return why;
     if (it.record.fate == Fate::refused) return std::nullopt;
     if (is_coordinator(it) || it.record.fate != Fate::unknown) return "too late";
     if (!takes_from_caller(it.bundle)) return "it takes nothing from the caller";
@@ -249,20 +288,21 @@ Reason Links::on_vote(abi::Decoder& in) {
     if (!is_coordinator(it)) return not_here;
     if (is_settled(it.record.fate)) return std::nullopt;
     if (it.record.fate != Fate::preparing) return "it was not begun";
-    const auto all = it.bundle.participants();
-    const auto place = std::ranges::find(all, participant);
-    if (place == all.end()) return "that ledger has no part in it";
+    const uint64_t bit = participant_bit(it.bundle, participant);
+    if (bit == 0) return "that ledger has no part in it";
     ForeignFate said;
     if (const Reason why = read_fate(store_, participant, it.name, word, said)) return why;
-    if (said.fate == Fate::refused || said.fate == Fate::aborted) {
+    if (has_failed(said.fate)) {
         decide(it, Fate::aborted);
         return std::nullopt;
     }
     // If it has committed, this ledger had decided so, in blocks that are lost.
     const bool has_committed = said.fate == Fate::committed && rules_.set.asks_each_source();
     if (said.fate != Fate::held && !has_committed) return "that ledger has not prepared it";
-    const uint64_t heard = it.record.heard | uint64_t{1} << (place - all.begin());
-    if (heard + 1 != uint64_t{1} << all.size()) {
+    if (rules_.set.credits_only_commits() && said.rules.credits_only_commits())
+        it.record.counting |= bit;
+    const uint64_t heard = it.record.heard | bit;
+    if (heard + 1 != uint64_t{1} << it.bundle.participants().size()) {
         put(it, {.fate = Fate::preparing, .heard = heard});
         return std::nullopt;
     }
@@ -283,6 +323,12 @@ Reason Links::on_cancel(abi::Decoder& in) {
     return std::nullopt;
 }
 
+// The operators may have paid it out themselves.
+bool Links::may_be_over(uint64_t deadline) {
+    return store_.may_have_forgotten(deadline) ||
+           (rules_.set.counts_link_totals() && deadline <= store_.released_at());
+}
+
 Reason Links::on_finish(abi::Decoder& in) {
     Case it;
     ByteView word;
@@ -291,7 +337,7 @@ Reason Links::on_finish(abi::Decoder& in) {
     if (is_settled(it.record.fate) || it.record.fate == Fate::refused) return std::nullopt;
     const bool is_unknown = it.record.fate == Fate::unknown;
     const bool is_late = now() >= it.bundle.deadline;
-    if (is_unknown && is_late && store_.may_have_forgotten(it.bundle.deadline)) return std::nullopt;
+    if (is_unknown && is_late && may_be_over(it.bundle.deadline)) return std::nullopt;
     ForeignFate said;
     if (const Reason why = read_fate(store_, it.bundle.coordinator(), it.name, word, said))
         return why;
@@ -310,6 +356,7 @@ Reason Links::on_finish(abi::Decoder& in) {
         log_moves(it);
         it.record.fate = Fate::held;
     }
+    if (rules_.set.counts_link_totals()) it.record.counting = said.counting;
     decide(it, said.fate == Fate::committed ? Fate::committed : Fate::aborted);
     return std::nullopt;
 }
@@ -325,11 +372,10 @@ Reason Links::on_acknowledge(abi::Decoder& in) {
     // it.
     const bool is_lost = rules_.set.asks_each_source() && is_coordinator(it) &&
                          it.record.fate == Fate::unknown && now() >= it.bundle.deadline;
-    if (is_lost && store_.may_have_forgotten(it.bundle.deadline)) return std::nullopt;
+    if (is_lost && may_be_over(it.bundle.deadline)) return std::nullopt;
     if (!is_over && !is_lost) return "it is not decided";
-    const auto all = it.bundle.participants();
-    const auto place = std::ranges::find(all, participant);
-    if (place == all.end()) return "that ledger has no part in it";
+    const uint64_t bit = participant_bit(it.bundle, participant);
+    if (bit == 0) return "that ledger has no part in it";
     ForeignFate said;
     if (const Reason why = read_fate(store_, participant, it.name, word, said)) return why;
     const bool is_gone = said.fate == Fate::unknown && said.time >= it.bundle.deadline;
@@ -337,36 +383,46 @@ Reason Links::on_acknowledge(abi::Decoder& in) {
         return "that ledger has not finished it";
     if (is_lost && said.fate != Fate::committed) return "it is not decided";
     if (is_lost) decide(it, Fate::aborted);
-    return record_statement(it, participant, uint64_t{1} << (place - all.begin()), said.fate);
+    return record_statement(it, participant, bit, said);
 }
 
-// The coordinator has paid out with its own decision. If it aborted but a participant committed, it
-// had decided otherwise, in blocks that are lost: the money arrives anyway.
-Reason Links::record_statement(Case& it, const Hash32& participant, uint64_t bit, Fate said) {
+// If the coordinator and a participant have ended differently, one of them has lost blocks. Then
+// the participant's end counts: what it paid arrives, and what it never credits returns.
+Reason Links::record_statement(Case& it, const Hash32& participant, uint64_t bit,
+                               const ForeignFate& said) {
     const bool decides = is_coordinator(it), is_committed = it.record.fate == Fate::committed;
     const bool is_awaited = (it.record.awaited & bit) != 0;
     const bool is_new = decides ? (it.record.heard & bit) == 0 : is_awaited;
     FateRecord next = it.record;
     if (decides) next.heard |= bit;
     next.awaited &= ~bit;
-    if (is_new && !(decides && is_committed) && rules_.set.asks_each_source()) {
+    const bool is_paid_out = decides && is_committed && (it.record.counting & bit) == 0;
+    if (is_new && !is_paid_out && rules_.set.asks_each_source()) {
         if (const Reason why = receive_money(it, participant, said)) return why;
+        if (decides && is_committed && has_failed(said.fate)) {
+            if (const Reason why = accounts_.take_back(it.bundle, participant)) return why;
+            next.is_partial = true;
+        }
         store_.storage().emit(bundle_paid_event, it.name, participant,
-                              abi::Encoder().word(static_cast<uint64_t>(said)).take());
+                              abi::Encoder().word(static_cast<uint64_t>(said.fate)).take());
     }
-    if (is_awaited && is_committed && said != Fate::committed) next.is_partial = true;
+    if (is_awaited && is_committed && said.fate != Fate::committed) next.is_partial = true;
     if (is_awaited) tell_consenting(it, next.told());
     put(it, next);
     return std::nullopt;
 }
 
-Reason Links::receive_money(const Case& it, const Hash32& participant, Fate said) {
-    const bool is_reserved = it.record.fate == Fate::committed && !it.record.is_late;
-    if (said != Fate::committed) {
+Reason Links::receive_money(const Case& it, const Hash32& participant, const ForeignFate& said) {
+    const bool is_reserved =
+        it.record.fate == Fate::committed && (is_coordinator(it) || !it.record.is_late);
+    if (said.fate != Fate::committed) {
         if (is_reserved) accounts_.release(it.bundle, participant);
         return std::nullopt;
     }
-    if (const Reason why = accounts_.receive(it.bundle, participant, is_reserved)) return why;
+    // The payer's record shows whether it has counted the money.
+    const uint64_t counting = rules_.set.counts_link_totals() ? said.counting : 0;
+    if (const Reason why = accounts_.receive(it.bundle, participant, is_reserved, counting))
+        return why;
     for (const chain::Move& move : it.bundle.moves)
         if (move.from_ledger == participant && move.to_ledger == here_)
             record_move(store_, rules_, move);
@@ -383,9 +439,14 @@ Reason Links::on_forget(abi::Decoder& in) {
     if (it.record.awaited != 0) return "another ledger has not finished what it pays";
     const uint64_t everybody = (uint64_t{1} << it.bundle.participants().size()) - 1;
     if (is_coordinator(it) && it.record.heard != everybody) return "others have not finished it";
-    const bool is_needed = rules_.set.asks_each_source() && it.record.fate == Fate::committed &&
-                           is_source(it.bundle, here_);
-    store_.forget(it.name, it.bundle.deadline, is_needed);
+    const bool has_paid = rules_.set.asks_each_source() && it.record.fate == Fate::committed &&
+                          is_source(it.bundle, here_, it.record.counting);
+    // After its restart, the coordinator can still commit with the old proof of `held`. Then it
+    // needs this statement to take its money back.
+    const bool has_released = rules_.set.credits_only_commits() &&
+                              it.record.fate == Fate::aborted && it.record.is_late &&
+                              !is_coordinator(it);
+    store_.forget(it.name, it.bundle.deadline, has_paid || has_released);
     return std::nullopt;
 }
 

@@ -29,8 +29,11 @@ namespace holdfast::ledger {
 ///                           `prepare` imply that for their caller
 ///   refuse(bytes bundle)    by an account that it takes from, before it is held here: it never
 ///                           will be
-///   claim(bytes32 bundle) returns (uint64 fate)    by an account that agreed to a move of zero:
-///                           the result, once; 0: none yet
+///   retract(bytes32 bundle) from rules 8 on: ends the caller's consent, unless the bundle is held
+///                           here. `refuse` implies that, for any bytes with this name
+///   claim(bytes32 bundle) returns (uint64 fate)    by an account that agreed to a move of zero, or
+///                           has retracted: the result, once; 0: none yet. From rules 8 on, any
+///                           contract that agreed learns that a bundle has failed
 ///   begin(bytes bundle)     at the coordinator; holds what it takes here
 ///   prepare(bytes bundle, bytes word)            elsewhere; `word`: the coordinator's slot
 ///   vote(bytes32 ledger, bytes bundle, bytes word)    at the coordinator: a participant's slot;
@@ -38,9 +41,9 @@ namespace holdfast::ledger {
 ///   cancel(bytes bundle)    at the coordinator, while it waits for votes: by an account that it
 ///                           takes from, or by any account from the deadline on
 ///   finish(bytes bundle, bytes word)             elsewhere; the coordinator's decision
-///   acknowledge(bytes32 ledger, bytes bundle, bytes word)    at the coordinator: `ledger` has
-///                           finished. Elsewhere, after its own part: what `ledger` sends there
-///                           arrives with this call, or never will
+///   acknowledge(bytes32 ledger, bytes bundle, bytes word)    after this ledger's own part:
+///                           `ledger` has finished. What it sends here arrives with this call, or
+///                           never will; see links_sources.h
 ///   forget(bytes bundle)    after the deadline, once all ledgers that it waits for have finished
 ///   send(bytes32 asset, address to, uint256 amount)      money of another ledger
 ///   fateOf(bytes32 bundle) view returns (uint64 fate)    committed once all have paid
@@ -55,6 +58,7 @@ namespace holdfast::ledger {
 ///   homeOf(address account) view returns (bytes32)    zero: accounts are not spread
 ///   adopt(uint64 rules, uint64 until, bytes approvals)    a vote for newer rules, from rules 6 on:
 ///                           changes nothing here, see ledger/rules_vote.h
+///   repay, release          after lost blocks: see links_corrections.h
 ///   event LedgerAdmitted(bytes32 indexed ledger, uint64 indexed engine, uint256 allowance)
 ///   event BundleBegun(bytes32 indexed bundle, address indexed by, bytes moves)
 ///   event BundleFate(bytes32 indexed bundle, uint64 indexed fate)
@@ -70,6 +74,7 @@ inline constexpr std::string_view bundle_paid_event = "BundlePaid(bytes32,bytes3
 Bytes encode_admit(ByteView genesis, const U256& allowance);
 Bytes encode_follow(const Hash32& ledger, const chain::MemberStep& step);
 Bytes encode_agree(const Hash32& bundle);
+Bytes encode_retract(const Hash32& bundle);
 Bytes encode_claim(const Hash32& bundle);
 Bytes encode_refuse(const chain::Bundle& bundle);
 Bytes encode_begin(const chain::Bundle& bundle);

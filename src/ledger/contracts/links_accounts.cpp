@@ -129,9 +129,18 @@ void LinkAccounts::leave_with(const Hash32& ledger, const chain::Move& move) {
         store_.put_supply(move.asset, store_.supply(move.asset) - move.amount);
 }
 
-void LinkAccounts::settle(const chain::Bundle& bundle) {
+void LinkAccounts::count(const chain::Move& move) {
+    if (move.amount.is_zero()) return;
+    if (is_here(move.from_ledger))
+        store_.add_total(move.to_ledger, move.asset, Total::sent, move.amount);
+    else if (is_here(move.to_ledger))
+        store_.add_total(move.from_ledger, move.asset, Total::received, move.amount);
+}
+
+void LinkAccounts::settle(const chain::Bundle& bundle, uint64_t counting) {
     for (const chain::Move& move : bundle.moves) {
-        if (has_own_source(bundle, move)) continue;
+        if (has_own_source(bundle, move, counting)) continue;
+        if (is_counted(bundle, move, counting)) count(move);
         if (is_here(move.to_ledger))
             pay(move.asset, move.to, move.amount);
         else if (is_here(move.from_ledger))
@@ -139,17 +148,46 @@ void LinkAccounts::settle(const chain::Bundle& bundle) {
     }
 }
 
-bool LinkAccounts::has_own_source(const chain::Bundle& bundle, const chain::Move& move) const {
-    return asks_each_source_ && ledger::has_own_source(bundle, move, here_);
+bool LinkAccounts::has_own_source(const chain::Bundle& bundle, const chain::Move& move,
+                                  uint64_t counting) const {
+    return asks_each_source_ && ledger::has_own_source(bundle, move, here_, counting);
 }
 
-Reason LinkAccounts::receive(const chain::Bundle& bundle, const Hash32& source, bool is_reserved) {
+Reason LinkAccounts::receive(const chain::Bundle& bundle, const Hash32& source, bool is_reserved,
+                             uint64_t counting) {
     for (const chain::Move& move : bundle.moves) {
         if (move.from_ledger != source || !is_here(move.to_ledger)) continue;
         if (!is_reserved)
             if (const Reason why = reserve_credit(move)) return why;
         pay(move.asset, move.to, move.amount);
+        if (is_counted(bundle, move, counting)) count(move);
     }
+    return std::nullopt;
+}
+
+Reason LinkAccounts::take_back(const chain::Bundle& bundle, const Hash32& receiver) {
+    for (const chain::Move& move : bundle.moves) {
+        if (!is_here(move.from_ledger) || move.to_ledger != receiver) continue;
+        chain::Move back = move;
+        std::swap(back.from_ledger, back.to_ledger);
+        if (const Reason why = reserve_credit(back)) return why;
+        pay(move.asset, move.from, move.amount);
+        store_.add_total(receiver, move.asset, Total::sent, U256{} - move.amount);
+    }
+    return std::nullopt;
+}
+
+Reason LinkAccounts::repeat_debit(const chain::Move& move) {
+    if (const Reason why = hold_debit(move)) return why;
+    leave_with(move.to_ledger, move);
+    count(move);
+    return std::nullopt;
+}
+
+Reason LinkAccounts::repeat_credit(const chain::Move& move) {
+    if (const Reason why = reserve_credit(move)) return why;
+    pay(move.asset, move.to, move.amount);
+    count(move);
     return std::nullopt;
 }
 

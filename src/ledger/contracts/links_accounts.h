@@ -33,16 +33,25 @@ class LinkAccounts {
     /// full, and nothing is reserved.
     bool reserve(const chain::Bundle& bundle);
     /// Completes all moves, except for those with a source of their own (links_sources.h): those
-    /// stay reserved.
-    void settle(const chain::Bundle& bundle);
+    /// stay reserved. `counting`, here and below: see FateRecord.
+    void settle(const chain::Bundle& bundle, uint64_t counting);
     void undo(const chain::Bundle& bundle, bool is_late);
     /// Pays out all that comes from `source`, after its own statement. `is_reserved`: it was
-    /// reserved when it was held, by older rules.
-    Reason receive(const chain::Bundle& bundle, const Hash32& source, bool is_reserved);
+    /// reserved by the coordinator's decision, or by older rules when it was held.
+    Reason receive(const chain::Bundle& bundle, const Hash32& source, bool is_reserved,
+                   uint64_t counting);
     /// For money that was reserved and does not come.
     void release(const chain::Bundle& bundle, const Hash32& source);
+    /// Returns to the payers what they sent to `receiver`, which has proven that it never credits
+    /// it.
+    Reason take_back(const chain::Bundle& bundle, const Hash32& receiver);
     /// Whether the move is settled later than the others.
-    [[nodiscard]] bool has_own_source(const chain::Bundle& bundle, const chain::Move& move) const;
+    [[nodiscard]] bool has_own_source(const chain::Bundle& bundle, const chain::Move& move,
+                                      uint64_t counting) const;
+
+    /// This ledger's half of a move, whose other half has happened: see links_corrections.h.
+    Reason repeat_debit(const chain::Move& move);
+    Reason repeat_credit(const chain::Move& move);
 
     /// From now on, this much of our money counts as being on that ledger.
     Reason allow(const Hash32& ledger, const U256& amount);
@@ -59,6 +68,8 @@ class LinkAccounts {
     Reason reserve_credit(const chain::Move& move);
     /// The moves that others than the coordinator pay here.
     [[nodiscard]] std::vector<chain::Move> third_party_credits(const chain::Bundle& bundle) const;
+    /// Adds a move between this ledger and another one to the totals.
+    void count(const chain::Move& move);
     void pay(const Hash32& asset, const Address& to, const U256& amount);
     void leave_with(const Hash32& ledger, const chain::Move& move);
     /// The name under which money to or from that ledger is counted.

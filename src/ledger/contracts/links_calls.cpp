@@ -1,7 +1,7 @@
 // Encodes calls of the links contract.
 #include "ledger/contracts/links_calls.h"
 
-#include "chain/operators_word.h"
+#include "ledger/contracts/approvals.h"
 #include "ledger/contracts/links.h"
 #include "ledger/contracts/links_homes.h"
 
@@ -45,6 +45,9 @@ Bytes encode_follow(const Hash32& ledger, const chain::MemberStep& step) {
 Bytes encode_agree(const Hash32& bundle) {
     return call_of(agree_signature).hash(bundle).take();
 }
+Bytes encode_retract(const Hash32& bundle) {
+    return call_of(retract_signature).hash(bundle).take();
+}
 Bytes encode_claim(const Hash32& bundle) {
     return call_of(claim_signature).hash(bundle).take();
 }
@@ -87,16 +90,13 @@ Bytes encode_money_with(const Hash32& ledger, const Hash32& asset) {
 }
 Bytes encode_spread(const Spread& spread,
                     const std::vector<crypto::RecoverableSignature>& approvals) {
-    Bytes all;
-    for (const crypto::RecoverableSignature& one : approvals)
-        append(all, chain::encode_approval(one));
     const Bytes decision = encode(spread);
     constexpr uint64_t heads = 2 * abi::word_bytes;
     return call_of(spread_signature)
         .word(heads)
         .word(heads + abi::size_of_bytes(decision.size()))
         .bytes(decision)
-        .bytes(all)
+        .bytes(join_approvals(approvals))
         .take();
 }
 Bytes encode_link_of(const Hash32& ledger) {

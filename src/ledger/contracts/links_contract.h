@@ -5,6 +5,7 @@
 #include "ledger/contracts/links.h"
 #include "ledger/contracts/links_accounts.h"
 #include "ledger/contracts/links_calls.h"
+#include "ledger/contracts/links_follow.h"
 
 namespace holdfast::ledger {
 
@@ -32,6 +33,7 @@ class Links {
             {follow_signature, false, &Links::on_follow},
             {agree_signature, false, &Links::on_agree},
             {refuse_signature, false, &Links::on_refuse},
+            {retract_signature, false, &Links::on_retract},
             {claim_signature, false, &Links::on_claim},
             {begin_signature, false, &Links::on_begin},
             {prepare_signature, false, &Links::on_prepare},
@@ -49,6 +51,9 @@ class Links {
             {spread_signature, false, &Links::on_spread},
             {home_of_signature, false, &Links::on_home_of},
             {adopt_signature, false, &Links::on_adopt},
+            {repay_signature, false, &Links::on_repay},
+            {release_signature, false, &Links::on_release},
+            {reopen_signature, false, &Links::on_reopen},
         };
         return all;
     }
@@ -59,6 +64,7 @@ class Links {
     Reason on_follow(abi::Decoder& in);
     Reason on_agree(abi::Decoder& in);
     Reason on_refuse(abi::Decoder& in);
+    Reason on_retract(abi::Decoder& in);
     Reason on_claim(abi::Decoder& in);
     Reason on_begin(abi::Decoder& in);
     Reason on_prepare(abi::Decoder& in);
@@ -76,6 +82,9 @@ class Links {
     Reason on_spread(abi::Decoder& in);
     Reason on_home_of(abi::Decoder& in);
     Reason on_adopt(abi::Decoder& in);
+    Reason on_repay(abi::Decoder& in);
+    Reason on_release(abi::Decoder& in);
+    Reason on_reopen(abi::Decoder& in);
 
     /// The bundle of a call, and its state on this ledger.
     struct Case {
@@ -92,12 +101,17 @@ class Links {
         return it.bundle.coordinator() == here_;
     }
     [[nodiscard]] bool takes_from_caller(const chain::Bundle& bundle) const;
+    Reason refuse(ByteView bundle);
+    Reason retract(const Hash32& bundle);
+    /// False: a bundle with this deadline that is unknown here has had no effect here.
+    [[nodiscard]] bool may_be_over(uint64_t deadline);
     Reason hold(Case& it);
     /// Ends the bundle here, except for money that comes with another ledger's own statement.
     void decide(Case& it, chain::Fate fate);
     /// Records what a participant has done. Its money arrives with this statement, or never will.
-    Reason record_statement(Case& it, const Hash32& participant, uint64_t bit, chain::Fate said);
-    Reason receive_money(const Case& it, const Hash32& participant, chain::Fate said);
+    Reason record_statement(Case& it, const Hash32& participant, uint64_t bit,
+                            const ForeignFate& said);
+    Reason receive_money(const Case& it, const Hash32& participant, const ForeignFate& said);
     /// Whether the coordinator's decision proves where the account belongs now.
     [[nodiscard]] bool proves_new_home(const chain::Bundle& bundle, const chain::Move& move);
     void tell_consenting(const Case& it, chain::Fate fate);

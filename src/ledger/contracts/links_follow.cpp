@@ -110,7 +110,12 @@ Reason read_fate(LinksStore& store, const Hash32& ledger, const Hash32& bundle, 
                                          .account_proof = std::move(decoded->account_proof),
                                          .slot_proof = std::move(decoded->slot_proof)});
     if (!slot) return "does not lead to the block";
-    found = {.fate = decode_fate(slot->value).fate, .time = decoded->block.header.timestamp};
+    const FateRecord record = decode_fate(slot->value);
+    const auto extra = chain::extra_of(decoded->block.header);
+    found = {.fate = record.fate,
+             .time = decoded->block.header.timestamp,
+             .counting = record.counting,
+             .rules = extra ? extra->next_rules : chain::RuleSet{}};
     return std::nullopt;
 }
 

@@ -14,7 +14,9 @@ Reason follow_ledger(LinksStore& store, const Rules& rules, const Hash32& ledger
 /// The state of a bundle on another ledger.
 struct ForeignFate {
     chain::Fate fate = chain::Fate::unknown;
-    uint64_t time = 0;  ///< of the proven block there, in seconds
+    uint64_t time = 0;      ///< of the proven block there, in seconds
+    uint64_t counting = 0;  ///< see FateRecord
+    chain::RuleSet rules;   ///< of the block after the proven one
 };
 Reason read_fate(LinksStore& store, const Hash32& ledger, const Hash32& bundle, ByteView word,
                  ForeignFate& found);

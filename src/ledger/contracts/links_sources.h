@@ -1,5 +1,4 @@
-// Which ledgers' statements a ledger waits for, in a bundle that another one decides. From rules 6
-// on.
+// Which ledgers' statements a ledger waits for after the decision. From rules 6 on.
 //
 // The coordinator decides what each ledger takes. The ledger that money comes from decides what is
 // paid out: it reports its own `committed` once, after it has taken the money. The coordinator may
@@ -9,23 +8,35 @@
 // There are no circular waits: a ledger takes money on the coordinator's decision alone. No
 // statement can be missing: a ledger that paid another participant keeps its `committed`
 // permanently. So if it does not know a bundle after the deadline, it took nothing and never will.
+//
+// From rules 8 on, the coordinator waits too: a proof of `held` is not final, and would be valid
+// again after the coordinator's restart. But a payer under older rules does not keep its
+// `committed` for the coordinator, which would lose the payment if it waited for it.
 #pragma once
 
 #include "chain/bundle.h"
 
 namespace holdfast::ledger {
 
-/// True if the move brings money or an account here, and starts neither here nor at the
-/// coordinator. The coordinator itself pays out with its decision: by then, all others hold their
-/// money.
-bool has_own_source(const chain::Bundle& bundle, const chain::Move& move, const Hash32& here);
+/// The bit of a participant, by its position; 0 for any other ledger.
+uint64_t participant_bit(const chain::Bundle& bundle, const Hash32& ledger);
+
+/// Whether the move is between two ledgers under rules 8: then both add it to their totals.
+/// `counting`, here and below: see FateRecord.
+bool is_counted(const chain::Bundle& bundle, const chain::Move& move, uint64_t counting);
+
+/// True if the move brings money or an account here, and needs the statement of the participant
+/// that it comes from.
+bool has_own_source(const chain::Bundle& bundle, const chain::Move& move, const Hash32& here,
+                    uint64_t counting);
 
 /// The ledgers whose statements `here` needs after its own part, as bits by their position among
 /// the participants. An account that gave only its consent gets `committed` once all ledgers that
 /// pay anything have paid. If the bundle did not happen here, only money that can still arrive
 /// matters.
-uint64_t sources_of(const chain::Bundle& bundle, const Hash32& here, bool is_committed);
+uint64_t sources_of(const chain::Bundle& bundle, const Hash32& here, bool is_committed,
+                    uint64_t counting = 0);
 /// Whether another participant can need the statement of `source`.
-bool is_source(const chain::Bundle& bundle, const Hash32& source);
+bool is_source(const chain::Bundle& bundle, const Hash32& source, uint64_t counting = 0);
 
 }  // namespace holdfast::ledger

@@ -8,8 +8,8 @@ namespace {
 
 constexpr uint8_t globals_area = 1, link_area = 2, link_list_area = 3, there_area = 4,
                   fate_area = 5, consent_area = 6, supply_area = 7, token_area = 8, open_area = 9,
-                  second_area = 14;
-constexpr uint16_t owed_field = 2, links_field = 3, open_field = 4;
+                  second_area = 14, total_area = 15;
+constexpr uint16_t owed_field = 2, links_field = 3, open_field = 4, released_field = 6;
 
 /// Bits of a FateRecord. Before rules 6, it has only a fate and `heard`.
 constexpr uint64_t fate_mask = 0xff, partial_bit = 0x100, kept_bit = 0x200, late_bit = 0x400;
@@ -24,11 +24,11 @@ Hash32 hashed_slot(uint8_t area, const Hash32& hash, uint16_t field = 0) {
 }
 
 template <class First, class Second>
-Hash32 slot_of_both(uint8_t area, const First& first, const Second& second) {
+Hash32 slot_of_both(uint8_t area, const First& first, const Second& second, uint16_t field = 0) {
     Writer both;
     both.fixed(first);
     both.fixed(second);
-    return hashed_slot(area, crypto::sha256(both.take()));
+    return hashed_slot(area, crypto::sha256(both.take()), field);
 }
 
 constexpr uint64_t seconds_in_slot = 256;
@@ -62,8 +62,16 @@ Hash32 token_slot(const Hash32& asset, const Address& owner) {
     return slot_of_both(token_area, asset, owner);
 }
 
+Hash32 total_slot(const Hash32& ledger, const Hash32& asset, Total total) {
+    return slot_of_both(total_area, ledger, asset, static_cast<uint16_t>(total));
+}
+
 Hash32 link_members_slot(const Hash32& ledger) {
     return hashed_slot(link_area, ledger, 1);
+}
+
+Hash32 link_instance_slot(const Hash32& ledger) {
+    return hashed_slot(link_area, ledger, 2);
 }
 
 FateRecord decode_fate(const U256& slot) {
@@ -73,13 +81,15 @@ FateRecord decode_fate(const U256& slot) {
             .is_partial = (slot.limbs[0] & partial_bit) != 0,
             .is_kept = (slot.limbs[0] & kept_bit) != 0,
             .is_late = (slot.limbs[0] & late_bit) != 0,
+            .counting = slot.limbs[0] >> places_bits,
             .place = slot.limbs[2],
             .since = Height(slot.limbs[3])};
 }
 U256 encode_fate(const FateRecord& record) {
     return {record.since.value, record.place, record.awaited << places_bits | record.heard,
             static_cast<uint64_t>(record.fate) | (record.is_partial ? partial_bit : 0) |
-                (record.is_kept ? kept_bit : 0) | (record.is_late ? late_bit : 0)};
+                (record.is_kept ? kept_bit : 0) | (record.is_late ? late_bit : 0) |
+                record.counting << places_bits};
 }
 chain::Fate FateRecord::told() const {
     if (is_partial) return chain::Fate::aborted;
@@ -98,7 +108,7 @@ std::optional<Link> read_link(const ReadSlot& read, const Hash32& ledger) {
     return Link{.engine = static_cast<chain::EngineKind>(first.limbs[1] - 1),
                 .height = Height(first.limbs[0]),
                 .members = {read(link_members_slot(ledger)).to_big_endian()},
-                .instance = {read(hashed_slot(link_area, ledger, 2)).to_big_endian()},
+                .instance = {read(link_instance_slot(ledger)).to_big_endian()},
                 .part = first.limbs[2]};
 }
 
@@ -121,7 +131,7 @@ void LinksStore::put_link(const Hash32& ledger, const Link& link) {
     storage_.write(first,
                    {0, link.part, static_cast<uint64_t>(link.engine) + 1, link.height.value});
     storage_.write(link_members_slot(ledger), number_of(link.members));
-    storage_.write(hashed_slot(link_area, ledger, 2), number_of(link.instance));
+    storage_.write(link_instance_slot(ledger), number_of(link.instance));
 }
 
 void LinksStore::put_fate(const Hash32& bundle, const FateRecord& next) {
@@ -155,13 +165,21 @@ void LinksStore::forget(const Hash32& bundle, uint64_t deadline, bool is_kept) {
     storage_.write(open_slot(place), moved);
     storage_.write(open_slot(last), {});
     storage_.write(open_count_slot(), last);
-    const FateRecord statement{.fate = old.fate, .is_partial = old.is_partial, .is_kept = true};
+    const FateRecord statement{
+        .fate = old.fate, .is_partial = old.is_partial, .is_kept = true, .counting = old.counting};
     storage_.write(fate_slot(bundle), is_kept ? encode_fate(statement) : U256{});
 }
 
 bool LinksStore::may_have_forgotten(uint64_t deadline) {
     const auto [limb, bit] = place_of_second(deadline);
     return (storage_.read(seconds_slot(deadline)).limbs[limb] & bit) != 0;
+}
+
+uint64_t LinksStore::released_at() {
+    return storage_.read(slot_key(globals_area, 0, released_field)).low64();
+}
+void LinksStore::put_released_at(uint64_t time) {
+    storage_.write(slot_key(globals_area, 0, released_field), time);
 }
 
 Consent LinksStore::consent(const Hash32& bundle, const Address& account) {
@@ -188,6 +206,13 @@ U256 LinksStore::balance(const Hash32& asset, const Address& owner) {
 }
 void LinksStore::put_balance(const Hash32& asset, const Address& owner, const U256& amount) {
     storage_.write(token_slot(asset, owner), amount);
+}
+U256 LinksStore::total(const Hash32& ledger, const Hash32& asset, Total which) {
+    return storage_.read(total_slot(ledger, asset, which));
+}
+void LinksStore::add_total(const Hash32& ledger, const Hash32& asset, Total which,
+                           const U256& amount) {
+    storage_.write(total_slot(ledger, asset, which), total(ledger, asset, which) + amount);
 }
 U256 LinksStore::owed() {
     return storage_.read(slot_key(globals_area, 0, owed_field));

@@ -2,7 +2,7 @@
 //
 // Slots by area; of a hash, a key contains the first 29 bytes:
 //   1 globals  field 0 family, 1 steward: both from genesis, 2 owed: see links_accounts.h,
-//              3 count of links, 4 count of open bundles
+//              3 count of links, 4 count of open bundles, 6 time of the last `release`
 //   2 link     by ledger: field 0 {part, engine + 1, height followed}, 1 hash of its members,
 //              2 instance
 //   3 list     index i < count: the i-th ledger
@@ -15,6 +15,7 @@
 //   9 open     index i < count: a bundle that is not forgotten, in no order
 //   10 to 12: see homes.h; 13: links_work.h
 //   14 second  256 to a slot: 1 if a bundle with that deadline was forgotten
+//   15 total   by SHA-256 of {ledger, asset}: the fields are those of Total
 #pragma once
 
 #include <functional>
@@ -32,6 +33,16 @@ Hash32 steward_slot();
 /// The slot of a token's balance.
 Hash32 token_slot(const Hash32& asset, const Address& owner);
 
+/// What this ledger has counted about one asset and one other ledger, from rules 8 on. Amounts wrap
+/// around, so only differences have a meaning. See links_corrections.h.
+enum class Total : uint8_t {
+    sent = 0,
+    received = 1,
+    repayments = 2,  ///< calls of `repay`
+    releases = 3,    ///< calls of `release`
+};
+Hash32 total_slot(const Hash32& ledger, const Hash32& asset, Total total);
+
 /// The slot that all proofs between ledgers are about.
 Hash32 fate_slot(const Hash32& bundle);
 struct FateRecord {
@@ -46,6 +57,9 @@ struct FateRecord {
     bool is_kept = false;
     /// Money from other ledgers is reserved by rules 6: see links_accounts.h.
     bool is_late = false;
+    /// The participants that held it under rules 8, as bits by their position. Only a coordinator
+    /// under rules 8 sets any, and participants copy them from its commit. See links_sources.h.
+    uint64_t counting = 0;
     uint64_t place = 0;  ///< among the open bundles
     Height since;        ///< the block that has the log with the moves
     bool operator==(const FateRecord&) const = default;
@@ -85,6 +99,7 @@ struct Link {
 /// The slot with the hash of another ledger's members, as far as they are followed: an anchor to
 /// check what they signed.
 Hash32 link_members_slot(const Hash32& ledger);
+Hash32 link_instance_slot(const Hash32& ledger);
 
 /// Null: the ledger was not admitted.
 std::optional<Link> read_link(const ReadSlot& read, const Hash32& ledger);
@@ -110,6 +125,9 @@ class LinksStore {
     /// False: no bundle with this deadline was forgotten, so one that is unknown here is new. Or it
     /// was in lost blocks, and the coordinator's decision must still be carried out.
     bool may_have_forgotten(uint64_t deadline);
+    /// In seconds; 0: the operators have never released lost money.
+    uint64_t released_at();
+    void put_released_at(uint64_t time);
 
     Consent consent(const Hash32& bundle, const Address& account);
     void put_consent(const Hash32& bundle, const Address& account, Consent consent);
@@ -120,6 +138,8 @@ class LinksStore {
     void put_supply(const Hash32& asset, const U256& amount);
     U256 balance(const Hash32& asset, const Address& owner);
     void put_balance(const Hash32& asset, const Address& owner, const U256& amount);
+    U256 total(const Hash32& ledger, const Hash32& asset, Total which);
+    void add_total(const Hash32& ledger, const Hash32& asset, Total which, const U256& amount);
     U256 owed();
     void put_owed(const U256& amount);
 

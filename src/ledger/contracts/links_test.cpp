@@ -60,6 +60,9 @@ class LinksTest : public ::testing::Test {
         ASSERT_EQ(second.call(carrier, encode_prepare(bundle, first.word(name))), "");
         ASSERT_EQ(first.call(carrier, encode_vote(second.id, bundle, second.word(name))), "");
         ASSERT_EQ(second.call(carrier, encode_finish(bundle, first.word(name))), "");
+        if (decode_fate(first.slot(fate_slot(name))).awaited == 0) return;
+        ASSERT_EQ(first.call(carrier, encode_acknowledge(second.id, bundle, second.word(name))),
+                  "");
     }
     /// A ledger whose members invented a genesis with this value in the links contract. The first
     /// ledger knows it.

@@ -103,11 +103,13 @@ std::vector<chain::Bundle> decided_bundles(const Reader& reader, Height height) 
     const ReadSlot read = links_slots(reader);
     BegunBundles begun(reader);
     std::vector<chain::Bundle> found;
-    for (const chain::Log& log : links_logs(reader, height, bundle_fate_event)) {
-        const FateRecord record = decode_fate(read(fate_slot(log.topics[1])));
-        if (!is_over(record.fate)) continue;
-        if (const auto bundle = begun.find(log.topics[1], record.since)) found.push_back(*bundle);
-    }
+    for (const std::string_view event : {bundle_fate_event, bundle_paid_event})
+        for (const chain::Log& log : links_logs(reader, height, event)) {
+            const FateRecord record = decode_fate(read(fate_slot(log.topics[1])));
+            if (!is_over(record.fate)) continue;
+            if (const auto bundle = begun.find(log.topics[1], record.since))
+                found.push_back(*bundle);
+        }
     return found;
 }
 

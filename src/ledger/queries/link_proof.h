@@ -32,7 +32,7 @@ Result<std::vector<StepAt>> member_steps_from(const Reader& reader, Height heigh
 
 /// Bundles that became known here in this block.
 std::vector<chain::Bundle> begun_bundles(const Reader& reader, Height height);
-/// Bundles that were committed or aborted here in this block, and are not cleared yet.
+/// Bundles that were committed, aborted or paid here in this block, and are not cleared yet.
 std::vector<chain::Bundle> decided_bundles(const Reader& reader, Height height);
 
 /// A bundle that this ledger has not cleared.

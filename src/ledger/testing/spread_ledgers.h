@@ -99,7 +99,10 @@ class HomesTest : public ::testing::Test {
             return why;
         if (auto why = from.call(mover, encode_vote(to.id, bundle, to.word(name))); !why.empty())
             return why;
-        return to.call(mover, encode_finish(bundle, from.word(name)));
+        if (auto why = to.call(mover, encode_finish(bundle, from.word(name))); !why.empty())
+            return why;
+        if (decode_fate(from.slot(fate_slot(name))).awaited == 0) return "";
+        return from.call(mover, encode_acknowledge(to.id, bundle, to.word(name)));
     }
     static std::vector<Astray> astray(LinkedLedger& at) {
         return find_astray(at.chain.reader(), Height{},

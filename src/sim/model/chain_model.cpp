@@ -133,7 +133,7 @@ std::optional<Height> Chain::height_of(const Hash32& transaction) const {
 Interpreter::Interpreter(const chain::Genesis& genesis, std::shared_ptr<const Chain> chain)
     : chain_(std::move(chain)),
       parameters_(genesis),
-      links_(chain::genesis_hash(genesis)),
+      links_(chain::genesis_hash(genesis), genesis.rules),
       first_rules_(genesis.rules.number),
       touched_(1),
       burnt_(1, U256{}),

@@ -88,7 +88,7 @@ std::vector<LinkModel::Payment> LinkModel::take(const BundleEvent& word) {
         if (!is_under_way(before)) continue;
         if (word.fate == Fate::committed && !comes_later(part.bundle, move)) {
             if (!is_shown) hold(move);
-            settle(move);
+            if (!is_awaited(part.bundle, move)) settle(move);
         }
         if (word.fate == Fate::aborted && is_shown) undo(move);
     }
@@ -105,12 +105,21 @@ bool LinkModel::comes_later(const chain::Bundle& bundle, const chain::Move& move
            move.from_ledger != decides;
 }
 
+bool LinkModel::is_awaited(const chain::Bundle& bundle, const chain::Move& move) const {
+    return rules_.credits_only_commits() && here_ == bundle.moves.front().from_ledger &&
+           move.to_ledger == here_ && move.from_ledger != here_;
+}
+
 void LinkModel::hear_payer(const Part& part, const Hash32& payer, Fate fate) {
     if (is_under_way(part.fate)) problems_.push_back("money comes before it is decided");
     for (const chain::Move& move : part.bundle.moves) {
-        if (move.to_ledger != here_ || move.from_ledger != payer || fate != Fate::committed)
+        if (move.to_ledger != here_ || move.from_ledger != payer) continue;
+        const bool is_reserved = part.fate == Fate::committed && is_awaited(part.bundle, move);
+        if (fate != Fate::committed) {
+            if (is_reserved) undo(move);
             continue;
-        hold(move);
+        }
+        if (!is_reserved) hold(move);
         give(move, move.to);
     }
 }

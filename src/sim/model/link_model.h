@@ -10,6 +10,7 @@
 
 #include "chain/bundle.h"
 #include "chain/receipt.h"
+#include "chain/rule_set.h"
 
 namespace holdfast::sim {
 
@@ -39,7 +40,8 @@ class LinkModel {
         chain::Fate fate = chain::Fate::unknown;
     };
 
-    explicit LinkModel(const Hash32& here) : here_(here) {}
+    /// `rules`: of all ledgers of the run.
+    LinkModel(const Hash32& here, chain::RuleSet rules) : here_(here), rules_(rules) {}
 
     /// Returns the payments that follow from it.
     std::vector<Payment> take(const BundleEvent& word);
@@ -63,6 +65,8 @@ class LinkModel {
     void hear_payer(const Part& part, const Hash32& payer, chain::Fate fate);
     /// The money needs the payer's own proof, because neither ledger is the coordinator.
     [[nodiscard]] bool comes_later(const chain::Bundle& bundle, const chain::Move& move) const;
+    /// The coordinator has reserved the money with its commit, and waits for the payer's.
+    [[nodiscard]] bool is_awaited(const chain::Bundle& bundle, const chain::Move& move) const;
     /// Moves from this ledger, and from the coordinator.
     [[nodiscard]] bool is_shown_at_first(const chain::Bundle& bundle,
                                          const chain::Move& move) const;
@@ -73,6 +77,7 @@ class LinkModel {
     void less(U256& sum, const U256& amount);
 
     Hash32 here_;
+    chain::RuleSet rules_;
     std::map<Hash32, Part> parts_;
     Placed there_;
     std::map<Hash32, U256> supply_;

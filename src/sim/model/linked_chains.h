@@ -21,7 +21,7 @@ struct LinkState {
 class LinkedChain {
   public:
     explicit LinkedChain(const chain::Genesis& genesis)
-        : id_(chain::genesis_hash(genesis)), model_(id_) {}
+        : id_(chain::genesis_hash(genesis)), model_(id_, genesis.rules) {}
 
     /// `store` is that of the node that executed the block.
     void take(const ledger::Executed& executed, const env::StateView& store,

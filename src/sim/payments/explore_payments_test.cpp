@@ -50,10 +50,10 @@ TEST(ExplorePayments, TwoBundlesThatCompeteKeepAllRules) {
 }
 
 // This is what docs/links.md warns of, so the standard scenario excuses it.
-TEST(ExplorePayments, ACoordinatorThatRestartsCanPayOutWhatItsAbortReturns) {
+TEST(ExplorePayments, UnderRulesSevenARestartCanPayOutWhatItsAbortReturns) {
     Scenario strict = scenario_named("A decides what B pays it, and restarts from a backup");
     strict.excuses_restart = false;
-    const Exploration result = search_all(strict);
+    const Exploration result = search_all(strict, {7});
     ASSERT_TRUE(result.violation);
     EXPECT_EQ(result.violation->rule, "payments-money");
     EXPECT_EQ(result.violation->what, "the payer on B and its receivers have 4 more than before");

@@ -72,6 +72,7 @@ bool PaymentRules::may_lack_money(std::span<const Seen> all) const {
 }
 
 bool PaymentRules::may_have_made_money(std::span<const Seen> all) const {
+    if (setting_.rules.credits_only_commits()) return false;
     const size_t decides = setting_.coordinator(0);
     const Summary& decided = *all[decides].summary;
     return may_lack_money(all) && setting_.scenario.restarts == decides &&

@@ -1,0 +1,197 @@
+// Any ledger restarts at any step, from a backup of any age, and a dishonest user replays every
+// proof that it has seen. HOLDFAST_RESTART_SEEDS sets the number of seeds.
+#include <cstdlib>
+
+#include <gtest/gtest.h>
+
+#include "links/testing/restarting_world.h"
+
+namespace holdfast::links {
+namespace {
+
+class RestartRun : testing::RestartingWorld {
+  public:
+    explicit RestartRun(uint64_t seed) : random_(seed), victims_(random_.between(1, 7)) {}
+
+    void play() {
+        constexpr int steps = 60;
+        fund();
+        for (int step = 0; step < steps && !::testing::Test::HasFailure(); ++step) {
+            act();
+            if (step % 4 == 0) expect_debts_to_explain_the_money(false);
+        }
+        heal();
+    }
+
+  private:
+    static constexpr uint64_t users[] = {ann, ben};
+    struct Offer {
+        chain::Bundle bundle;
+        std::map<Hash32, std::vector<chain::SlotWord>> proofs;  ///< by ledger
+    };
+
+    template <class List>
+    auto& any_of(List& list) {
+        return list[random_.below(std::size(list))];
+    }
+    testing::RestartingLedger& any_ledger() { return *all()[random_.below(all().size())]; }
+
+    // The treasury gets enough to repay all that can be lost.
+    void fund() {
+        for (const auto& [from, to] :
+             {std::pair(&bank, &shop), std::pair(&shop, &bank), std::pair(&bank, &branch)}) {
+            std::vector<chain::Move> moves;
+            for (const uint64_t account : {ann, ben, treasury})
+                moves.push_back(move(*from, treasury, *to, account, from->id,
+                                     account == treasury ? 1'000'000 : 1000));
+            from->call(treasury, ledger::encode_begin(bundle_of(std::move(moves))));
+        }
+        rest();
+        for (testing::RestartingLedger* one : all()) {
+            issued_[one->money()] = in_hands(one->money());
+            backups_[one->id].push_back(one->back_up());
+        }
+    }
+
+    void act() {
+        const uint64_t kind = offers_.empty() ? 0 : random_.below(20);
+        if (kind < 3)
+            return begin(offers_.emplace_back(Offer{.bundle = drawn_bundle(), .proofs = {}}));
+        if (kind < 6) return static_cast<void>(relay());
+        if (kind < 7) return pass(random_.between(1, patience_s));
+        if (kind < 10) return back_up_or_restart();
+        // Most interference goes to the newest bundle, so that its steps meet.
+        Offer& offer = random_.chance(2, 3) ? offers_.back() : any_of(offers_);
+        if (kind < 12) return random_.chance(1, 2) ? begin(offer) : end_early(offer);
+        replay(offer);
+    }
+
+    chain::Move drawn_move() {
+        testing::RestartingLedger& far = random_.chance(1, 2) ? shop : branch;
+        const Hash32 asset = random_.chance(1, 2) ? bank.id : far.money();
+        const bool is_out = random_.chance(1, 2);
+        const uint64_t by = any_of(users), whom = any_of(users), amount = random_.below(100);
+        return move(is_out ? bank : far, by, is_out ? far : bank, whom, asset, amount);
+    }
+    chain::Bundle drawn_bundle() {
+        std::vector<chain::Move> moves;
+        for (uint64_t left = random_.between(1, 3); left > 0; --left) moves.push_back(drawn_move());
+        return bundle_of(std::move(moves));
+    }
+
+    static uint64_t payer_of(const chain::Move& move) {
+        return move.from == ledger::testing::account_address(ann) ? ann : ben;
+    }
+    void begin(Offer& offer) {
+        for (const chain::Move& one : offer.bundle.moves)
+            named(one.from_ledger).call(payer_of(one), ledger::encode_agree(offer.bundle.name()));
+        named(offer.bundle.coordinator()).call(ann, ledger::encode_begin(offer.bundle));
+    }
+    void end_early(Offer& offer) {
+        keep_proofs(offer);
+        const chain::Move& one = any_of(offer.bundle.moves);
+        const bool decides = one.from_ledger == offer.bundle.coordinator();
+        named(one.from_ledger)
+            .call(payer_of(one), decides ? ledger::encode_cancel(offer.bundle)
+                                         : ledger::encode_refuse(offer.bundle));
+    }
+
+    void keep_proofs(Offer& offer) {
+        for (const testing::RestartingLedger* one : all())
+            offer.proofs[one->id].push_back(one->statement(offer.bundle));
+    }
+    /// Tries each step on one ledger, in one block, with proofs of any age.
+    void replay(Offer& offer) {
+        keep_proofs(offer);
+        const chain::Bundle& bundle = offer.bundle;
+        testing::RestartingLedger& at = any_ledger();
+        const auto proof_of = [&](const Hash32& id) -> const chain::SlotWord& {
+            return random_.chance(1, 2) ? offer.proofs[id].back() : any_of(offer.proofs[id]);
+        };
+        std::vector<Bytes> calls;
+        if (at.id != bundle.coordinator()) {
+            calls.push_back(ledger::encode_prepare(bundle, proof_of(bundle.coordinator())));
+            calls.push_back(ledger::encode_finish(bundle, proof_of(bundle.coordinator())));
+        }
+        for (const Hash32& other : bundle.participants()) {
+            if (other == at.id) continue;
+            if (at.id == bundle.coordinator())
+                calls.push_back(ledger::encode_vote(other, bundle, proof_of(other)));
+            if (random_.chance(1, 2))
+                calls.push_back(ledger::encode_acknowledge(other, bundle, proof_of(other)));
+        }
+        calls.push_back(ledger::encode_forget(bundle));
+        at.execute(testing::links_calls(at.chain, ben, calls));
+    }
+
+    void back_up_or_restart() {
+        const uint64_t place = random_.below(all().size());
+        testing::RestartingLedger& one = *all()[place];
+        auto& backups = backups_[one.id];
+        if ((victims_ >> place & 1) == 0) return;
+        if (random_.chance(1, 2)) return backups.push_back(one.back_up());
+        for (Offer& offer : offers_) keep_proofs(offer);
+        one.restart_from(random_.chance(1, 2) ? backups.back() : any_of(backups));
+        if (random_.chance(1, 2)) reopen_links();
+    }
+
+    /// Before all has come to rest, some money is held, or in flight.
+    void expect_debts_to_explain_the_money(bool is_exact) {
+        std::map<Hash32, U256> named_money = issued_;
+        for (const Difference& one : differences()) {
+            EXPECT_GT(named(one.debtor().ledger).restarts, 0)
+                << "ledger " << one.debtor().name
+                << " has lost nothing, and owes: " << to_string(one.kind);
+            U256& sum = named_money.at(one.money.ledger);
+            sum = one.kind == Difference::Kind::debt ? sum + one.amount : sum - one.amount;
+        }
+        for (const auto& [asset, amount] : named_money) {
+            const U256 found = in_hands(asset);
+            EXPECT_TRUE(is_exact ? found == amount : found <= amount)
+                << found.to_decimal() << " exist, and " << amount.to_decimal()
+                << " were issued or are owed";
+        }
+    }
+
+    void heal() {
+        reopen_links();
+        rest();
+        ASSERT_TRUE(is_at_rest());
+        expect_debts_to_explain_the_money(true);
+        for (const Difference& one : differences()) EXPECT_TRUE(correct(one));
+        EXPECT_TRUE(differences().empty());
+        for (const auto& [far, home] :
+             {std::pair(&shop, &bank), std::pair(&bank, &shop), std::pair(&branch, &bank)})
+            for (const uint64_t account : {ann, ben, treasury}) {
+                const U256 all_of_it = far->holding(home->id, account);
+                far->call(account, ledger::encode_begin(bundle_of({move(
+                                       *far, account, *home, account, home->id, all_of_it)})));
+            }
+        relay_all();
+        for (const testing::RestartingLedger* home : {&bank, &shop}) {
+            U256 at_home;
+            for (const uint64_t account : {ann, ben, treasury})
+                at_home += home->holding(home->id, account);
+            EXPECT_EQ(at_home, issued_.at(home->id)) << "every deposit is withdrawn";
+            EXPECT_EQ(home->chain.account(ledger::links_address()).balance, U256{});
+        }
+    }
+
+    Random random_;
+    uint64_t victims_;  ///< the ledgers that restart, as bits
+    std::vector<Offer> offers_;
+    std::map<Hash32, U256> issued_;
+    std::map<Hash32, std::vector<testing::RestartingLedger::Backup>> backups_;
+};
+
+TEST(RandomRestarts, CreateAndStrandNoMoney) {
+    const char* asked = std::getenv("HOLDFAST_RESTART_SEEDS");
+    const uint64_t seeds = asked == nullptr ? 60 : std::stoull(asked);
+    for (uint64_t seed = 1; seed <= seeds && !HasFailure(); ++seed) {
+        SCOPED_TRACE(fmt::format("seed {}", seed));
+        RestartRun(seed).play();
+    }
+}
+
+}  // namespace
+}  // namespace holdfast::links

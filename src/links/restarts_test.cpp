@@ -1,0 +1,181 @@
+// What a restart from a backup does to payments between ledgers, case by case.
+#include <gtest/gtest.h>
+
+#include "links/testing/restarting_world.h"
+
+namespace holdfast::links {
+namespace {
+
+using ledger::encode_acknowledge, ledger::encode_begin, ledger::encode_cancel,
+    ledger::encode_finish, ledger::encode_forget, ledger::encode_prepare, ledger::encode_vote;
+using testing::RestartingLedger;
+
+class Restarts : public ::testing::Test, protected testing::RestartingWorld {
+  protected:
+    explicit Restarts(chain::RuleSet of_bank = chain::newest_rules) : RestartingWorld(of_bank) {}
+
+    /// The bank holds the bundle, and returns its proof. Then Ann cancels it at the branch.
+    chain::SlotWord hold_and_cancel(const chain::Bundle& bundle) {
+        EXPECT_TRUE(branch.call(ann, encode_begin(bundle)));
+        EXPECT_TRUE(bank.call(ann, encode_prepare(bundle, branch.statement(bundle))));
+        chain::SlotWord held = bank.statement(bundle);
+        EXPECT_TRUE(branch.call(ann, encode_cancel(bundle)));
+        EXPECT_TRUE(bank.call(ann, encode_finish(bundle, branch.statement(bundle))));
+        return held;
+    }
+    /// Ann exchanges 1 at the branch for 900 of her own at the bank.
+    chain::Bundle exchange() {
+        return bundle_of(
+            {move(branch, ann, bank, ann, bank.id, 1), move(bank, ann, branch, ann, bank.id, 900)});
+    }
+    Difference only_difference() {
+        const auto found = differences();
+        EXPECT_EQ(found.size(), 1U);
+        return found.empty() ? Difference{} : found.front();
+    }
+};
+
+TEST_F(Restarts, AnOldProofOfHeldCreatesNoMoney) {
+    ASSERT_TRUE(pay(bank, branch, ann, bank.id, 1000));
+    const U256 issued = in_hands(bank.id);
+    const auto backup = branch.back_up();
+    const chain::Bundle bundle = exchange();
+    const chain::SlotWord held = hold_and_cancel(bundle);
+    branch.restart_from(backup);
+    ASSERT_TRUE(branch.call(ann, encode_begin(bundle)));
+    ASSERT_TRUE(branch.call(ann, encode_vote(bank.id, bundle, held)));
+    EXPECT_EQ(branch.holding(bank.id, ann), U256(999)) << "the bank has not paid";
+    rest();
+    EXPECT_TRUE(is_at_rest());
+    EXPECT_EQ(branch.holding(bank.id, ann), U256(1000)) << "the bank never credits her 1";
+    EXPECT_EQ(in_hands(bank.id), issued);
+    EXPECT_TRUE(differences().empty());
+}
+
+TEST_F(Restarts, MoneyReturnsFromALedgerThatHasClearedItsAbort) {
+    ASSERT_TRUE(pay(bank, branch, ann, bank.id, 1000));
+    const chain::Bundle bundle = exchange();
+    ASSERT_TRUE(branch.call(ann, encode_begin(bundle)));
+    const auto backup = branch.back_up();
+    const chain::SlotWord held = hold_and_cancel(bundle);
+    rest();
+    branch.restart_from(backup);
+    ASSERT_TRUE(branch.call(ben, encode_vote(bank.id, bundle, held)));
+    rest();
+    EXPECT_EQ(branch.holding(bank.id, ann), U256(1000));
+    EXPECT_TRUE(differences().empty());
+}
+
+class RestartsWithOldBank : public Restarts {
+  protected:
+    RestartsWithOldBank() : Restarts({7}) {}
+};
+
+TEST_F(RestartsWithOldBank, APayerThatForgetsItsCommitHasStillPaid) {
+    ASSERT_TRUE(pay(bank, branch, ann, bank.id, 1000));
+    const chain::Bundle bundle = exchange();
+    ASSERT_TRUE(branch.call(ann, encode_begin(bundle)));
+    ASSERT_TRUE(bank.call(ann, encode_prepare(bundle, branch.statement(bundle))));
+    ASSERT_TRUE(branch.call(ann, encode_vote(bank.id, bundle, bank.statement(bundle))));
+    pass(patience_s);
+    ASSERT_TRUE(bank.call(ben, encode_finish(bundle, branch.statement(bundle))));
+    ASSERT_TRUE(bank.call(ben, encode_forget(bundle)));
+    rest();
+    EXPECT_EQ(branch.holding(bank.id, ann), U256(1899));
+    EXPECT_TRUE(differences().empty()) << "only payments between ledgers under rules 8 count";
+}
+
+TEST_F(Restarts, APayerKeepsItsCommitForTheCoordinator) {
+    ASSERT_TRUE(pay(bank, branch, ann, bank.id, 1000));
+    const chain::Bundle bundle = exchange();
+    ASSERT_TRUE(branch.call(ann, encode_begin(bundle)));
+    ASSERT_TRUE(bank.call(ann, encode_prepare(bundle, branch.statement(bundle))));
+    ASSERT_TRUE(branch.call(ann, encode_vote(bank.id, bundle, bank.statement(bundle))));
+    EXPECT_TRUE(differences().empty()) << "money in flight is not missing";
+    pass(patience_s);
+    ASSERT_TRUE(bank.call(ben, encode_finish(bundle, branch.statement(bundle))));
+    ASSERT_TRUE(bank.call(ben, encode_forget(bundle)));
+    EXPECT_TRUE(differences().empty());
+    for (int times = 0; times < 2; ++times) {
+        ASSERT_TRUE(branch.call(ben, encode_acknowledge(bank.id, bundle, bank.statement(bundle))));
+        EXPECT_EQ(branch.holding(bank.id, ann), U256(1899));
+    }
+}
+
+TEST_F(Restarts, ALostPaymentIsADebtOfThePayersLedger) {
+    const U256 issued = in_hands(bank.id);
+    ASSERT_TRUE(pay(bank, shop, ben, bank.id, 700));
+    const auto backup = bank.back_up();
+    ASSERT_TRUE(pay(bank, shop, ann, bank.id, 500));
+    bank.restart_from(backup);
+    const Difference debt = only_difference();
+    EXPECT_EQ(debt.kind, Difference::Kind::debt);
+    EXPECT_EQ(debt.debtor().ledger, bank.id);
+    EXPECT_EQ(debt.amount, U256(500));
+    ASSERT_TRUE(pay(shop, bank, ann, bank.id, 500));
+    EXPECT_FALSE(pay(shop, bank, ben, bank.id, 700));
+    EXPECT_EQ(only_difference(), debt);
+
+    const Bytes repay =
+        ledger::encode_repay({.ledger = shop.id, .asset = bank.id, .number = 0, .amount = 500});
+    EXPECT_TRUE(bank.call(treasury, repay));
+    EXPECT_FALSE(bank.call(treasury, repay));
+    rest();
+    EXPECT_EQ(shop.holding(bank.id, ben), U256{}) << "his withdrawal has waited for that";
+    EXPECT_TRUE(differences().empty());
+    EXPECT_EQ(in_hands(bank.id), issued);
+}
+
+TEST_F(Restarts, OperatorsReleaseALostCreditOnce) {
+    const auto backup = branch.back_up();
+    const chain::Bundle bundle = bundle_of({move(bank, ann, branch, ann, bank.id, 500)});
+    ASSERT_TRUE(bank.call(ann, encode_begin(bundle)));
+    relay_all();
+    const chain::SlotWord committed = bank.statement(bundle);
+    rest();
+    branch.restart_from(backup);
+    const Difference missing = only_difference();
+    EXPECT_EQ(missing.kind, Difference::Kind::missing);
+    EXPECT_EQ(missing.debtor().ledger, branch.id);
+
+    const ledger::Correction it{.ledger = bank.id, .asset = bank.id, .number = 0, .amount = 500};
+    const Address to = ledger::testing::account_address(ann),
+                  thief = ledger::testing::account_address(ben);
+    const auto approvals = RestartingLedger::approvals_of(ledger::release_text(branch.id, it, to));
+    EXPECT_FALSE(branch.call(ben, ledger::encode_release(it, to, {})));
+    EXPECT_FALSE(branch.call(ben, ledger::encode_release(it, thief, approvals)));
+    EXPECT_FALSE(shop.call(ben, ledger::encode_release(it, to, approvals)));
+    EXPECT_TRUE(branch.call(ben, ledger::encode_release(it, to, approvals)));
+    EXPECT_FALSE(branch.call(ben, ledger::encode_release(it, to, approvals)));
+    branch.call(ann, encode_finish(bundle, committed));
+    EXPECT_EQ(branch.holding(bank.id, ann), U256(500)) << "her old proof pays nothing more";
+    EXPECT_TRUE(differences().empty());
+}
+
+TEST_F(Restarts, OperatorsReopenALinkThatFollowedADiscardedRestart) {
+    ASSERT_TRUE(pay(bank, branch, ann, bank.id, 500));
+    rest();
+    const auto backup = branch.back_up();
+    branch.restart_from(backup);
+    EXPECT_EQ(reopen_links(), 0U) << "any account can follow this one";
+    relay_all();
+    branch.restart_from(backup);
+    EXPECT_FALSE(pay(branch, bank, ann, bank.id, 500));
+
+    const ledger::Link known = bank.link(branch.id).value();
+    const ledger::Link next = ledger::reopened_link(known, branch.recoveries()).value();
+    EXPECT_FALSE(bank.call(ann, ledger::encode_reopen(branch.id, next, {})));
+    EXPECT_EQ(reopen_links(), 2U);
+    rest();
+    EXPECT_EQ(branch.holding(bank.id, ann), U256{});
+    EXPECT_TRUE(differences().empty());
+
+    branch.restart_from(backup);
+    EXPECT_EQ(reopen_links(), 2U);
+    const auto old =
+        RestartingLedger::approvals_of(ledger::reopen_text(bank.id, branch.id, known, next));
+    EXPECT_FALSE(bank.call(ann, ledger::encode_reopen(branch.id, next, old)));
+}
+
+}  // namespace
+}  // namespace holdfast::links

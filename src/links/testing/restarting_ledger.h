@@ -1,0 +1,104 @@
+// For tests: a ledger in memory with one member, which takes backups and restarts from them.
+#pragma once
+
+#include "chain/operators_word.h"
+#include "ledger/contracts/links_corrections.h"
+#include "ledger/queries/link_proof.h"
+#include "links/testing/lossy_ledgers.h"
+
+namespace holdfast::links::testing {
+
+class RestartingLedger {
+  public:
+    using Backup = std::shared_ptr<env::MemoryStore>;
+
+    /// `seconds`: the clock of all ledgers, from genesis on.
+    RestartingLedger(const chain::Genesis& genesis, const uint64_t& seconds)
+        : chain(genesis), id(chain::genesis_hash(genesis)), seconds_(seconds) {
+        execute({});
+    }
+
+    /// With free gas. `family`: it shares the money of that ledger.
+    static chain::Genesis genesis_of(uint64_t chain_id, std::optional<Hash32> family = {},
+                                     chain::RuleSet rules = chain::newest_rules) {
+        chain::Genesis genesis = make_ledger(chain_id);
+        genesis.rules = rules;
+        genesis.members.members.resize(1);
+        if (family)
+            genesis.alloc = {{ledger::links_address(),
+                              {.balance = ledger::testing::ether * U256(100'000),
+                               .nonce = 0,
+                               .code = {},
+                               .storage = {{ledger::family_slot(), *family}}}}};
+        return genesis;
+    }
+
+    /// One certified block. Returns the number of calls that succeeded.
+    size_t execute(std::vector<ledger::TransactionPtr> transactions) {
+        ledger::OrderedPayload payload = chain.payload(std::move(transactions));
+        payload.time_ms = now() * 1000;
+        const ledger::Executed done = chain.ledger().execute(payload);
+        chain.certify_head();
+        return static_cast<size_t>(std::ranges::count_if(done.receipts, &chain::Receipt::success));
+    }
+    bool call(uint64_t from, Bytes data) {
+        return execute(links_calls(chain, from, {std::move(data)})) == 1;
+    }
+
+    [[nodiscard]] Backup back_up() const { return env::copy_of(*chain.store); }
+    void restart_from(const Backup& backup) {
+        chain.begin_again_from(env::copy_of(*backup));
+        const ledger::Reader reader = chain.reader();
+        chain::Continuations all = recoveries();
+        chain::Continuation next{.instance = ledger::newest_instance(reader.view(), id),
+                                 .certified = reader.head(),
+                                 .height = reader.head(),
+                                 .block = reader.block_hash(reader.head()).value(),
+                                 .between = {Hash32{{++restarts}}},
+                                 .members = chain.ledger().members(),
+                                 .lost = {},
+                                 .approvals = {}};
+        ++next.members.epoch;
+        next.approvals = approvals_of(next.text());
+        all.push_back(std::move(next));
+        const Status adopted = chain.ledger().adopt(all);
+        EXPECT_TRUE(adopted) << describe(adopted.error());
+        execute({});
+    }
+    [[nodiscard]] chain::Continuations recoveries() const {
+        return ledger::continuations(chain.reader().view());
+    }
+    /// By its only operator.
+    static std::vector<crypto::RecoverableSignature> approvals_of(const std::string& text) {
+        return {crypto::sign(chain::digest_of_text(text), ledger::testing::secret_key(1)).value()};
+    }
+
+    [[nodiscard]] uint64_t now() const { return chain.genesis().timestamp + seconds_; }
+    [[nodiscard]] U256 slot(const Hash32& key) const {
+        return ledger::links_slots(chain.reader())(key);
+    }
+    [[nodiscard]] chain::SlotWord statement(const chain::Bundle& bundle) const {
+        return ledger::bundle_word(chain.reader(), bundle.name()).value();
+    }
+    [[nodiscard]] std::optional<ledger::Link> link(const Hash32& other) const {
+        return ledger::read_link([this](const Hash32& key) { return slot(key); }, other);
+    }
+    [[nodiscard]] Hash32 money() const {
+        const U256 family = slot(ledger::family_slot());
+        return family.is_zero() ? id : Hash32{family.to_big_endian()};
+    }
+    [[nodiscard]] U256 holding(const Hash32& asset, uint64_t account) const {
+        const Address owner = ledger::testing::account_address(account);
+        return asset == money() ? chain.account(owner).balance
+                                : slot(ledger::token_slot(asset, owner));
+    }
+
+    ledger::testing::TestChain chain;
+    Hash32 id;
+    uint8_t restarts = 0;
+
+  private:
+    const uint64_t& seconds_;
+};
+
+}  // namespace holdfast::links::testing
