@@ -9,6 +9,7 @@
 #include "ledger/ledger.h"
 #include "ledger/reader.h"
 #include "ledger/simulate/simulate.h"
+#include "links/differences.h"
 #include "mempool/by_sender.h"
 #include "node/shared/config.h"
 #include "node/shared/status.h"
@@ -100,6 +101,10 @@ class Backend {  // NOLINTBEGIN(performance-unnecessary-value-param): others kee
     virtual void linearizable(std::function<void(Result<Height>)> done) { done(reader().head()); }
     virtual void status(std::function<void(node::NodeStatus)> done) = 0;
     [[nodiscard]] virtual std::vector<PeerStatus> peers() const { return {}; }
+    /// With the ledgers that this node relays for. Null: it has not compared any totals.
+    [[nodiscard]] virtual std::optional<std::vector<links::Difference>> link_differences() const {
+        return std::nullopt;
+    }
     /// Every executed block from now on, in order. The listener lives as long as the backend.
     virtual void subscribe(BlockListener /*listener*/) {}
     /// The same for blocks that were rolled back, in the same order. Only with proof of work.

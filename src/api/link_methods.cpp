@@ -63,6 +63,17 @@ void put_trail(JsonOut& out, const ledger::Trail& trail) {
     out.end_array();
 }
 
+void put_debts(JsonOut& out, const std::vector<links::Difference>& all, const Hash32& ledger) {
+    out.key("debts").array();
+    for (const links::Difference& one : all) {
+        if (one.payer.ledger != ledger && one.receiver.ledger != ledger) continue;
+        out.object().key("kind").text(to_string(one.kind));
+        out.key("payer").data(one.payer.ledger).key("receiver").data(one.receiver.ledger);
+        out.key("asset").data(one.money.ledger).key("amount").quantity(one.amount).end_object();
+    }
+    out.end_array();
+}
+
 }  // namespace
 
 // With proof of work, the proof is for a block that the other ledger regards as final, so the
@@ -113,7 +124,8 @@ Answer open_bundles(Service&, const Call& call, const ledger::Reader& reader) {
     return out.end_array().take();
 }
 
-Answer linked_ledgers(Service&, const Call&, const ledger::Reader& reader) {
+Answer linked_ledgers(Service& service, const Call&, const ledger::Reader& reader) {
+    const auto differences = service.backend().link_differences();
     const auto all = links::followed_by(reader);
     JsonOut out;
     out.array();
@@ -128,6 +140,7 @@ Answer linked_ledgers(Service&, const Call&, const ledger::Reader& reader) {
         out.key("height").number(link.height.value);
         out.key("members").data(link.members);
         if (trail) put_trail(out, *trail);
+        if (differences) put_debts(out, *differences, ledger);
         out.end_object();
     }
     return out.end_array().take();

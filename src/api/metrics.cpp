@@ -184,6 +184,16 @@ void render_peers(Text& text, const std::vector<PeerStatus>& peers) {
          &PeerStatus::in_flight_bytes);
 }
 
+// Amounts are left out: they can be those of a private ledger.
+void render_link_debts(Text& text, const std::vector<links::Difference>& all, const Hash32& own) {
+    const auto is_own = [&](const links::Difference& one) { return one.debtor().ledger == own; };
+    const auto count = static_cast<uint64_t>(std::ranges::count_if(all, is_own));
+    text.metric("link_debts", "gauge",
+                "differences between the totals of this ledger and linked ones")
+        .value(label("debtor", "this"), count)
+        .value(label("debtor", "other"), all.size() - count);
+}
+
 void render_tls(Text& text, const ServerTls& tls) {
     text.gauge("tls_certificate_seconds_left", "until the API's certificate expires",
                tls.seconds_left());
@@ -238,6 +248,8 @@ std::string Metrics::render(Service& service, const node::NodeStatus& status) co
     }
     if (status.archive.ranges != 0) render_archive(text, status.archive);
     render_peers(text, service.backend().peers());
+    if (const auto differences = service.backend().link_differences())
+        render_link_debts(text, *differences, service.backend().genesis_hash());
 
     text.counter("http_requests_total", "HTTP requests", http_requests);
     text.counter("websocket_messages_total", "WebSocket messages received", websocket_messages);

@@ -38,6 +38,9 @@ std::vector<Diagnosis> examine_running(const Config& config,
                                        const std::filesystem::path& config_file,
                                        const OtherProcess& process);
 
+/// Debts between this ledger and linked ones. `links`: the answer of holdfast_linkedLedgers.
+std::vector<Diagnosis> examine_links(const boost::json::value& links);
+
 /// Where a command on this machine asks the node with these settings.
 std::string own_door(const Config& config);
 

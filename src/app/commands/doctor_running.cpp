@@ -261,6 +261,8 @@ std::vector<Diagnosis> examine_running(const Config& config,
                                                  "proof of work, upgrade all nodes",
                                                  chain::final_rules.number),
                            .command = "holdfast rules show --rpc " + own_door(config)});
+    if (const auto links = client.call("holdfast_linkedLedgers"))
+        std::ranges::move(examine_links(*links), std::back_inserter(all));
     if (!config.tls.certificate.empty()) all.push_back(examine_certificate(*status));
     const auto full_in = static_cast<uint64_t>(number(*status, "/diskFullInSeconds"));
     if (full_in > 0 && full_in < disk_soon_full_seconds)

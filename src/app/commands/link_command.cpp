@@ -1,5 +1,6 @@
 // holdfast link: linked ledgers, and the bundles of payments between them.
 #include <csignal>
+#include <limits>
 #include <memory>
 #include <thread>
 
@@ -10,6 +11,7 @@
 #include "app/commands/verbs.h"
 #include "app/folder/keys.h"
 #include "app/links/bundle_words.h"
+#include "app/links/difference_text.h"
 #include "app/links/link_arguments.h"
 #include "app/links/link_service.h"
 #include "crypto/typed_address.h"
@@ -44,8 +46,36 @@ Result<size_t> remove_done(LinkedNode& node, std::map<Hash32, chain::Bundle>& op
     return done;
 }
 
+Result<std::vector<links::Difference>> all_differences(const LinkedNodes& nodes) {
+    std::vector<links::Difference> all;
+    for (size_t i = 0; i < nodes.size(); ++i)
+        for (size_t k = 0; k < i; ++k) {
+            const auto found = TRY(links::differences_between(
+                *nodes[k], *nodes[i], std::numeric_limits<uint64_t>::max()));
+            all.insert(all.end(), found.begin(), found.end());
+        }
+    return all;
+}
+
+Result<json::array> list_closed_links(const LinkArguments& options, LinkedNode& node,
+                                      const LinkedNodes& nodes) {
+    json::array closed;
+    for (const auto& other : nodes) {
+        const auto link = TRY(closed_link(node, *other));
+        if (!link) continue;
+        closed.emplace_back(to_hex0x(other->ledger().view()));
+        if (!options.json)
+            fmt::print(
+                "  {0} cannot follow the restart of {1}, so no payment passes\n    holdfast link "
+                "reopen {0} {1}\n",
+                node.name(), other->name());
+    }
+    return closed;
+}
+
 Result<ExitCode> list(const LinkArguments& options) {
     auto nodes = TRY(connect_some(options));
+    const auto differences = TRY(all_differences(nodes));
     json::array all;
     for (const auto& node : nodes) {
         auto open = TRY(node->open_bundles());
@@ -58,6 +88,14 @@ Result<ExitCode> list(const LinkArguments& options) {
         if (const std::string risk = risk_under(rules); !risk.empty() && !options.json)
             fmt::print("  {}: its operators should vote for rules {}\n", risk,
                        chain::final_rules.number);
+        json::array debts;
+        for (const links::Difference& one : differences) {
+            if (one.debtor().ledger != node->ledger()) continue;
+            debts.push_back(difference_json(one));
+            if (!options.json)
+                fmt::print("  {}\n    {}\n", difference_text(one), correcting_command(one));
+        }
+        json::array closed = TRY(list_closed_links(options, *node, nodes));
         json::array names;
         for (const auto& [name, bundle] : open) {
             names.push_back(json::string(to_hex0x(name.view())));
@@ -67,7 +105,9 @@ Result<ExitCode> list(const LinkArguments& options) {
                                    {"ledger", to_hex0x(node->ledger().view())},
                                    {"rules", rules.number},
                                    {"open", std::move(names)},
-                                   {"done", done}});
+                                   {"done", done},
+                                   {"debts", std::move(debts)},
+                                   {"closed", std::move(closed)}});
     }
     if (options.json) print_json(all);
     return ExitCode::ok;
@@ -197,6 +237,24 @@ Result<ExitCode> cancel(const LinkArguments& options) {
     });
 }
 
+/// For verbs that need a quorum of operators.
+void add_operator_options(CLI::App& verb, LinkArguments& options) {
+    verb.add_option("--key", options.keys, "Key of an operator; repeat it for each operator")
+        ->required();
+    verb.add_option("--approval", options.approvals,
+                    "Approval that --word printed for another operator; may be repeated");
+    verb.add_flag("--word", options.is_word_only,
+                  "Only print the approvals, for the operator who sends them");
+}
+
+void add_correction_options(CLI::App& verb, LinkArguments& options) {
+    verb.add_option("debtor", options.here, "Name of the ledger that has lost blocks")->required();
+    verb.add_option("other", options.other, "Name of the other ledger")->required();
+    verb.add_option("--money-of", options.money_of, "Name of the ledger whose money it is")
+        ->required();
+    verb.add_option("--value", options.value, "Amount, such as 5ether")->required();
+}
+
 }  // namespace
 
 void add_link_command(CLI::App& app, Run& chosen) {
@@ -225,7 +283,8 @@ void add_link_command(CLI::App& app, Run& chosen) {
     with_key(verb("add", "Link these ledgers with each other", add))
         ->add_option("--allowance", options->allowance,
                      "Amount of the family's money that the other ledger may send (default: 0)");
-    verb("list", "List unfinished bundles", list)->add_flag("--json", options->json, "Print JSON");
+    verb("list", "List unfinished bundles, and debts", list)
+        ->add_flag("--json", options->json, "Print JSON");
     CLI::App* balances = verb("balance", "Show what an account has on each ledger", balance);
     balances->add_option("account", options->account, "Address of the account")->required();
     balances->add_flag("--json", options->json, "Print JSON");
@@ -240,17 +299,26 @@ void add_link_command(CLI::App& app, Run& chosen) {
     spread->add_option(
         "parts", options->parts,
         "Ledgers, as NAME or NAME:WEIGHT; weight 0 moves all accounts away (default: all ledgers)");
-    spread->add_option("--key", options->keys, "Key of an operator; repeat it for each operator")
-        ->required();
-    spread->add_option("--approval", options->approvals,
-                       "Approval that --word printed for another operator; may be repeated");
-    spread->add_flag("--word", options->is_word_only,
-                     "Only print the approvals, for the operator who sends them");
+    add_operator_options(*spread, *options);
     with_key(verb("home", "Move an account, with its money, to another ledger", move_home))
         ->add_option("to", options->to, "Name of the ledger")
         ->required();
     with_key(with_bundle(verb("agree", "Agree to what this account pays in a bundle", agree)));
     with_key(with_bundle(verb("cancel", "Cancel a bundle in which this account pays", cancel)));
+    CLI::App* repay = verb("repay", "Pay a debt that a restart from a backup has left", repay_debt);
+    add_correction_options(*repay, *options);
+    add_key_option(*repay, options->key, "the account that pays the debt");
+    CLI::App* release =
+        verb("release", "Credit payments that a restart has lost, as operators", release_missing);
+    add_correction_options(*release, *options);
+    release->add_option("--to", options->to, "Address of the account that gets the money")
+        ->required();
+    add_operator_options(*release, *options);
+    CLI::App* reopen = verb("reopen", "Follow another ledger's restart, as operators", reopen_link);
+    reopen->add_option("here", options->here, "Name of the operators' ledger")->required();
+    reopen->add_option("other", options->other, "Name of the ledger that has restarted")
+        ->required();
+    add_operator_options(*reopen, *options);
 }
 
 }  // namespace holdfast::app

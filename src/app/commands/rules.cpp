@@ -50,7 +50,11 @@ std::string activated_contracts(const chain::Genesis& genesis, chain::RuleSet no
 }
 
 std::string risk_under(chain::RuleSet now) {
-    if (now.asks_each_source()) return {};
+    if (now.credits_only_commits()) return {};
+    if (now.asks_each_source())
+        return fmt::format(
+            "under rules {}, a linked ledger's restart from a backup can create money unnoticed",
+            now.number);
     const std::string_view links =
         now.links_ledgers()
             ? "a third ledger can make this one credit money that was never sent, and "

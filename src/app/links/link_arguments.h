@@ -10,7 +10,7 @@ struct LinkArguments {
     std::vector<std::string> ledgers;
     std::string key, bundle, account, allowance = "0";
     std::vector<std::string> parts, keys, approvals;
-    std::string to;
+    std::string to, here, other, money_of, value;
     uint64_t wait_ms = 30'000;
     bool once = false, json = false, is_word_only = false;
 };
@@ -36,5 +36,16 @@ Status decide_parts(const LinkArguments& options, const LinkedNodes& nodes);
 Result<ExitCode> show_parts(const LinkArguments& options);
 Result<ExitCode> spread_accounts(const LinkArguments& options);
 Result<ExitCode> move_home(const LinkArguments& options);
+
+// Verbs that correct what a restart from a backup has left.
+Result<ExitCode> repay_debt(const LinkArguments& options);
+Result<ExitCode> release_missing(const LinkArguments& options);
+Result<ExitCode> reopen_link(const LinkArguments& options);
+
+struct ClosedLink {
+    ledger::Link known, reopened;
+};
+/// Null: `at` can follow the restarts of `other`, or does not know it.
+Result<std::optional<ClosedLink>> closed_link(LinkedNode& at, LinkedNode& other);
 
 }  // namespace holdfast::app

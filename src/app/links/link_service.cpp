@@ -8,6 +8,7 @@
 
 #include "app/client/exit_code.h"
 #include "app/folder/keys.h"
+#include "app/links/difference_text.h"
 
 namespace holdfast::app {
 
@@ -42,6 +43,9 @@ constexpr std::string_view own_place = "this ledger";
 constexpr size_t asked_max = 10'000;
 /// Each is signed on the core thread.
 constexpr size_t calls_at_once = 64;
+constexpr Duration compare_interval = 30s;
+/// A comparison reads the open bundles, and payments wait for it.
+constexpr uint64_t compared_open_max = 256;
 /// Between two nodes of one ledger.
 constexpr Duration place_interval = 2s;
 /// Where accounts are spread, a payment to an account on another ledger may come at any time, and
@@ -131,6 +135,8 @@ LinkService::LinkService(const Setup& setup, Logger logger)
       moved_(places_of(setup, shared_), std::string(own_place)),
       relayer_(relayed_, setup.wait),
       mover_(moved_, random_number(), setup.wait),
+      own_(chain::genesis_hash(setup.genesis)),
+      show_(setup.own.show),
       logger_(std::move(logger)),
       thread_([this] { work(); }) {
     ::pthread_setname_np(thread_.native_handle(), "links");
@@ -150,6 +156,24 @@ void LinkService::look_at(const Address& account) {
     if (shared_->asked.size() < asked_max) shared_->asked.insert(account);
 }
 
+// The relayer reports ledgers that do not answer.
+void LinkService::compare_totals() {
+    links::LinkedLedger* own = relayed_.find(own_);
+    if (own == nullptr) return;
+    compare_at_ = time_now() + compare_interval;
+    for (links::LinkedLedger* other : relayed_.all()) {
+        if (other == own) continue;
+        auto found = links::differences_between(*own, *other, compared_open_max);
+        if (!found || *found == differences_[other->ledger()]) continue;
+        for (const links::Difference& one : *found)
+            logger_.warn("links", "{}", difference_text(one));
+        differences_[other->ledger()] = std::move(*found);
+    }
+    std::vector<links::Difference> all;
+    for (const auto& [ledger, some] : differences_) all.insert(all.end(), some.begin(), some.end());
+    show_(std::move(all));
+}
+
 void LinkService::work() {
     Duration pause = links::relay_interval;
     std::set<std::string> told;
@@ -164,6 +188,7 @@ void LinkService::work() {
         const links::Relayer::Round round = relayer_.relay(time_now());
         for (const std::string& problem : new_problems(told, moves, round))
             logger_.warn("links", "{}", problem);
+        if (time_now() >= compare_at_) compare_totals();
         pause = round.open + moves.misplaced == 0 ? std::min(2 * pause, longest_pause(moves))
                                                   : links::relay_interval;
         lock.lock();

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <condition_variable>
+#include <map>
 #include <memory>
 #include <mutex>
 #include <thread>
@@ -11,6 +12,7 @@
 #include "app/links/linked_node.h"
 #include "base/log.h"
 #include "links/account_mover.h"
+#include "links/differences.h"
 #include "links/local_ledger.h"
 #include "links/relayer.h"
 
@@ -37,6 +39,8 @@ struct OwnLedger {
         pay;
     std::function<void(std::vector<Address>, std::function<void(std::vector<bool>)> done)>
         are_sending;
+    /// Gets all differences with other ledgers, after each comparison.
+    std::function<void(std::vector<links::Difference>)> show;
 };
 
 class LinkService {
@@ -63,12 +67,18 @@ class LinkService {
     static std::vector<links::Ledgers::Place> places_of(const Setup& setup,
                                                         const std::shared_ptr<Shared>& shared);
     void work();
+    void compare_totals();
 
     std::shared_ptr<Shared> shared_;
     /// Each has connections of its own: an error of one must not disturb the other.
     links::Ledgers relayed_, moved_;
     links::Relayer relayer_;
     links::AccountMover mover_;
+    Hash32 own_;
+    std::function<void(std::vector<links::Difference>)> show_;
+    /// By the other ledger. They stay while it does not answer.
+    std::map<Hash32, std::vector<links::Difference>> differences_;
+    Instant compare_at_;
     Logger logger_;
     std::thread thread_;
 };

@@ -141,6 +141,11 @@ void NodeAdapter::pooled(std::function<void(Result<mempool::BySender>)> done) {
     if (!core_.post(Source::call, read, Worth::less)) done(std::unexpected(overloaded()));
 }
 
+std::optional<std::vector<links::Difference>> NodeAdapter::link_differences() const {
+    const std::lock_guard lock(differences_mutex_);
+    return differences_;
+}
+
 OwnLedger NodeAdapter::own_ledger() {
     return {
         .read = [this] { return reader(); },
@@ -173,6 +178,11 @@ OwnLedger NodeAdapter::own_ledger() {
                     },
                     Worth::less);
                 if (!posted) done(std::vector<bool>(count, true));
+            },
+        .show =
+            [this](std::vector<links::Difference> differences) {
+                const std::lock_guard lock(differences_mutex_);
+                differences_ = std::move(differences);
             }};
 }
 

@@ -43,6 +43,7 @@ class NodeAdapter final : public api::Backend, public node::Events {
     void recall(Height height, std::function<void(Result<Buffer>)> done) override;
     void status(std::function<void(node::NodeStatus)> done) override;
     [[nodiscard]] std::vector<api::PeerStatus> peers() const override;
+    [[nodiscard]] std::optional<std::vector<links::Difference>> link_differences() const override;
     void subscribe(api::BlockListener listener) override;
     void subscribe_rolled_back(api::RolledBackListener listener) override;
     void set_mining(bool on, std::function<void(Status)> done) override;
@@ -115,6 +116,8 @@ class NodeAdapter final : public api::Backend, public node::Events {
     std::function<void(const chain::Member& self)> on_own_keys_;
     std::mutex room_mutex_;
     std::optional<node::DiskRoom> room_;
+    mutable std::mutex differences_mutex_;
+    std::optional<std::vector<links::Difference>> differences_;
     /// Between two readings of the miner's counter, on the core thread.
     struct Pace {
         Instant at;

@@ -1,0 +1,97 @@
+// A linked ledger restarts from a backup. Its operator finds what the ledger owes, and corrects it
+// with the commands that `link list` prints.
+import assert from "node:assert/strict";
+import { rmSync } from "node:fs";
+import path from "node:path";
+import { describe, it } from "node:test";
+import { holdfast } from "./lib/binary.mjs";
+import { carrier, LinkedLedgers, payer } from "./lib/linked.mjs";
+import { until } from "./lib/wait.mjs";
+
+const user = "0x70997970C51812dc3A010C7d01b50e0d17dc79C8"; // the account of `payer`
+
+async function with_backup(t) {
+    const linked = await LinkedLedgers.create(t, { bank: ["raft", 1], shop: ["raft", 1] });
+    const [bank] = linked.ledgers;
+    const [node] = bank.nodes;
+    const backup = path.join(linked.folder, "backup");
+    await linked.ok("backup", backup, "--config", node.config);
+    const restart = async () => {
+        await node.stop();
+        rmSync(node.data, { recursive: true });
+        await linked.ok("restore", backup, "--config", node.config);
+        await linked.ok("init", "--refound", "--discard", "--config", node.config);
+        await linked.start(bank);
+    };
+    const pay = (from, to, value, ...more) =>
+        linked.json(
+            ...["transfer", "--key", payer, "--rpc", from.door, "--to", `${to.name}:${user}`],
+            ...["--value", value, ...more],
+        );
+    const carry = () =>
+        holdfast(["link", "carry", "--once", "--key", carrier], { env: linked.env });
+    /** The command that `link list` prints for this verb, with a key. */
+    const advice = async (verb) => {
+        const [line] = new RegExp(`link ${verb} .*`).exec(await linked.ok("link", "list"));
+        return [...line.replace("ACCOUNT", user).split(" "), "--key", carrier];
+    };
+    return { linked, node, restart, pay, carry, advice };
+}
+
+describe("a linked ledger that restarts from a backup", () => {
+    it("owes what it has paid since, until that is repaid", async (t) => {
+        const { linked, node, restart, pay, advice } = await with_backup(t);
+        const [bank, shop] = linked.ledgers;
+        await pay(bank, shop, "5ether");
+        node.set_config("links", "ledgers", [`shop=${shop.door}`]);
+        await restart();
+
+        assert.match(await linked.ok("link", "list"), /bank owes 5 ether of bank's money to shop/);
+        const debts = async () => (await node.metrics())['holdfast_link_debts{debtor="this"}'];
+        await until("the node to compare", async () => (await debts()) === 1);
+        const doctor = await holdfast(["doctor", "--config", node.config]);
+        assert.match(doctor.out, /this ledger owes 5 ether/);
+
+        const repay = await advice("repay");
+        await linked.ok(...repay);
+        const twice = await holdfast(repay, { env: linked.env });
+        assert.match(twice.error_out, /bank owes nothing/);
+        assert.equal((await pay(shop, bank, "5ether", "--money-of", "bank")).there, "committed");
+    });
+
+    it("credits what it has received since, when its operators release it", async (t) => {
+        const { linked, restart, pay, carry, advice } = await with_backup(t);
+        const [bank, shop] = linked.ledgers;
+        await pay(shop, bank, "3ether", "--within", 15);
+        const until_cleared = async () => {
+            await carry();
+            const all = await linked.json("link", "list");
+            return all.every(({ open, done }) => open.length + done === 0);
+        };
+        await until("both ledgers to clear the payment", until_cleared, { within: 60_000 });
+        await restart();
+
+        const release = await advice("release");
+        const greedy = release.with(release.indexOf("--value") + 1, "4ether");
+        assert.match((await holdfast(greedy, { env: linked.env })).error_out, /is too high/);
+        await linked.ok(...release);
+        assert.equal((await linked.balances(user))["bank/shop"], 3);
+        assert.doesNotMatch(await linked.ok("link", "list"), /owes/);
+    });
+
+    it("is followed after a second restart, when the other operators reopen", async (t) => {
+        const { linked, restart, pay, carry, advice } = await with_backup(t);
+        const [bank, shop] = linked.ledgers;
+        const followed = async () => (await shop.nodes[0].rpc.call("holdfast_linkedLedgers"))[0];
+        await restart();
+        await until("the shop to follow", async () => {
+            await carry();
+            return (await followed()).height > 0;
+        });
+        assert.doesNotMatch(await linked.ok("link", "list"), /reopen/);
+        await restart();
+
+        await linked.ok(...(await advice("reopen")));
+        assert.equal((await pay(bank, shop, "1ether")).there, "committed");
+    });
+});
