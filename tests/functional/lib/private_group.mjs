@@ -7,10 +7,13 @@ import { NodeProcess } from "./node_process.mjs";
 import { until } from "./wait.mjs";
 
 export class PrivateGroup {
-    /** `hosts`: the members' nodes on the shared ledger. The first one creates the private one. */
-    static async create(t, hosts, { name = "deal", options = [] } = {}) {
+    /**
+     * `hosts`: the members' nodes on the shared ledger. The first one creates the private one.
+     * `program`: that of a release, for commands and nodes.
+     */
+    static async create(t, hosts, { name = "deal", options = [], program = null } = {}) {
         const group = new PrivateGroup();
-        Object.assign(group, { name, hosts, nodes: [], loads: [] });
+        Object.assign(group, { name, hosts, program, nodes: [], loads: [] });
         t?.after(() => group.destroy());
         for (const host of hosts) await group.command(host, "on");
         await group.final();
@@ -37,11 +40,14 @@ export class PrivateGroup {
     }
     command(host, ...args) {
         const [verb, ...rest] = args.map(String);
-        return holdfast_ok(["private", verb, ...rest, "--config", host.config]);
+        return holdfast_ok(["private", verb, ...rest, "--config", host.config], {
+            program: this.program,
+        });
     }
     add(host, port) {
         const folder = path.join(host.folder, "private", this.name);
         const node = new NodeProcess({ id: host.id, folder, port });
+        node.program = this.program;
         this.nodes = [...this.nodes.filter(({ id }) => id !== host.id), node];
         return node;
     }
