@@ -37,8 +37,9 @@ struct Difference {
 };
 std::string_view to_string(Difference::Kind kind);
 
-/// In both directions, and for the money of both. Missing money can be told from money in flight
-/// only by reading the open bundles: it is left out if a ledger has more than `open_max`.
+/// In both directions, and for the money of both. If a ledger has more than `open_max` open
+/// bundles, they are not read: then missing money is left out, and a debt includes money that the
+/// payer still holds.
 Result<std::vector<Difference>> differences_between(LinkedLedger& one, LinkedLedger& other,
                                                     uint64_t open_max);
 

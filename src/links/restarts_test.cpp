@@ -85,6 +85,39 @@ TEST_F(RestartsWithOldBank, APayerThatForgetsItsCommitHasStillPaid) {
     EXPECT_TRUE(differences().empty()) << "only payments between ledgers under rules 8 count";
 }
 
+// The coordinator's members invent a genesis in which it has committed, and all ledgers count.
+TEST_F(RestartsWithOldBank, ADishonestCoordinatorMakesNoMoneySeemMissing) {
+    chain::Genesis genesis = RestartingLedger::genesis_of(6004);
+    RestartingLedger judge(genesis, seconds);
+    const chain::Bundle bundle = bundle_of(
+        {move(judge, ann, judge, ann, judge.id, 0), move(shop, ann, bank, ann, shop.id, 500)});
+    for (RestartingLedger* one : {&bank, &shop}) {
+        ASSERT_TRUE(one->call(ann, ledger::encode_admit(chain::encode_genesis(genesis), {})));
+        ASSERT_TRUE(
+            judge.call(ann, ledger::encode_admit(chain::encode_genesis(one->chain.genesis()), {})));
+    }
+    ASSERT_TRUE(judge.call(ann, encode_begin(bundle)));
+    const U256 record = ledger::encode_fate({.fate = chain::Fate::committed, .counting = 3});
+    genesis.alloc[ledger::links_address()] = {
+        .balance = 1,
+        .nonce = 0,
+        .code = {},
+        .storage = {{ledger::fate_slot(bundle.name()), {record.to_big_endian()}}}};
+    chain::SlotWord forged = RestartingLedger(genesis, seconds).statement(bundle);
+    const chain::Header& header = forged.block.header;
+    forged.block.signatures.front().second =
+        chain::attest(ledger::testing::member_key(1), NodeId(1), judge.id, forged.members.epoch,
+                      header.number, chain::header_hash(header))
+            .signature;
+    for (RestartingLedger* one : {&bank, &shop}) {
+        ASSERT_TRUE(one->call(ann, encode_prepare(bundle, judge.statement(bundle))));
+        ASSERT_TRUE(one->call(ann, encode_finish(bundle, forged)));
+    }
+    ASSERT_TRUE(bank.call(ann, encode_acknowledge(shop.id, bundle, shop.statement(bundle))));
+    EXPECT_EQ(bank.holding(shop.id, ann), U256(500));
+    EXPECT_TRUE(differences().empty());
+}
+
 TEST_F(Restarts, APayerKeepsItsCommitForTheCoordinator) {
     ASSERT_TRUE(pay(bank, branch, ann, bank.id, 1000));
     const chain::Bundle bundle = exchange();
@@ -141,7 +174,8 @@ TEST_F(Restarts, OperatorsReleaseALostCreditOnce) {
     const ledger::Correction it{.ledger = bank.id, .asset = bank.id, .number = 0, .amount = 500};
     const Address to = ledger::testing::account_address(ann),
                   thief = ledger::testing::account_address(ben);
-    const auto approvals = RestartingLedger::approvals_of(ledger::release_text(branch.id, it, to));
+    const auto approvals =
+        RestartingLedger::approvals_of(ledger::release_text(branch.instance(), it, to));
     EXPECT_FALSE(branch.call(ben, ledger::encode_release(it, to, {})));
     EXPECT_FALSE(branch.call(ben, ledger::encode_release(it, thief, approvals)));
     EXPECT_FALSE(shop.call(ben, ledger::encode_release(it, to, approvals)));
@@ -150,6 +184,40 @@ TEST_F(Restarts, OperatorsReleaseALostCreditOnce) {
     branch.call(ann, encode_finish(bundle, committed));
     EXPECT_EQ(branch.holding(bank.id, ann), U256(500)) << "her old proof pays nothing more";
     EXPECT_TRUE(differences().empty());
+
+    branch.restart_from(backup);
+    EXPECT_FALSE(branch.call(ann, ledger::encode_release(it, to, approvals)));
+}
+
+TEST_F(Restarts, MoneyThatTheBackupHoldsIsNoDebt) {
+    const chain::Bundle bundle = bundle_of({move(bank, ann, shop, ann, bank.id, 500)});
+    ASSERT_TRUE(bank.call(ann, encode_begin(bundle)));
+    const auto backup = bank.back_up();
+    relay_all();
+    bank.restart_from(backup);
+    EXPECT_TRUE(differences().empty());
+    ASSERT_TRUE(bank.call(ann, encode_cancel(bundle)));
+    EXPECT_EQ(only_difference().amount, U256(500));
+}
+
+TEST_F(Restarts, ABundleThatStaysOpenHidesNoMissingMoney) {
+    const chain::Bundle bundle = bundle_of(
+        {move(bank, ben, branch, ben, bank.id, 900), move(bank, ben, shop, ben, bank.id, 0)});
+    ASSERT_TRUE(bank.call(ben, encode_begin(bundle)));
+    for (RestartingLedger* one : {&branch, &shop}) {
+        ASSERT_TRUE(one->call(ben, encode_prepare(bundle, bank.statement(bundle))));
+        ASSERT_TRUE(bank.call(ben, encode_vote(one->id, bundle, one->statement(bundle))));
+    }
+    ASSERT_TRUE(branch.call(ben, encode_finish(bundle, bank.statement(bundle))));
+    const auto backup = branch.back_up();
+    const chain::Bundle lost = bundle_of({move(bank, ann, branch, ann, bank.id, 500)});
+    ASSERT_TRUE(bank.call(ann, encode_begin(lost)));
+    ASSERT_TRUE(branch.call(ann, encode_prepare(lost, bank.statement(lost))));
+    ASSERT_TRUE(bank.call(ann, encode_vote(branch.id, lost, branch.statement(lost))));
+    branch.restart_from(backup);
+    pass(patience_s);
+    ASSERT_TRUE(branch.call(ben, encode_forget(bundle)));
+    EXPECT_EQ(only_difference().amount, U256(500));
 }
 
 TEST_F(Restarts, OperatorsReopenALinkThatFollowedADiscardedRestart) {

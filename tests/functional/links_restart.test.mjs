@@ -47,7 +47,7 @@ describe("a linked ledger that restarts from a backup", () => {
         await restart();
 
         assert.match(await linked.ok("link", "list"), /bank owes 5 ether of bank's money to shop/);
-        const debts = async () => (await node.metrics())['holdfast_link_debts{debtor="this"}'];
+        const debts = async () => (await node.metrics()).get('holdfast_link_debts{debtor="this"}');
         await until("the node to compare", async () => (await debts()) === 1);
         const doctor = await holdfast(["doctor", "--config", node.config]);
         assert.match(doctor.out, /this ledger owes 5 ether/);

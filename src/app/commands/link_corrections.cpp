@@ -114,8 +114,10 @@ Result<ExitCode> release_missing(const LinkArguments& options) {
     const auto to = TRY(crypto::typed_address(options.to));
     const auto nodes = TRY(connect_as_operator(options));
     const auto plan = TRY(plan_correction(options, nodes, Difference::Kind::missing));
+    const auto recoveries = TRY(plan.debtor->recoveries());
+    const Hash32 instance = recoveries.empty() ? plan.debtor->ledger() : recoveries.back().name();
     return approve_correction(options, *plan.debtor,
-                              ledger::release_text(plan.debtor->ledger(), plan.correction, to),
+                              ledger::release_text(instance, plan.correction, to),
                               [&](const Approvals& approvals) {
                                   return ledger::encode_release(plan.correction, to, approvals);
                               });

@@ -13,7 +13,7 @@ std::string difference_text(const links::Difference& difference) {
     if (difference.kind == links::Difference::Kind::debt)
         return fmt::format("{0} owes {1} to {2}: {0} has lost payments that arrived there",
                            difference.payer.name, amount, difference.receiver.name);
-    return fmt::format("{0} owes {1} to its own accounts: it has lost payments from {2}",
+    return fmt::format("{0} owes {1} to its own accounts: payments from {2} are missing",
                        difference.receiver.name, amount, difference.payer.name);
 }
 

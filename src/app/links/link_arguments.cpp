@@ -4,7 +4,6 @@
 #include <fmt/format.h>
 
 #include "app/client/contract_client.h"
-#include "app/client/json_at.h"
 #include "app/folder/keys.h"
 #include "ledger/contracts/links.h"
 #include "ledger/contracts/links_corrections.h"
@@ -59,10 +58,7 @@ Result<LinkedNodes> connect_some(const LinkArguments& options) {
 Result<std::optional<ClosedLink>> closed_link(LinkedNode& at, LinkedNode& other) {
     const auto known = TRY(at.link(other.ledger()));
     if (!known) return std::nullopt;
-    const auto genesis = TRY(other.client().call("holdfast_genesis"));
-    const auto bytes = from_hex(text_at(genesis, "/continuations"));
-    if (!bytes || bytes->empty()) return std::nullopt;
-    const auto recoveries = TRY(chain::decode_continuations(*bytes));
+    const auto recoveries = TRY(other.recoveries());
     ClosedLink link{.known = *known, .reopened = {}};
     const U256 instance = TRY(at.slot(ledger::link_instance_slot(other.ledger())));
     link.known.instance = {instance.to_big_endian()};

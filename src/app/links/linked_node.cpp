@@ -157,6 +157,13 @@ Result<bool> LinkedNode::is_private() {
     return text_at(status, "/engine") == chain::to_string(chain::EngineKind::hosted);
 }
 
+Result<chain::Continuations> LinkedNode::recoveries() {
+    const auto genesis = TRY(client_.call("holdfast_genesis"));
+    const auto bytes = from_hex(text_at(genesis, "/continuations"));
+    if (!bytes) return malformed(client_, "the list of its recoveries is invalid");
+    return bytes->empty() ? chain::Continuations{} : chain::decode_continuations(*bytes);
+}
+
 // A node of an earlier version returns more than names.
 Result<std::vector<Hash32>> LinkedNode::open_names() {
     std::vector<Hash32> names;

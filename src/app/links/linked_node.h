@@ -38,6 +38,7 @@ class LinkedNode final : public links::LinkedLedger {
     [[nodiscard]] RpcClient& client() { return client_; }
     /// Whether another ledger keeps its blocks.
     Result<bool> is_private();
+    Result<chain::Continuations> recoveries();
     /// Null: it was not told of that ledger.
     Result<std::optional<ledger::Link>> link(const Hash32& ledger);
     /// Of another ledger's money, or a third one's.

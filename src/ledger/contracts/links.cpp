@@ -269,7 +269,7 @@ Reason Links::on_prepare(abi::Decoder& in) {
     if (now() >= it.bundle.deadline) return "the deadline has passed";
     if (!knows_sources(it.bundle)) return "a ledger of it is not known here";
     ForeignFate said;
-    if (const Reason why = read_fate(store_, it.bundle.coordinator(), it.name, word, said))
+    if (const Reason why = read_fate(store_, rules_, it.bundle.coordinator(), it.name, word, said))
         return why;
     if (said.fate != Fate::preparing) return "its coordinator does not wait for it";
     if (const Reason why = hold(it)) return why;
@@ -291,7 +291,7 @@ Reason Links::on_vote(abi::Decoder& in) {
     const uint64_t bit = participant_bit(it.bundle, participant);
     if (bit == 0) return "that ledger has no part in it";
     ForeignFate said;
-    if (const Reason why = read_fate(store_, participant, it.name, word, said)) return why;
+    if (const Reason why = read_fate(store_, rules_, participant, it.name, word, said)) return why;
     if (has_failed(said.fate)) {
         decide(it, Fate::aborted);
         return std::nullopt;
@@ -323,6 +323,15 @@ Reason Links::on_cancel(abi::Decoder& in) {
     return std::nullopt;
 }
 
+// A dishonest coordinator could name a receiver under older rules. Only this ledger would count the
+// payment then, and the money would seem missing.
+uint64_t Links::believed(const Bundle& bundle, uint64_t counting) {
+    for (const Hash32& other : bundle.participants())
+        if (other != here_ && !store_.is_seen_counting(other))
+            counting &= ~participant_bit(bundle, other);
+    return counting;
+}
+
 // The operators may have paid it out themselves.
 bool Links::may_be_over(uint64_t deadline) {
     return store_.may_have_forgotten(deadline) ||
@@ -339,7 +348,7 @@ Reason Links::on_finish(abi::Decoder& in) {
     const bool is_late = now() >= it.bundle.deadline;
     if (is_unknown && is_late && may_be_over(it.bundle.deadline)) return std::nullopt;
     ForeignFate said;
-    if (const Reason why = read_fate(store_, it.bundle.coordinator(), it.name, word, said))
+    if (const Reason why = read_fate(store_, rules_, it.bundle.coordinator(), it.name, word, said))
         return why;
     if (store_.storage().out_of_gas()) return std::nullopt;
     const bool is_lost =
@@ -356,7 +365,7 @@ Reason Links::on_finish(abi::Decoder& in) {
         log_moves(it);
         it.record.fate = Fate::held;
     }
-    if (rules_.set.counts_link_totals()) it.record.counting = said.counting;
+    if (rules_.set.counts_link_totals()) it.record.counting = believed(it.bundle, said.counting);
     decide(it, said.fate == Fate::committed ? Fate::committed : Fate::aborted);
     return std::nullopt;
 }
@@ -377,7 +386,7 @@ Reason Links::on_acknowledge(abi::Decoder& in) {
     const uint64_t bit = participant_bit(it.bundle, participant);
     if (bit == 0) return "that ledger has no part in it";
     ForeignFate said;
-    if (const Reason why = read_fate(store_, participant, it.name, word, said)) return why;
+    if (const Reason why = read_fate(store_, rules_, participant, it.name, word, said)) return why;
     const bool is_gone = said.fate == Fate::unknown && said.time >= it.bundle.deadline;
     if (!is_gone && !is_settled(said.fate) && said.fate != Fate::refused)
         return "that ledger has not finished it";
@@ -399,10 +408,8 @@ Reason Links::record_statement(Case& it, const Hash32& participant, uint64_t bit
     const bool is_paid_out = decides && is_committed && (it.record.counting & bit) == 0;
     if (is_new && !is_paid_out && rules_.set.asks_each_source()) {
         if (const Reason why = receive_money(it, participant, said)) return why;
-        if (decides && is_committed && has_failed(said.fate)) {
+        if (decides && is_committed && has_failed(said.fate))
             if (const Reason why = accounts_.take_back(it.bundle, participant)) return why;
-            next.is_partial = true;
-        }
         store_.storage().emit(bundle_paid_event, it.name, participant,
                               abi::Encoder().word(static_cast<uint64_t>(said.fate)).take());
     }

@@ -103,6 +103,8 @@ class Links {
     [[nodiscard]] bool takes_from_caller(const chain::Bundle& bundle) const;
     Reason refuse(ByteView bundle);
     Reason retract(const Hash32& bundle);
+    /// The bits of the coordinator's FateRecord::counting that this ledger can confirm.
+    [[nodiscard]] uint64_t believed(const chain::Bundle& bundle, uint64_t counting);
     /// False: a bundle with this deadline that is unknown here has had no effect here.
     [[nodiscard]] bool may_be_over(uint64_t deadline);
     Reason hold(Case& it);

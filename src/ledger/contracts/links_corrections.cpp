@@ -49,12 +49,13 @@ Reason refuse_correction(LinksStore& store, const Rules& rules, ByteView approva
 
 }  // namespace
 
-std::string release_text(const Hash32& here, const Correction& correction, const Address& to) {
+std::string release_text(const Hash32& instance, const Correction& correction, const Address& to) {
     return fmt::format(
-        "Ledger {}: pay {} wei of the money of ledger {} to {}. Ledger {} sent it in blocks that "
+        "Instance {}: pay {} wei of the money of ledger {} to {}. Ledger {} sent it in blocks that "
         "are lost. (Release {})",
-        to_hex0x(here.view()), correction.amount.to_decimal(), to_hex0x(correction.asset.view()),
-        to_hex0x(to.view()), to_hex0x(correction.ledger.view()), correction.number);
+        to_hex0x(instance.view()), correction.amount.to_decimal(),
+        to_hex0x(correction.asset.view()), to_hex0x(to.view()), to_hex0x(correction.ledger.view()),
+        correction.number);
 }
 
 Bytes encode_repay(const Correction& correction) {
@@ -126,7 +127,7 @@ Reason Links::on_release(abi::Decoder& in) {
     if (!in.done()) return links::malformed;
     if (const Reason why = use_number(store_, it, Total::releases)) return why;
     if (const Reason why =
-            refuse_correction(store_, rules_, approvals, release_text(here_, it, to)))
+            refuse_correction(store_, rules_, approvals, release_text(rules_.genesis, it, to)))
         return why;
     store_.put_released_at(now());
     store_.storage().emit(released_event, it.ledger, it.asset,

@@ -42,8 +42,9 @@ struct Correction {
     U256 amount;
 };
 
-/// The text that a wallet shows before an operator of the ledger `here` signs.
-std::string release_text(const Hash32& here, const Correction& correction, const Address& to);
+/// The text that a wallet shows before an operator signs. `instance`: of the operator's ledger, so
+/// that the approvals are void after its next restart.
+std::string release_text(const Hash32& instance, const Correction& correction, const Address& to);
 
 Bytes encode_repay(const Correction& correction);
 Bytes encode_release(const Correction& correction, const Address& to,

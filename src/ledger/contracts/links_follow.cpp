@@ -94,8 +94,8 @@ Reason follow_ledger(LinksStore& store, const Rules& rules, const Hash32& ledger
     return why;
 }
 
-Reason read_fate(LinksStore& store, const Hash32& ledger, const Hash32& bundle, ByteView word,
-                 ForeignFate& found) {
+Reason read_fate(LinksStore& store, const Rules& rules, const Hash32& ledger, const Hash32& bundle,
+                 ByteView word, ForeignFate& found) {
     const auto link = store.link(ledger);
     if (!link) return unknown_ledger;
     auto decoded = chain::decode_slot_word(word);
@@ -116,6 +116,8 @@ Reason read_fate(LinksStore& store, const Hash32& ledger, const Hash32& bundle, 
              .time = decoded->block.header.timestamp,
              .counting = record.counting,
              .rules = extra ? extra->next_rules : chain::RuleSet{}};
+    if (rules.set.counts_link_totals() && found.rules.counts_link_totals())
+        store.put_seen_counting(ledger);
     return std::nullopt;
 }
 

@@ -18,7 +18,7 @@ struct ForeignFate {
     uint64_t counting = 0;  ///< see FateRecord
     chain::RuleSet rules;   ///< of the block after the proven one
 };
-Reason read_fate(LinksStore& store, const Hash32& ledger, const Hash32& bundle, ByteView word,
-                 ForeignFate& found);
+Reason read_fate(LinksStore& store, const Rules& rules, const Hash32& ledger, const Hash32& bundle,
+                 ByteView word, ForeignFate& found);
 
 }  // namespace holdfast::ledger

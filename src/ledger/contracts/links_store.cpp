@@ -134,6 +134,13 @@ void LinksStore::put_link(const Hash32& ledger, const Link& link) {
     storage_.write(link_instance_slot(ledger), number_of(link.instance));
 }
 
+bool LinksStore::is_seen_counting(const Hash32& ledger) {
+    return !storage_.read(hashed_slot(link_area, ledger, 3)).is_zero();
+}
+void LinksStore::put_seen_counting(const Hash32& ledger) {
+    storage_.write(hashed_slot(link_area, ledger, 3), 1);
+}
+
 void LinksStore::put_fate(const Hash32& bundle, const FateRecord& next) {
     const FateRecord before = fate(bundle);
     FateRecord record = next;

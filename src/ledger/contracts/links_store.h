@@ -4,7 +4,7 @@
 //   1 globals  field 0 family, 1 steward: both from genesis, 2 owed: see links_accounts.h,
 //              3 count of links, 4 count of open bundles, 6 time of the last `release`
 //   2 link     by ledger: field 0 {part, engine + 1, height followed}, 1 hash of its members,
-//              2 instance
+//              2 instance, 3 is 1 once a proof has shown it under rules 8
 //   3 list     index i < count: the i-th ledger
 //   4 there    by SHA-256 of {ledger, asset}: how much of that is on the ledger
 //   5 fate     by bundle: a FateRecord; nothing: it is unknown, or forgotten
@@ -116,6 +116,8 @@ class LinksStore {
         return read_link([this](const Hash32& key) { return storage_.read(key); }, ledger);
     }
     void put_link(const Hash32& ledger, const Link& link);
+    bool is_seen_counting(const Hash32& ledger);
+    void put_seen_counting(const Hash32& ledger);
 
     FateRecord fate(const Hash32& bundle) { return decode_fate(storage_.read(fate_slot(bundle))); }
     /// Keeps the place and `since` of a known bundle.

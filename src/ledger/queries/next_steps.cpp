@@ -31,10 +31,10 @@ class Payments {
     /// keeps it only until `forget`.
     [[nodiscard]] bool is_needed(size_t place) const {
         const auto needs_it = [&](const Hash32& other) {
-            if (!has_place(sources_of(bundle_, other, true), place)) return false;
             const auto part = parts_.find(other);
-            return part == parts_.end() || part->second.record.fate == Fate::held ||
-                   has_place(part->second.record.awaited, place);
+            if (part != parts_.end() && part->second.record.fate != Fate::held)
+                return has_place(part->second.record.awaited, place);
+            return has_place(sources_of(bundle_, other, true), place);
         };
         return needs_it(bundle_.coordinator()) || std::ranges::any_of(all_, needs_it);
     }

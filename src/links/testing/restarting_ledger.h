@@ -50,7 +50,7 @@ class RestartingLedger {
         chain.begin_again_from(env::copy_of(*backup));
         const ledger::Reader reader = chain.reader();
         chain::Continuations all = recoveries();
-        chain::Continuation next{.instance = ledger::newest_instance(reader.view(), id),
+        chain::Continuation next{.instance = instance(),
                                  .certified = reader.head(),
                                  .height = reader.head(),
                                  .block = reader.block_hash(reader.head()).value(),
@@ -67,6 +67,9 @@ class RestartingLedger {
     }
     [[nodiscard]] chain::Continuations recoveries() const {
         return ledger::continuations(chain.reader().view());
+    }
+    [[nodiscard]] Hash32 instance() const {
+        return ledger::newest_instance(chain.reader().view(), id);
     }
     /// By its only operator.
     static std::vector<crypto::RecoverableSignature> approvals_of(const std::string& text) {

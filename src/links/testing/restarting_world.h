@@ -101,9 +101,9 @@ class RestartingWorld {
         if (is_debt) return debtor.call(treasury, ledger::encode_repay(it));
         const Address to = ledger::testing::account_address(treasury);
         return debtor.call(
-            treasury,
-            ledger::encode_release(
-                it, to, RestartingLedger::approvals_of(ledger::release_text(debtor.id, it, to))));
+            treasury, ledger::encode_release(it, to,
+                                             RestartingLedger::approvals_of(
+                                                 ledger::release_text(debtor.instance(), it, to))));
     }
     /// As `holdfast link reopen` does. Returns the number of links that were closed.
     size_t reopen_links() {
