@@ -67,6 +67,8 @@ struct RuleSet {
     /// The links contract counts what it sends and receives. After a restart from a backup, two
     /// ledgers compare their counts, and a difference becomes a debt.
     [[nodiscard]] constexpr bool counts_link_totals() const { return number >= 8; }
+    /// The links contract follows several changes of members in one call.
+    [[nodiscard]] constexpr bool follows_in_batches() const { return number >= 8; }
     /// An account can take back its consent to a bundle that was never held.
     [[nodiscard]] constexpr bool ends_consents() const { return number >= 8; }
     /// Gas, fees, sizes and time-outs have limits that follow from their effect. Before, the limits

@@ -27,6 +27,17 @@ bool takes_part(const chain::Bundle& bundle, const Hash32& ledger) {
     return bundle.coordinator() == ledger || std::ranges::find(others, ledger) != others.end();
 }
 
+/// At least one step.
+std::span<const chain::MemberStep> first_batch(std::span<const chain::MemberStep> steps) {
+    constexpr size_t bytes_max = 32 << 10;  // far below the least gas that a transaction may use
+    size_t count = 0;
+    for (size_t bytes = 0; count < steps.size(); ++count) {
+        bytes += chain::encode(steps[count]).size();
+        if (bytes > bytes_max) break;
+    }
+    return steps.first(std::max<size_t>(count, 1));
+}
+
 /// It needs no further step there.
 bool is_forgotten(const ledger::FateRecord& record) {
     return record.fate == chain::Fate::unknown || record.is_kept;
@@ -307,7 +318,8 @@ void Relayer::report_unknown(const LinkedLedger& at, const LinkedLedger& other) 
         {at.name(), {errc::no_link, other.name() + " is unknown: holdfast link add"}});
 }
 
-// Each change of members is checked against the one before it, so they are sent one by one.
+// Each change of members is checked against the one before it, so one call is sent in each round.
+// With one change in each, a ledger whose stakes change in every epoch could stay ahead.
 void Relayer::send_member_step(LinkedLedger& at, LinkedLedger& of, const ledger::Link& known) {
     const auto steps = of.member_steps(known);
     if (!steps) return round_.problems.push_back({of.name(), steps.error()});
@@ -317,8 +329,12 @@ void Relayer::send_member_step(LinkedLedger& at, LinkedLedger& of, const ledger:
         if (now_ < again) return;
         again = now_ + patience_with(at.ledger());
     }
+    const auto rules = at.rules();
     calls_[at.ledger()].push_back(
-        {.step = {}, .data = ledger::encode_follow(of.ledger(), steps->front())});
+        {.step = {},
+         .data = rules && rules->follows_in_batches() && steps->size() > 1
+                     ? ledger::encode_follow_all(of.ledger(), first_batch(*steps))
+                     : ledger::encode_follow(of.ledger(), steps->front())});
     follow_at_ = std::min(follow_at_, now_ + relay_interval);  // there may be another one
 }
 

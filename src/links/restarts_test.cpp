@@ -220,6 +220,23 @@ TEST_F(Restarts, ABundleThatStaysOpenHidesNoMissingMoney) {
     EXPECT_EQ(only_difference().amount, U256(500));
 }
 
+TEST_F(Restarts, OneRoundFollowsManyChangesOfMembers) {
+    for (int times = 0; times < 5; ++times) branch.restart_from(branch.back_up());
+    std::vector<chain::MemberStep> steps;
+    const auto found = ledger::member_steps(branch.chain.reader(), {}).value();
+    for (const ledger::StepAt& one : found) steps.push_back(one.step);
+    ASSERT_EQ(steps.size(), 5U);
+    ASSERT_TRUE(bank.call(ann, ledger::encode_follow(branch.id, steps[0])));
+    EXPECT_FALSE(
+        bank.call(ann, ledger::encode_follow_all(branch.id, std::vector{steps[1], steps[3]})));
+    EXPECT_TRUE(bank.call(ann, ledger::encode_follow_all(branch.id, steps))) << "skips the first";
+    EXPECT_FALSE(bank.call(ann, ledger::encode_follow_all(branch.id, steps)))
+        << "no relayer pays for it";
+    relay();
+    for (const RestartingLedger* one : {&bank, &shop})
+        EXPECT_EQ(one->link(branch.id)->instance, branch.instance());
+}
+
 TEST_F(Restarts, OperatorsReopenALinkThatFollowedADiscardedRestart) {
     ASSERT_TRUE(pay(bank, branch, ann, bank.id, 500));
     rest();

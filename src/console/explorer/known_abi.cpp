@@ -42,6 +42,7 @@ constexpr auto native_declarations = std::to_array<std::string_view>({
     "function cancel(bytes bundle)",
     "function finish(bytes bundle, bytes proof)",
     "function acknowledge(bytes32 ledger, bytes bundle, bytes proof)",
+    "function followAll(bytes32 ledger, bytes steps)",
     "function forget(bytes bundle)",
     "function reopen(bytes32 ledger, uint64 height, bytes32 members, bytes32 instance, "
     "bytes approvals)",

@@ -175,6 +175,14 @@ Reason Links::on_follow(abi::Decoder& in) {
     return in.done() ? follow_ledger(store_, rules_, ledger, step) : malformed;
 }
 
+Reason Links::on_follow_all(abi::Decoder& in) {
+    if (!rules_.set.follows_in_batches()) return unknown_function;
+    const Hash32 ledger = in.hash();
+    in.expect(2 * abi::word_bytes);
+    const ByteView steps = in.bytes(argument_bytes_max);
+    return in.done() ? follow_steps(store_, rules_, ledger, steps) : malformed;
+}
+
 Reason Links::on_agree(abi::Decoder& in) {
     const Hash32 bundle = in.hash();
     if (!in.done()) return malformed;

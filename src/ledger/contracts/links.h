@@ -25,6 +25,8 @@ namespace holdfast::ledger {
 ///                           With an allowance, only by the account that this ledger's genesis
 ///                           names: this much of our money counts as being there
 ///   follow(bytes32 ledger, bytes step)           a chain::MemberStep, or a pow::Run
+///   followAll(bytes32 ledger, bytes steps)       from rules 8 on: a list of such steps. Those
+///                           that are followed already are skipped
 ///   agree(bytes32 bundle)   the caller agrees to what the bundle takes from it; `begin` and
 ///                           `prepare` imply that for their caller
 ///   refuse(bytes bundle)    by an account that it takes from, before it is held here: it never
@@ -58,7 +60,7 @@ namespace holdfast::ledger {
 ///   homeOf(address account) view returns (bytes32)    zero: accounts are not spread
 ///   adopt(uint64 rules, uint64 until, bytes approvals)    a vote for newer rules, from rules 6 on:
 ///                           changes nothing here, see ledger/rules_vote.h
-///   repay, release          after lost blocks: see links_corrections.h
+///   repay, release, reopen  after lost blocks: see links_corrections.h
 ///   event LedgerAdmitted(bytes32 indexed ledger, uint64 indexed engine, uint256 allowance)
 ///   event BundleBegun(bytes32 indexed bundle, address indexed by, bytes moves)
 ///   event BundleFate(bytes32 indexed bundle, uint64 indexed fate)
@@ -73,6 +75,7 @@ inline constexpr std::string_view bundle_paid_event = "BundlePaid(bytes32,bytes3
 
 Bytes encode_admit(ByteView genesis, const U256& allowance);
 Bytes encode_follow(const Hash32& ledger, const chain::MemberStep& step);
+Bytes encode_follow_all(const Hash32& ledger, std::span<const chain::MemberStep> steps);
 Bytes encode_agree(const Hash32& bundle);
 Bytes encode_retract(const Hash32& bundle);
 Bytes encode_claim(const Hash32& bundle);

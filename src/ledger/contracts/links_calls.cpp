@@ -42,6 +42,16 @@ Bytes encode_follow(const Hash32& ledger, const chain::MemberStep& step) {
         .bytes(chain::encode(step))
         .take();
 }
+Bytes encode_follow_all(const Hash32& ledger, std::span<const chain::MemberStep> steps) {
+    Writer all;
+    all.count(steps.size());
+    for (const chain::MemberStep& step : steps) all.bytes(chain::encode(step));
+    return call_of(follow_all_signature)
+        .hash(ledger)
+        .word(2 * abi::word_bytes)
+        .bytes(all.take())
+        .take();
+}
 Bytes encode_agree(const Hash32& bundle) {
     return call_of(agree_signature).hash(bundle).take();
 }

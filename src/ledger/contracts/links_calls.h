@@ -5,21 +5,32 @@
 
 namespace holdfast::ledger {
 
-inline constexpr std::string_view
-    admit_signature = "admit(bytes,uint256)",
-    follow_signature = "follow(bytes32,bytes)", agree_signature = "agree(bytes32)",
-    refuse_signature = "refuse(bytes)", retract_signature = "retract(bytes32)",
-    claim_signature = "claim(bytes32)", begin_signature = "begin(bytes)",
-    prepare_signature = "prepare(bytes,bytes)", vote_signature = "vote(bytes32,bytes,bytes)",
-    cancel_signature = "cancel(bytes)", finish_signature = "finish(bytes,bytes)",
-    acknowledge_signature = "acknowledge(bytes32,bytes,bytes)", forget_signature = "forget(bytes)",
-    send_signature = "send(bytes32,address,uint256)", fate_of_signature = "fateOf(bytes32)",
-    balance_of_signature = "balanceOf(bytes32,address)", supply_of_signature = "supplyOf(bytes32)",
-    money_with_signature = "moneyWith(bytes32,bytes32)", link_of_signature = "linkOf(bytes32)",
-    spread_signature = "spread(bytes,bytes)", home_of_signature = "homeOf(address)",
-    adopt_signature = "adopt(uint64,uint64,bytes)",
-    repay_signature = "repay(bytes32,bytes32,uint64,uint256)",
-    release_signature = "release(bytes32,bytes32,uint64,address,uint256,bytes)",
-    reopen_signature = "reopen(bytes32,uint64,bytes32,bytes32,bytes)";
+inline constexpr std::string_view admit_signature = "admit(bytes,uint256)";
+inline constexpr std::string_view follow_signature = "follow(bytes32,bytes)";
+inline constexpr std::string_view follow_all_signature = "followAll(bytes32,bytes)";
+inline constexpr std::string_view agree_signature = "agree(bytes32)";
+inline constexpr std::string_view refuse_signature = "refuse(bytes)";
+inline constexpr std::string_view retract_signature = "retract(bytes32)";
+inline constexpr std::string_view claim_signature = "claim(bytes32)";
+inline constexpr std::string_view begin_signature = "begin(bytes)";
+inline constexpr std::string_view prepare_signature = "prepare(bytes,bytes)";
+inline constexpr std::string_view vote_signature = "vote(bytes32,bytes,bytes)";
+inline constexpr std::string_view cancel_signature = "cancel(bytes)";
+inline constexpr std::string_view finish_signature = "finish(bytes,bytes)";
+inline constexpr std::string_view acknowledge_signature = "acknowledge(bytes32,bytes,bytes)";
+inline constexpr std::string_view forget_signature = "forget(bytes)";
+inline constexpr std::string_view send_signature = "send(bytes32,address,uint256)";
+inline constexpr std::string_view fate_of_signature = "fateOf(bytes32)";
+inline constexpr std::string_view balance_of_signature = "balanceOf(bytes32,address)";
+inline constexpr std::string_view supply_of_signature = "supplyOf(bytes32)";
+inline constexpr std::string_view money_with_signature = "moneyWith(bytes32,bytes32)";
+inline constexpr std::string_view link_of_signature = "linkOf(bytes32)";
+inline constexpr std::string_view spread_signature = "spread(bytes,bytes)";
+inline constexpr std::string_view home_of_signature = "homeOf(address)";
+inline constexpr std::string_view adopt_signature = "adopt(uint64,uint64,bytes)";
+inline constexpr std::string_view repay_signature = "repay(bytes32,bytes32,uint64,uint256)";
+inline constexpr std::string_view release_signature =
+    "release(bytes32,bytes32,uint64,address,uint256,bytes)";
+inline constexpr std::string_view reopen_signature = "reopen(bytes32,uint64,bytes32,bytes32,bytes)";
 
 }  // namespace holdfast::ledger

@@ -31,6 +31,7 @@ class Links {
         static constexpr Method<Links> all[] = {
             {admit_signature, false, &Links::on_admit},
             {follow_signature, false, &Links::on_follow},
+            {follow_all_signature, false, &Links::on_follow_all},
             {agree_signature, false, &Links::on_agree},
             {refuse_signature, false, &Links::on_refuse},
             {retract_signature, false, &Links::on_retract},
@@ -62,6 +63,7 @@ class Links {
   private:
     Reason on_admit(abi::Decoder& in);
     Reason on_follow(abi::Decoder& in);
+    Reason on_follow_all(abi::Decoder& in);
     Reason on_agree(abi::Decoder& in);
     Reason on_refuse(abi::Decoder& in);
     Reason on_retract(abi::Decoder& in);

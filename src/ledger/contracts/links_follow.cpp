@@ -94,6 +94,18 @@ Reason follow_ledger(LinksStore& store, const Rules& rules, const Hash32& ledger
     return why;
 }
 
+// Another relayer may have brought the first steps meanwhile.
+Reason follow_steps(LinksStore& store, const Rules& rules, const Hash32& ledger, ByteView steps) {
+    holdfast::Reader in(steps);
+    Reason why = other_members;
+    for (size_t left = in.count(steps.size()); left > 0 && !in.failed(); --left) {
+        const bool has_begun = !why;
+        why = follow_ledger(store, rules, ledger, in.bytes(steps.size()));
+        if (why && (has_begun || *why != other_members)) return why;
+    }
+    return in.finish() ? why : "malformed step";
+}
+
 Reason read_fate(LinksStore& store, const Rules& rules, const Hash32& ledger, const Hash32& bundle,
                  ByteView word, ForeignFate& found) {
     const auto link = store.link(ledger);

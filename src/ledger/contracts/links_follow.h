@@ -10,6 +10,8 @@ namespace holdfast::ledger {
 /// Starts with the members in the genesis. Changes nothing if the ledger is known.
 Reason admit_ledger(LinksStore& store, const Rules& rules, ByteView genesis, Hash32& ledger);
 Reason follow_ledger(LinksStore& store, const Rules& rules, const Hash32& ledger, ByteView step);
+/// Fails unless one of the steps is the next one.
+Reason follow_steps(LinksStore& store, const Rules& rules, const Hash32& ledger, ByteView steps);
 
 /// The state of a bundle on another ledger.
 struct ForeignFate {
