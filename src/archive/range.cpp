@@ -5,6 +5,7 @@
 
 #include "crypto/hash.h"
 #include "ledger/block_records.h"
+#include "ledger/record_sizes.h"
 #include "ledger/state/store_layout.h"
 
 namespace holdfast::archive {
@@ -14,6 +15,7 @@ using ledger::keys::BlockPart;
 
 constexpr std::array parts{BlockPart::header, BlockPart::body, BlockPart::receipts};
 constexpr size_t record_bytes_max = 1 << 30;
+static_assert(record_bytes_max >= ledger::block_records_bytes_max);
 
 /// False: a part of it is missing, and nothing was added.
 bool append_block(const ledger::Reader& reader, Height height, Bytes& bytes) {

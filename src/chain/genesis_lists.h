@@ -9,6 +9,8 @@
 namespace holdfast::chain {
 
 inline constexpr unsigned base_fee_bits_max = 128;  ///< so no product with gas overflows
+/// A range ends with the block that takes it past this.
+inline constexpr uint64_t archive_range_bytes_max = 64 << 20;
 
 template <class Fees, class Visitor>
 void visit_fees(Fees&& fees, Visitor&& each) {
@@ -36,7 +38,7 @@ void visit_parameters(Of&& parameters, Visitor&& each) {
 /// nor in the hash of a genesis, so older ledgers keep their hash. New parameters belong here.
 template <class Of, class Visitor>
 void visit_later_parameters(Of&& parameters, Visitor&& each) {
-    each.number("archiveRangeBytes", parameters.archive_range_bytes, 1, 64 << 20);
+    each.number("archiveRangeBytes", parameters.archive_range_bytes, 1, archive_range_bytes_max);
     each.number("archivePatienceS", parameters.archive_patience_s, 1, 365 * 86'400);
     each.number("part", parameters.part, 0, Parameters::part_max);
     each.number("codeBytesMax", parameters.code_bytes_max, code_bytes_usual, code_bytes_most);

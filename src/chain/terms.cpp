@@ -14,6 +14,7 @@ constexpr uint64_t gas_least = 8'000'000;
 constexpr uint64_t gas_most = (uint64_t{1} << 63) - 1;
 constexpr uint64_t payload_least = 132'000;  ///< fits the longest transaction
 constexpr uint64_t payload_most = 8 * 1024 * 1024;
+static_assert(payload_most <= payload_bytes_max);
 /// No product of gas and fee overflows, and neither does the sum of a block's fees.
 constexpr U256 fee_most(0, 0, 0, std::numeric_limits<uint64_t>::max());
 

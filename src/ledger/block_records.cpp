@@ -4,14 +4,21 @@
 #include "base/codec.h"
 #include "crypto/batch.h"
 #include "crypto/hash.h"
+#include "env/limits.h"
+#include "ledger/contracts/contract.h"
+#include "ledger/record_sizes.h"
 #include "ledger/state/store_layout.h"
 
 namespace holdfast::ledger {
 namespace {
 
-constexpr size_t logs_max = 1 << 20;
 constexpr size_t topics_max = 4;
-constexpr size_t log_data_bytes_max = 16 << 20;
+/// Only gas limits the logs that are written, so only the end of the record limits those that are
+/// read. The reader allocates nothing for bytes that are not there.
+constexpr size_t until_record_ends = UINT32_MAX;
+
+static_assert(contract_gas::log_byte >= log_byte_gas_min);
+static_assert(block_records_bytes_max <= env::stored_bytes_max);
 
 }  // namespace
 
@@ -94,17 +101,17 @@ std::vector<Hash32> body_hashes(ByteView record) {
 void fields(auto& codec, Like<chain::Receipt> auto& it) {
     codec.one_of(it.type, chain::TxType{}, chain::TxType(UINT8_MAX));
     codec(it.success, it.cumulative_gas_used);
-    codec.list(it.logs, logs_max, [&](auto& log) {
+    codec.list(it.logs, until_record_ends, [&](auto& log) {
         codec(log.address);
         codec.list(log.topics, topics_max);
-        codec.bytes(log.data, log_data_bytes_max);
+        codec.bytes(log.data, until_record_ends);
     });
 }
 
 Bytes encode_receipts(const std::vector<chain::Receipt>& receipts) {
     size_t size = 4;
     for (const chain::Receipt& receipt : receipts) {
-        size += 14;
+        size += receipt_overhead_bytes;
         for (const chain::Log& log : receipt.logs)
             size += 28 + log.topics.size() * Hash32::size_bytes + log.data.size();
     }

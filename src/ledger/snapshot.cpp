@@ -15,6 +15,7 @@ namespace {
 using env::Column;
 
 constexpr size_t item_value_bytes_max = 1 << 20;
+static_assert(item_value_bytes_max >= chain::code_bytes_most);
 constexpr size_t items_max = 1 << 20;
 
 /// Collects items until the piece is full.

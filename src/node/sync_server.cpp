@@ -3,6 +3,7 @@
 
 #include "archive/range.h"
 #include "base/portion.h"
+#include "env/limits.h"
 #include "ledger/block_records.h"
 #include "ledger/queries/prove.h"
 #include "ledger/rules_vote.h"
@@ -19,6 +20,26 @@ constexpr size_t chunk_bytes_least = 256;
 static_assert(history_changes_max >= ledger::member_changes_max);
 /// The last change may exceed a page, and sizes are estimates.
 static_assert(history_bytes_max >= 4 * ledger::member_changes_bytes_max);
+
+/// More than the tag, numbers and lengths of a reply, or of one block in it.
+constexpr size_t framing_bytes = 128;
+constexpr size_t signer_bytes = sizeof(uint64_t) + crypto::NodeSignature::size_bytes;
+
+// The largest block fits into a reply of its own, and the other answers fit too.
+static_assert(2 * framing_bytes + chain::header_bytes_max + mark_bytes_max +
+                  chain::members_max * signer_bytes + chain::payload_bytes_max <=
+              env::sent_bytes_max);
+static_assert(framing_bytes + history_bytes_max <= env::sent_bytes_max);
+static_assert(2 * chunk_bytes + chain::code_bytes_most <= env::sent_bytes_max);
+
+/// At least the size of its encoding.
+size_t bytes_in_reply(const SyncBlock& block) {
+    size_t bytes = framing_bytes + chain::header_bytes_max + block.mark.size();
+    if (block.certificate) bytes += block.certificate->signatures.size() * signer_bytes;
+    for (const Bytes& raw : block.transactions)
+        bytes += chain::payload_transaction_overhead_bytes + raw.size();
+    return bytes;
+}
 
 /// The first block from which a peer can continue. Old blocks that were fetched later have no mark.
 Height lowest_served(const ledger::Reader& reader) {
@@ -48,7 +69,7 @@ std::optional<SyncBlock> read_sync_block(const ledger::Reader& reader, Height he
 
 BlocksReply read_blocks(const ledger::Reader& reader, Height from) {
     BlocksReply reply{.lowest = lowest_served(reader), .head = reader.head()};
-    size_t bytes = 0;
+    size_t bytes = framing_bytes;
     for (Height height = from; height <= reply.head; ++height) {
         if (height < reply.lowest || reply.blocks.size() == portion(reply_blocks_max, 4) ||
             bytes > reply_bytes_max)
@@ -63,8 +84,8 @@ BlocksReply read_blocks(const ledger::Reader& reader, Height from) {
                 reply.blocks.back().header.extra_preimage.empty() &&
             !reader.vouched_for(height.previous()))
             break;
-        for (const Bytes& raw : block->transactions) bytes += raw.size();
-        bytes += 1024;
+        bytes += bytes_in_reply(*block);
+        if (bytes > env::sent_bytes_max) break;
         reply.blocks.push_back(std::move(*block));
     }
     return reply;

@@ -2,11 +2,14 @@
 #include "session/frame.h"
 
 #include "base/codec.h"
+#include "env/limits.h"
 
 namespace holdfast::session {
 namespace {
 
 constexpr size_t length_bytes = 4;
+
+static_assert(message_bytes_max == env::sent_bytes_max);
 
 enum class Kind : uint8_t { hello = 1, fragment = 2, ack = 3, keepalive = 4, went_on = 5 };
 

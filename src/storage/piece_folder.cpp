@@ -3,6 +3,7 @@
 
 #include <fmt/format.h>
 
+#include "env/limits.h"
 #include "storage/files.h"
 #include "storage/posix.h"
 
@@ -12,6 +13,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr size_t piece_bytes_max = 1 << 30;
+static_assert(piece_bytes_max >= env::stored_bytes_max);
 
 class PieceFolder final : public env::PieceStore {
   public:

@@ -9,6 +9,7 @@
 #include <rocksdb/sst_file_writer.h>
 
 #include "base/codec.h"
+#include "env/limits.h"
 #include "storage/posix.h"
 #include "storage/rocks_store.h"
 #include "storage/room.h"
@@ -23,7 +24,7 @@ using env::Column;
 /// The bytes of a column and two lengths.
 constexpr size_t record_overhead_bytes = 9;
 constexpr size_t key_bytes_max = 1 << 16;
-constexpr size_t value_bytes_max = 1 << 28;
+constexpr size_t value_bytes_max = env::stored_bytes_max;
 /// The memory for an empty store and the few writes after the copy.
 constexpr RocksOptions small{.cache_bytes = 8 << 20, .write_buffer_bytes = 4 << 20};
 /// Otherwise, RocksDB keeps every imported table open, and there may be thousands.

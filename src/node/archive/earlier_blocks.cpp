@@ -4,6 +4,7 @@
 
 #include "archive/range.h"
 #include "base/sometimes.h"
+#include "ledger/record_sizes.h"
 #include "node/archive/piece_fetch.h"
 
 namespace holdfast::node {
@@ -13,8 +14,9 @@ namespace {
 constexpr Duration request_timeout = 5s;
 constexpr Duration look_again = 1s;
 constexpr Duration passed_over_for = 30s;
-/// One block may have any number of receipts.
+/// An answer has one block, or several small ones.
 constexpr uint64_t bytes_max = 256 << 20;
+static_assert(bytes_max >= std::max(chunk_bytes, ledger::block_records_bytes_max));
 
 }  // namespace
 

@@ -2,9 +2,17 @@
 #include "node/archive/piece_fetch.h"
 
 #include "base/sometimes.h"
+#include "chain/genesis_lists.h"
 #include "crypto/hash.h"
+#include "env/limits.h"
+#include "ledger/record_sizes.h"
 
 namespace holdfast::node {
+
+// No piece is larger than its range.
+static_assert(piece_bytes_max >= chain::archive_range_bytes_max + ledger::block_records_bytes_max);
+static_assert(piece_bytes_max <= env::stored_bytes_max);
+
 namespace {
 
 constexpr Duration piece_timeout = 5s;

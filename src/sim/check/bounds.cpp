@@ -2,6 +2,7 @@
 #include <fmt/format.h>
 
 #include "node/node.h"
+#include "session/frame.h"
 #include "sim/check/checkers.h"
 
 namespace holdfast::sim {
@@ -9,7 +10,6 @@ namespace {
 
 constexpr uint64_t look_every_events = 256;
 constexpr size_t effects_of_a_step_max = 16'384;
-constexpr size_t message_bytes_max = 16 << 20;
 constexpr size_t record_bytes_max = 16 << 20;  ///< as in a journal
 constexpr uint64_t undecided_entries_max = 4096;
 constexpr uint64_t engine_reads_max = 3 * 4096;
@@ -41,7 +41,7 @@ class Bounds final : public Checker {
     void on_effects(NodeId node, const consensus::Engine& /*engine*/,
                     std::span<const consensus::Effect> effects) override;
     void on_send(NodeId from, NodeId to, ByteView message) override {
-        if (message.size() > message_bytes_max)
+        if (message.size() > session::message_bytes_max)
             violated(fmt::format("node {} sends {} bytes to node {}", from, message.size(), to));
     }
     void after_event() override {
