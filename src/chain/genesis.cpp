@@ -10,6 +10,7 @@
 #include "chain/genesis_bft.h"
 #include "chain/genesis_lists.h"
 #include "chain/genesis_pow.h"
+#include "chain/term_limits.h"
 #include "crypto/hash.h"
 
 namespace holdfast::chain {
@@ -58,6 +59,23 @@ void check_parameters(const Parameters& parameters, GenesisRemarks& remarks) {
         remarks.invalid("holdfast.parameters.heartbeatMs",
                         fmt::format("{}, twice, is not below electionTimeoutMs {}",
                                     parameters.heartbeat_ms, parameters.election_timeout_ms));
+}
+
+/// A ledger that runs keeps its genesis, whatever is in it. One for development may have any value.
+void check_effects(const Genesis& genesis, GenesisRemarks& remarks) {
+    const auto remark = [&](std::string_view place, std::string_view why) {
+        if (genesis.rules.limits_by_effect() && !genesis.dev)
+            remarks.refuse_before_start(place, why);
+        else
+            remarks.warn(place, why);
+    };
+    for (const Excess& one : excesses_of(terms_of(genesis), genesis.engine))
+        remark(fmt::format("{}{}", one.object, one.name), one.why);
+    const U256 reserve = vote_reserve(lasting_fee(genesis.fees), genesis.members.members.size());
+    if (genesis.rules.changes_parameters() && !genesis.is_pow() && genesis.supply() < reserve)
+        remark("alloc", fmt::format("a vote needs {} wei for gas, and no account has as much: give "
+                                    "the operators money, or make gas free",
+                                    reserve.to_decimal()));
 }
 
 /// "host:port", printable, with brackets around an IPv6 address.
@@ -190,6 +208,7 @@ void check_genesis(const Genesis& genesis, GenesisRemarks& remarks) {
     if (was_read({"alloc", "holdfast.pow"})) check_pow(genesis, remarks);
     if (was_read({"holdfast.engine", "holdfast.bft"})) check_bft(genesis, remarks);
     if (was_read({"holdfast.engine", "holdfast.hosted"})) check_hosted(genesis, remarks);
+    if (!remarks.error()) check_effects(genesis, remarks);
 }
 
 Status validate_genesis(const Genesis& genesis) {

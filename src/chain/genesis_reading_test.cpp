@@ -45,6 +45,33 @@ TEST(GenesisByHand, IsReadWithoutAWordIfAllIsWell) {
     EXPECT_EQ(said_of(by_hand, LedgerAge::begins), "");
 }
 
+std::string hand_under(int rules, std::string_view top, std::string_view own = "") {
+    const std::string rich = hand_with("\"1000\"", "\"1000000000000000000\"");
+    return testing::replaced(rich, "\"holdfast\": {",
+                             fmt::format("{}\"holdfast\": {{\"rules\": {}, {}", top, rules, own));
+}
+
+TEST(GenesisByHand, NoNewLedgerStartsWithAValueThatStopsIt) {
+    const std::string endless = "\"gasLimit\": 1000000001, ";
+    const std::string why =
+        "gasLimit: 1000000001 is above 1000000000: one transaction can stop the ledger for a long "
+        "time";
+    EXPECT_EQ(said_of(hand_under(8, ""), LedgerAge::begins), "");
+    EXPECT_EQ(said_of(hand_under(8, endless), LedgerAge::begins), "genesis.invalid: " + why);
+    EXPECT_EQ(said_of(hand_under(8, endless)), why + "\n");
+    EXPECT_EQ(said_of(hand_under(7, endless), LedgerAge::begins), why + "\n");
+    EXPECT_EQ(said_of(hand_under(8, endless, "\"dev\": true, "), LedgerAge::begins), why + "\n");
+    EXPECT_TRUE(said_of(hand_under(8, "\"gasLimit\": 100000, "), LedgerAge::begins)
+                    .starts_with("genesis.invalid: gasLimit: 100000 is below 8000000"));
+}
+
+TEST(GenesisByHand, NoNewLedgerStartsWithoutMoneyForAVote) {
+    const std::string poor = hand_with("\"engine\"", "\"rules\": 8, \"engine\"");
+    EXPECT_TRUE(said_of(poor, LedgerAge::begins).starts_with("genesis.invalid: alloc: a vote"));
+    const std::string free = testing::replaced(poor, "\"rules\"", "\"fees\": \"none\", \"rules\"");
+    EXPECT_EQ(said_of(free, LedgerAge::begins), "");
+}
+
 TEST(GenesisByHand, AllMistakesAreToldAtOnce) {
     std::string bad = hand_with("\"chainId\": 7001", "\"chainId\": true");
     bad = testing::replaced(bad, "\"balance\": \"1000\"", "\"balance\": \"a lot\"");

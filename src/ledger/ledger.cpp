@@ -2,6 +2,7 @@
 #include "ledger/ledger.h"
 
 #include "base/check.h"
+#include "chain/block_gas.h"
 #include "chain/errors.h"
 #include "crypto/hash.h"
 #include "evm/code.h"
@@ -282,12 +283,16 @@ Executed Ledger::execute(const OrderedPayload& payload) {
     begin_block(state, header, rules_, chain::last_before(continuations_, payload.height));
     if (payload.given) give(state, payload.given->accounts);
     U256 burnt_here;
+    // The gas limit may be from older rules. Only a development network gives fields of a block.
+    const uint64_t gas_max = rules_.set.limits_by_effect() && !payload.given
+                                 ? chain::usable_gas(header.gas_limit)
+                                 : header.gas_limit;
     evm::Frames frames;
     executed.block.transactions.reserve(payload.transactions.size());
     executed.receipts.reserve(payload.transactions.size());
     for (const TransactionPtr& transaction : payload.transactions) {
-        auto applied = apply_transaction(state, *transaction, header.gas_limit - header.gas_used,
-                                         rules_, {.codes = *codes_, .frames = &frames});
+        auto applied = apply_transaction(state, *transaction, gas_max - header.gas_used, rules_,
+                                         {.codes = *codes_, .frames = &frames});
         if (!applied) {
             executed.left_out.push_back(
                 {transaction, std::move(applied.error().reason), applied.error().may_fit_later});

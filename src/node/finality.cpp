@@ -3,6 +3,7 @@
 
 #include "base/portion.h"
 #include "base/sometimes.h"
+#include "chain/block_gas.h"
 #include "chain/terms.h"
 #include "ledger/pruning.h"
 #include "ledger/rules_vote.h"
@@ -54,7 +55,7 @@ void Finality::take_parameters(Height next, const chain::Genesis& genesis) {
 }
 
 void Finality::announce_parameters() {
-    parts_.intake.pool().set_block_gas_limit(context_.genesis.gas_limit);
+    parts_.intake.pool().set_block_gas_limit(chain::usable_gas(context_.genesis.gas_limit));
     tune_engine();
     context_.ports.events.on_parameters(context_.genesis);
 }

@@ -2,6 +2,7 @@
 #include "node/intake.h"
 
 #include "base/portion.h"
+#include "chain/block_gas.h"
 #include "chain/errors.h"
 #include "chain/recover_transactions.h"
 #include "crypto/batch.h"
@@ -61,14 +62,17 @@ Intake::Intake(const Context& context, std::function<void()> admitted)
     : context_(context),
       admitted_(std::move(admitted)),
       head_reader_(context.reader()),
-      pool_(context.config.mempool, context.genesis.gas_limit, [this](const Address& address) {
-          // The head's state is always there; a failure would mean that the store lost its head.
-          chain::Account account = head_reader_.account_at_head(address);
-          const chain::Parameters& parameters = context_.genesis.parameters;
-          account.nonce = decision_ == 0 ? ledger::next_nonce(account, parameters)
-                                         : ledger::next_nonce(head_reader_, address, parameters);
-          return account;
-      }) {
+      pool_(context.config.mempool, chain::usable_gas(context.genesis.gas_limit),
+            [this](const Address& address) {
+                // The head's state is always there; a failure would mean that the store lost its
+                // head.
+                chain::Account account = head_reader_.account_at_head(address);
+                const chain::Parameters& parameters = context_.genesis.parameters;
+                account.nonce = decision_ == 0
+                                    ? ledger::next_nonce(account, parameters)
+                                    : ledger::next_nonce(head_reader_, address, parameters);
+                return account;
+            }) {
     see_head();
 }
 

@@ -2,6 +2,7 @@
 #include "node/proposer.h"
 
 #include "base/check.h"
+#include "chain/block_gas.h"
 #include "ledger/rules_vote.h"
 
 namespace holdfast::node {
@@ -132,7 +133,8 @@ void Proposer::answer(const std::unordered_set<Hash32>& excluded) {
     const size_t overhead = chain::payload_overhead_bytes + (names_parent ? Hash32::size_bytes : 0);
     CHECK(bytes_max > overhead, "engine: asked for a payload without room");
     auto selection = intake_.pool().select(excluded, bytes_max - overhead,
-                                           context_.genesis.gas_limit, context_.next_base_fee);
+                                           chain::usable_gas(context_.genesis.gas_limit),
+                                           context_.next_base_fee);
     const WallMillis time_ms = std::max(context_.common_time(), ask_->time_min_ms);
     // Rules on trial get no votes.
     const auto asked_for = ledger::next_to_ask_for(

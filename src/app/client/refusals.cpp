@@ -164,6 +164,10 @@ constexpr std::array repairs{
     // parameters of the ledger
     Repair{"no vote can change one of the parameters", "name one of those that votes can change"},
     Repair{"a value is out of range", "docs/operations.md has the bounds: \"Changing parameters\""},
+    Repair{"a value is beyond its limit",
+           "docs/operations.md has the limits: \"Changing parameters\""},
+    Repair{"no operator could pay for another vote",
+           "choose a lower fee, or first send money to an operator's account"},
     Repair{"a parameter is named twice", "name each parameter once"},
     Repair{"heartbeatMs, twice, is not below electionTimeoutMs", "change both in one vote"},
     Repair{"a time-out falls below a quarter",

@@ -1,5 +1,6 @@
 // Asks a running node for its status, and adds the commands that repair its problems.
 #include <algorithm>
+#include <iterator>
 #include <sstream>
 
 #include <fmt/format.h>
@@ -10,6 +11,7 @@
 #include "app/client/operators_line.h"
 #include "app/client/rpc_client.h"
 #include "app/commands/doctor.h"
+#include "app/commands/doctor_parameters.h"
 #include "app/commands/rules.h"
 #include "app/folder/node_address.h"
 #include "app/node/restored.h"
@@ -263,6 +265,7 @@ std::vector<Diagnosis> examine_running(const Config& config,
                            .command = "holdfast rules show --rpc " + own_door(config)});
     if (const auto links = client.call("holdfast_linkedLedgers"))
         std::ranges::move(examine_links(*links), std::back_inserter(all));
+    std::ranges::move(examine_parameters(client, *status), std::back_inserter(all));
     if (!config.tls.certificate.empty()) all.push_back(examine_certificate(*status));
     const auto full_in = static_cast<uint64_t>(number(*status, "/diskFullInSeconds"));
     if (full_in > 0 && full_in < disk_soon_full_seconds)

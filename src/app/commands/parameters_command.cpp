@@ -8,9 +8,12 @@
 #include "app/client/connection.h"
 #include "app/client/json_at.h"
 #include "app/client/operators_words.h"
+#include "app/client/parameter_effects.h"
 #include "app/client/parameters_client.h"
 #include "app/client/rights_client.h"
 #include "app/commands/verbs.h"
+#include "chain/operators_word.h"
+#include "ledger/contracts/decision_harm.h"
 
 namespace holdfast::app {
 namespace {
@@ -45,6 +48,66 @@ Status check_changeable(RpcClient& client, chain::EngineKind engine) {
                 "this needs rules 7: holdfast rules approve, and holdfast rules adopt");
 }
 
+Result<U256> balance_at_head(RpcClient& client, const Address& account) {
+    return ask_quantity(client, "eth_getBalance", {to_hex0x(account.view()), "latest"});
+}
+
+Status check_fee_reserve(RpcClient& client, const U256& fee) {
+    const auto members = TRY(ask_operators(client));
+    const U256 reserve = chain::vote_reserve(fee, members.members.size());
+    for (const Address& account : chain::operators_of(members)) {
+        const U256 balance = TRY(balance_at_head(client, account));
+        if (balance >= reserve) return {};
+    }
+    return fail(errc::parameters_invalid,
+                fmt::format("with this fee, the next vote needs {}, and no operator has as much: "
+                            "choose a lower fee, or first send money to an operator's account",
+                            amount_text(reserve)));
+}
+
+/// Refuses what rules 8 refuse, under older rules too. Prints the effects of the rest.
+Status check_effects(RpcClient& client, const LedgerTerms& terms, const ledger::Decision& decision,
+                     chain::EngineKind engine) {
+    const ledger::DecisionHarm harm = ledger::harm_of(terms.now, terms.later, decision, engine);
+    if (!harm.excesses.empty()) {
+        const chain::Excess& first = harm.excesses.front();
+        return fail(errc::parameters_invalid,
+                    fmt::format("{} {}; choose a value within the limit", first.name, first.why));
+    }
+    if (!harm.raised_fee.is_zero()) TRY(check_fee_reserve(client, harm.raised_fee));
+    const chain::Terms before = ledger::terms_at(terms.now, terms.later, decision.from, engine);
+    const chain::Terms after = ledger::terms_at(before, {decision}, decision.from, engine);
+    fmt::print(stderr, "{}", effects_text(before, after, engine));
+    return {};
+}
+
+/// Older rules accept a fee at which the sender can only just pay for the next vote. So if the
+/// usual offer is more than it has, it offers the base fee for the gas that the vote needs.
+Result<chain::Transaction> prepare_vote(RpcClient& client, const Address& from, const Bytes& call) {
+    auto vote = TRY(prepare(client, from, ledger::parameters_address(), {}, call));
+    const U256 balance = TRY(balance_at_head(client, from));
+    if (vote.max_fee_per_gas * U256(vote.gas_limit) <= balance) return vote;
+    vote.gas_limit = TRY(ask_number(client, "eth_estimateGas",
+                                    {json::object{{"from", to_hex0x(from.view())},
+                                                  {"to", to_hex0x(vote.to->view())},
+                                                  {"data", to_hex0x(call)}}}));
+    const U256 price = TRY(ask_quantity(client, "eth_gasPrice"));
+    const U256 tip = TRY(ask_quantity(client, "eth_maxPriorityFeePerGas"));
+    vote.max_fee_per_gas = checked_sub(price, tip).value_or(price);
+    vote.max_priority_fee_per_gas = {};
+    return vote;
+}
+
+Result<Executed> send_vote(RpcClient& client, const crypto::AccountKey& key, const Bytes& call,
+                           uint64_t wait_ms) {
+    const auto make = [&] { return prepare_vote(client, account_of(key), call); };
+    auto sent = TRY(send_made(client, key, make, wait_ms));
+    const json::value* status = sent.receipt.if_contains("status");
+    if (status == nullptr || *status != "0x1")
+        return fail(errc::reverted, to_hex0x(sent.transaction.hash.view()));
+    return Executed{.transaction = sent.transaction.hash, .receipt = std::move(sent.receipt)};
+}
+
 /// Each operator signs an approval, and one of them sends all.
 Result<ExitCode> change(const ParametersArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
@@ -56,6 +119,8 @@ Result<ExitCode> change(const ParametersArguments& options) {
     decision.changes = TRY(typed_parameters(options.changes, engine));
     const auto now = TRY(client->call("holdfast_parameters"));
     if (options.from == 0) decision.from = Height(number_at(now, "/block") + blocks_ahead);
+    const auto terms = TRY(read_ledger_terms(now, engine));
+    TRY(check_effects(*client, terms, decision, engine));
     const uint64_t number = number_at(now, "/decisions") + 1;
     const auto id = TRY(ask_ledger_id(*client));
     const std::string text = ledger::decision_text(id, number, decision);
@@ -68,11 +133,8 @@ Result<ExitCode> change(const ParametersArguments& options) {
         return ExitCode::ok;
     }
     TRY(check_enough(*client, text, words.approvals));
-    const auto done = TRY(execute(*client, *words.payer,
-                                  {.to = ledger::parameters_address(),
-                                   .value = {},
-                                   .data = ledger::encode_adopt(number, decision, words.approvals),
-                                   .wait_ms = options.wait_ms}));
+    const Bytes call = ledger::encode_adopt(number, decision, words.approvals);
+    const auto done = TRY(send_vote(*client, *words.payer, call, options.wait_ms));
     if (options.json) {
         json::object result = done.to_json();
         result["fromBlock"] = decision.from.value;

@@ -9,6 +9,8 @@
 
 #include "chain/operators_word.h"
 #include "ledger/contracts/approvals.h"
+#include "ledger/contracts/decision_harm.h"
+#include "ledger/contracts/validators.h"
 
 namespace holdfast::ledger {
 namespace {
@@ -98,6 +100,7 @@ class ParametersContract {
     Reason on_decisions(abi::Decoder& in);
     Reason on_decision_at(abi::Decoder& in);
     Reason refuse(const Decision& decision);
+    Reason refuse_harm(const std::vector<Decision>& earlier, const Decision& decision);
     Reason refuse_fee();
     void write(uint64_t number, const Decision& decision);
 
@@ -105,7 +108,7 @@ class ParametersContract {
     ReadSlot read_;
     const NativeCall& call_;
     const Rules& rules_;
-    U256 fee_;  ///< the highest minimum from the decision's first block on
+    U256 fee_;  ///< before rules 8: the highest minimum from the decision's first block on
 };
 
 // Decisions for later blocks stay, so each of those blocks is looked at.
@@ -114,19 +117,39 @@ Reason ParametersContract::refuse(const Decision& decision) {
     if (const Reason why = refuse_values(decision.changes, rules_.engine)) return why;
     std::vector<Decision> all = read_decisions(read_);
     if (storage_.out_of_gas()) return std::nullopt;
+    const bool is_by_effect = rules_.set.limits_by_effect();
+    if (const Reason why = is_by_effect ? refuse_harm(all, decision) : std::nullopt) return why;
     all.push_back(decision);
     for (const Decision& one : all) {
         if (one.from < decision.from) continue;
         const chain::Terms then = terms_at(rules_.first, all, one.from, rules_.engine);
-        const chain::Terms before = terms_at(rules_.first, all, one.from.previous(), rules_.engine);
         if (!chain::is_consistent(then))
             return "heartbeatMs, twice, is not below electionTimeoutMs";
+        // Nodes of rules 8 survive any short time-out, so one vote can take back a long one.
+        if (is_by_effect) continue;
+        const chain::Terms before = terms_at(rules_.first, all, one.from.previous(), rules_.engine);
         if (!chain::is_small_step(before, then)) return "a time-out falls below a quarter";
         const U256& fee =
             then.fees.base_fee_fixed ? then.fees.base_fee_initial : then.fees.base_fee_min;
         fee_ = std::max(fee_, fee);
     }
     return std::nullopt;
+}
+
+// An operator must have the money, not the sender: any account may send the approvals. A decision
+// that raises no fee needs none, or a ledger with a high fee could not lower it.
+Reason ParametersContract::refuse_harm(const std::vector<Decision>& earlier,
+                                       const Decision& decision) {
+    const DecisionHarm harm = harm_of(rules_.first, earlier, decision, rules_.engine);
+    if (!harm.excesses.empty()) return "a value is beyond its limit";
+    if (harm.raised_fee.is_zero()) return std::nullopt;
+    const chain::MemberSet members = load_members(storage_.host());
+    const U256 reserve = chain::vote_reserve(harm.raised_fee, members.members.size());
+    for (const Address& account : chain::operators_of(members)) {
+        storage_.meter().charge(contract_gas::slot_read);
+        if (storage_.host().account(account).balance >= reserve) return std::nullopt;
+    }
+    return "no operator could pay for another vote";
 }
 
 // At least what this vote costs, so that its sender can take it back.

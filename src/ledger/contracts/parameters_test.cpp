@@ -3,9 +3,11 @@
 
 #include <gtest/gtest.h>
 
+#include "chain/block_gas.h"
 #include "chain/errors.h"
 #include "chain/operators_word.h"
 #include "ledger/rules_at.h"
+#include "ledger/rules_vote.h"
 #include "ledger/simulate/replay.h"
 #include "ledger/testing/rights_chain.h"
 
@@ -51,11 +53,34 @@ struct ParametersChain {
     std::string refusal_of(const Changes& changes) {
         return adopt(1, {.from = chain.ledger().head() + 5, .changes = changes});
     }
+    /// The same for the next decision, which applies at once.
+    std::string decide(const Changes& changes) {
+        return adopt(decisions(chain.reader()).size() + 1,
+                     {.from = chain.ledger().head() + 2, .changes = changes});
+    }
+    void adopt_rules_eight() {
+        RulesVote all{.rules = {8}, .until = Height(1000), .approvals = {}};
+        const Hash32 digest = approval_digest(chain.reader().genesis(), all.rules, all.until);
+        for (const uint64_t one : {1U, 2U})
+            all.approvals.push_back(crypto::sign(digest, secret_key(one)).value());
+        const Executed done = chain.execute({make_transaction({.to = rules_address(),
+                                                               .data = encode_rules_vote(all),
+                                                               .gas_limit = 1'000'000,
+                                                               .tip = {},
+                                                               .cap = cap})});
+        ASSERT_EQ(done.next_rules, all.rules);
+    }
     uint64_t gas_limit_of_next() { return chain.execute({}).block.header.gas_limit; }
 
     TestChain chain;
     U256 cap;
 };
+
+chain::Genesis free_under_rules_seven() {
+    chain::Genesis genesis = free_genesis();
+    genesis.rules = {7};
+    return genesis;
+}
 
 TEST(ParametersContract, AppliesFromItsBlockOn) {
     ParametersChain one;
@@ -88,7 +113,7 @@ TEST(ParametersContract, ALaterDecisionForAnEarlierBlockDoesNotHideTheOther) {
 }
 
 TEST(ParametersContract, RefusesWhatNoLaterVoteCouldRepair) {
-    ParametersChain one;
+    ParametersChain one(free_under_rules_seven());
     EXPECT_EQ(one.refusal_of({{"gasLimit", 1'000'000}}), "a value is out of range");
     EXPECT_EQ(one.refusal_of({{"part", 1}}), "no vote can change one of the parameters");
     EXPECT_EQ(one.refusal_of({{"deltaMs", 100}}), "no vote can change one of the parameters");
@@ -160,11 +185,99 @@ TEST(ParametersContract, WhatWasTakenBackStillCountsForItsBlocks) {
     EXPECT_TRUE(replay->next().success);
 }
 
-TEST(ParametersContract, TimeoutsFallStepByStep) {
-    ParametersChain one;
+TEST(ParametersContract, TimeoutsFallStepByStepUnderRulesSeven) {
+    ParametersChain one(free_under_rules_seven());
     EXPECT_EQ(one.refusal_of({{"electionTimeoutMs", 74}, {"heartbeatMs", 20}}),
               "a time-out falls below a quarter");
     EXPECT_EQ(one.refusal_of({{"electionTimeoutMs", 75}, {"heartbeatMs", 20}}), "");
+}
+
+// Part of rules 8: each limit, and the first value beyond it.
+TEST(ParametersContract, RefusesValuesByTheirEffect) {
+    const std::vector<std::tuple<std::string, uint64_t, uint64_t>> limits{
+        {"gasLimit", 1'000'000'000, 1'000'000'001},
+        {"transactionGasMax", 1'000'000'000, 1'000'000'001},
+        {"baseFeePerGas", 10'000'000'000'000, 10'000'000'000'001},
+        {"baseFeeMin", 10'000'000'000'000, 10'000'000'000'001},
+        {"elasticity", 9, 10},
+        {"changeDenominator", 1024, 1025},
+        {"electionTimeoutMs", 30'000, 30'001},
+        {"deltaMs", 10'000, 10'001},
+        {"emptyIntervalMs", 100, 99},
+        {"emptyIntervalMs", 60'000, 60'001},
+        {"approvalBlocksMax", 1000, 999}};
+    for (const auto& [name, limit, beyond] : limits) {
+        SCOPED_TRACE(name);
+        chain::Genesis genesis = free_genesis();
+        if (name == "deltaMs") genesis.engine = chain::EngineKind::bft;
+        const auto refusal = [&](const chain::NamedValue& change) {
+            return ParametersChain(genesis).adopt(1, {.from = Height(9), .changes = {change}},
+                                                  {1, 2, 3});
+        };
+        EXPECT_EQ(refusal({name, limit}), "");
+        EXPECT_EQ(refusal({name, beyond}), "a value is beyond its limit");
+        genesis.rules = {7};
+        EXPECT_EQ(refusal({name, beyond}), "");
+    }
+}
+
+TEST(ParametersContract, LimitsCountWithDecisionsForLaterBlocks) {
+    ParametersChain one;
+    ASSERT_EQ(one.adopt(1, {.from = Height(50), .changes = {{"elasticity", 9}}}), "");
+    EXPECT_EQ(one.decide({{"changeDenominator", 4}}), "a value is beyond its limit");
+}
+
+TEST(ParametersContract, OneVoteTakesBackTheLongestTimeout) {
+    ParametersChain one;
+    ASSERT_EQ(one.decide({{"electionTimeoutMs", 30'000}}), "");
+    EXPECT_EQ(one.decide({{"electionTimeoutMs", 300}}), "");
+}
+
+TEST(ParametersContract, NoFeeComesThatNoOperatorCanPay) {
+    chain::Genesis genesis = free_genesis();
+    for (const uint64_t one : {1U, 2U, 3U}) genesis.alloc.erase(account_address(one));
+    // With a minimum of zero, one full block would end free gas.
+    for (const char* name : {"baseFeeMin", "baseFeePerGas"})
+        EXPECT_EQ(ParametersChain(genesis).decide({{name, 1}}),
+                  "no operator could pay for another vote");
+    EXPECT_EQ(ParametersChain(genesis).decide({{"gasLimit", 60'000'000}}), "");
+    genesis.alloc[account_address(3)].balance = ether;
+    EXPECT_EQ(ParametersChain(genesis).decide({{"baseFeeMin", gwei}}), "");
+    EXPECT_EQ(ParametersChain(genesis).decide({{"baseFeeMin", gwei * U256(1000)}}),
+              "no operator could pay for another vote");
+}
+
+TEST(ParametersContract, ALedgerBeyondTheLimitsAdoptsThemAndKeepsVoting) {
+    constexpr uint64_t endless = uint64_t{1} << 62, high_fee = 500'000'000'000'000;
+    ParametersChain one(free_under_rules_seven());
+    one.cap = high_fee;
+    ASSERT_EQ(one.decide({{"gasLimit", endless},
+                          {"transactionGasMax", endless},
+                          {"baseFeeMin", high_fee},
+                          {"electionTimeoutMs", 600'000}}),
+              "");
+    one.adopt_rules_eight();
+    EXPECT_EQ(one.decide({{"codeBytesMax", 50'000}}), "");
+    EXPECT_EQ(one.decide({{"gasLimit", endless + 1}}), "a value is beyond its limit");
+    EXPECT_EQ(one.decide({{"electionTimeoutMs", 150'000}}), "");
+    EXPECT_EQ(one.decide({{"gasLimit", 30'000'000}, {"baseFeeMin", 0}}), "");
+    EXPECT_EQ(one.gas_limit_of_next(), 30'000'000U);
+}
+
+// A dishonest proposer does not ask its pool.
+TEST(ParametersContract, NoBlockUsesEndlessGasUnderRulesEight) {
+    ParametersChain one(free_under_rules_seven());
+    ASSERT_EQ(one.decide({{"gasLimit", UINT64_MAX / 2}, {"transactionGasMax", UINT64_MAX / 2}}),
+              "");
+    const auto executes = [&](uint64_t from, uint64_t gas) {
+        const auto call = make_transaction(
+            {.from = from, .to = plain_address(1), .gas_limit = gas, .tip = {}, .cap = {}});
+        return one.chain.execute({call}).left_out.empty();
+    };
+    EXPECT_TRUE(executes(4, chain::block_gas_max + 1));
+    one.adopt_rules_eight();
+    EXPECT_FALSE(executes(5, chain::block_gas_max + 1));
+    EXPECT_TRUE(executes(5, chain::block_gas_max));
 }
 
 TEST(ParametersContract, OlderRulesDoNotHaveIt) {

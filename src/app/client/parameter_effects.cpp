@@ -1,0 +1,104 @@
+// The effects are computed from the values alone: nothing is measured.
+#include "app/client/parameter_effects.h"
+
+#include <boost/json.hpp>
+#include <fmt/format.h>
+
+#include "app/client/sender.h"
+#include "chain/block_gas.h"
+#include "chain/term_limits.h"
+
+namespace holdfast::app {
+namespace {
+
+std::optional<U256> parameter_number(const boost::json::value& value) {
+    if (value.is_bool()) return U256(value.get_bool() ? 1U : 0U);
+    return U256::parse(value.is_string() ? std::string(value.get_string())
+                                         : boost::json::serialize(value));
+}
+
+const boost::json::value* field_of(const boost::json::value& object, std::string_view name) {
+    return object.is_object() ? object.get_object().if_contains(name) : nullptr;
+}
+
+Error malformed_parameters() {
+    return {.code = errc::rpc_malformed, .detail = "the answer to holdfast_parameters"};
+}
+
+Result<std::vector<chain::NamedValue>> parameter_values(const boost::json::value* object,
+                                                        chain::EngineKind engine) {
+    if (object == nullptr || !object->is_object()) return std::unexpected(malformed_parameters());
+    std::vector<chain::NamedValue> values;
+    for (const auto& [name, value] : object->get_object()) {
+        if (!chain::range_of(name, engine)) continue;
+        const auto number = parameter_number(value);
+        if (!number) return std::unexpected(malformed_parameters());
+        values.push_back({std::string(name), *number});
+    }
+    return values;
+}
+
+std::string seconds_of_ms(uint64_t ms) {
+    return fmt::format("{:g} s", static_cast<double>(ms) / 1000);
+}
+
+struct ParameterEffect {
+    std::string_view what;
+    std::string size;
+};
+
+std::vector<ParameterEffect> parameter_effects(const chain::Terms& terms,
+                                               chain::EngineKind engine) {
+    constexpr uint64_t transfer_gas = 21'000;
+    constexpr uint64_t slow_gas_per_ms = 10'000;
+    const chain::FeeRules& fees = terms.fees;
+    const chain::Parameters& parameters = terms.parameters;
+    const uint64_t rise_percent =
+        fees.base_fee_fixed || fees.begins_free()
+            ? 0
+            : (fees.elasticity - 1) * 100 / std::max<uint64_t>(fees.change_denominator, 1);
+    const uint64_t pause_ms =
+        2 * (engine == chain::EngineKind::bft ? terms.delta_ms : parameters.election_timeout_ms);
+    return {
+        {"a transfer burns at least", amount_text(chain::lasting_fee(fees) * U256(transfer_gas))},
+        {"a full block raises the fee by", fmt::format("{}%", rise_percent)},
+        {"at 10 million gas a second, a full block takes",
+         seconds_of_ms(chain::usable_gas(terms.gas_limit) / slow_gas_per_ms)},
+        {"a leader that fails is replaced after up to", seconds_of_ms(pause_ms)},
+        {"an idle ledger adds a block every", seconds_of_ms(parameters.empty_interval_ms)},
+        {"on an idle ledger, an approval of a member lasts",
+         fmt::format("{} s",
+                     parameters.approval_blocks_max * parameters.empty_interval_ms / 1000)}};
+}
+
+}  // namespace
+
+Result<LedgerTerms> read_ledger_terms(const boost::json::value& answer, chain::EngineKind engine) {
+    LedgerTerms terms;
+    const auto now = TRY(parameter_values(field_of(answer, "now"), engine));
+    for (const chain::NamedValue& value : now) chain::set_value(terms.now, value, engine);
+    const boost::json::value* later = field_of(answer, "later");
+    if (later == nullptr || !later->is_array()) return std::unexpected(malformed_parameters());
+    for (const boost::json::value& one : later->get_array()) {
+        const boost::json::value* block = field_of(one, "fromBlock");
+        const auto from = block == nullptr ? std::nullopt : parameter_number(*block);
+        if (!from) return std::unexpected(malformed_parameters());
+        auto changes = TRY(parameter_values(field_of(one, "parameters"), engine));
+        terms.later.push_back({.from = Height(from->low64()), .changes = std::move(changes)});
+    }
+    return terms;
+}
+
+std::string effects_text(const chain::Terms& before, const chain::Terms& after,
+                         chain::EngineKind engine) {
+    const auto earlier = parameter_effects(before, engine);
+    const auto later = parameter_effects(after, engine);
+    std::string text;
+    for (size_t i = 0; i < later.size(); ++i)
+        if (later[i].size != earlier[i].size)
+            text +=
+                fmt::format("{} {} (before: {})\n", later[i].what, later[i].size, earlier[i].size);
+    return text;
+}
+
+}  // namespace holdfast::app

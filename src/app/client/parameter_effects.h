@@ -1,0 +1,26 @@
+// What parameters mean for people: prices in ether, and pauses in seconds.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include <boost/json/value.hpp>
+
+#include "ledger/contracts/parameters.h"
+
+namespace holdfast::app {
+
+/// The terms of the next block, and the decisions for later ones.
+struct LedgerTerms {
+    chain::Terms now;
+    std::vector<ledger::Decision> later;
+};
+/// From an answer to holdfast_parameters. Leaves out parameters that this program does not know.
+/// Errors: errc::rpc_malformed.
+Result<LedgerTerms> read_ledger_terms(const boost::json::value& answer, chain::EngineKind engine);
+
+/// One line for each effect that differs.
+std::string effects_text(const chain::Terms& before, const chain::Terms& after,
+                         chain::EngineKind engine);
+
+}  // namespace holdfast::app

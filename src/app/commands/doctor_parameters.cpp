@@ -1,0 +1,45 @@
+// Older rules accepted values that rules 8 refuse, and a ledger keeps them until a vote.
+#include "app/commands/doctor_parameters.h"
+
+#include <set>
+
+#include <fmt/format.h>
+
+#include "app/client/json_at.h"
+#include "app/client/parameter_effects.h"
+#include "chain/term_limits.h"
+
+namespace holdfast::app {
+
+std::vector<Diagnosis> examine_parameters(RpcClient& client, const boost::json::value& status) {
+    const auto kind = chain::engine_kind_from(text_at(status, "/engine"));
+    const auto answer = client.call("holdfast_parameters");
+    if (!kind || !answer) return {};
+    const chain::EngineKind engine = *kind;
+    const auto terms = read_ledger_terms(*answer, engine);
+    if (!terms) return {};
+    std::vector<Diagnosis> all;
+    const auto report = [&](const std::vector<chain::Excess>& excesses, const std::string& when) {
+        for (const chain::Excess& one : excesses)
+            all.push_back(
+                {.subject = "parameters",
+                 .health = Health::doubtful,
+                 .found = fmt::format("{}{} {}", when, one.name, one.why),
+                 .repair = engine == chain::EngineKind::pow
+                               ? "with proof of work, only a new ledger can have another value"
+                               : "the operators should vote for a value within the limit: "
+                                 "`holdfast parameters change`, from rules 7 on"});
+    };
+    report(chain::excesses_of(terms->now, engine), "");
+    std::set<Height> blocks;
+    for (const ledger::Decision& one : terms->later) blocks.insert(one.from);
+    chain::Terms before = terms->now;
+    for (const Height block : blocks) {
+        const chain::Terms then = ledger::terms_at(terms->now, terms->later, block, engine);
+        report(chain::new_excesses(before, then, engine), fmt::format("from block {} on, ", block));
+        before = then;
+    }
+    return all;
+}
+
+}  // namespace holdfast::app
