@@ -10,6 +10,14 @@ namespace {
 /// doubling without a limit once led to rounds of an hour (besu #7642). Only finality resets them.
 constexpr View patient_views = 3;
 constexpr uint64_t growth_max = 8;
+/// The timer of a view can always grow to this. Otherwise a delta that is too short for the disks
+/// would end all finality, also that of a vote for a longer one.
+constexpr Duration grown_view_timeout = 4s;
+
+Duration grown_for(View waiting, Duration usual, Duration most) {
+    for (View extra = patient_views; extra < waiting && usual < most; ++extra) usual += usual / 2;
+    return std::min(usual, most);
+}
 
 }  // namespace
 
@@ -44,11 +52,7 @@ void Core::enter_view() {
 }
 
 Duration Core::patience(uint64_t deltas) const {
-    const View waiting = current_ - final_view_;
-    Duration unit = config_.delta;
-    const Duration unit_max = config_.delta * growth_max;
-    for (View extra = patient_views; extra < waiting && unit < unit_max; ++extra) unit += unit / 2;
-    return std::min(unit, unit_max) * deltas;
+    return grown_for(current_ - final_view_, config_.delta, config_.delta * growth_max) * deltas;
 }
 
 // ---------------------------------------------------------------------------------------- voting
@@ -221,7 +225,8 @@ std::optional<Instant> Core::skip_at() const {
         !gate_.allows(skip_in(place(current_))))
         return std::nullopt;
     const NodeId leader = epoch_.leader_of(current_);
-    const Duration timeout = std::max(patience(2), view_timeout_min_);
+    const Duration grown = grown_for(current_ - final_view_, config_.delta, grown_view_timeout / 2);
+    const Duration timeout = std::max({patience(2), 2 * grown, view_timeout_min_});
     if (proposal_at_) return *proposal_at_ + timeout;
     if (idle_leaders_.contains(leader)) return entered_at_;
     return std::min(leader_heard_at_, entered_at_ + config_.empty_interval) + timeout;

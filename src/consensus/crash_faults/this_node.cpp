@@ -6,6 +6,16 @@
 #include "base/check.h"
 
 namespace holdfast::consensus {
+namespace {
+
+/// An ordinary failover, even with a split vote, needs no more attempts than this.
+constexpr uint64_t usual_attempts_max = 3;
+constexpr Duration grown_timeout_max = 4s;
+/// A poll also fails if the node is cut off, and then it should campaign soon after it is back. So
+/// polls only make a time-out grow that is shorter than this.
+constexpr Duration hasty_timeout = 250ms;
+
+}  // namespace
 
 ThisNode::ThisNode(NodeId node, uint64_t incarnation, JournalHealth health, const Members& members)
     : id(node),
@@ -30,7 +40,7 @@ void ThisNode::start(uint64_t seed, Duration timeout, Instant at) {
         note =
             "promises in this journal are lost: stop the node and run `holdfast init --rejoin "
             "--discard`";
-    election_timeout = timeout;
+    set_usual_timeout(timeout);
     now = at;
     // Another seed after each restart: nodes with equal timeouts would collide again and again.
     random = Random(seed ^ (id.value << 32) ^ boot);
@@ -42,6 +52,28 @@ void ThisNode::restart_election_timer() {
     const auto timeout = static_cast<uint64_t>(election_timeout.count());
     election_at = now + election_timeout +
                   Duration(static_cast<int64_t>(random.below(std::max<uint64_t>(timeout, 1))));
+}
+
+// A new view needs a quorum that answers. If views pass and no block comes, the time-out is too
+// short for the disks or the network, and no vote for a longer one could be executed. [Raft §5.6]
+void ThisNode::note_progress(uint64_t view, Height delivered) {
+    if (view == view_seen_ && delivered == delivered_seen_) return;
+    attempts_ = delivered == delivered_seen_ ? attempts_ + 1 : 0;
+    view_seen_ = view;
+    delivered_seen_ = delivered;
+    adjust_timeout();
+}
+
+void ThisNode::set_usual_timeout(Duration timeout) {
+    usual_timeout_ = timeout;
+    adjust_timeout();
+}
+
+void ThisNode::adjust_timeout() {
+    Duration grown = usual_timeout_;
+    for (uint64_t at = usual_attempts_max; at < attempts_ && grown < grown_timeout_max; ++at)
+        grown *= 2;
+    election_timeout = std::max(usual_timeout_, std::min(grown, grown_timeout_max));
 }
 
 bool ThisNode::hear(NodeId from) {
@@ -57,6 +89,10 @@ bool ThisNode::hears_leader() const {
 }
 
 void ThisNode::campaign(Role as) {
+    if (as == Role::poller && election_timeout < hasty_timeout) {
+        ++attempts_;
+        adjust_timeout();
+    }
     role = as;
     leader = NodeId{};
     restart_election_timer();

@@ -55,6 +55,11 @@ struct ThisNode {
     [[nodiscard]] Life life() const { return {speaker.incarnation, boot}; }
 
     void restart_election_timer();
+    /// Call it after each step, with the term or round, and the newest delivered block. The
+    /// time-out grows while elections bring no block.
+    void note_progress(uint64_t view, Height delivered);
+    /// The time-out that applies while blocks become final.
+    void set_usual_timeout(Duration timeout);
     /// A leader sent a message. True if it is another one than before.
     bool hear(NodeId from);
     [[nodiscard]] bool hears_leader() const;
@@ -91,11 +96,18 @@ struct ThisNode {
     void resume(const Speaker& before);
     /// The node must never act as the voter again that this journal was.
     void lose_promises() { speaker = {.incarnation = 0, .rejoined = true}; }
+    void adjust_timeout();
+
+    Duration usual_timeout_{};
+    uint64_t attempts_ = 0;  ///< to elect a leader, since the last block
+    uint64_t view_seen_ = 0;
+    Height delivered_seen_;
 };
 
 /// Timers that run go on as they are.
 void tune(auto& config, ThisNode& self, const Tuned& now) {
-    config.election_timeout = self.election_timeout = now.election_timeout;
+    config.election_timeout = now.election_timeout;
+    self.set_usual_timeout(now.election_timeout);
     config.heartbeat = now.heartbeat;
     config.payload_bytes_max = now.payload_bytes_max;
 }

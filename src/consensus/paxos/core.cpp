@@ -46,6 +46,7 @@ void Core::step(Instant now, consensus::Input input, consensus::Effects& out) {
                },
                input);
     pump();
+    self_.note_progress(hard_state_.ballot.round, out_.delivered);
     flush(out);
 }
 

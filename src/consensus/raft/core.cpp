@@ -48,6 +48,7 @@ void Core::step(Instant now, consensus::Input input, consensus::Effects& out) {
                },
                input);
     pump();
+    self_.note_progress(hard_state_.term.value, out_.delivered);
     flush(out);
 }
 
