@@ -15,7 +15,7 @@ TEST(Timeouts, GrowUntilSlowDisksKeepUp) {
                                   .empty_interval = 1s,
                                   .payload_bytes_max = 1000});
         run.sync_time = sync_time;
-        EXPECT_TRUE(run.makes_blocks(1, 200 * sync_time)) << sync_time.count();
+        ASSERT_TRUE(run.makes_blocks(1, 200 * sync_time)) << sync_time.count();
         EXPECT_EQ(run.cluster().problems(), std::vector<std::string>{});
     }
 }

@@ -16,7 +16,7 @@ inline void expect_timeouts_to_outgrow_disks(const Family& family) {
         for (const Duration sync_time : {25ms, 400ms}) {
             SlowDisks run(family, nodes, with_timeout(3ms));
             run.sync_time = sync_time;
-            EXPECT_TRUE(run.makes_blocks(1, 200 * sync_time)) << nodes << " " << sync_time.count();
+            ASSERT_TRUE(run.makes_blocks(1, 200 * sync_time)) << nodes << " " << sync_time.count();
             EXPECT_EQ(run.cluster().problems(), std::vector<std::string>{});
         }
 }
