@@ -43,8 +43,8 @@ std::optional<ValueRange> range_of(std::string_view name, EngineKind engine);
 void set_value(Terms& terms, const NamedValue& value, EngineKind engine);
 /// Whether each value fits the others.
 bool is_consistent(const Terms& terms);
-/// Whether no time-out falls below a quarter. One that is too short for the network ends all
-/// agreement, also about a vote to repair it.
+/// Whether no time-out falls below a quarter. Only rules 7 demand that: the time-outs of older
+/// programs do not grow, so one that is too short ends all agreement.
 bool is_small_step(const Terms& from, const Terms& to);
 
 /// Accepts each transaction that some terms would accept. Those of its block decide whether it is

@@ -74,7 +74,8 @@ it("wrong values are refused before operators sign them", { skip: is_pow }, asyn
     assert.match(await refusal("gasLimit"), /is not NAME=VALUE, such as gasLimit=60000000/);
     assert.match(await refusal("baseFeeFixed=maybe"), /use true or false/);
     assert.match(await refusal("elasticity=2", "elasticity=3"), /elasticity is given twice/);
-    assert.equal(await refusal("GASLIMIT=0x3938700", "--from", "9999999"), "");
+    const effect = "at 10 million gas a second, a full block takes 6 s (before: 3 s)\n";
+    assert.equal(await refusal("GASLIMIT=0x3938700", "--from", "9999999"), effect);
 });
 
 it("with proof of work, nothing can change", { skip: !is_pow }, async (t) => {
