@@ -8,7 +8,7 @@
 #include <boost/beast/http.hpp>
 #include <fmt/format.h>
 
-#include "api/readers.h"
+#include "app/client/command_key.h"
 #include "app/client/https_caller.h"
 #include "app/client/json_at.h"
 #include "app/folder/config.h"
@@ -182,8 +182,9 @@ Result<json::value> RpcClient::call(std::string_view method, json::array params)
     constexpr std::chrono::hours longer_than_a_command{1};
     const std::string body = request_of(next_id_++, method, std::move(params));
     auto result = ask(body);
-    const bool wants_pass = !result && result.error().detail.contains(api::errc::pass_needed.name);
-    if (!wants_pass || !reader_) return result;
+    if (result || !asks_for_pass(result.error())) return result;
+    if (!reader_ && place_.pass.empty()) reader_ = TRY(read_command_key());
+    if (!reader_) return result;
     const auto pass = pass_for(ask(request_of(next_id_++, genesis_hash, {})), *reader_,
                                longer_than_a_command, guarded_);
     if (!pass) return result;

@@ -6,6 +6,7 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include "app/client/command_key.h"
 #include "app/client/https_caller.h"
 #include "app/client/version.h"
 #include "app/commands/commands.h"
@@ -79,6 +80,7 @@ int run(int argc, char** argv) {
         fmt::print(stderr, "{}", found);
         return static_cast<int>(ExitCode::usage);
     }
+    holdfast::app::note_command_key(app);
     const auto code = chosen();
     return static_cast<int>(code ? *code : holdfast::app::report(code.error()));
 }
