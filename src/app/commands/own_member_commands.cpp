@@ -87,6 +87,11 @@ Result<ExitCode> make_keys(const OwnArguments& options) {
     const auto next = TRY(next_keys(config, genesis, member));
     fmt::print(stderr, "holdfast: the new keys are in {} and {}. Keep the old ones next to them\n",
                next.voting_file, next.transport_file);
+    if (next.was_in_device)
+        fmt::print(stderr,
+                   "holdfast: the voting key {} was in the device before. If you did not create "
+                   "it, run this command again once it is in force\n",
+                   to_hex0x(next.change.voting_key.view()));
     if (!options.key.empty())
         return send(options, *client, ledger::encode_change_keys(next.change, next.proof),
                     rekeyed_words(member.id));

@@ -1,6 +1,7 @@
 // Keys on disk, and well-known keys.
 #include "app/folder/keys.h"
 
+#include <algorithm>
 #include <fstream>
 
 #include <gtest/gtest.h>
@@ -141,6 +142,8 @@ TEST(Membership, KeysAndIdMustBelongTogether) {
     EXPECT_TRUE(check_membership(
         NodeId(4), {.voting = crypto::VotingKey(new_node_key()), .transport = new_node_key()}, set))
         << "not a member yet: it reads along";
+    EXPECT_TRUE(check_membership(NodeId(1 + return_id_step), mine, set)) << "it has returned";
+    EXPECT_FALSE(check_membership(NodeId(2 + return_id_step), mine, set));
 }
 
 // The newest block with a change of keys may still be missing here.
@@ -172,7 +175,6 @@ TEST(NodeKeysTest, TheLedgerSaysWhichCount) {
     const NextKeys next = next_keys(config, genesis, member).value();
     EXPECT_TRUE(chain::verify(next.change, next.proof));
     EXPECT_EQ(next.voting_file, folder / "voting-2.key");
-    EXPECT_EQ(next_keys(config, genesis, member)->change, next.change) << "asked again";
     const NodeKeys all = read_keys(config, genesis).value();
     EXPECT_TRUE(all.named_by(&member).fit(member));
 
@@ -188,6 +190,37 @@ TEST(NodeKeysTest, TheLedgerSaysWhichCount) {
     member.voting_key = {};
     EXPECT_EQ(next_keys(config, genesis, member)->voting_file, folder / "voting-4.key")
         << "the one in force was lost";
+}
+
+// An intruder can run the command too, and copy the result.
+TEST(NodeKeysTest, ThatWereThereBeforeAreKeptButNotTakenForNew) {
+    const TestFolder folder;
+    Config config;
+    config.voting_key = folder / "voting.key";
+    config.transport_key = folder / "transport.key";
+    ASSERT_TRUE(write_key(config.voting_key, new_node_key().view()));
+    ASSERT_TRUE(write_key(config.transport_key, new_node_key().view()));
+    const chain::Genesis genesis;
+    const NodeKeys first = read_keys(config, genesis).value();
+    chain::Member member = member_with(NodeId(4), first);
+
+    const chain::KeyChange unsent = next_keys(config, genesis, member).value().change;
+    ASSERT_TRUE(write_key(folder / "voting-3.key", new_node_key().view())) << "interrupted";
+    const NextKeys next = next_keys(config, genesis, member).value();
+    EXPECT_NE(next.change.voting_key, unsent.voting_key);
+    EXPECT_NE(next.change.transport_key, unsent.transport_key);
+    EXPECT_EQ(next.voting_file, folder / "voting-4.key");
+
+    for (const chain::KeyChange& change : {unsent, next.change}) {
+        member.voting_key = change.voting_key;
+        member.transport_key = change.transport_key;
+        const NodeKeys now = read_keys(config, genesis).value().named_by(&member);
+        EXPECT_TRUE(now.fit(member));
+        EXPECT_EQ(
+            std::ranges::count(adjacent_keys(config.transport_key, now.transport), first.transport),
+            1)
+            << "peers that were away know only the first key";
+    }
 }
 
 }  // namespace

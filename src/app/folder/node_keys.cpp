@@ -81,53 +81,48 @@ Result<VotingKeys> read_voting_keys(const Config& config, const chain::Genesis& 
     return keys;
 }
 
-/// The user that runs the node must be able to read the key, even if root creates it. It is
-/// encrypted if the model is.
-Status write_for_owner_of(const fs::path& model, const fs::path& file,
-                          const crypto::NodeSeed& key) {
-    TRY(write_key(file, key.view(), form_of(model).value_or(KeyForm::plain)));
-    if (give_to_owner_of(model, file)) return {};
-    return fail(errc::key_no_access, fmt::format("{} cannot be given to the owner of {}",
-                                                 file.string(), model.string()));
-}
-
-/// The place of the key after the named one. If the named key is lost, the new one follows all keys
-/// here: none of them was in force later than the lost one.
+/// A new key, and its file or URI.
 template <class Key>
-size_t place_after(const std::vector<Key>& keys, const crypto::NodePublicKey& named) {
-    const auto place = std::ranges::find(keys, named, to_public_key);
-    return static_cast<size_t>(place - keys.begin()) + (place == keys.end() ? 0 : 1);
+struct Made {
+    Key key;
+    std::string place;
+};
+
+/// Creates a key after the numbered ones of this file. The user that runs the node must be able to
+/// read it, even if root creates it.
+Result<Made<crypto::NodeSeed>> append_key(const fs::path& first, KeyForm form) {
+    const fs::path file = numbered(first, key_files_at(first).size() + 1);
+    const crypto::NodeSeed key = new_node_key();
+    TRY(write_key(file, key.view(), form));
+    if (!give_to_owner_of(first, file))
+        return fail(errc::key_no_access, fmt::format("{} cannot be given to the owner of {}",
+                                                     file.string(), first.string()));
+    return Made<crypto::NodeSeed>{.key = key, .place = file.string()};
 }
 
-/// If there is no key at this place yet, it is created.
-Result<crypto::NodeSeed> key_at(const fs::path& file, const std::vector<crypto::NodeSeed>& seeds,
-                                size_t place) {
-    if (place < seeds.size()) return seeds[place];
-    const crypto::NodeSeed made = new_node_key();
-    TRY(write_for_owner_of(file, numbered(file, place + 1), made));
-    return made;
+/// The ledger names a key in a file, and the settings name one in a device.
+bool moves_into_device(const VotingKeys& keys, const crypto::NodePublicKey& named) {
+    const auto place = std::ranges::find(keys.all, named, to_public_key);
+    return keys.in_files < keys.all.size() &&
+           static_cast<size_t>(place - keys.all.begin()) < keys.in_files;
 }
 
-/// The next voting key, and its file or URI.
-Result<std::pair<crypto::VotingKey, std::string>> next_voting_key(
-    const Config& config, const chain::Genesis& genesis, const crypto::NodePublicKey& named) {
+Result<Made<crypto::VotingKey>> next_voting_key(const Config& config, const VotingKeys& keys,
+                                                bool is_moving) {
+    using Voting = Made<crypto::VotingKey>;
     if (!is_in_device(config.voting_key)) {
-        const fs::path file = config.path(config.voting_key);
-        const auto seeds = TRY(read_all(file, genesis));
-        const size_t place = place_after(seeds, named);
-        return std::pair(crypto::VotingKey(TRY(key_at(file, seeds, place))),
-                         numbered(file, place + 1).string());
+        const auto made =
+            TRY(append_key(config.path(config.voting_key), form_of_node_keys(config)));
+        return Voting{.key = crypto::VotingKey(made.key), .place = made.place};
     }
-    const auto keys = TRY(read_voting_keys(config, genesis));
-    // A key in a file is followed by the first one in the device.
-    const size_t place = std::max(place_after(keys.all, named), keys.in_files);
     const auto uri = TRY(pkcs11::KeyUri::parse(config.voting_key));
-    const auto next = numbered(uri, place - keys.in_files + 1);
-    if (place < keys.all.size()) return std::pair(keys.all[place], next.name());
+    if (is_moving) return Voting{.key = keys.all[keys.in_files], .place = uri.name()};
     if (!uri.id().empty())
         return fail(pkcs11::errc::bad_uri,
                     uri.name() + " names one key by its id: a new key needs another URI");
-    return std::pair(TRY(create_voting_key(next.text())), next.name());
+    const auto next = numbered(uri, keys.all.size() - keys.in_files + 1);
+    auto key = TRY(create_voting_key(next.text()));
+    return Voting{.key = std::move(key), .place = next.name()};
 }
 
 }  // namespace
@@ -138,6 +133,24 @@ std::vector<fs::path> key_files_at(const fs::path& file) {
     while (fs::exists(numbered(file, files.size() + 1), error))
         files.push_back(numbered(file, files.size() + 1));
     return files;
+}
+
+std::vector<fs::path> node_key_files(const Config& config) {
+    const std::string voting =
+        is_in_device(config.voting_key) ? Config{}.voting_key : config.voting_key;
+    std::vector<fs::path> files;
+    for (const std::string& first : {voting, config.transport_key})
+        for (const fs::path& file : key_files_at(config.path(first)))
+            if (form_of(file)) files.push_back(file);
+    return files;
+}
+
+KeyForm form_of_node_keys(const Config& config) {
+    const auto is_encrypted = [](const fs::path& file) {
+        return form_of(file) == KeyForm::encrypted;
+    };
+    return std::ranges::any_of(node_key_files(config), is_encrypted) ? KeyForm::encrypted
+                                                                     : KeyForm::plain;
 }
 
 NodeKeys NodeKeys::named_by(const chain::Member* member) const {
@@ -182,26 +195,27 @@ Result<NodeKeys> read_keys(const Config& config, const chain::Genesis& genesis) 
 }
 
 std::vector<crypto::NodeSeed> adjacent_keys(const fs::path& file, const crypto::NodeSeed& now) {
-    std::vector<crypto::NodeSeed> seeds;
-    std::optional<crypto::NodeSeed> before;
-    bool is_behind = false;
-    for (const fs::path& one : key_files_at(file)) {
-        const auto seed = read_node_key(one);
-        if (!seed) continue;
-        if (is_behind) {
-            seeds.push_back(*seed);
-            break;
-        }
-        is_behind = *seed == now;
-        if (is_behind && before) seeds.push_back(*before);
-        before = *seed;
+    constexpr size_t distance_max = 16;
+    std::vector<crypto::NodeSeed> all, seeds;
+    for (const fs::path& one : key_files_at(file))
+        if (const auto seed = read_node_key(one)) all.push_back(*seed);
+    const auto place = static_cast<size_t>(std::ranges::find(all, now) - all.begin());
+    if (place == all.size()) return seeds;
+    for (size_t distance = 1; distance <= distance_max; ++distance) {
+        if (distance <= place) seeds.push_back(all[place - distance]);
+        if (place + distance < all.size()) seeds.push_back(all[place + distance]);
     }
     return seeds;
+}
+
+bool is_later_id(NodeId later, NodeId earlier) {
+    return later > earlier && (later.value - earlier.value) % return_id_step == 0;
 }
 
 Status check_membership(NodeId self, const NodeKeys& keys, const chain::MemberSet& members) {
     const auto voting = public_key_of(keys.voting), transport = public_key_of(keys.transport);
     for (const chain::Member& member : members.members) {
+        if (members.find(self) == nullptr && is_later_id(self, member.id)) continue;
         const bool same_voting = member.voting_key == voting;
         const bool same_transport = member.transport_key == transport;
         if (member.id != self && (same_voting || same_transport))
@@ -229,17 +243,20 @@ bool may_come_into_force(NodeId self, const NodeKeys& keys, const chain::MemberS
 Result<NextKeys> next_keys(const Config& config, const chain::Genesis& genesis,
                            const chain::Member& member) {
     const fs::path file = config.path(config.transport_key);
-    const auto seeds = TRY(read_all(file, genesis));
-    const size_t place = place_after(seeds, member.transport_key);
-    auto [voting, voting_file] = TRY(next_voting_key(config, genesis, member.voting_key));
-    const crypto::NodeKey transport(TRY(key_at(file, seeds, place)));
-    const auto proof = TRY(chain::prove_keys(member.id, voting, transport));
+    TRY(read_all(file, genesis));  // the node will need all of them
+    const auto old = TRY(read_voting_keys(config, genesis));
+    const bool is_moving = moves_into_device(old, member.voting_key);
+    const auto voting = TRY(next_voting_key(config, old, is_moving));
+    const auto made = TRY(append_key(file, form_of_node_keys(config)));
+    const crypto::NodeKey transport(made.key);
+    const auto proof = TRY(chain::prove_keys(member.id, voting.key, transport));
     return NextKeys{.change = {.id = member.id,
-                               .voting_key = voting.public_key(),
+                               .voting_key = voting.key.public_key(),
                                .transport_key = transport.public_key()},
                     .proof = proof,
-                    .voting_file = std::move(voting_file),
-                    .transport_file = numbered(file, place + 1).string()};
+                    .voting_file = voting.place,
+                    .transport_file = made.place,
+                    .was_in_device = is_moving};
 }
 
 }  // namespace holdfast::app

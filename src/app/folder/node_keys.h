@@ -39,11 +39,20 @@ struct NodeKeys {
 Result<NodeKeys> read_keys(const Config& config, const chain::Genesis& genesis);
 /// The file that the settings name, and those numbered after it up to the first gap.
 std::vector<std::filesystem::path> key_files_at(const std::filesystem::path& file);
-/// Of these keys, the one before `now` and the one after it, if they exist.
+/// The files with the node's voting and transport keys, old and new.
+std::vector<std::filesystem::path> node_key_files(const Config& config);
+/// The form for new keys: encrypted if one of these files is.
+KeyForm form_of_node_keys(const Config& config);
+/// The keys of key_files_at around `now`, the nearest first. Some may never have been in force.
 std::vector<crypto::NodeSeed> adjacent_keys(const std::filesystem::path& file,
                                             const crypto::NodeSeed& now);
+/// A ledger uses each id once. A member that returns to a private ledger keeps its keys, and its id
+/// grows by this step.
+inline constexpr uint64_t return_id_step = 1'000'000;
+/// Whether the member with the id `earlier` can have the id `later` after it has returned.
+bool is_later_id(NodeId later, NodeId earlier);
 /// Errors: errc::key_wrong_member, errc::not_a_member. A node that is not a member yet is accepted:
-/// until then it follows the ledger.
+/// until then it follows the ledger, also through the blocks in which it had an earlier id.
 Status check_membership(NodeId self, const NodeKeys& keys, const chain::MemberSet& members);
 /// Whether the ledger may name these keys in a block that this node does not have yet: it has
 /// several, and no other member has one of them.
@@ -55,9 +64,12 @@ struct NextKeys {
     chain::KeyChange change;
     chain::KeyProof proof;
     std::string voting_file, transport_file;  ///< or the URI
+    /// The voting key is not new: it is the one in the device that the settings name.
+    bool was_in_device = false;
 };
-/// The keys after those that the ledger has for `member`. Missing ones are created, and belong to
-/// the owner of the old files. Errors: those of read_keys and write_key.
+/// Creates keys after all that are here, for the owner of the old files. Keys that were here before
+/// may have been copied, so they are not used. They stay, because a change to them may be in
+/// flight. Errors: those of read_keys and write_key.
 Result<NextKeys> next_keys(const Config& config, const chain::Genesis& genesis,
                            const chain::Member& member);
 

@@ -31,7 +31,7 @@ const let_others_approve = async (id, proposer, { shown, world }) => {
     return lines.at(-1);
 };
 
-/** What `holdfast member rekey` prints on the node's machine: the same until keys change. */
+/** What `holdfast member rekey` prints on the node's machine: other keys each time. */
 const other_keys = (id, { cluster, person }) =>
     person.does(`holdfast member rekey --config ${cluster.node(id).config}`);
 const rekey_line = (id, said, { key }) =>
