@@ -31,7 +31,7 @@ Status verify_card(ByteView post, const Hash32& shared, const crypto::NodePublic
 /// Does not verify it. Errors: errc::malformed.
 Result<Card> read_card(ByteView post);
 
-/// The card of this member that counts: the one with the highest number, and the first of several
+/// Of cards that no operator approved: the one with the highest number, and the first of several
 /// with that number. An old card cannot be brought back by posting it again. `cards`: verified, in
 /// the order of the shared ledger. Null: it has none.
 const Card* newest_card(std::span<const Card> cards, NodeId member);

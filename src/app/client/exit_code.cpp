@@ -202,6 +202,13 @@ constexpr std::array advices{
         "this member can open no private ledger with that name",
         "`holdfast private list --config FILE` shows those that it can open; after an invitation "
         "that takes a few seconds"},
+    Advice{"private.pruned", ExitCode::failed,
+           "the node of the shared ledger has deleted blocks that this command needs",
+           "give --rpc with a node that keeps all blocks"},
+    Advice{"private.no_operator", ExitCode::failed,
+           "only the member's operator can publish keys for private ledgers",
+           "give its key: holdfast private on --config FILE --key OPERATOR_KEY; or run the printed "
+           "command where that key is"},
     Advice{"private.exists", ExitCode::failed, "the private ledger cannot get this name",
            "choose another name"},
     Advice{"private.strange", ExitCode::failed,

@@ -445,6 +445,7 @@ std::vector<Diagnosis> Examination::run(const std::string& rpc) {
     look_at_genesis();
     look_at_keys();
     look_at_report_key();
+    if (auto forms = examine_key_forms(config_)) all_.push_back(std::move(*forms));
     if (!rpc.empty()) compare_with(rpc);
     look_at_data();
     look_at_seat();

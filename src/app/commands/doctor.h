@@ -3,6 +3,7 @@
 #pragma once
 
 #include <filesystem>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -47,6 +48,9 @@ std::string own_door(const Config& config);
 /// What the shared ledger says to the node of a private one. Errors: errc shared.*, rpc.*, those of
 /// the key.
 Result<std::string> examine_shared(const Config& config, const chain::Genesis& genesis);
+
+/// Key files that are less protected than the other keys of this member. Null: there are none.
+std::optional<Diagnosis> examine_key_forms(const Config& config);
 
 /// The certificate in the files of a node that does not run.
 Diagnosis examine_certificate(const Config& config);

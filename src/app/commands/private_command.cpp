@@ -3,16 +3,19 @@
 #include <fmt/ranges.h>
 
 #include "app/begin/typed.h"
+#include "app/client/connection.h"
 #include "app/commands/verbs.h"
+#include "app/folder/node_keys.h"
 #include "app/private/again.h"
 #include "app/private/membership.h"
+#include "app/private/publish_card.h"
 #include "crypto/typed_address.h"
 
 namespace holdfast::app {
 namespace {
 
 struct PrivateArguments {
-    std::string config = "config.toml", name, inbox;
+    std::string config = "config.toml", name, inbox, key, card, rpc;
     std::vector<uint64_t> others;
     std::vector<std::string> alloc;
     uint64_t chain_id = 0, id = 0;
@@ -38,20 +41,65 @@ void print_start(const PrivateMember::Joined& joined) {
         joined.config.string(), joined.api);
 }
 
-Result<ExitCode> turn_on(const PrivateArguments& options) {
-    auto member = TRY(PrivateMember::find(options.config));
-    const auto published = TRY(member.publish());
+/// Runs `Act` for the member, and prints the warnings even if it fails.
+template <Result<ExitCode> (*Act)(const PrivateArguments&, PrivateMember&)>
+Result<ExitCode> as_member(const PrivateArguments& options) {
+    auto member = TRY(PrivateMember::find(options.config, options.rpc));
+    auto result = Act(options, member);
+    for (const std::string& warning : member.warnings())
+        fmt::print(stderr, "holdfast: {}\n", warning);
+    return result;
+}
+
+Result<ExitCode> publish_keys(const PrivateArguments& options, PrivateMember& member) {
+    const auto published = TRY(member.publish(options.key));
+    if (published.is_new && published.had_keys)
+        fmt::print(stderr,
+                   "holdfast: the keys in {} were there before. If you did not create them, move "
+                   "that folder away and run this command again\n",
+                   member.keys().string());
+    if (published.waiting.empty())
+        fmt::print("the keys of member {} for private ledgers are {} the shared ledger\n",
+                   member.id(), published.is_new ? "on" : "already on");
     fmt::print(
-        "the keys of member {} for private ledgers are {} the shared ledger\n"
         "copy {} to a safe place: it opens all private ledgers of this member, and without it "
         "they are lost with this machine\n",
-        member.id(), published.is_new ? "on" : "already on", member.keys().string());
+        member.keys().string());
+    if (!published.waiting.empty()) {
+        fmt::print(
+            "the member's operator must publish the keys, from any machine:\n"
+            "  holdfast private on --card {} --key OPERATOR_KEY\n",
+            to_hex0x(published.waiting));
+        return fail(errc::private_no_operator, "its key is not on this machine");
+    }
     if (published.is_new) print_wait(member);
     return ExitCode::ok;
 }
 
-Result<ExitCode> create(const PrivateArguments& options) {
-    auto member = TRY(PrivateMember::find(options.config));
+/// Runs where the operator's key is, which needs no files of the node.
+Result<ExitCode> send_card(const PrivateArguments& options) {
+    const auto post = from_hex(options.card);
+    if (!post || !sealing::read_card(*post))
+        return refuse_option("--card is no card: copy the whole command that `private on` printed");
+    const auto key = TRY(read_account_key(options.key));
+    Connection connection;
+    if (!options.rpc.empty()) connection.rpc = {options.rpc};
+    const Status sent = publish_card(*connect_to(endpoints_of(connection)), *post, key);
+    if (!sent && sent.error().code == sealing::errc::bad_signature)
+        return refuse_option(
+            "--card is not signed by the member's present voting key on this ledger: run "
+            "`private on` on the node's machine again, and copy the whole command");
+    TRY(sent);
+    fmt::print("the keys of member {} for private ledgers are on the shared ledger\n",
+               sealing::read_card(*post)->member);
+    return ExitCode::ok;
+}
+
+Result<ExitCode> turn_on(const PrivateArguments& options) {
+    return options.card.empty() ? as_member<publish_keys>(options) : send_card(options);
+}
+
+Result<ExitCode> create(const PrivateArguments& options, PrivateMember& member) {
     const auto alloc = typed_alloc(options.alloc);
     if (!alloc) return std::unexpected(alloc.error());
     const auto inbox = crypto::typed_address(options.inbox);
@@ -73,21 +121,19 @@ Result<ExitCode> create(const PrivateArguments& options) {
     return ExitCode::ok;
 }
 
-Result<ExitCode> list(const PrivateArguments& options) {
-    auto member = TRY(PrivateMember::find(options.config));
+Result<ExitCode> list(const PrivateArguments& /*options*/, PrivateMember& member) {
     const auto all = TRY(member.list());
     if (all.empty()) fmt::print("member {} is in no private ledger\n", member.id());
     for (const auto& one : all)
         fmt::print("{:<20} chain id {:<10} members {}   {}\n", one.name, one.genesis.chain_id,
                    fmt::join(ids_of(one.genesis), ", "),
-                   one.is_joined          ? "joined"
-                   : !one.strange.empty() ? "do not join: " + one.strange
-                                          : "not joined");
+                   one.is_joined ? "joined"
+                   : one.refusal ? "do not join: " + one.refusal->detail
+                                 : "not joined");
     return ExitCode::ok;
 }
 
-Result<ExitCode> invite(const PrivateArguments& options) {
-    auto member = TRY(PrivateMember::find(options.config));
+Result<ExitCode> invite(const PrivateArguments& options, PrivateMember& member) {
     fmt::print(stderr,
                "holdfast: member {} will be able to read everything since block 0; to hide it, "
                "create another private ledger\n",
@@ -102,8 +148,9 @@ Result<ExitCode> invite(const PrivateArguments& options) {
         fmt::print("the others approve it with the same command\n");
     else
         fmt::print(
-            "in a few seconds, member {} can join:  holdfast private join {} --config FILE\n",
-            options.id, options.name);
+            "in a few seconds, member {} can join:  holdfast private join {}{} --config FILE\n",
+            options.id, options.name,
+            approval.id == NodeId(options.id) ? "" : fmt::format(" --id {}", approval.id));
     return ExitCode::ok;
 }
 
@@ -132,9 +179,13 @@ Result<ExitCode> start_again(const PrivateArguments& options) {
     return ExitCode::ok;
 }
 
-Result<ExitCode> join(const PrivateArguments& options) {
-    auto member = TRY(PrivateMember::find(options.config));
-    print_start(TRY(member.join(options.name, options.port)));
+Result<ExitCode> join(const PrivateArguments& options, PrivateMember& member) {
+    const auto id = options.id == 0 ? std::nullopt : std::optional(NodeId(options.id));
+    if (id && *id != member.id() && !is_later_id(*id, member.id()))
+        return refuse_option(
+            fmt::format("--id {} is no id of member {}: use the one that `private add` printed",
+                        *id, member.id()));
+    print_start(TRY(member.join(options.name, options.port, id)));
     return ExitCode::ok;
 }
 
@@ -159,8 +210,23 @@ void add_private_command(CLI::App& app, Run& chosen) {
         verb->add_option("--port", options->port,
                          "First of three ports on this machine (default: free ones from 8600 on)");
     };
-    add("on", "Publish this member's keys for private ledgers", turn_on);
-    CLI::App* creating = add("new", "Create a private ledger with other members", create);
+    CLI::App* publishing = add("on", "Publish this member's keys for private ledgers", turn_on);
+    CLI::Option* key = publishing->add_option(
+        "--key", options->key,
+        "Key of the member's operator: a file, a PKCS#11 URI, 0x..., or dev:0 to dev:9 (default: "
+        "the one on the node)");
+    CLI::Option* card =
+        publishing
+            ->add_option("--card", options->card, "Publish what this command printed on the node")
+            ->needs(key);
+    publishing
+        ->add_option("--rpc", options->rpc,
+                     fmt::format("With --card: node's API, as host:port (default: {}, or this "
+                                 "machine's)",
+                                 rpc_variable))
+        ->needs(card);
+    CLI::App* creating =
+        add("new", "Create a private ledger with other members", as_member<create>);
     add_name(creating);
     creating->add_option("--with", options->others, "Ids of the other members, as 2,7")
         ->delimiter(',');
@@ -170,8 +236,10 @@ void add_private_command(CLI::App& app, Run& chosen) {
     creating->add_option("--inbox", options->inbox,
                          "Contract that takes its posts, such as a supervisor's (default: a new "
                          "one)");
-    add("list", "Show the private ledgers that this member can open", list);
-    CLI::App* inviting = add("add", "Let another member take part, or approve that", invite);
+    CLI::App* listing =
+        add("list", "Show the private ledgers that this member can open", as_member<list>);
+    CLI::App* inviting =
+        add("add", "Let another member take part, or approve that", as_member<invite>);
     inviting->add_option("name", options->name, "Name of the private ledger")->required();
     inviting->add_option("--id", options->id, "Id of that member")->required();
     inviting->add_flag("--auditor", options->only_reads,
@@ -180,7 +248,15 @@ void add_private_command(CLI::App& app, Run& chosen) {
         add("again", "Begin again after the shared ledger has lost blocks", start_again);
     again->add_option("name", options->name, "Name of the private ledger")->required();
     again->add_flag("--send", options->send, "Send the transactions that were lost");
-    add_name(add("join", "Take part in a private ledger that another member created", join));
+    CLI::App* joining =
+        add("join", "Take part in a private ledger that another member created", as_member<join>);
+    add_name(joining);
+    joining->add_option("--id", options->id,
+                        "New id of a member that returns, as `private add` printed it");
+    for (CLI::App* verb : {creating, listing, inviting, joining})
+        verb->add_option("--rpc", options->rpc,
+                         "Read old posts from this node of the shared ledger, as host:port "
+                         "(default: the member's own)");
 }
 
 }  // namespace holdfast::app

@@ -9,6 +9,7 @@
 #include "app/begin/new_node.h"
 #include "app/client/rpc_client.h"
 #include "app/private/membership.h"
+#include "app/private/publish_card.h"
 
 namespace holdfast::app {
 namespace {
@@ -65,7 +66,8 @@ Result<std::vector<PrivateNodes>> start_private(const LocalCluster& cluster,
                                                 const PrivateStart& how) {
     for (const uint64_t id : members) {
         auto member = TRY(member_of(cluster, id));
-        TRY(member.publish());
+        if (!TRY(member.publish()).waiting.empty())
+            return fail(errc::private_no_operator, fmt::format("node {} lacks its key", id));
     }
     std::vector<PrivateNodes> all;
     for (const uint64_t id : members) {

@@ -1,111 +1,47 @@
-// Any account can write such logs, so each card is checked against the list of members.
+// Any account can write such logs, so each card is checked against the members of its block.
 #include "app/private/cards.h"
 
 #include <algorithm>
 
-#include <fmt/format.h>
-
 #include "app/client/json_at.h"
-#include "app/private/inbox.h"
-#include "app/private/post_logs.h"
-#include "chain/slot_word.h"
-#include "group/errors.h"
 
 namespace holdfast::app {
 namespace {
 
 namespace json = boost::json;
 
-/// The members of the shared ledger at any time.
-class MemberHistory {
-  public:
-    static Result<MemberHistory> ask(RpcClient& shared, const chain::MemberSet& now,
-                                     const chain::MemberSet& founders) {
-        MemberHistory history;
-        history.now_ = {now};
-        const auto steps = shared.call("holdfast_memberSteps", {"0x0"});
-        if (!steps && steps.error().code == errc::rpc_unreachable)
-            return std::unexpected(steps.error());
-        if (!steps || !steps->is_array()) {
-            history.now_.push_back(founders);
-            return history;
-        }
-        for (const json::value& one : steps->get_array()) {
-            const auto bytes = from_hex(text_at(one, "/step"));
-            if (!bytes) return fail(errc::rpc_malformed, "a change of members");
-            auto step = TRY(chain::decode_member_step(*bytes));
-            history.former_.push_back(
-                {.upto = quantity_at(one, "/height"), .members = std::move(step.members)});
-        }
-        return history;
+/// Only the fields that cards depend on.
+Result<std::vector<chain::Member>> signers_in(const json::value& answer) {
+    const json::value* list =
+        answer.is_object() ? answer.get_object().if_contains("members") : nullptr;
+    if (list == nullptr || !list->is_array())
+        return fail(errc::rpc_malformed, "the answer contains no members");
+    std::vector<chain::Member> members;
+    for (const json::value& one : list->get_array()) {
+        const auto key = fixed_from_hex<crypto::NodePublicKey>(text_at(one, "/votingKey"));
+        const auto account = fixed_from_hex<Address>(text_at(one, "/operatorAccount"));
+        const NodeId id(number_at(one, "/id"));
+        if (!key || !account || id == NodeId())
+            return fail(errc::rpc_malformed, "a member lacks its id, key or operator");
+        members.push_back({.id = id, .voting_key = *key, .operator_account = *account});
     }
-    /// A stolen key signs no card once the member has changed it.
-    [[nodiscard]] bool has_signed(const FoundPost& card, NodeId member,
-                                  const Hash32& ledger) const {
-        const auto then =
-            std::ranges::lower_bound(former_, card.post.block.number, {}, &Former::upto);
-        const std::span<const chain::MemberSet> sets =
-            then == former_.end() ? std::span(now_) : std::span(&then->members, 1);
-        return std::ranges::any_of(sets, [&](const chain::MemberSet& set) {
-            const chain::Member* signer = set.find(member);
-            return signer != nullptr &&
-                   sealing::verify_card(card.post.data, ledger, signer->voting_key);
-        });
-    }
-
-  private:
-    struct Former {
-        uint64_t upto = 0;  ///< block with the change
-        chain::MemberSet members;
-    };
-    std::vector<Former> former_;
-    std::vector<chain::MemberSet> now_;
-};
+    return members;
+}
 
 }  // namespace
 
-Result<std::vector<FoundPost>> find_posts(RpcClient& shared, sealing::PostKind kind) {
-    const auto newest = TRY(shared.call("eth_getBlockByNumber", {"finalized", false}));
-    PostLogs search(
-        [&shared](std::string_view method, json::array params) {
-            return shared.call(method, std::move(params));
-        },
-        std::nullopt);
-    const auto logs = TRY(search.find_all(0, quantity_at(newest, "/number"), kind));
-    // A node that keeps few blocks may know no hashes of old transactions.
-    std::vector<json::array> places;
-    for (const json::value& log : logs)
-        if (json::array next{text_at(log, "/blockNumber"), text_at(log, "/transactionIndex")};
-            places.empty() || places.back() != next)
-            places.push_back(std::move(next));
-    const auto answers = TRY(shared.batch("eth_getTransactionByBlockNumberAndIndex", places));
-    std::vector<FoundPost> found;
-    for (size_t i = 0; i < answers.size(); ++i) {
-        const json::value& one = TRY(answers[i]);
-        const auto sender = fixed_from_hex<Address>(text_at(one, "/from"));
-        auto data = from_hex(text_at(one, "/input"));
-        if (!sender || !data)
-            return fail(group::errc::pruned, "the node has a post, and no longer shows it");
-        const auto to = fixed_from_hex<Address>(text_at(one, "/to"));
-        if (!to) {
-            const ByteView card = card_in(*data);
-            data = to_bytes(card);
-        }
-        if (sealing::kind_of(*data) != kind) continue;
-        found.push_back({.post = {.block = {.number = quantity_at(one, "/blockNumber")},
-                                  .index = quantity_at(one, "/transactionIndex"),
-                                  .sender = *sender,
-                                  .nonce = quantity_at(one, "/nonce"),
-                                  .data = std::move(*data)},
-                         .to = to});
-    }
-    return found;
-}
-
+// Headers stay when blocks are deleted. But older releases lack their method, and only blocks are
+// fetched from the archive.
 Result<Hash32> ask_block_hash(RpcClient& shared, uint64_t number) {
-    const auto block =
-        TRY(shared.call("eth_getBlockByNumber", {U256(number).to_hex_quantity(), false}));
-    return fixed_from_hex<Hash32>(text_at(block, "/hash")).value_or(Hash32{});
+    const std::string name = U256(number).to_hex_quantity();
+    auto answer = shared.call("eth_getHeaderByNumber", {name});
+    if (answer ? answer->is_null() : answer.error().code == errc::rpc_refused)
+        answer = shared.call("eth_getBlockByNumber", {name, false});
+    const json::value block = TRY(std::move(answer));
+    if (block.is_null()) return Hash32{};
+    const auto hash = fixed_from_hex<Hash32>(text_at(block, "/hash"));
+    if (!hash) return fail(errc::rpc_malformed, "the answer is no block");
+    return *hash;
 }
 
 Result<Hash32> ask_first_block(RpcClient& shared) {
@@ -114,26 +50,73 @@ Result<Hash32> ask_first_block(RpcClient& shared) {
     return hash;
 }
 
-Result<std::vector<PlacedCard>> read_cards(RpcClient& shared, const chain::MemberSet& members,
-                                           const chain::MemberSet& founders) {
-    const Hash32 ledger = TRY(ask_first_block(shared));
-    const auto history = TRY(MemberHistory::ask(shared, members, founders));
-    std::vector<PlacedCard> all;
-    for (const FoundPost& found : TRY(find_posts(shared, sealing::PostKind::card))) {
-        const auto card = sealing::read_card(found.post.data);
-        if (card && history.has_signed(found, card->member, ledger))
-            all.push_back({.card = *card, .place = found.post.place()});
+Result<std::optional<chain::Member>> Cards::member_in(NodeId member,
+                                                      std::optional<uint64_t> block) {
+    if (!members_.contains(block)) {
+        const std::string after =
+            block ? U256(std::max<uint64_t>(*block, 1) - 1).to_hex_quantity() : "latest";
+        const auto answer = TRY(setup_.ask("holdfast_members", {after}));
+        auto members = TRY(signers_in(answer));
+        members_.emplace(block, std::move(members));
     }
-    return all;
+    const auto& members = members_.at(block);
+    const auto found = std::ranges::find(members, member, &chain::Member::id);
+    if (found == members.end()) return std::nullopt;
+    return *found;
 }
 
-std::optional<sealing::Card> card_of(std::span<const PlacedCard> cards, NodeId member,
-                                     const group::Place& before) {
-    std::vector<sealing::Card> some;
-    for (const PlacedCard& one : cards)
-        if (one.place < before) some.push_back(one.card);
-    const sealing::Card* newest = sealing::newest_card(some, member);
-    return newest == nullptr ? std::nullopt : std::optional(*newest);
+Result<std::vector<PlacedCard>> Cards::signed_by(NodeId member) {
+    std::vector<PlacedCard> cards;
+    for (const FoundPost& found : setup_.posts.all) {
+        const auto card = sealing::read_card(found.post.data);
+        if (!card || card->member != member) continue;
+        const auto then = TRY(member_in(member, found.post.block.number));
+        if (then && sealing::verify_card(found.post.data, setup_.ledger, then->voting_key))
+            cards.push_back({.card = *card,
+                             .place = found.post.place(),
+                             .signer = then->voting_key,
+                             .is_approved = found.post.sender == then->operator_account});
+    }
+    return cards;
+}
+
+// No other account can repeat an operator's transaction, so approved cards need no numbers.
+Result<std::optional<PlacedCard>> Cards::in_force(NodeId member,
+                                                  std::optional<group::Place> before) {
+    auto cards = TRY(signed_by(member));
+    std::erase_if(cards, [&](const PlacedCard& one) { return before && one.place >= *before; });
+    const auto approved = std::ranges::find(cards.rbegin(), cards.rend(), true,  //
+                                            &PlacedCard::is_approved);
+    if (approved != cards.rend()) return *approved;
+    // A deleted block may have an approved card.
+    if (!setup_.has_old_cards || known_from() > 0) return std::nullopt;
+
+    const auto then =
+        TRY(member_in(member, before ? std::optional(before->block) : std::optional<uint64_t>()));
+    std::erase_if(cards,
+                  [&](const PlacedCard& one) { return then && one.signer != then->voting_key; });
+    std::vector<sealing::Card> old;
+    for (const PlacedCard& one : cards) old.push_back(one.card);
+    const sealing::Card* newest = sealing::newest_card(old, member);
+    if (newest == nullptr) return std::nullopt;
+    return cards[static_cast<size_t>(newest - old.data())];
+}
+
+Result<Cards::Match> Cards::compare(const chain::Member& entry, const group::Place& founded) {
+    const auto then = TRY(in_force(entry.id, founded));
+    if (then && sealing::is_on_card(entry, then->card)) return Match::same;
+    for (const PlacedCard& one : TRY(signed_by(entry.id)))
+        if (one.is_approved && one.place > founded && sealing::is_on_card(entry, one.card))
+            return Match::same;
+    return then ? Match::other_keys : Match::no_card;
+}
+
+// If cards may be missing, the height is above their numbers: a command posts one in each block.
+Result<uint64_t> Cards::next_number(NodeId member) {
+    uint64_t highest = known_from();
+    for (const PlacedCard& one : TRY(signed_by(member)))
+        highest = std::max(highest, one.card.number);
+    return highest == UINT64_MAX ? highest : highest + 1;
 }
 
 }  // namespace holdfast::app

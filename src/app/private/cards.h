@@ -1,23 +1,18 @@
-// Members of the shared ledger publish their keys for private ledgers there, as cards.
+// Members of the shared ledger publish their keys for private ledgers there, as cards. The member's
+// voting key signs a card, and its operator approves it by sending the transaction.
 #pragma once
 
-#include <filesystem>
+#include <map>
+#include <optional>
+#include <vector>
 
 #include "app/client/rpc_client.h"
+#include "app/private/found_posts.h"
 #include "chain/member.h"
 #include "group/host.h"
 #include "sealing/card.h"
-#include "sealing/post.h"
 
 namespace holdfast::app {
-
-/// All posts of one kind, whichever inbox they were sent to.
-struct FoundPost {
-    group::Post post;
-    std::optional<Address> to;  ///< null: it created a contract
-};
-/// Errors: rpc.*.
-Result<std::vector<FoundPost>> find_posts(RpcClient& shared, sealing::PostKind kind);
 
 /// Zeros: the ledger has no such block.
 Result<Hash32> ask_block_hash(RpcClient& shared, uint64_t number);
@@ -27,14 +22,45 @@ Result<Hash32> ask_first_block(RpcClient& shared);
 struct PlacedCard {
     sealing::Card card;
     group::Place place;
+    crypto::NodePublicKey signer;  ///< the member's voting key at that place
+    bool is_approved = false;      ///< the member's operator sent it
 };
-/// All cards that members have signed, with the voting keys that they had then. If the node does
-/// not know the members of that time, those of now and of genesis count.
-Result<std::vector<PlacedCard>> read_cards(RpcClient& shared, const chain::MemberSet& members,
-                                           const chain::MemberSet& founders);
-/// The one that counted at that time. Null: the member had none.
-std::optional<sealing::Card> card_of(std::span<const PlacedCard> cards, NodeId member,
-                                     const group::Place& before = {.block = UINT64_MAX,
-                                                                   .index = 0});
+
+/// Decides which cards count. All functions have the errors rpc.*.
+class Cards {
+  public:
+    struct Setup {
+        AskNode ask;    ///< the member's own node, for the members of each block
+        Hash32 ledger;  ///< the hash of block 0
+        FoundPosts posts;
+        /// Programs that knew no approvals have run this ledger, so their cards must still count.
+        bool has_old_cards = false;
+    };
+    explicit Cards(Setup setup) : setup_(std::move(setup)) {}
+
+    /// The last approved card before this place; null `before`: now. If the member has none, an old
+    /// card counts until the key that signed it is replaced. Null: none counts.
+    Result<std::optional<PlacedCard>> in_force(NodeId member,
+                                               std::optional<group::Place> before = {});
+
+    enum class Match : uint8_t { same, other_keys, no_card };
+    /// Compares an entry of a genesis with the card in force when the ledger was founded. An
+    /// operator can also confirm the keys later, with a new card.
+    Result<Match> compare(const chain::Member& entry, const group::Place& founded);
+
+    /// For the member's next card. Older programs take the card with the highest number.
+    Result<uint64_t> next_number(NodeId member);
+    /// As in FoundPosts.
+    [[nodiscard]] uint64_t known_from() const { return setup_.posts.from; }
+
+  private:
+    /// The cards that the member signed with its key of that time, the oldest first.
+    Result<std::vector<PlacedCard>> signed_by(NodeId member);
+    /// The member while this block was executed; null `block`: now. Null: it had no seat.
+    Result<std::optional<chain::Member>> member_in(NodeId member, std::optional<uint64_t> block);
+
+    Setup setup_;
+    std::map<std::optional<uint64_t>, std::vector<chain::Member>> members_;  ///< by block
+};
 
 }  // namespace holdfast::app

@@ -6,10 +6,10 @@
 
 #include <fmt/format.h>
 
+#include "app/client/command_key.h"
 #include "app/client/contract_client.h"
 #include "app/client/json_at.h"
 #include "app/client/member_changes.h"
-#include "app/client/sender.h"
 #include "app/folder/chain_ids.h"
 #include "app/folder/data_folder.h"
 #include "app/folder/development.h"
@@ -19,6 +19,8 @@
 #include "app/private/cards.h"
 #include "app/private/free_port.h"
 #include "app/private/inbox.h"
+#include "app/private/publish_card.h"
+#include "group/errors.h"
 #include "ledger/contracts/validators.h"
 #include "sealing/former_keys.h"
 #include "sealing/key_post.h"
@@ -30,35 +32,17 @@ namespace {
 
 namespace fs = std::filesystem;
 
-constexpr std::string_view voting_file = "voting.key", sealing_file = "sealing.key",
-                           operator_file = "operator.key";
 constexpr uint64_t wait_ms = 30'000;
 constexpr size_t name_bytes_max = 32;
+constexpr uint64_t returns_max = 100;  ///< of one member to one ledger
+/// Only programs that demand approved cards can found a ledger under these rules.
+constexpr chain::RuleSet rules_without_old_cards{8};
 
 bool is_name(std::string_view name) {
     return !name.empty() && name.size() <= name_bytes_max && name != "keys" &&
            std::ranges::all_of(name, [](char c) {
                return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-';
            });
-}
-
-/// Creates a contract and waits for it. The data after the code costs as much as in any call.
-Result<boost::json::object> create_contract(RpcClient& client, const std::string& payer,
-                                            const Bytes& creation) {
-    constexpr uint64_t gas_of_the_code = 60'000;
-    const auto key = TRY(read_account_key(payer));
-    const auto make = [&]() -> Result<chain::Transaction> {
-        auto transaction = TRY(prepare(client, account_of(key), {}, {}, creation, 1));
-        transaction.to.reset();
-        transaction.gas_limit =
-            std::max(chain::floor_gas(transaction), chain::intrinsic_gas(transaction)) +
-            gas_of_the_code;
-        return transaction;
-    };
-    const auto sent = TRY(send_made(client, key, make, wait_ms));
-    if (text_at(sent.receipt, "/status") != "0x1")
-        return fail(errc::reverted, "the shared ledger did not create the contract");
-    return sent.receipt;
 }
 
 struct Founded {
@@ -87,26 +71,54 @@ std::vector<Founded> founded_in(const std::vector<FoundPost>& posts, NodeId self
     return found;
 }
 
+/// The ledgers that have a folder here, by its name.
+std::map<std::string, chain::Genesis> joined_in(const fs::path& folder) {
+    std::map<std::string, chain::Genesis> joined;
+    std::error_code error;
+    for (const auto& entry : fs::directory_iterator(folder, error))
+        if (const auto config = read_config(entry.path() / "config.toml"))
+            if (auto genesis = read_genesis(config->path(config->genesis)))
+                joined.emplace(entry.path().filename().string(), std::move(*genesis));
+    return joined;
+}
+
+/// A member that returns keeps its folder: the blocks in it are still those of the ledger.
+Result<PrivateMember::Joined> change_id(const fs::path& file, std::optional<NodeId> id) {
+    auto config = TRY(read_config(file));
+    if (!id || id->value == config.id) return fail(errc::private_joined, file.string());
+    config.id = id->value;
+    TRY(storage::write_file(file, view_of(config_to_toml(config)), 0644));
+    return PrivateMember::Joined{.config = file, .api = config.listen.api};
+}
+
 }  // namespace
 
 PrivateMember::PrivateMember(Config config)
     : config_(std::move(config)),
       id_(config_.id),
+      keys_(config_),
       shared_(std::make_unique<RpcClient>(config_.listen.api)) {}
 
-Result<PrivateMember> PrivateMember::find(const fs::path& config) {
+Result<PrivateMember> PrivateMember::find(const fs::path& config, const std::string& history) {
     PrivateMember member(TRY(read_config(config)));
-    member.members_ = TRY(ask_members(*member.shared_));
+    member.history_address_ = history;
+    if (!history.empty()) member.history_ = std::make_unique<RpcClient>(history);
+    auto members = ask_members(*member.shared_);
+    // The account that pays must be a reader anyway, for the nodes of private ledgers.
+    if (!members && asks_for_pass(members.error())) {
+        const auto reader = TRY(read_account_key(member.payer()));
+        member.shared_->read_as(reader);
+        if (member.history_) member.history_->read_as(reader);
+        members = ask_members(*member.shared_);
+    }
+    member.members_ = TRY(std::move(members));
     member.ledger_ = TRY(ask_first_block(*member.shared_));
+    if (member.history_ && TRY(ask_first_block(*member.history_)) != member.ledger_)
+        return fail(group::errc::other_ledger, "--rpc " + member.history_->url());
     const auto genesis = TRY(read_genesis(member.config_.path(member.config_.genesis)));
     member.is_dev_ = genesis.dev;
     member.is_pow_ = genesis.is_pow();
-    member.cards_ = TRY(read_cards(*member.shared_, member.members_, genesis.members));
-    if (member.members_.find(member.id_) == nullptr)
-        return fail(errc::not_a_member,
-                    fmt::format("the ledger has no member {}: only members can have private "
-                                "ledgers there",
-                                member.id_));
+    member.has_old_cards_ = genesis.rules < rules_without_old_cards;
     return member;
 }
 
@@ -116,106 +128,66 @@ std::string PrivateMember::payer() const {
                                                          : config_.report_key);
 }
 
-Result<std::vector<sealing::SealingKey>> PrivateMember::sealing_keys() const {
-    std::vector<sealing::SealingKey> keys;
-    std::error_code error;
-    if (!fs::exists(this->keys() / sealing_file, error))
-        return fail(errc::private_off, fmt::format("{} has no key", this->keys().string()));
-    for (const fs::path& file : key_files_at(this->keys() / sealing_file))
-        keys.emplace_back(TRY(read_node_key(file)));
-    return keys;
+Result<chain::Member> PrivateMember::self() const {
+    if (const chain::Member* member = members_.find(id_)) return *member;
+    return fail(
+        errc::not_a_member,
+        fmt::format("the ledger has no member {}: only members can have private ledgers there",
+                    id_));
 }
 
-// -------------------------------------------------------------------------------------- the card
-
-// Its endpoint only has to be its own.
-Result<chain::Member> PrivateMember::member_on_card(NodeId id) const {
-    const chain::Member* member = members_.find(id);
-    if (member == nullptr) return fail(errc::private_no_member, fmt::format("{}", id));
-    const auto card = card_of(cards_, id);
-    if (!card)
-        return fail(
-            errc::private_no_card,
-            fmt::format("member {}{}", id, is_pow_ ? ", in blocks that are final by now" : ""));
-    return chain::Member{.id = id,
-                         .voting_key = card->voting_key,
-                         .transport_key = card->sealing_key,
-                         .operator_account = card->operator_account,
-                         .endpoint = member->endpoint};
-}
-
-Result<PrivateMember::Published> PrivateMember::publish() {
-    std::error_code error;
-    if (!fs::exists(keys() / operator_file, error)) {
-        TRY(make_folder(keys()));
-        fs::permissions(folder(), fs::perms::owner_all);
-        fs::permissions(keys(), fs::perms::owner_all);
-        TRY(write_key(keys() / voting_file, new_node_key().view()));
-        TRY(write_key(keys() / sealing_file, new_node_key().view()));
-        TRY(write_key(keys() / operator_file, new_account_key().view()));
-    }
-    const auto voting = TRY(read_node_key(key_files_at(keys() / voting_file).back()));
-    const auto sealing = TRY(read_node_key(key_files_at(keys() / sealing_file).back()));
-    const auto account = TRY(read_account_key((keys() / operator_file).string()));
-    sealing::Card card{.member = id_,
-                       .number = 1,
-                       .voting_key = crypto::NodeKey(voting).public_key(),
-                       .sealing_key = sealing::SealingKey(sealing).listed(),
-                       .operator_account = account_of(account)};
-    if (const auto last = card_of(cards_, id_)) {
-        card.number = last->number;
-        if (card == *last) return Published{.card = card, .is_new = false};
-        ++card.number;
-    }
-    const auto genesis = TRY(read_genesis(config_.path(config_.genesis)));
-    const chain::Member* self = members_.find(id_);
-    const auto signer = TRY(read_keys(config_, genesis)).named_by(self).voting;
-    const auto signature = TRY(signer.sign(sealing::card_message(card, ledger_)));
-    const Bytes post = sealing::card_post(card, signature);
-    TRY(sealing::verify_card(post, ledger_, self->voting_key));
-    TRY(create_contract(*shared_, payer(), card_creation(post)));
-    return Published{.card = card};
-}
-
-std::string PrivateMember::compare(const chain::Genesis& genesis, const group::Place& place) const {
-    for (const chain::Member& member : genesis.members.members) {
-        const auto card = card_of(cards_, member.id, place);
-        if (!card) return fmt::format("member {} had published no keys", member.id);
-        if (!sealing::is_on_card(member, *card))
-            return fmt::format("it has other keys for member {} than that member had published",
-                               member.id);
-    }
-    return {};
+// Not beyond the blocks of the own node, which has to know their members.
+Result<FoundPosts> PrivateMember::posts(sealing::PostKind kind) {
+    if (!history_) return find_posts(*shared_, kind);
+    const uint64_t upto = TRY(ask_final_block(*shared_));
+    return find_posts(*history_, kind, upto);
 }
 
 // ---------------------------------------------------------------------------------- the ledgers
 
 Result<std::vector<PrivateMember::Found>> PrivateMember::list() {
-    const auto own = TRY(sealing_keys());
+    const auto own = TRY(keys_.sealing_keys());
+    auto key_posts = TRY(posts(sealing::PostKind::key));
+    ledgers_known_from_ = key_posts.from;
     std::map<Address, std::vector<FoundPost>> inboxes;
     std::vector<Address> order;
-    for (FoundPost& one : TRY(find_posts(*shared_, sealing::PostKind::key))) {
+    for (FoundPost& one : key_posts.all) {
         if (!one.to) continue;
         if (!inboxes.contains(*one.to)) order.push_back(*one.to);
         const Address inbox = *one.to;
         inboxes[inbox].push_back(std::move(one));
     }
+    const auto joined = joined_in(folder());
     std::vector<Found> found;
+    const auto is_listed = [&](const std::string& name) {
+        return std::ranges::find(found, name, &Found::name) != found.end();
+    };
     for (const Address& inbox : order)
         for (auto& [genesis, place] : founded_in(inboxes[inbox], id_, own)) {
             if (genesis.hosted != chain::HostedParameters{.ledger = ledger_, .inbox = inbox})
                 continue;
-            Found next{.name = std::string(text_of(genesis.extra_data)),
-                       .genesis = std::move(genesis)};
+            const Hash32 hash = chain::genesis_hash(genesis);
+            const auto is_here = [&](const std::string& name) {
+                return joined.contains(name) && chain::genesis_hash(joined.at(name)) == hash;
+            };
             // Another member could give a second ledger the same name.
-            while (!is_name(next.name) ||
-                   std::ranges::find(found, next.name, &Found::name) != found.end())
-                next.name = to_hex(chain::genesis_hash(next.genesis).view()).substr(0, 16);
-            std::error_code error;
-            next.is_joined = fs::exists(folder() / next.name / "config.toml", error);
-            next.strange = compare(next.genesis, place);
+            std::string name(text_of(genesis.extra_data));
+            const std::string digits = to_hex(hash.view()).substr(0, 16);
+            if (!is_here(name) &&
+                (!is_name(name) || is_listed(name) || joined.contains(name) || is_here(digits)))
+                name = digits;
+            Found next{.name = name, .genesis = std::move(genesis), .is_joined = is_here(name)};
+            if (!next.is_joined) next.refusal = TRY(compare(next.genesis, place));
             found.push_back(std::move(next));
         }
+    for (const auto& [name, genesis] : joined)
+        if (!is_listed(name))
+            found.push_back({.name = name, .genesis = genesis, .is_joined = true});
+    if (key_posts.from > 0)
+        warnings_.push_back(fmt::format(
+            "the node has deleted blocks before {}. To find older private ledgers that have no "
+            "folder here, give --rpc with a node that keeps all blocks",
+            key_posts.from));
     return found;
 }
 
@@ -226,18 +198,9 @@ Status PrivateMember::check_free(const std::string& name) const {
     return fail(errc::private_exists, fmt::format("{} is there already", home.string()));
 }
 
-// The card may name an older key than the newest one here.
-Result<crypto::NodeSignature> PrivateMember::sign(const chain::MemberSet& members,
-                                                  ByteView message) const {
-    for (const fs::path& file : key_files_at(keys() / voting_file)) {
-        const crypto::NodeKey key(TRY(read_node_key(file)));
-        if (key.public_key() == members.find(id_)->voting_key) return key.sign(message);
-    }
-    return fail(errc::private_off, "the newest card of this member has another voting key");
-}
-
 Result<Address> PrivateMember::create_inbox() {
-    const auto receipt = TRY(create_contract(*shared_, payer(), inbox_creation()));
+    const auto key = TRY(read_account_key(payer()));
+    const auto receipt = TRY(create_contract(*shared_, key, inbox_creation()));
     const auto inbox = fixed_from_hex<Address>(text_at(receipt, "/contractAddress"));
     if (!inbox) return fail(errc::rpc_malformed, "the receipt names no contract");
     return *inbox;
@@ -248,7 +211,8 @@ Result<PrivateMember::Joined> PrivateMember::create(const Options& options) {
         return fail(errc::private_exists,
                     fmt::format("\"{}\" cannot be a name: use up to {} small letters, digits and -",
                                 options.name, name_bytes_max));
-    const auto own = TRY(sealing_keys());
+    TRY(self());
+    const auto own = TRY(keys_.sealing_keys());
     TRY(check_free(options.name));
     for (const Found& one : TRY(list()))
         if (one.name == options.name)
@@ -285,26 +249,29 @@ Result<PrivateMember::Joined> PrivateMember::create(const Options& options) {
     }
     if (!missing.empty()) return fail(errc::private_no_card, missing);
 
+    // The card may name older keys than the newest ones here.
+    const chain::Member founder = *genesis.members.find(id_);
+    const auto seal = std::ranges::find(own, founder.transport_key, &sealing::SealingKey::listed);
+    if (seal == own.end())
+        return fail(errc::private_off, "the newest card of this member has another key");
+    const auto voting = TRY(keys_.voting_key(founder.voting_key));
+
     const Address inbox = options.inbox ? *options.inbox : TRY(create_inbox());
     genesis.hosted = {.ledger = ledger_, .inbox = inbox};
     // As every node will read it.
     genesis = TRY(chain::parse_genesis(chain::genesis_to_json(genesis)));
     Hash32 random;
     crypto::random_bytes(random.bytes);
-    const auto newest = std::ranges::find(own, genesis.members.find(id_)->transport_key,
-                                          &sealing::SealingKey::listed);
-    if (newest == own.end())
-        return fail(errc::private_off, "the newest card of this member has another key");
     auto draft = TRY(sealing::draft_first_key_post(
-        genesis, {.signer = id_, .sealing_key = *newest, .random = random}));
-    const auto signature = TRY(sign(genesis.members, draft.message));
+        genesis, {.signer = id_, .sealing_key = *seal, .random = random}));
+    const auto signature = voting.sign(draft.message);
     const auto payer_key = TRY(read_account_key(payer()));
     TRY(execute(*shared_, payer_key,
                 {.to = genesis.hosted.inbox,
                  .value = {},
                  .data = sealing::finish_key_post(std::move(draft), signature),
                  .wait_ms = wait_ms}));
-    return write_folder(options.name, genesis, options.port);
+    return write_folder(options.name, genesis, {.id = id_, .port = options.port});
 }
 
 Result<PrivateMember::Approval> PrivateMember::invite(std::string_view name, NodeId id,
@@ -313,54 +280,73 @@ Result<PrivateMember::Approval> PrivateMember::invite(std::string_view name, Nod
     if (!config) return fail(errc::private_unknown, fmt::format("\"{}\" is not joined", name));
     auto member = TRY(member_on_card(id));
     if (only_reads) member.weight = 0;
+    const auto operator_key = TRY(keys_.operator_key());
     RpcClient node(config->listen.api);
-    // A vote cannot be given or taken later, because no id is used twice.
-    const ledger::PendingChange change{ledger::Action::add, member};
-    if (!doubts_about(TRY(ask_changes(node)), change).empty()) return Approval{.differs = true};
-    const auto operator_key = TRY(read_account_key((keys() / operator_file).string()));
-    const auto done = TRY(execute(node, operator_key,
+    node.read_as(operator_key);
+    const auto changes = TRY(ask_changes(node));
+    // All operators try the same ids in the same order, so they approve the same proposal.
+    for (uint64_t returns = 0;; ++returns, member.id.value += return_id_step) {
+        // A vote cannot be given or taken later, because no id is used twice.
+        if (!doubts_about(changes, {ledger::Action::add, member}).empty())
+            return Approval{.differs = true, .id = member.id};
+        const auto done = execute(node, operator_key,
                                   {.to = ledger::validators_address(),
                                    .value = {},
                                    .data = ledger::encode_add_member(member),
-                                   .wait_ms = wait_ms}));
-    const auto approval = ledger::read_approval(done.logs());
-    return approval ? Approval{.approvals = approval->approvals, .needed = approval->needed}
-                    : Approval{};
+                                   .wait_ms = wait_ms});
+        if (done) {
+            const auto approval = ledger::read_approval(done->logs());
+            return Approval{.approvals = approval ? approval->approvals : 0,
+                            .needed = approval ? approval->needed : 0,
+                            .id = member.id};
+        }
+        if (!done.error().detail.contains("id was used before") || returns == returns_max)
+            return std::unexpected(done.error());
+        // The last approval may have arrived since the members were read.
+        if (TRY(ask_members(node)).find(member.id) != nullptr)
+            return fail(errc::private_joined,
+                        fmt::format("member {} is in \"{}\", with the id {}", id, name, member.id));
+    }
 }
 
-Result<PrivateMember::Joined> PrivateMember::join(std::string_view name, uint16_t port) {
+Result<PrivateMember::Joined> PrivateMember::join(std::string_view name, uint16_t port,
+                                                  std::optional<NodeId> id) {
     for (const Found& one : TRY(list())) {
         if (one.name != name) continue;
-        if (one.is_joined)
-            return fail(errc::private_joined, (folder() / name / "config.toml").string());
-        if (!one.strange.empty()) return fail(errc::private_strange, one.strange);
-        return write_folder(one.name, one.genesis, port);
+        if (one.is_joined) return change_id(folder() / name / "config.toml", id);
+        if (one.refusal) return std::unexpected(*one.refusal);
+        return write_folder(one.name, one.genesis,
+                            {.id = id.value_or(id_), .port = port, .needs_history = true});
     }
-    return fail(errc::private_unknown, fmt::format("\"{}\"", name));
+    if (ledgers_known_from_ == 0) return fail(errc::private_unknown, fmt::format("\"{}\"", name));
+    return fail(errc::private_pruned, fmt::format("\"{}\" was not created in block {} or later",
+                                                  name, ledgers_known_from_));
 }
 
 Result<PrivateMember::Joined> PrivateMember::write_folder(const std::string& name,
                                                           const chain::Genesis& genesis,
-                                                          uint16_t port) {
+                                                          Seat seat) {
     TRY(check_free(name));
     const fs::path home = folder() / name;
     std::error_code error;
     // The settings are written last. Without them, this is from an attempt that failed.
     TRY(set_aside(home / "data"));
-    if (port == 0) port = free_port(id_, folder());
+    const uint16_t port = seat.port != 0 ? seat.port : free_port(id_, folder());
     TRY(make_folder(home));
     TRY(storage::write_file(home / "genesis.json", view_of(chain::genesis_to_json(genesis)), 0644));
     TRY(create_store(home / "data", genesis, {}));
 
     Config config;
-    config.id = id_.value;
+    config.id = seat.id.value;
     config.genesis = "genesis.json";
-    config.voting_key = fmt::format("../keys/{}", voting_file);
-    config.transport_key = fmt::format("../keys/{}", sealing_file);
+    config.voting_key = fmt::format("../keys/{}", PrivateKeys::voting_file);
+    config.transport_key = fmt::format("../keys/{}", PrivateKeys::sealing_file);
     config.listen.api = fmt::format("127.0.0.1:{}", port);
     config.listen.peers = fmt::format("127.0.0.1:{}", port + 1);
     config.listen.operators = fmt::format("127.0.0.1:{}", port + 2);
     config.shared.nodes = {config_.listen.api};
+    if (seat.needs_history && history_)
+        config.shared.nodes.insert(config.shared.nodes.begin(), history_address_);
     config.shared.key =
         is_in_device(payer()) ? payer() : fs::relative(payer(), home, error).string();
     config.store.cache_bytes = 16 << 20;
@@ -368,6 +354,10 @@ Result<PrivateMember::Joined> PrivateMember::write_folder(const std::string& nam
     config.store.write_buffer_bytes = 16 << 20;
     const fs::path file = home / "config.toml";
     TRY(storage::write_file(file, view_of(config_to_toml(config)), 0644));
+    if (config_.store.blocks_kept != 0)
+        warnings_.emplace_back(
+            "this member's node deletes old blocks (store.blocks_kept). The private ledger can be "
+            "restored from its keys only while another node keeps all blocks");
     return Joined{.config = file, .api = config.listen.api};
 }
 

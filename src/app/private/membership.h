@@ -4,22 +4,23 @@
 
 #include <filesystem>
 #include <map>
+#include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "app/client/rpc_client.h"
 #include "app/folder/config.h"
 #include "app/private/cards.h"
+#include "app/private/own_keys.h"
 #include "chain/genesis.h"
-#include "sealing/card.h"
-#include "sealing/sealing_key.h"
 
 namespace holdfast::app {
 
 namespace errc {
 inline constexpr Errc private_no_card{"private.no_card"};  ///< a member has published no keys
-inline constexpr Errc private_off{"private.off"};          ///< this member has none
 inline constexpr Errc private_unknown{"private.unknown"};  ///< no such ledger is open to it
+inline constexpr Errc private_pruned{"private.pruned"};    ///< the node lacks old posts
 inline constexpr Errc private_exists{"private.exists"};
 inline constexpr Errc private_joined{"private.joined"};
 inline constexpr Errc private_no_member{"private.no_member"};  ///< of the shared ledger
@@ -29,13 +30,16 @@ inline constexpr Errc private_strange{"private.strange"};  ///< its genesis diff
 /// A member of the shared ledger, on the machine of its node.
 class PrivateMember {
   public:
-    /// `config`: of the node on the shared ledger, which has to run. Errors: those of read_config,
-    /// rpc.*, errc::not_a_member.
-    static Result<PrivateMember> find(const std::filesystem::path& config);
+    /// `config`: of the node on the shared ledger, which has to run. `history`: another node of it,
+    /// to read posts from; empty: none. Errors: those of read_config, rpc.*, shared.other_ledger.
+    static Result<PrivateMember> find(const std::filesystem::path& config,
+                                      const std::string& history = {});
 
     [[nodiscard]] NodeId id() const { return id_; }
     [[nodiscard]] std::filesystem::path folder() const { return config_.path("private"); }
-    [[nodiscard]] std::filesystem::path keys() const { return folder() / "keys"; }
+    [[nodiscard]] std::filesystem::path keys() const { return keys_.folder(); }
+    /// What the operator should know about the calls so far.
+    [[nodiscard]] const std::vector<std::string>& warnings() const { return warnings_; }
 
     [[nodiscard]] RpcClient& shared() const { return *shared_; }
     /// Others see what this member does there when its block is final. Only with proof of work,
@@ -43,20 +47,23 @@ class PrivateMember {
     [[nodiscard]] bool has_to_wait() const { return is_pow_; }
 
     struct Published {
-        sealing::Card card;
-        bool is_new = true;  ///< false: the newest card had these keys already
+        bool is_new = true;     ///< false: the card in force had these keys already
+        bool had_keys = false;  ///< they were in the folder before
+        Bytes waiting;          ///< the card, if the operator's key is not here to send it
     };
-    /// Makes the keys if there are none, and puts the card on the shared ledger.
-    Result<Published> publish();
+    /// Creates the keys if there are none, and puts the card on the shared ledger. Empty
+    /// `operator_key`: see find_operator_key. Errors: those of publish_card.
+    Result<Published> publish(const std::string& operator_key = {});
 
     /// A private ledger that this member can open.
     struct Found {
         std::string name;
         chain::Genesis genesis;
-        bool is_joined = false;  ///< its folder is here
-        std::string strange;     ///< why `join` refuses it; empty: it does not
+        bool is_joined = false;             ///< its folder is here
+        std::optional<Error> refusal = {};  ///< of `join`
     };
-    /// In the order of their creation. Errors: errc::private_off.
+    /// In the order of their creation, then those of which only the folder is left. Errors:
+    /// errc::private_off.
     Result<std::vector<Found>> list();
 
     struct Options {
@@ -72,45 +79,57 @@ class PrivateMember {
         std::string api;  ///< "host:port"
     };
     /// Creates a private ledger and takes part in it. Errors: errc::private_no_card,
-    /// errc::private_no_member, errc::private_exists, those of its genesis.
+    /// errc::private_no_member, errc::private_exists, errc::not_a_member, those of its genesis.
     Result<Joined> create(const Options& options);
     struct Approval {
         size_t approvals = 0, needed = 0;
         bool differs = false;  ///< from an open proposal, so nothing was sent
+        NodeId id;             ///< on the private ledger: a later one, if the member returns
     };
     /// Approves that this member joins. Its operator has published a card. `only_reads`: as an
-    /// auditor. Errors: as `create`, those of the private ledger.
+    /// auditor. Errors: as `create`, errc::private_joined, those of the private ledger.
     Result<Approval> invite(std::string_view name, NodeId member, bool only_reads);
-    /// Takes part in one that another member created. Errors: errc::private_unknown,
-    /// errc::private_strange, errc::private_joined.
-    Result<Joined> join(std::string_view name, uint16_t port);
+    /// Takes part in one that another member created. `id`: of this member there, if it has
+    /// returned. Errors: errc::private_unknown, errc::private_strange, errc::private_joined,
+    /// errc::private_pruned.
+    Result<Joined> join(std::string_view name, uint16_t port, std::optional<NodeId> id = {});
 
   private:
     explicit PrivateMember(Config config);
-    [[nodiscard]] Result<std::vector<sealing::SealingKey>> sealing_keys() const;
     [[nodiscard]] std::string payer() const;
+    /// This member on the shared ledger. Errors: errc::not_a_member.
+    [[nodiscard]] Result<chain::Member> self() const;
+    Result<FoundPosts> posts(sealing::PostKind kind);
+    /// Reads them at the first call.
+    Result<Cards*> cards();
     /// As private ledgers list it. Errors: errc::private_no_member, errc::private_no_card.
-    [[nodiscard]] Result<chain::Member> member_on_card(NodeId id) const;
+    Result<chain::Member> member_on_card(NodeId id);
+    /// Null if its members have the keys of their cards at the time of its first key post.
+    Result<std::optional<Error>> compare(const chain::Genesis& genesis, const group::Place& place);
     /// Errors: errc::private_exists.
     [[nodiscard]] Status check_free(const std::string& name) const;
-    /// As this member is named there.
-    [[nodiscard]] Result<crypto::NodeSignature> sign(const chain::MemberSet& members,
-                                                     ByteView message) const;
     Result<Address> create_inbox();
-    Result<Joined> write_folder(const std::string& name, const chain::Genesis& genesis,
-                                uint16_t port);
-    /// Empty if its members have the keys of their cards at the time of its first key post.
-    [[nodiscard]] std::string compare(const chain::Genesis& genesis,
-                                      const group::Place& place) const;
+    struct Seat {
+        NodeId id;
+        uint16_t port = 0;
+        bool needs_history = false;  ///< its node must read old posts
+    };
+    Result<Joined> write_folder(const std::string& name, const chain::Genesis& genesis, Seat seat);
 
     Config config_;
     NodeId id_;
+    PrivateKeys keys_;
     std::unique_ptr<RpcClient> shared_;
-    chain::MemberSet members_;  ///< of the shared ledger
-    Hash32 ledger_;             ///< the hash of its block 0
-    bool is_dev_ = false;       ///< it is for development
+    std::string history_address_;
+    std::unique_ptr<RpcClient> history_;  ///< null: posts are read from `shared_`
+    chain::MemberSet members_;            ///< of the shared ledger
+    Hash32 ledger_;                       ///< the hash of its block 0
+    bool is_dev_ = false;                 ///< it is for development
     bool is_pow_ = false;
-    std::vector<PlacedCard> cards_;
+    bool has_old_cards_ = false;  ///< see Cards::Setup
+    std::optional<Cards> cards_;
+    uint64_t ledgers_known_from_ = 0;  ///< FoundPosts::from of the key posts, after `list`
+    std::vector<std::string> warnings_;
 };
 
 }  // namespace holdfast::app

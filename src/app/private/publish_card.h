@@ -1,0 +1,31 @@
+// Puts a member's card on the shared ledger, from the account of its operator.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "app/client/rpc_client.h"
+#include "app/folder/config.h"
+#include "chain/member.h"
+
+namespace holdfast::app {
+
+namespace errc {
+/// Only the member's operator can publish its card.
+inline constexpr Errc private_no_operator{"private.no_operator"};
+}  // namespace errc
+
+/// The key of this member's operator, if it is the node's report_key or in keys/operator.key.
+/// Errors: those of a key that is there.
+Result<std::optional<crypto::AccountKey>> find_operator_key(const Config& node,
+                                                            const chain::Member& member);
+
+/// `post`: a card with the signature of its member's present voting key. Errors:
+/// errc::private_no_operator, errc::not_a_member, those of sealing::verify_card, rpc.*.
+Status publish_card(RpcClient& shared, ByteView post, const crypto::AccountKey& operator_key);
+
+/// Creates a contract and waits for its receipt. Errors: rpc.*, errc::reverted.
+Result<boost::json::object> create_contract(RpcClient& shared, const crypto::AccountKey& key,
+                                            const Bytes& creation);
+
+}  // namespace holdfast::app

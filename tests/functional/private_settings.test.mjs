@@ -1,0 +1,135 @@
+// Commands for private ledgers, on shared ledgers that demand roles, or delete or archive blocks.
+import assert from "node:assert/strict";
+import { rmSync } from "node:fs";
+import path from "node:path";
+import { it } from "node:test";
+import { create_archived } from "./lib/archive.mjs";
+import { holdfast, holdfast_ok } from "./lib/binary.mjs";
+import { Cluster, is_hosted, is_pow, voter_again } from "./lib/cluster.mjs";
+import { load_alloc, sender, sign_transfer } from "./lib/load.mjs";
+import { PrivateGroup } from "./lib/private_group.mjs";
+import { until } from "./lib/wait.mjs";
+
+const skip = (is_pow || is_hosted) && "the shared ledger needs operators";
+const payee = "0x00000000000000000000000000000000000000aa";
+
+const at = (node) => ["--rpc", `127.0.0.1:${node.rpc_port}`];
+const attempt = (host, ...args) =>
+    holdfast(["private", ...args.map(String), "--config", host.config]);
+const pay = (node) =>
+    holdfast_ok(["transfer", ...at(node), "--key", "dev:0", "--to", payee, "--value", "1"]);
+const to_be_paid = (node) =>
+    until("the payment", async () => {
+        return BigInt(await node.rpc.call("eth_getBalance", [payee, "latest"])) === 1n;
+    });
+
+/** Adds blocks with `bytes` of data each, until `is_enough`. */
+function add_blocks({ chain_id }, node, bytes, is_enough) {
+    const fields = { to: payee, data: `0x${"ab".repeat(bytes)}`, gas: BigInt(30_000 + 50 * bytes) };
+    let nonce = 0;
+    const add_one = async () => {
+        const raw = await sign_transfer(sender(0), chain_id, nonce, fields);
+        await node.rpc.call("eth_sendRawTransactionSync", [raw]);
+        nonce++;
+        return is_enough();
+    };
+    return until("old blocks to leave the store", add_one, { within: 120_000, every: bytes / 100 });
+}
+
+async function lose_folder(node) {
+    await node.stop();
+    node.close();
+    rmSync(node.folder, { recursive: true });
+}
+
+it("commands read with their keys, and name a missing role", { skip }, async (t) => {
+    const cluster = await Cluster.create(t, { nodes: 1, init: ["--dev"] });
+    const [host] = cluster.nodes;
+    const key = path.join(host.folder, "keys/operator.key");
+    const account_of = async (file) =>
+        (await holdfast_ok(["key", "show", "--kind", "account", file])).trim();
+    const account = await account_of(key);
+    const rights = (...args) => holdfast_ok(["rights", ...args, ...at(host), "--key", "dev:8"]);
+    await holdfast_ok(["rights", "appoint", await account_of("dev:8"), ...at(host), "--key", key]);
+    await rights("grant", account, "reader", "sender");
+    await rights("demand", "reader", "sender", "deployer");
+
+    for (const command of [
+        ["parameters", "change", "emptyIntervalMs=2000", "--word"],
+        ["rights", "appoint", payee, "--word"],
+        ["member", "room", "--id", "1", "--gigabytes", "5"],
+    ])
+        await holdfast_ok([...command, ...at(host), "--key", key]);
+    const approve = (by) => holdfast(["member", "approve", "5", ...at(host), "--key", by]);
+    assert.match((await approve(key)).error_out, /member\.no_such_proposal/);
+    assert.match((await approve("dev:3")).error_out, /lacks a role: reader/);
+
+    const refused = await attempt(host, "on");
+    assert.match(refused.error_out, new RegExp(`deployer.*${account}.*rights grant`, "i"));
+    await rights("grant", account, "deployer");
+    assert.match((await attempt(host, "on")).out, /are on the shared ledger/);
+    await until("a final card", async () => (await attempt(host, "new", "deal")).code === 0);
+    assert.match((await attempt(host, "list")).out, /^deal .* joined$/m);
+});
+
+it("a node that deletes blocks gets old posts from another", { skip }, async (t) => {
+    const cluster = await Cluster.create(t, {
+        nodes: 2,
+        init: ["--dev"],
+        alloc: load_alloc(1),
+        configure: (node) => node.id === 1 && node.set_config("store", "blocks_kept", 32),
+    });
+    const [pruning, whole] = cluster.nodes;
+    const group = await PrivateGroup.create(t, [pruning, whole]);
+    await group.node(2).start();
+    await pay(group.node(2));
+    await group.node(2).stop();
+    const founded = await whole.height();
+    const oldest = () => pruning.rpc.call("eth_getHeaderByNumber", ["earliest"]);
+    await add_blocks(cluster, whole, 0, async () => Number((await oldest()).number) > founded);
+    await pruning.stop(); // it may still have the blocks in memory
+    await pruning.start();
+    await voter_again(pruning);
+
+    const listed = await attempt(pruning, "list");
+    assert.match(listed.out, /^deal .* joined$/m);
+    assert.match(listed.error_out, /has deleted blocks before \d+.*--rpc/);
+    await lose_folder(group.node(1));
+    assert.match((await attempt(pruning, "join", "deal")).error_out, /private\.pruned.*--rpc/);
+    const port = await group.new_port();
+    await group.command(pruning, "join", "deal", "--port", port, ...at(whole));
+    await group.add(pruning, port).start();
+    await to_be_paid(group.node(1));
+
+    const create = (...args) => attempt(pruning, "new", ...args, "--with", 2);
+    assert.match((await create("x")).error_out, /member 2 since block \d+.*private\.no_card/);
+    const created = await create("second", ...at(whole));
+    assert.equal(created.code, 0);
+    assert.match(created.error_out, /store\.blocks_kept/);
+    assert.match(await group.command(pruning, "on"), /are on the shared ledger/);
+    await group.final();
+    assert.equal((await attempt(pruning, "new", "third")).code, 0);
+});
+
+it("a member joins again when its posts are only in the archive", { skip }, async (t) => {
+    const cluster = await create_archived(t, { nodes: 4, init: ["--dev"] });
+    const [one, two] = cluster.nodes;
+    const group = await PrivateGroup.create(t, [one, two]);
+    await group.node(1).start();
+    await pay(group.node(1));
+    await lose_folder(group.node(1));
+    const paid = await one.height();
+    const is_archived = async () => (await one.status()).archive?.hereFrom > paid;
+    await add_blocks(cluster, one, 20_000, is_archived);
+    await one.stop();
+    await one.start();
+    await until("the archive", () => one.rpc.call("eth_getBlockByNumber", ["0x1", false]));
+
+    const listed = await attempt(one, "list");
+    assert.equal(listed.error_out, "");
+    assert.match(listed.out, /^deal .* not joined$/m);
+    const again = await group.join(one);
+    await again.start();
+    await to_be_paid(again);
+    assert.equal((await attempt(one, "new", "second", "--with", 2)).code, 0);
+});
