@@ -100,12 +100,11 @@ it("cards that no operator approved keep their ledgers", { skip: without_release
     const [one, two] = cluster.nodes;
     const offline = take_operator_offline(cluster, two);
     const group = Object.assign(new PrivateGroup(), { name: "deal", nodes: [], loads: [] });
-    group.hosts = [two, one];
     t.after(() => group.destroy());
+    const all_see = (host) => Object.assign(group, { hosts: [host, one, two] }).final();
     const as_before = async (host, ...args) => {
         assert.equal((await attempt(host, args, { program })).code, 0);
-        group.hosts = [host, one, two];
-        await group.final();
+        await all_see(host);
     };
     for (const host of [one, two]) await as_before(host, "on");
     await as_before(two, "new", "deal", "--with", 1, "--port", await group.new_port());
@@ -126,11 +125,9 @@ it("cards that no operator approved keep their ledgers", { skip: without_release
     await group.join(one);
 
     await group.command(two, "on", "--key", offline);
-    group.hosts = [two, one];
-    await group.final();
+    await all_see(two);
     assert.equal((await attempt(one, ["new", "third", "--with", 2])).error_out, "");
-    group.hosts = [one, two];
-    await group.final();
+    await all_see(one);
     assert.match(await group.command(two, "list"), /^third .* not joined$/m);
     assert.doesNotMatch((await attempt(copy, ["list"])).out, /third/);
 });
@@ -186,6 +183,11 @@ it("keys in a device work with private ledgers", { skip: skip || no_devices }, a
     const node = group.add(host, port);
     await node.start({ env });
     await pay(node);
+
+    const prepare = () =>
+        holdfast(["member", "rekey", "--config", host.config, ...at(host)], { env });
+    assert.match((await prepare()).error_out, /object=voting-2\b/);
+    assert.match((await prepare()).error_out, /object=voting-3\b/);
 });
 
 it("a removed member returns under a new id", { skip }, async (t) => {

@@ -86,12 +86,15 @@ export const members = {
     ],
     // A digit was mistyped.
     "not signed by both new keys": {
-        line: async (world) =>
-            rekey_line(2, await other_keys(2, world), world).replace(
-                /(?<=--proof 0x)./,
-                (digit) => (digit === "0" ? "1" : "0"),
-            ),
-        earlier: (world) => other_keys(2, world),
+        async line(world) {
+            this.printed = await other_keys(2, world);
+            return rekey_line(2, this.printed, world).replace(/(?<=--proof 0x)./, (digit) =>
+                digit === "0" ? "1" : "0",
+            );
+        },
+        earlier() {
+            return this.printed;
+        },
         only: /nothing/,
         again: ({ shown, world }) => rekey_line(2, shown, world),
         afterwards: (said, world, line) => to_have_other_keys(2, line, world),
