@@ -226,14 +226,15 @@ Result<Manifest> read_manifest(const fs::path& data) {
     const json::value value = json::parse(text_of(bytes), error);
     const auto hash = fixed_from_hex<Hash32>(text_at(value, "/hash"));
     const auto genesis = fixed_from_hex<Hash32>(text_at(value, "/genesis"));
-    if (error || !hash || !genesis)
+    const Manifest manifest{.height = Height(number_at(value, "/height")),
+                            .hash = hash.value_or(Hash32{}),
+                            .time_ms = number_at(value, "/timeMs"),
+                            .genesis = genesis.value_or(Hash32{}),
+                            .engine = text_at(value, "/engine"),
+                            .store_bytes = number_at(value, "/storeBytes")};
+    if (!check_json_types() || error || !hash || !genesis)
         return fail(errc::backup_unfinished, fmt::format("{} is damaged", file.string()));
-    return Manifest{.height = Height(number_at(value, "/height")),
-                    .hash = *hash,
-                    .time_ms = number_at(value, "/timeMs"),
-                    .genesis = *genesis,
-                    .engine = text_at(value, "/engine"),
-                    .store_bytes = number_at(value, "/storeBytes")};
+    return manifest;
 }
 
 std::string size_text(uint64_t bytes) {

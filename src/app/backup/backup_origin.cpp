@@ -74,6 +74,7 @@ class RunningPieces {
         if (store_bytes_ == 0) store_bytes_ = number_at(*answer, "/storeBytes");
         place_ = text_at(*answer, "/next");
         copy_ = place_.empty() ? 0 : number_at(*answer, "/copy");
+        TRY(check_json_types());  // or a wrong `next` would end the copy
         waiting_ = std::move(*records);
         return {};
     }

@@ -134,7 +134,7 @@ EncryptedBackup read_noted(ByteView text) {
     const json::value value = json::parse(text_of(text), error);
     const auto key = error ? std::nullopt : hash_at(value, "/key"),
                seal = error ? std::nullopt : hash_at(value, "/seal");
-    if (!key || !seal) return {};
+    if (!check_json_types() || !key || !seal) return {};
     const auto labels = read_hashes(value.find_pointer("/labels", error)),
                chunks = read_hashes(value.find_pointer("/chunks", error));
     EncryptedBackup noted{
@@ -174,7 +174,9 @@ std::string public_text(const VaultBackup& backup) {
     return json::serialize(text);
 }
 
-Result<VaultBackup> read_backup(const std::string& name, ByteView bytes) {
+namespace {
+
+Result<VaultBackup> read_backup_fields(const std::string& name, ByteView bytes) {
     const auto damaged = [&name](std::string_view what) {
         return fail(errc::backup_damaged, fmt::format("backups/{}: {}", name, what));
     };
@@ -203,6 +205,16 @@ Result<VaultBackup> read_backup(const std::string& name, ByteView bytes) {
     if (!genesis || !config) return damaged("genesis or settings are missing");
     backup.genesis = std::move(*genesis);
     backup.config = std::move(*config);
+    return backup;
+}
+
+}  // namespace
+
+Result<VaultBackup> read_backup(const std::string& name, ByteView bytes) {
+    auto backup = read_backup_fields(name, bytes);
+    if (const Status types = check_json_types(); !types)
+        return fail(errc::backup_damaged,
+                    fmt::format("backups/{}: {}", name, types.error().detail));
     return backup;
 }
 

@@ -1,6 +1,7 @@
 // Calls the ledger's contracts, and reads the receipts.
 #include "app/client/contract_client.h"
 
+#include "app/client/json_at.h"
 #include "app/folder/keys.h"
 
 namespace holdfast::app {
@@ -48,9 +49,7 @@ Result<std::vector<Bytes>> ask_contract(RpcClient& client, const Address& contra
 }
 
 uint64_t Executed::height() const {
-    const json::value* number = receipt.if_contains("blockNumber");
-    const auto height = number == nullptr ? Result<U256>(U256{}) : quantity_of(*number);
-    return height ? height->low64() : 0;
+    return quantity_at(json::value(receipt), "/blockNumber");
 }
 
 json::object Executed::to_json() const {

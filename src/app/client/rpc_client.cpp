@@ -28,9 +28,10 @@ constexpr int unknown_method = -32601;
 std::string words_of(const json::value& error) {
     constexpr std::string_view reverted = "execution reverted: ";
     std::string words = text_at(error, "/message");
-    if (words.empty()) return json::serialize(error);
-    if (words.starts_with(reverted)) return words.substr(reverted.size());
     const std::string name = text_at(error, "/data/code");
+    // Other programs have other forms of errors, such as a number in `data`.
+    if (!check_json_types() || words.empty()) return json::serialize(error);
+    if (words.starts_with(reverted)) return words.substr(reverted.size());
     if (!name.empty() && !words.contains(name)) words += fmt::format(" ({})", name);
     boost::system::error_code ignored;
     const json::value* code = error.find_pointer("/code", ignored);
@@ -161,6 +162,7 @@ Result<std::string> RpcClient::exchange(const std::string& body) {
 }
 
 Result<json::value> RpcClient::post(const std::string& body) {
+    TRY(check_json_types());
     // The server may have closed the kept-alive connection. All our requests can safely be
     // repeated.
     const bool was_open = connection_ != nullptr;

@@ -33,10 +33,7 @@ const json::value* at(const json::value& status, const char* path) {
 }
 
 int64_t number(const json::value& status, const char* path) {
-    const json::value* found = at(status, path);
-    boost::system::error_code error;
-    const int64_t value = found == nullptr ? 0 : found->to_number<int64_t>(error);
-    return error ? 0 : value;
+    return signed_number_at(status, path);
 }
 
 /// The texts of a list, separated by commas.

@@ -22,7 +22,8 @@ template <class Choice>
 Result<Choice> choice_in(const boost::json::object& object, const char* key, const auto& words) {
     const auto* value = object.if_contains(key);
     const auto found = std::ranges::find(words, value == nullptr ? "" : text_at(*value, ""));
-    if (found != words.end()) return static_cast<Choice>(found - words.begin());
+    if (check_json_types() && found != words.end())
+        return static_cast<Choice>(found - words.begin());
     return fail(errc::lab_bad_command,
                 fmt::format("\"{}\" must be one of: {}", key, fmt::join(words, ", ")));
 }
@@ -57,7 +58,8 @@ Result<LabCommand> parse_lab_command(std::string_view body) {
         return bad("a line is between a \"member\" and another one, its \"peer\"");
     if (command.verb == LabVerb::write) {
         command.text = text_at(value, "/text");
-        if (command.text.size() < secret_bytes_min || command.text.size() > secret_bytes_max)
+        if (!check_json_types() || command.text.size() < secret_bytes_min ||
+            command.text.size() > secret_bytes_max)
             return bad(fmt::format("\"text\" must have {} to {} bytes", secret_bytes_min,
                                    secret_bytes_max));
     }

@@ -8,6 +8,7 @@
 
 #include "app/client/command_key.h"
 #include "app/client/https_caller.h"
+#include "app/client/json_at.h"
 #include "app/client/version.h"
 #include "app/commands/commands.h"
 #include "app/commands/console_command.h"
@@ -82,6 +83,8 @@ int run(int argc, char** argv) {
     }
     holdfast::app::note_command_key(app);
     const auto code = chosen();
+    if (const auto types = holdfast::app::check_json_types(); !types)
+        return static_cast<int>(holdfast::app::report(types.error()));
     return static_cast<int>(code ? *code : holdfast::app::report(code.error()));
 }
 
