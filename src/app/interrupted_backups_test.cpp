@@ -3,6 +3,7 @@
 #include "app/backup/backup_file.h"
 #include "app/backup/backup_origin.h"
 #include "app/backup/vault.h"
+#include "app/backup/vault_entry.h"
 #include "app/testing/stopped_nodes.h"
 #include "storage/store_copy.h"
 
@@ -16,7 +17,9 @@ class FailingBucket final : public storage::Objects {
   public:
     Status put(const std::string& name, ByteView bytes) override {
         const bool fails = ++requests == failing;
-        if (!fails || is_answer_lost) objects[name] = to_bytes(bytes);
+        ++puts;
+        const bool is_kept = forgets.empty() || !name.starts_with(forgets);
+        if (is_kept && (!fails || is_answer_lost)) objects[name] = to_bytes(bytes);
         return fails ? Status(fail(storage::errc::bucket_unreachable)) : Status();
     }
     Result<std::optional<Bytes>> get(const std::string& name) override {
@@ -29,7 +32,8 @@ class FailingBucket final : public storage::Objects {
     }
 
     std::map<std::string, Bytes> objects;
-    size_t requests = 0, failing = 0;
+    size_t requests = 0, puts = 0, failing = 0;
+    std::string forgets;  ///< it confirms objects whose names start so, and does not store them
     bool is_answer_lost = false;
 };
 
@@ -187,14 +191,60 @@ TEST_F(InterruptedBackups, ALargeBackupContinuesAfterEachOfSeveralFailures) {
     use_node();
     record_count = 40;
     const auto bucket = std::make_shared<FailingBucket>();
-    for (const size_t requests : {size_t{38}, size_t{6}}) {
+    for (const size_t requests : {size_t{38}, size_t{6 + 32}}) {  // 32 parts are read again
         bucket->failing = bucket->requests + requests;
         EXPECT_FALSE(add(*bucket, 1));
     }
-    const size_t before = bucket->requests;
+    const size_t before = bucket->puts;
     ASSERT_DONE(add(*bucket, 1));
-    EXPECT_LT(bucket->requests - before, 20U) << "noted parts are not sent again";
+    EXPECT_LT(bucket->puts - before, 20U) << "noted parts are not sent again";
     EXPECT_EQ(versions_in(bucket), std::set<uint64_t>{1});
+}
+
+TEST_F(InterruptedBackups, PartsThatTheBucketHasLostAreSentAgain) {
+    use_node();
+    record_count = 4;
+    for (const int variant : {0, 1, 2, 3}) {
+        SCOPED_TRACE(variant);
+        is_encrypted = variant / 2 == 1;
+        const auto bucket = std::make_shared<FailingBucket>();
+        ASSERT_DONE(add(*bucket, 1));
+        const auto is_part = [](const auto& one) { return one.first.starts_with("chunks/"); };
+        if (variant % 2 == 0) std::erase_if(bucket->objects, is_part);
+        for (auto& one : bucket->objects)
+            if (is_part(one)) one.second.back() ^= 1;
+        ASSERT_DONE(add(*bucket, 2));
+        const VaultBackup newest = find_backup(*bucket, {}, identities).value();
+        EXPECT_EQ(newest.time_ms, 2U);
+        ASSERT_DONE(check_backup(*bucket, newest, ignore_progress, identities));
+    }
+}
+
+TEST_F(InterruptedBackups, PartsOfAnUnfinishedBackupMayBeLostToo) {
+    use_node();
+    record_count = 40;
+    const auto bucket = std::make_shared<FailingBucket>();
+    bucket->failing = 38;
+    EXPECT_FALSE(add(*bucket, 1));
+    ASSERT_FALSE(read_noted(bucket->objects.at("unfinished")).parts.empty());
+    std::erase_if(bucket->objects, [](const auto& one) { return one.first != "unfinished"; });
+    ASSERT_DONE(add(*bucket, 1));
+    EXPECT_EQ(versions_in(bucket), std::set<uint64_t>{1});
+}
+
+TEST_F(InterruptedBackups, ABackupFailsIfItsListCannotBeReadBack) {
+    use_node();
+    for (const auto* forgotten : {"backups/", "latest"}) {
+        SCOPED_TRACE(forgotten);
+        const auto bucket = std::make_shared<FailingBucket>();
+        ASSERT_DONE(add(*bucket, 1));
+        bucket->forgets = forgotten;
+        const Status added = add(*bucket, 2);
+        ASSERT_FALSE(added);
+        EXPECT_EQ(added.error().code, errc::backup_damaged);
+        bucket->forgets.clear();
+        expect_usable(bucket, 1);
+    }
 }
 
 TEST_F(InterruptedBackups, AFileHasItsNameOnceItIsComplete) {

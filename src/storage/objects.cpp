@@ -66,6 +66,21 @@ std::string variable(const char* name, std::string otherwise = {}) {
     return value == nullptr || *value == '\0' ? std::move(otherwise) : std::string(value);
 }
 
+/// Signature Version 4 signs a path in one form: all bytes but "/" and the unreserved characters of
+/// RFC 3986 are written as "%XX", with capitals, and for S3 only once. libcurl signs what it gets.
+std::string encoded_path(std::string_view path) {
+    constexpr std::string_view unchanged = "/-._~";
+    std::string encoded;
+    for (const char one : path) {
+        if ((one >= 'a' && one <= 'z') || (one >= 'A' && one <= 'Z') ||
+            (one >= '0' && one <= '9') || unchanged.contains(one))
+            encoded += one;
+        else
+            encoded += fmt::format("%{:02X}", static_cast<uint8_t>(one));
+    }
+    return encoded;
+}
+
 struct Bucket {
     std::string url;  ///< up to the object's name
     std::string signature, key, secret, token;
@@ -125,7 +140,7 @@ class BucketObjects final : public Objects {
     }
     CURLcode ask_once(const char* method, const std::string& name, ByteView body, Answer& answer) {
         curl_easy_reset(curl_);
-        const std::string url = bucket_.url + name;
+        const std::string url = bucket_.url + encoded_path(name);
         curl_slist* headers = curl_slist_append(nullptr, "Content-Type: application/octet-stream");
         // The signature covers this hash, so the content cannot be changed in transit.
         const std::string hash = "x-amz-content-sha256: " + to_hex(crypto::sha256(body).view());
@@ -186,7 +201,7 @@ Result<Bucket> bucket_of(std::string_view place) {
     std::string server = variable("AWS_ENDPOINT_URL_S3", variable("AWS_ENDPOINT_URL"));
     if (server.empty()) server = fmt::format("https://s3.{}.amazonaws.com", region);
     while (server.ends_with('/')) server.pop_back();
-    return Bucket{.url = fmt::format("{}/{}/", server, place),
+    return Bucket{.url = fmt::format("{}/{}/", server, encoded_path(place)),
                   .signature = fmt::format("aws:amz:{}:s3", region),
                   .key = key,
                   .secret = secret,
@@ -194,6 +209,18 @@ Result<Bucket> bucket_of(std::string_view place) {
 }
 
 }  // namespace
+
+std::string percent_decoded(std::string_view text) {
+    std::string decoded;
+    while (!text.empty()) {
+        const auto byte =
+            text.size() >= 3 && text.front() == '%' ? from_hex(text.substr(1, 2)) : std::nullopt;
+        const bool is_escape = byte && byte->size() == 1;
+        decoded += is_escape ? static_cast<char>(byte->front()) : text.front();
+        text.remove_prefix(is_escape ? 3 : 1);
+    }
+    return decoded;
+}
 
 Result<std::unique_ptr<Objects>> open_objects(const std::string& place) {
     if (!is_bucket(place)) return std::make_unique<FolderObjects>(place);

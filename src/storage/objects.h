@@ -28,15 +28,20 @@ class Objects {
     /// The names in `folder`, sorted and without it. Null: only a folder can list them, not a
     /// bucket. Errors: errc::cannot_read.
     virtual Result<std::optional<std::vector<std::string>>> names_in(const std::string& folder) = 0;
+    /// Whether `get` finds what `put` has stored.
+    [[nodiscard]] virtual bool can_read_back() const { return true; }
 };
 
-/// "s3://BUCKET/PREFIX", or a folder, which is created if necessary. Keys, region and the address
-/// of another server than Amazon's come from the usual variables for S3: AWS_ACCESS_KEY_ID,
-/// AWS_SECRET_ACCESS_KEY, AWS_SESSION_TOKEN, AWS_REGION, AWS_ENDPOINT_URL. Errors:
-/// errc::bucket_settings, errc::cannot_write.
+/// "s3://BUCKET/PREFIX", or a folder, which is created if necessary. The prefix is a name, not a
+/// part of a URL: each character stands for itself. Keys, region and the address of another server
+/// than Amazon's come from the usual variables for S3: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY,
+/// AWS_SESSION_TOKEN, AWS_REGION, AWS_ENDPOINT_URL. Errors: errc::bucket_settings,
+/// errc::cannot_write.
 Result<std::unique_ptr<Objects>> open_objects(const std::string& place);
 inline bool is_bucket(std::string_view place) {
     return place.starts_with("s3://");
 }
+/// With each "%XX" replaced by its byte. All else stays.
+std::string percent_decoded(std::string_view text);
 
 }  // namespace holdfast::storage

@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <cstdlib>
+#include <mutex>
 #include <thread>
 
 #include <arpa/inet.h>
@@ -65,11 +66,17 @@ class FakeBucket {
     FakeBucket& operator=(const FakeBucket&) = delete;
 
     [[nodiscard]] int requests() const { return requests_; }
-    [[nodiscard]] Result<std::optional<Bytes>> get(const std::string& name) const {
+    /// The first line of the last request.
+    [[nodiscard]] std::string asked() const {
+        const std::scoped_lock lock(mutex_);
+        return asked_;
+    }
+    [[nodiscard]] Result<std::optional<Bytes>> get(
+        const std::string& name, const std::string& place = "s3://bucket/folder") const {
         const Variable server("AWS_ENDPOINT_URL_S3", fmt::format("http://127.0.0.1:{}", port_));
         const Variable key("AWS_ACCESS_KEY_ID", "key"), secret("AWS_SECRET_ACCESS_KEY", "secret");
         const Variable direct("no_proxy", "*");
-        return open_objects("s3://bucket/folder").value()->get(name);
+        return open_objects(place).value()->get(name);
     }
 
   private:
@@ -85,6 +92,10 @@ class FakeBucket {
                 request.append(chunk.data(), static_cast<size_t>(got));
             }
             ++requests_;
+            {
+                const std::scoped_lock lock(mutex_);
+                asked_ = request.substr(0, request.find("\r\n"));
+            }
             ::send(client.fd(), answer_.data(), answer_.size(), MSG_NOSIGNAL);
         }
     }
@@ -93,6 +104,8 @@ class FakeBucket {
     FileHandle listener_;
     uint16_t port_ = 0;
     std::atomic<int> requests_ = 0;
+    mutable std::mutex mutex_;
+    std::string asked_;
     std::thread thread_;
 };
 
@@ -125,6 +138,18 @@ TEST(BucketObjects, AreMissingOnlyIfTheBucketExists) {
     ASSERT_FALSE(refused);
     EXPECT_EQ(refused.error().code, errc::bucket_refused);
     EXPECT_TRUE(refused.error().detail.contains("NoSuchBucket")) << refused.error().detail;
+}
+
+TEST(BucketObjects, HaveThePathThatS3Signs) {
+    const FakeBucket bucket(http("200 OK", "1"));
+    ASSERT_TRUE(bucket.get("backups/a b?", "s3://bucket/Az09-._~/#+=:*%41\xe8\xb4\xa6/"));
+    EXPECT_EQ(bucket.asked(),
+              "GET /bucket/Az09-._~/%23%2B%3D%3A%2A%2541%E8%B4%A6/backups/a%20b%3F HTTP/1.1");
+}
+
+TEST(BucketObjects, NamesAreDecodedOnce) {
+    EXPECT_EQ(percent_decoded("a%20b%2541%e8%B4%a6"), "a b%41\xe8\xb4\xa6");
+    EXPECT_EQ(percent_decoded("%0x%zz+100%4%"), "%0x%zz+100%4%");
 }
 
 TEST(BucketObjects, ThatAreTooLargeAreRequestedOnce) {

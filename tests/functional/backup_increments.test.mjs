@@ -71,3 +71,30 @@ it("the next backup costs what has changed, and a lost node goes on from it", as
     });
     assert.match(stranger.error_out, /bucket\.refused/);
 });
+
+it("a folder in a bucket can have any name, also one that its user has encoded", async (t) => {
+    const bucket = await BucketServer.start(t);
+    const cluster = await Cluster.create(t, { nodes: 1 });
+    const done = async (...args) => {
+        const { code, out, error_out } = await holdfast(args, { env: bucket.environment });
+        assert.equal(code, 0, error_out);
+        return out;
+    };
+    const back_up = (folder) =>
+        done("backup", `s3://bucket/${folder}`, "--config", cluster.node(1).config);
+    const count = async (folder) =>
+        JSON.parse(await done("backup", "list", `s3://bucket/${folder}`, "--json")).length;
+    for (const folder of ["a#1?b=c+d:\u8d26", "50%25", "my ledger"]) {
+        await back_up(folder);
+        assert.ok(bucket.objects.has(`/bucket/${folder}/latest`), folder);
+        await done("backup", "check", `s3://bucket/${folder}`);
+    }
+    // Earlier programs reached "my ledger" only by this name.
+    await back_up("my%20ledger");
+    assert.equal(await count("my ledger"), 2);
+    await done("restore", "s3://bucket/my%20ledger", "--out", path.join(cluster.folder, "look"));
+    // A folder with backups keeps its name when the decoded one gets some too.
+    await back_up("50%");
+    await back_up("50%25");
+    assert.deepEqual([await count("50%"), await count("50%25")], [1, 2]);
+});

@@ -216,7 +216,7 @@ bool is_backup_file(const std::string& place) {
 Result<std::unique_ptr<storage::Objects>> open_vault(const std::string& place,
                                                      const age::Identities& identities) {
     if (is_backup_file(place)) return open_backup_file(place, identities);
-    return storage::open_objects(place);
+    return open_place(place);
 }
 
 }  // namespace holdfast::app

@@ -19,6 +19,7 @@ class BackupFile final : public storage::Objects {
     Result<std::optional<std::vector<std::string>>> names_in(const std::string&) override {
         return std::nullopt;
     }
+    [[nodiscard]] bool can_read_back() const override { return false; }
     Status finish();
 
   private:
@@ -33,7 +34,7 @@ Result<std::unique_ptr<storage::Objects>> open_backup_file(const std::filesystem
 
 /// Whether this is a file, and not a folder or bucket.
 bool is_backup_file(const std::string& place);
-/// A vault in any of these. Errors: those of storage::open_objects and open_backup_file.
+/// A vault in any of these. Errors: those of open_place and open_backup_file.
 Result<std::unique_ptr<storage::Objects>> open_vault(const std::string& place,
                                                      const age::Identities& identities);
 

@@ -177,6 +177,28 @@ TEST_F(OldBlocks, AreCheckedBeforeAnybodyRestsOnThem) {
     EXPECT_TRUE(from.note.starts_with("it begins with block 6: ")) << from.note;
 }
 
+TEST_F(OldBlocks, ThatThePlaceHasLostAreRequestedAgainOrNamed) {
+    chain.ledger().prune(Height(10));
+    const std::shared_ptr<storage::Objects> vault = storage::open_objects(folder / "vault").value();
+    const std::string hash = to_hex(add_to(*vault)->backup.ranges.back().hash.view());
+    const fs::path oldest = folder / "vault/chunks" / hash.substr(0, 2) / hash;
+    fs::resize_file(oldest, 3);
+    asked.clear();
+    const auto repaired = add_to(*vault);
+    ASSERT_TRUE(repaired);
+    EXPECT_EQ(repaired->lost_parts, 1U);
+    EXPECT_EQ(asked, std::vector{Height(1)});
+    EXPECT_EQ(note, "");
+    EXPECT_TRUE(check_backup(*vault, repaired->backup, [](uint64_t) {}));
+
+    fs::remove(oldest);
+    out_of_reach = Height(1);
+    const auto shorter = add_to(*vault);
+    ASSERT_TRUE(shorter);
+    EXPECT_EQ(note, "it begins with block 6: no node answers");
+    EXPECT_TRUE(check_backup(*vault, shorter->backup, [](uint64_t) {}));
+}
+
 TEST_F(OldBlocks, OfABackupByAnEarlierProgramAreNotMissed) {
     chain.ledger().prune(Height(10));
     const std::shared_ptr<storage::Objects> vault = storage::open_objects(folder / "vault").value();
@@ -190,6 +212,16 @@ TEST_F(OldBlocks, OfABackupByAnEarlierProgramAreNotMissed) {
     auto from = origin_in_vault(vault, earlier).value();
     ASSERT_TRUE(write_backup(folder / "restored", from, [](uint64_t) {}));
     EXPECT_EQ(from.note, "it begins with block 10: this backup was made without those before it");
+}
+
+TEST_F(OldBlocks, WithAHeightOfAnotherTypeAreDamage) {
+    chain.ledger().prune(Height(10));
+    const std::shared_ptr<storage::Objects> vault = storage::open_objects(folder / "vault").value();
+    std::string text = to_text(add_to(*vault)->backup);
+    EXPECT_TRUE(read_backup("a", view_of(text)));
+    const std::string_view right = R"("from":6)";
+    text.replace(text.find(right), right.size(), R"("from":"6")");
+    EXPECT_EQ(read_backup("a", view_of(text)).error().code, errc::backup_damaged);
 }
 
 TEST_F(OldBlocks, OfAStoppedNodeAreWithTheOthers) {

@@ -93,6 +93,30 @@ Status prepare(storage::Objects& vault, const VaultBackup* newest, const PartCip
     return vault.put(std::string(encrypted_mark), view_of(words_on_encryption));
 }
 
+/// Fails unless the place has the backup's list, as `text`, and an encrypted one's own list too.
+Status read_back_list(storage::Objects& vault, const VaultBackup& backup, std::string_view text) {
+    if (!vault.can_read_back()) return {};
+    const auto found = TRY(vault.get("backups/" + backup.name));
+    if (!found || text_of(*found) != text)
+        return fail(
+            errc::backup_damaged,
+            fmt::format("backups/{} was written, but the place does not return it", backup.name));
+    if (backup.encrypted) TRY(read_part(vault, backup.encrypted->list));
+    return {};
+}
+
+/// Finds the backup as `restore` does, which also shows whether this program can read the list.
+Status read_back_latest(storage::Objects& vault, const std::string& name) {
+    if (!vault.can_read_back()) return {};
+    const auto found = find_backup(vault, {});
+    if (!found && !is_damage(found.error())) return std::unexpected(found.error());
+    if (found && found->name == name) return {};
+    return fail(errc::backup_damaged,
+                fmt::format("`latest` was written, but does not lead to backup {}: {}", name,
+                            found ? "it names " + found->name : found.error().detail));
+}
+
+/// Before `latest` names it: a missing list there would stop all later backups.
 Status put_list(storage::Objects& vault, VaultBackup& backup, const PartCipher* cipher) {
     std::string text = to_text(backup);
     if (cipher != nullptr) {
@@ -100,7 +124,8 @@ Status put_list(storage::Objects& vault, VaultBackup& backup, const PartCipher* 
         backup.encrypted->seal = cipher->seal(sealed_text(*backup.encrypted));
         text = public_text(backup);
     }
-    return vault.put("backups/" + backup.name, view_of(text));
+    TRY(vault.put("backups/" + backup.name, view_of(text)));
+    return read_back_list(vault, backup, text);
 }
 
 Result<VaultBackup> unlock(storage::Objects& vault, VaultBackup locked,
@@ -113,6 +138,23 @@ Result<VaultBackup> unlock(storage::Objects& vault, VaultBackup locked,
 }
 
 }  // namespace
+
+Result<std::unique_ptr<storage::Objects>> open_place(const std::string& place) {
+    auto as_written = TRY(storage::open_objects(place));
+    const std::string decoded = storage::percent_decoded(place);
+    if (!storage::is_bucket(place) || decoded == place) return as_written;
+    const auto has_backups = [](storage::Objects& vault) -> Result<bool> {
+        const auto newest = vault.get(std::string(latest));
+        if (newest) return newest->has_value();
+        // The keys may be valid for one of the two folders only.
+        if (newest.error().code == storage::errc::bucket_refused) return false;
+        return std::unexpected(newest.error());
+    };
+    if (TRY(has_backups(*as_written))) return as_written;
+    auto earlier = TRY(storage::open_objects(decoded));
+    if (TRY(has_backups(*earlier))) return earlier;
+    return as_written;
+}
 
 Result<AddedBackup> add_backup(storage::Objects& vault, BackupOrigin& origin, WallMillis now_ms,
                                const std::function<void(uint64_t)>& progress,
@@ -154,6 +196,7 @@ Result<AddedBackup> add_backup(storage::Objects& vault, BackupOrigin& origin, Wa
     added.backup.name = name_for(now_ms, added.backup.height);
     TRY(put_list(vault, added.backup, cipher));
     TRY(vault.put(std::string(latest), view_of(added.backup.name)));
+    TRY(read_back_latest(vault, added.backup.name));
     parts.finish();
     return added;
 }

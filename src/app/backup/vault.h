@@ -1,6 +1,6 @@
 // A place for many backups: a folder or a bucket (storage/objects.h). They share equal parts, so
-// the next backup takes only as much space as has changed. Parts are named by their hash, and never
-// overwritten.
+// the next backup takes only as much space as has changed. Parts are named by their hash, and only
+// a damaged one is overwritten.
 //
 //   chunks/HH/HASH    records of a store, in the order of their keys; or a range of the archive
 //   backups/NAME      one backup: what it holds, settings, genesis, chunks and ranges; JSON
@@ -30,16 +30,24 @@ inline constexpr Errc no_recipient{"backup.no_recipient"};
 /// The object that marks a vault with encrypted backups.
 inline constexpr std::string_view encrypted_mark = "encrypted.txt";
 
+/// Like storage::open_objects. Earlier programs put the name of a bucket's folder into the URL
+/// unchanged, so their users wrote "a%20b" for "a b". Such a name still means the decoded folder,
+/// if only that one has backups.
+Result<std::unique_ptr<storage::Objects>> open_place(const std::string& place);
+
 struct AddedBackup {
     VaultBackup backup;
     uint64_t new_bytes = 0;  ///< that no earlier backup had
+    /// Parts of earlier backups that this one needs, and that were missing or damaged.
+    size_t lost_parts = 0;
     /// Earlier backups are encrypted for others, or by another machine: so all bytes are new.
     bool is_stranger = false;
     /// An earlier one has the same recipients, but the newest before this one had others.
     bool has_other_recipients = false;
 };
-/// Encrypted with `cipher`, or not if it is null: never both kinds in one vault. Errors: those of
-/// the origin and of the place, errc::no_recipient, errc::backup_not_empty.
+/// Encrypted with `cipher`, or not if it is null: never both kinds in one vault. It reads each
+/// part that it uses again, and at the end its own list. Errors: those of the origin and of the
+/// place, errc::no_recipient, errc::backup_not_empty, errc::backup_damaged.
 Result<AddedBackup> add_backup(storage::Objects& vault, BackupOrigin& origin, WallMillis now_ms,
                                const std::function<void(uint64_t read)>& progress,
                                const PartCipher* cipher = nullptr);

@@ -143,15 +143,28 @@ Hash32 VaultParts::label_of(const Hash32& hash) const {
     return cipher_ == nullptr ? hash : cipher_->label(hash);
 }
 
+// Only the content shows damage: the checksums of buckets are optional, and differ between servers.
+// A part that cannot be read, as on a bad sector or in cold storage, is of no use to a restore.
+Result<bool> VaultParts::is_intact(const Hash32& hash) {
+    if (const auto seen = intact_.find(hash); seen != intact_.end()) return seen->second;
+    const auto part = read_part(vault_, hash);
+    if (!part && part.error().code == storage::errc::bucket_unreachable)
+        return std::unexpected(part.error());
+    if (!part) ++made_.lost_parts;
+    intact_.emplace(hash, part.has_value());
+    return part.has_value();
+}
+
 Result<std::pair<Hash32, Hash32>> VaultParts::put(ByteView bytes) {
     const Hash32 label = label_of(crypto::sha256(bytes));
     auto known = known_.find(label);
-    if (known == known_.end()) {
+    if (known == known_.end() || !TRY(is_intact(known->second))) {
         const Hash32 hash = TRY(cipher_ == nullptr ? put_part(vault_, bytes)
                                                    : put_part(vault_, cipher_->encrypt(bytes)));
         made_.new_bytes += bytes.size();
-        known = known_.emplace(label, hash).first;
-        new_parts_.insert(*known);
+        intact_.insert_or_assign(hash, true);
+        known = known_.insert_or_assign(label, hash).first;
+        new_parts_.insert_or_assign(label, hash);
         // Less often as the list grows, so that all lists together stay small.
         if (new_parts_.size() >= noted_parts_ + noted_parts_ / 4 + parts_between_notes)
             TRY(note_parts());
@@ -160,7 +173,7 @@ Result<std::pair<Hash32, Hash32>> VaultParts::put(ByteView bytes) {
 }
 
 // From the newest down, as they are restored. Ranges of an earlier backup stay listed, even if this
-// node has them or cannot use them: so they are never requested again.
+// node has them or cannot use them: so they are requested again only if the place loses them.
 Status VaultParts::add_old_blocks(BackupOrigin& origin,
                                   const std::function<void(uint64_t)>& progress) {
     Height first = archived_.lowest_block();
@@ -171,6 +184,8 @@ Status VaultParts::add_old_blocks(BackupOrigin& origin,
         const bool is_next = from < first && range.manifest.upto.next() >= first;
         const Hash32 label = label_of(range.name);
         auto known = known_ranges_.find(label);
+        if (known != known_ranges_.end() && !TRY(is_intact(known->second.hash)))
+            known = known_ranges_.end();
         if (known == known_ranges_.end() && is_next) {
             const auto bytes = ask_for(range.manifest, origin);
             if (!bytes) {
@@ -183,7 +198,7 @@ Status VaultParts::add_old_blocks(BackupOrigin& origin,
                                    .bytes = bytes->size(),
                                    .from = from,
                                    .upto = range.manifest.upto};
-            known = known_ranges_.emplace(label, added).first;
+            known = known_ranges_.insert_or_assign(label, added).first;
         }
         if (known == known_ranges_.end()) continue;
         if (cipher_ != nullptr) made_.backup.encrypted->ranges.insert(*known);

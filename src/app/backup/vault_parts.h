@@ -40,7 +40,10 @@ class VaultParts {
     [[nodiscard]] Hash32 key_name() const;
     [[nodiscard]] Hash32 seal_of(const EncryptedBackup& noted) const;
     Status put_noted();
-    /// Stores it, unless it is known. Returns its label and the name of the part.
+    /// Whether the place has this part now, undamaged. A list shows only that it once had. Errors:
+    /// storage::errc::bucket_unreachable.
+    Result<bool> is_intact(const Hash32& hash);
+    /// Stores it, unless it is known and intact. Returns its label and the name of the part.
     Result<std::pair<Hash32, Hash32>> put(ByteView bytes);
     Status end_chunk();
 
@@ -51,6 +54,7 @@ class VaultParts {
     std::map<Hash32, Hash32> new_parts_;         ///< those that no backup there has
     size_t noted_parts_ = 0;                     ///< how many of them were noted
     std::map<Hash32, VaultRange> known_ranges_;  ///< by the labels of their manifests
+    std::map<Hash32, bool> intact_;              ///< the parts that this backup has read or written
     crypto::Sha256After hash_of_key_{{}};        ///< of a record; decides where chunks end
     Bytes chunk_;
     ArchivedRanges archived_;

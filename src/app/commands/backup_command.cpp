@@ -186,6 +186,12 @@ ExitCode print_added(const BackupArguments& options, const AddedBackup& added,
         fmt::print(stderr,
                    "holdfast: the backup before this one has other recipients, who may not be able "
                    "to read this one\n");
+    if (added.lost_parts != 0)
+        fmt::print(stderr,
+                   "holdfast: {} parts of earlier backups were missing or damaged. This backup "
+                   "does not depend on them, but earlier ones may be incomplete. Check the disk, "
+                   "or the bucket's lifecycle rules\n",
+                   added.lost_parts);
     const VaultBackup& made = added.backup;
     if (options.json)
         print_json(boost::json::object{{"place", options.folder},
@@ -193,6 +199,7 @@ ExitCode print_added(const BackupArguments& options, const AddedBackup& added,
                                        {"height", made.height.value},
                                        {"bytes", made.bytes},
                                        {"new_bytes", added.new_bytes},
+                                       {"lost_parts", added.lost_parts},
                                        {"note", origin.note}});
     else
         fmt::print(
@@ -212,7 +219,7 @@ Result<ExitCode> back_up_increment(const BackupArguments& options) {
         auto recipients = TRY(read_recipients(options.recipients));
         cipher.emplace(std::move(recipients), TRY(label_secret()));
     }
-    const auto vault = TRY(storage::open_objects(options.folder));
+    const auto vault = TRY(open_place(options.folder));
     auto origin = TRY(find_origin(options));
     const auto added = TRY(add_to(*vault, origin, cipher ? &*cipher : nullptr));
     return print_added(options, added, origin);

@@ -5,10 +5,16 @@ import { createServer } from "node:http";
 const sha256 = (bytes) => createHash("sha256").update(bytes).digest("hex");
 const hmac = (key, text) => createHmac("sha256", key).update(text).digest();
 
+/** S3 decodes the path of a request, and encodes the object's name again for the signature. */
+const name_in = (url) => decodeURIComponent(url.split("?")[0].replaceAll("+", " "));
+const escaped = (byte) => `%${byte.toString(16).toUpperCase().padStart(2, "0")}`;
+const signed_path = (name) =>
+    name.replace(/[^\w\-.~/]/gu, (letter) => [...Buffer.from(letter)].map(escaped).join(""));
+
 export class BucketServer {
     key = "somebody";
     secret = "something:with/signs+in=it";
-    objects = new Map(); // path -> bytes
+    objects = new Map(); // "/BUCKET/NAME" -> bytes
     written = 0; // bytes, so far
 
     static async start(t) {
@@ -27,7 +33,7 @@ export class BucketServer {
             AWS_ENDPOINT_URL: `http://127.0.0.1:${this.server.address().port}`,
         };
     }
-    is_signed({ method, url, headers }, body) {
+    is_signed({ method, url, headers }, object, body) {
         const parts = /Credential=([^,]+), ?SignedHeaders=([^,]+), ?Signature=(\w+)/.exec(
             headers.authorization ?? "",
         );
@@ -35,7 +41,8 @@ export class BucketServer {
         const [, credential, names, signature] = parts;
         const [key, day, region, service, end] = credential.split("/");
         const signed = names.split(";").map((name) => `${name}:${headers[name].trim()}\n`);
-        const request = [method, url, "", signed.join(""), names, sha256(body)].join("\n");
+        const target = [signed_path(object), url.split("?")[1] ?? ""];
+        const request = [method, ...target, signed.join(""), names, sha256(body)].join("\n");
         const scope = [day, region, service, end].join("/");
         const text = ["AWS4-HMAC-SHA256", headers["x-amz-date"], scope, sha256(request)].join("\n");
         const secret = [day, region, service, end].reduce(hmac, `AWS4${this.secret}`);
@@ -46,14 +53,20 @@ export class BucketServer {
         for await (const chunk of request) chunks.push(chunk);
         const body = Buffer.concat(chunks);
         const answer = (status, bytes = "") => response.writeHead(status).end(bytes);
-        if (!this.is_signed(request, body)) return answer(403, "SignatureDoesNotMatch");
+        let object;
+        try {
+            object = name_in(request.url);
+        } catch {
+            return answer(400, "InvalidURI");
+        }
+        if (!this.is_signed(request, object, body)) return answer(403, "SignatureDoesNotMatch");
         if (request.method === "PUT") {
             if (!request.headers["content-length"]) return answer(411, "MissingContentLength");
-            this.objects.set(request.url, body);
+            this.objects.set(object, body);
             this.written += body.length;
             return answer(200);
         }
-        const found = this.objects.get(request.url);
+        const found = this.objects.get(object);
         return found ? answer(200, found) : answer(404, "NoSuchKey");
     }
 }
