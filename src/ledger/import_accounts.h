@@ -21,6 +21,8 @@ class AccountImport {
     /// `store` must not contain a ledger. What another import left there is deleted.
     explicit AccountImport(env::StateStore& store);
     void add(const AccountFromElsewhere& account);
+    /// How many were added. Empty accounts do not count.
+    [[nodiscard]] uint64_t accounts() const { return added_; }
     /// Builds the tries. Then the store is ready for Ledger::create. Errors:
     /// chain::errc::genesis_invalid if an account occurs twice, or the balances exceed 256 bits.
     Result<chain::ImportedAccounts> finish();

@@ -80,7 +80,7 @@ Status check_unused(const InitOptions& options) {
 
 }  // namespace
 
-Status init_ledger(const InitOptions& options) {
+Status init_ledger(const InitOptions& options, ImportedState* imported) {
     const size_t count = options.node_count();
     if (count == 0 || count > nodes_max)
         return fail(errc::init_invalid, fmt::format("--nodes: from 1 to {}", nodes_max));
@@ -106,8 +106,9 @@ Status init_ledger(const InitOptions& options) {
     Start start{.state = options.state.empty() ? fs::path() : options.out / "imported",
                 .links = options.links};
     if (!options.state.empty()) {
-        const auto imported = TRY(import_once(options.state, start.state));
-        genesis = TRY(make_genesis(options, std::move(members), imported));
+        const auto found = TRY(import_once(options.state, start.state));
+        genesis = TRY(make_genesis(options, std::move(members), found.in_genesis));
+        if (imported != nullptr) *imported = found;
     }
     uint64_t hashes_per_second = options.hashes_per_second;
     if (options.dev && hashes_per_second == 0) hashes_per_second = development_hashes_per_second;

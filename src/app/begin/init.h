@@ -9,6 +9,7 @@
 
 #include "app/folder/config.h"
 #include "app/folder/genesis_file.h"
+#include "app/folder/imported_state.h"
 
 namespace holdfast::app {
 
@@ -47,8 +48,8 @@ struct InitOptions {
     [[nodiscard]] size_t node_count() const { return nodes.value_or(engine == "bft" ? 4 : 3); }
 };
 /// genesis.json and node1 .. nodeN, each with config.toml, keys/ and a data folder that holds block
-/// 0 and a newborn's journal.
-Status init_ledger(const InitOptions& options);
+/// 0 and a newborn's journal. With `options.state`, `imported` gets what that file had.
+Status init_ledger(const InitOptions& options, ImportedState* imported = nullptr);
 
 struct JoinOptions {
     std::filesystem::path out;

@@ -26,10 +26,11 @@ constexpr std::string_view code_hash =
 
 class StateFile : public testing::Test {
   protected:
-    Result<chain::ImportedAccounts> import(std::string_view text) {
+    Result<ImportedState> import(std::string_view text,
+                                 chain::LedgerAge age = chain::LedgerAge::begins) {
         EXPECT_TRUE(storage::write_file(folder / "state", view_of(text), 0644));
         env::MemoryStore store;
-        return import_state_file(folder / "state", store);
+        return import_state_file(folder / "state", store, age);
     }
     /// What geth prints of an account.
     static std::string dumped(std::string_view more) {
@@ -46,8 +47,9 @@ class StateFile : public testing::Test {
 TEST_F(StateFile, IsReadInEachForm) {
     const auto wanted = import(listed);
     ASSERT_TRUE(wanted) << describe(wanted.error());
-    EXPECT_EQ(wanted->supply.to_decimal(), "1000000000000000000016");
-    const std::string root = to_hex0x(wanted->root.view());
+    EXPECT_EQ(wanted->in_genesis.supply.to_decimal(), "1000000000000000000016");
+    EXPECT_EQ(wanted->accounts, 2U);
+    const std::string root = to_hex0x(wanted->in_genesis.root.view());
     const std::string contract =
         dumped(R"(,"address":"0x00000000000000000000000000000000000000aa")");
     const auto lines = import(fmt::format("{{\"root\":\"{}\"}}\n{}\n{}\n", root, contract, rich));
@@ -93,11 +95,44 @@ TEST_F(StateFile, IsReadAsEditorsSaveIt) {
 TEST_F(StateFile, OfALedgerThatBeginsHasNoMistypedAddress) {
     const std::string_view mistyped =
         R"({"alloc":{"0x5aAeb6053F3F94C9b9A09f33669435E7Ef1BeAed":{"balance":"1"}}})";
-    EXPECT_TRUE(import(mistyped));
-    env::MemoryStore store;
-    const auto refused = import_state_file(folder / "state", store, chain::LedgerAge::begins);
+    EXPECT_TRUE(import(mistyped, chain::LedgerAge::runs));
+    const auto refused = import(mistyped);
     ASSERT_FALSE(refused);
     EXPECT_TRUE(refused.error().detail.contains("its checksum is wrong"));
+}
+
+TEST_F(StateFile, OfALedgerThatBeginsIsUnderstoodCompletely) {
+    const std::string address = fmt::format(R"("0x{:040x}")", 0xaa);
+    const std::string accounts = "{" + address + R"(:{"balance":"1"}})";
+    const auto with = [&](std::string_view field) {
+        return fmt::format(R"({{"alloc":{{{}:{{"balance":"1",{}}}}}}})", address, field);
+    };
+    const std::vector<std::pair<std::string, std::string_view>> files{
+        {R"({"name":"other"})", "has no account"},
+        {R"({"alloc":{}})", "has no account"},
+        {std::string(rich), "has no account"},
+        {accounts, R"(is outside of "alloc")"},
+        {R"({"genesis":{"alloc":)" + accounts + "}}", R"(inside of "genesis")"},
+        {R"({"result":{"accounts":)" + accounts + "}}", R"(inside of "result")"},
+        {R"({"alloc":[]})", R"("alloc" is an array)"},
+        {R"({"alloc":)" + accounts + R"(,"Accounts":{}})", R"(write "Accounts" as "accounts")"},
+        {R"({"alloc":{)" + address + R"(:"5"}})", "is a string, and must be an object"},
+        {fmt::format("{{\"address\":{},\"nonce\":1}}\n{}\n", address, rich), "line 1 has"},
+        {with(R"("Code":"0x60")"), R"(write "Code" as "code")"},
+        {with(R"("storge":{})"), R"("storge" is unknown)"},
+        {with(R"("code":["0x60"])"), R"("code" is an array)"},
+        {with(R"("storage":[])"), R"("storage" is an array)"},
+        {with(R"("storage":{"0x1":10})"), "slot 0x1 is a number"},
+        {with(R"("storage":{"0x1":"0x2","01":"0x2"})"), "slot 0x1 is there twice"},
+        {with(R"("nonce":"0x10000000000000000")"), "more than 64 bits"},
+    };
+    for (const auto& [text, words] : files) {
+        const auto refused = import(text);
+        ASSERT_FALSE(refused) << text;
+        EXPECT_TRUE(refused.error().detail.contains(words)) << refused.error().detail;
+        EXPECT_TRUE(import(text, chain::LedgerAge::runs)) << "a ledger may have it: " << text;
+    }
+    EXPECT_TRUE(import(with(R"("_owner":"us","privateKey":"01","code":null,"storage":null)")));
 }
 
 TEST_F(StateFile, BeginsALedger) {
@@ -107,7 +142,9 @@ TEST_F(StateFile, BeginsALedger) {
                               .engine = "raft",
                               .dev = true,
                               .state = folder / "state"};
-    ASSERT_TRUE(init_ledger(options));
+    ImportedState imported;
+    ASSERT_TRUE(init_ledger(options, &imported));
+    EXPECT_EQ(imported, import(listed).value());
     for (const auto* node : {"node1", "node2"}) {
         const Config config =
             read_config(folder / ("ledger/" + std::string(node) + "/config.toml")).value();

@@ -12,6 +12,7 @@
 #include "app/begin/new_genesis.h"
 #include "app/begin/typed.h"
 #include "app/commands/commands.h"
+#include "app/commands/import_report.h"
 #include "app/folder/chain_ids.h"
 #include "app/folder/first_store.h"
 #include "crypto/typed_address.h"
@@ -30,17 +31,16 @@ struct NewGenesisArguments {
 };
 
 /// Imports the accounts only to compute their root. Each founder imports them again.
-Result<std::optional<chain::ImportedAccounts>> import_for_root(const NewGenesisArguments& options) {
-    if (options.ledger.state.empty()) return std::nullopt;
+Result<ImportedState> import_for_root(const NewGenesisArguments& options) {
+    if (options.ledger.state.empty()) return ImportedState{};
     const fs::path folder = options.out + ".imported";
-    const auto imported = import_once(options.ledger.state, folder);
+    auto imported = import_once(options.ledger.state, folder);
     std::error_code ignored;
     fs::remove_all(folder, ignored);
-    if (!imported) return std::unexpected(imported.error());
-    return *imported;
+    return imported;
 }
 
-Result<chain::Genesis> new_genesis(const NewGenesisArguments& options) {
+Result<chain::Genesis> new_genesis(const NewGenesisArguments& options, ImportedState& imported) {
     std::error_code error;
     if (fs::exists(options.out, error))
         return fail(errc::init_exists,
@@ -49,9 +49,9 @@ Result<chain::Genesis> new_genesis(const NewGenesisArguments& options) {
                                 options.out));
     auto members = read_founders({options.files.begin(), options.files.end()});
     if (!members) return std::unexpected(members.error());
-    const auto imported = import_for_root(options);
-    if (!imported) return std::unexpected(imported.error());
-    auto genesis = make_genesis(options.ledger, std::move(*members), *imported);
+    imported = TRY(import_for_root(options));
+    const auto named = imported.accounts == 0 ? std::nullopt : std::optional(imported.in_genesis);
+    auto genesis = make_genesis(options.ledger, std::move(*members), named);
     if (!genesis) return genesis;
     if (auto ok = storage::write_file(options.out, view_of(chain::genesis_to_json(*genesis)), 0644);
         !ok)
@@ -59,18 +59,21 @@ Result<chain::Genesis> new_genesis(const NewGenesisArguments& options) {
     return genesis;
 }
 
-void print_genesis(const chain::Genesis& genesis, const NewGenesisArguments& options) {
+void print_genesis(const chain::Genesis& genesis, const ImportedState& imported,
+                   const NewGenesisArguments& options) {
     const std::string hash = to_hex0x(chain::genesis_hash(genesis).view());
     const auto& members = genesis.members.members;
     if (options.json) {
-        const boost::json::object made{{"genesis", options.out},
-                                       {"hash", hash},
-                                       {"chainId", genesis.chain_id},
-                                       {"engine", chain::to_string(genesis.engine)},
-                                       {"members", members.size()}};
+        boost::json::object made{{"genesis", options.out},
+                                 {"hash", hash},
+                                 {"chainId", genesis.chain_id},
+                                 {"engine", chain::to_string(genesis.engine)},
+                                 {"members", members.size()}};
+        add_imported(made, imported);
         fmt::print("{}\n", boost::json::serialize(made));
         return;
     }
+    print_imported(imported);
     fmt::print("Created {}: chain id {}, engine {}, {} members\n", options.out, genesis.chain_id,
                chain::to_string(genesis.engine), members.size());
     for (const chain::Member& member : members)
@@ -102,12 +105,13 @@ std::vector<std::string> doubts_about(const chain::MemberSet& set) {
 ExitCode run_new(NewGenesisArguments options) {
     options.ledger.state = options.state;
     if (options.asks) options.ledger.engine = ask_engine(std::cin, std::cout, options.files.size());
-    const auto genesis = new_genesis(options);
+    ImportedState imported;
+    const auto genesis = new_genesis(options, imported);
     if (!genesis) return report(genesis.error());
     auto doubts = doubts_about(options.ledger, options.files.size());
     for (std::string& doubt : doubts_about(genesis->members)) doubts.push_back(std::move(doubt));
     print_doubts(doubts);
-    print_genesis(*genesis, options);
+    print_genesis(*genesis, imported, options);
     return ExitCode::ok;
 }
 

@@ -16,6 +16,7 @@
 #include "app/begin/new_node.h"
 #include "app/client/operators_line.h"
 #include "app/commands/commands.h"
+#include "app/commands/import_report.h"
 #include "app/commands/other_process.h"
 #include "app/folder/cluster_folder.h"
 #include "app/folder/development.h"
@@ -45,7 +46,7 @@ json::object member_json(const chain::Member& member, const std::filesystem::pat
             {"config", config.string()}};
 }
 
-ExitCode print_ledger(const InitOptions& ledger) {
+ExitCode print_ledger(const InitOptions& ledger, const ImportedState& imported) {
     const auto file = ledger.out / "genesis.json";
     const auto genesis = read_genesis(file);
     if (!genesis) return report(genesis.error());
@@ -55,11 +56,12 @@ ExitCode print_ledger(const InitOptions& ledger) {
                                      {"config", node.config_file.string()},
                                      {"api", node.api},
                                      {"peers", node.peers}});
-    const json::object made{{"genesis", file.string()},
-                            {"hash", to_hex0x(chain::genesis_hash(*genesis).view())},
-                            {"chainId", genesis->chain_id},
-                            {"engine", chain::to_string(genesis->engine)},
-                            {"nodes", std::move(nodes)}};
+    json::object made{{"genesis", file.string()},
+                      {"hash", to_hex0x(chain::genesis_hash(*genesis).view())},
+                      {"chainId", genesis->chain_id},
+                      {"engine", chain::to_string(genesis->engine)},
+                      {"nodes", std::move(nodes)}};
+    add_imported(made, imported);
     fmt::print("{}\n", json::serialize(made));
     return ExitCode::ok;
 }
@@ -82,12 +84,14 @@ ExitCode create_ledger(const InitArguments& options) {
     ledger.out = options.out;
     ledger.state = options.state;
     if (options.asks) ledger.engine = ask_engine(std::cin, std::cout, ledger.nodes);
-    if (auto ok = init_ledger(ledger); !ok) return report(ok.error());
+    ImportedState imported;
+    if (auto ok = init_ledger(ledger, &imported); !ok) return report(ok.error());
     auto doubts = doubts_about(ledger, ledger.node_count());
     std::ranges::move(doubts_about_ports(ledger.port_base, ledger.node_count()),
                       std::back_inserter(doubts));
     print_doubts(doubts);
-    if (options.json) return print_ledger(ledger);
+    if (options.json) return print_ledger(ledger, imported);
+    print_imported(imported);
     fmt::print(
         "Created {0}/genesis.json and a folder for each node. Start each node with its own file:\n"
         "  holdfast node --config {0}/node1/config.toml\n",

@@ -38,7 +38,7 @@ Status create_store(const fs::path& data, const chain::Genesis& genesis, const f
     });
 }
 
-Result<chain::ImportedAccounts> import_once(const fs::path& file, const fs::path& folder) {
+Result<ImportedState> import_once(const fs::path& file, const fs::path& folder) {
     std::error_code ignored;
     fs::remove_all(folder, ignored);
     TRY(make_folder(folder));

@@ -4,6 +4,7 @@
 
 #include <filesystem>
 
+#include "app/folder/imported_state.h"
 #include "chain/genesis.h"
 
 namespace holdfast::app {
@@ -17,7 +18,7 @@ Status create_store(const std::filesystem::path& data, const chain::Genesis& gen
                     const std::filesystem::path& state);
 
 /// Imports once for several new nodes. Deletes what an interrupted `init` left in `folder`.
-Result<chain::ImportedAccounts> import_once(const std::filesystem::path& file,
-                                            const std::filesystem::path& folder);
+Result<ImportedState> import_once(const std::filesystem::path& file,
+                                  const std::filesystem::path& folder);
 
 }  // namespace holdfast::app

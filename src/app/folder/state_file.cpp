@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "app/folder/state_form.h"
 #include "base/saved_text.h"
 #include "chain/errors.h"
 #include "chain/json_tree.h"
@@ -28,6 +29,8 @@ class AccountReader {
     /// `name` is the address, if the file has the accounts by address.
     void take(const std::string& name, const Json& json) {
         if (error_) return;
+        if (age_ == chain::LedgerAge::begins)
+            if (const auto doubt = doubt_about_account(json)) return refuse(name, *doubt);
         ledger::AccountFromElsewhere account;
         const auto key = key_of(name, json);
         if (!key) return refuse(name, "has neither an address nor a key");
@@ -134,8 +137,8 @@ Result<Json> read_object(std::ifstream& in, AccountReader& accounts) {
 
 }  // namespace
 
-Result<chain::ImportedAccounts> import_state_file(const std::filesystem::path& file,
-                                                  env::StateStore& store, chain::LedgerAge age) {
+Result<ImportedState> import_state_file(const std::filesystem::path& file, env::StateStore& store,
+                                        chain::LedgerAge age) {
     std::ifstream in(file, std::ios::binary);
     if (!in) return fail(Errc{"genesis.unreadable"}, file.string());
     const auto wrong = [&](const Error& error) {
@@ -148,6 +151,14 @@ Result<chain::ImportedAccounts> import_state_file(const std::filesystem::path& f
     const auto top = *by_line ? read_lines(in, accounts) : read_object(in, accounts);
     if (accounts.error()) return wrong(*accounts.error());
     if (!top) return wrong(top.error());
+    if (age == chain::LedgerAge::begins) {
+        if (const auto doubt = doubt_about_top(*top, *by_line))
+            return wrong({chain::errc::genesis_malformed, *doubt});
+        if (import.accounts() == 0)
+            return wrong({chain::errc::genesis_malformed,
+                          "has no account with a balance, a nonce or code: give a genesis with "
+                          "\"alloc\", or the output of `geth dump`"});
+    }
     const auto imported = import.finish();
     if (!imported) return wrong(imported.error());
     const Json* root = top->find("root");
@@ -156,7 +167,7 @@ Result<chain::ImportedAccounts> import_state_file(const std::filesystem::path& f
                       fmt::format("says that its root is {}, and the accounts have {}: was it made "
                                   "without storage, or of a part?",
                                   root->text.substr(0, 80), to_hex0x(imported->root.view()))});
-    return imported;
+    return ImportedState{.in_genesis = *imported, .accounts = import.accounts()};
 }
 
 }  // namespace holdfast::app

@@ -1,0 +1,26 @@
+// What `init` and `genesis new` print about the accounts of --state.
+#pragma once
+
+#include <boost/json/object.hpp>
+#include <fmt/format.h>
+
+#include "app/client/sender.h"
+#include "app/folder/imported_state.h"
+
+namespace holdfast::app {
+
+// Neither reports anything if nothing was imported.
+
+inline void print_imported(const ImportedState& imported) {
+    if (imported.accounts == 0) return;
+    fmt::print("Imported {} account{} with {}\n", imported.accounts,
+               imported.accounts == 1 ? "" : "s", amount_text(imported.in_genesis.supply));
+}
+
+inline void add_imported(boost::json::object& report, const ImportedState& imported) {
+    if (imported.accounts == 0) return;
+    report["imported"] = boost::json::object{{"accounts", imported.accounts},
+                                             {"supply", imported.in_genesis.supply.to_decimal()}};
+}
+
+}  // namespace holdfast::app
