@@ -1,20 +1,31 @@
 // Each signature is checked before it is used: a wrong one would look like a dishonest node's.
 #include "pkcs11/device_keys.h"
 
+#include "crypto/curve_points.h"
 #include "pkcs11/session.h"
 
 namespace holdfast::pkcs11 {
 namespace {
+
+template <class Key>
+bool is_point_of(ByteView point) {
+    const auto key = Key::from(point);
+    return key && crypto::is_on_curve(*key);
+}
 
 const KeyKind& voting_kind() {
     static const KeyKind kind{
         .type = CKK_EC_EDWARDS,
         .sign = CKM_EDDSA,
         .generate = CKM_EC_EDWARDS_KEY_PAIR_GEN,
-        // 1.3.101.112, and "edwards25519".
+        .curve = "Ed25519",
+        // 1.3.101.112, two strings, and 1.3.6.1.4.1.11591.15.1 of OpenPGP cards.
         .curves = {{0x06, 0x03, 0x2b, 0x65, 0x70},
-                   {0x13, 0x0c, 'e', 'd', 'w', 'a', 'r', 'd', 's', '2', '5', '5', '1', '9'}},
-        .point_bytes = crypto::NodePublicKey::size_bytes};
+                   {0x13, 0x0c, 'e', 'd', 'w', 'a', 'r', 'd', 's', '2', '5', '5', '1', '9'},
+                   {0x13, 0x07, 'E', 'd', '2', '5', '5', '1', '9'},
+                   {0x06, 0x09, 0x2b, 0x06, 0x01, 0x04, 0x01, 0xda, 0x47, 0x0f, 0x01}},
+        .point_bytes = crypto::NodePublicKey::size_bytes,
+        .is_on_curve = is_point_of<crypto::NodePublicKey>};
     return kind;
 }
 
@@ -22,8 +33,12 @@ const KeyKind& account_kind() {
     static const KeyKind kind{.type = CKK_EC,
                               .sign = CKM_ECDSA,
                               .generate = CKM_EC_KEY_PAIR_GEN,
-                              .curves = {{0x06, 0x05, 0x2b, 0x81, 0x04, 0x00, 0x0a}},
-                              .point_bytes = crypto::PublicKey::size_bytes};
+                              .curve = "secp256k1",
+                              // 1.3.132.0.10, and a string.
+                              .curves = {{0x06, 0x05, 0x2b, 0x81, 0x04, 0x00, 0x0a},
+                                         {0x13, 0x09, 's', 'e', 'c', 'p', '2', '5', '6', 'k', '1'}},
+                              .point_bytes = crypto::PublicKey::size_bytes,
+                              .is_on_curve = is_point_of<crypto::PublicKey>};
     return kind;
 }
 

@@ -8,8 +8,10 @@
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
+#include "crypto/curve_points.h"
 #include "crypto/hash.h"
 #include "pkcs11/module.h"
+#include "pkcs11/session.h"
 
 namespace holdfast::pkcs11 {
 namespace {
@@ -78,6 +80,44 @@ TEST_F(DeviceKeys, AccountKeyGivesSignaturesThatTransactionsAccept) {
         EXPECT_TRUE(crypto::has_low_s(*signature));
         EXPECT_EQ(crypto::recover(digest, *signature), key->public_key());
     }
+}
+
+TEST_F(DeviceKeys, KeysOnOtherCurvesAreRefusedWithTheirNames) {
+    const auto create = [](CK_KEY_TYPE type, const std::string& label, std::string_view curve) {
+        const KeyKind kind{
+            .type = type,
+            .sign = 0,
+            .generate = type == CKK_EC ? CKM_EC_KEY_PAIR_GEN : CKM_EC_EDWARDS_KEY_PAIR_GEN,
+            .curve = {},
+            .curves = {from_hex(curve).value()},
+            .point_bytes = 0,
+            .is_on_curve = nullptr};
+        KeyUri name = uri("token=test;object=" + label);
+        EXPECT_TRUE(Session(name, kind, pin("1234")).create_key()) << label;
+        return name;
+    };
+    const auto expect_refused = [](const auto& key, std::string_view words) {
+        ASSERT_FALSE(key) << words;
+        EXPECT_EQ(key.error().code, errc::wrong_curve);
+        EXPECT_TRUE(key.error().detail.ends_with(words)) << key.error().detail;
+    };
+    expect_refused(open_account_key(create(CKK_EC, "a", "06082a8648ce3d030107"), pin("1234")),
+                   "P-256, not on secp256k1");
+    expect_refused(open_account_key(create(CKK_EC, "b", "06052b81040022"), pin("1234")),
+                   "P-384, not on secp256k1");
+    expect_refused(open_voting_key(create(CKK_EC_EDWARDS, "c", "06032b6571"), pin("1234")),
+                   "448, not on Ed25519");
+    expect_refused(open_voting_key(create(CKK_EC_EDWARDS, "d", "06032b656e"), pin("1234")),
+                   "25519, not on Ed25519");
+}
+
+TEST(DevicePoints, AreCheckedWhateverTheirCurveIsCalled) {
+    crypto::PublicKey account = crypto::public_key(crypto::SecretKey{{1}}).value();
+    EXPECT_TRUE(crypto::is_on_curve(account));
+    account.bytes.back() ^= 1;
+    EXPECT_FALSE(crypto::is_on_curve(account));
+    EXPECT_TRUE(crypto::is_on_curve(crypto::NodeKey(crypto::NodeSeed{{1}}).public_key()));
+    EXPECT_FALSE(crypto::is_on_curve(crypto::NodePublicKey{{1}})) << "the neutral point";
 }
 
 // A device locks itself after some wrong ones.

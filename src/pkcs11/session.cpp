@@ -41,6 +41,25 @@ bool is_in(const KeyUri& uri, const CK_TOKEN_INFO& token, CK_SLOT_ID slot) {
            p11_kit_uri_match_token_info(uri.parsed(), &token) != 0;
 }
 
+/// For a message. `parameters` is an object identifier or a printable string, in DER.
+std::string name_of_curve(ByteView parameters) {
+    constexpr uint8_t printable_string = 0x13;
+    constexpr std::array<std::pair<std::string_view, std::string_view>, 6> names{{
+        {"06082a8648ce3d030107", "P-256"},
+        {"06052b81040022", "P-384"},
+        {"06052b81040023", "P-521"},
+        {"06032b656e", "X25519"},
+        {"06032b656f", "X448"},
+        {"06032b6571", "Ed448"},
+    }};
+    if (parameters.size() > 2 && parameters.front() == printable_string)
+        return std::string(text_of(parameters.subspan(2)));
+    const std::string hex = to_hex(parameters);
+    for (const auto& [identifier, name] : names)
+        if (identifier == hex) return std::string(name);
+    return "with the identifier " + hex;
+}
+
 /// PINs that a token has refused in this process. It locks itself after some wrong ones, and
 /// several keys can be in one token.
 class RefusedPins {
@@ -178,7 +197,7 @@ Result<CK_OBJECT_HANDLE> Session::find(CK_OBJECT_CLASS of, const std::string& id
 }
 
 Result<Bytes> Session::read(CK_OBJECT_HANDLE object, CK_ATTRIBUTE_TYPE type) {
-    constexpr size_t value_bytes_max = 256;
+    constexpr size_t value_bytes_max = 1024;  // the parameters of a curve may be listed
     Bytes value(value_bytes_max);
     CK_ATTRIBUTE wanted = attribute(type, value.data(), value.size());
     const CK_RV code = module_->call(&CK_FUNCTION_LIST::C_GetAttributeValue, handle_, object,
@@ -194,11 +213,20 @@ Result<Bytes> Session::public_key() {
     TRY(open());
     const Bytes id = TRY(read(key_, CKA_ID));
     const auto half = TRY(find(CKO_PUBLIC_KEY, std::string(text_of(id))));
-    Bytes point = TRY(read(half, CKA_EC_POINT));
-    if (point.size() < kind_.point_bytes)
-        return fail(errc::device_failed, uri_.name() + " has a public key of another kind");
-    point.erase(point.begin(), point.end() - static_cast<std::ptrdiff_t>(kind_.point_bytes));
-    return point;
+    // One key type covers many curves. If a device lists the numbers of the curve instead of its
+    // name, the point alone decides.
+    constexpr uint8_t sequence = 0x30;
+    const Bytes curve = TRY(read(half, CKA_EC_PARAMS));
+    const bool is_named = !curve.empty() && curve.front() != sequence;
+    if (is_named && std::ranges::find(kind_.curves, curve) == kind_.curves.end())
+        return fail(errc::wrong_curve, fmt::format("{} is on the curve {}, not on {}", uri_.name(),
+                                                   name_of_curve(curve), kind_.curve));
+    const Bytes wrapped = TRY(read(half, CKA_EC_POINT));
+    const ByteView point = ByteView(wrapped).last(std::min(wrapped.size(), kind_.point_bytes));
+    if (point.size() != kind_.point_bytes || !kind_.is_on_curve(point))
+        return fail(errc::wrong_curve, fmt::format("the public key of {} is not a point of {}",
+                                                   uri_.name(), kind_.curve));
+    return to_bytes(point);
 }
 
 Result<Bytes> Session::sign_now(ByteView message) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <mutex>
+#include <string_view>
 
 #include "base/bytes.h"
 #include "pkcs11/device_keys.h"
@@ -14,9 +15,11 @@ namespace holdfast::pkcs11 {
 struct KeyKind {
     CK_KEY_TYPE type;
     CK_MECHANISM_TYPE sign, generate;
+    std::string_view curve;  ///< for messages
     /// Names of the curve in DER: devices differ in which one they know.
     std::vector<Bytes> curves;
     size_t point_bytes;  ///< of the public key
+    bool (*is_on_curve)(ByteView point);
 };
 
 class Session {
@@ -29,7 +32,8 @@ class Session {
     Session(const Session&) = delete;
     Session& operator=(const Session&) = delete;
 
-    /// The point of the key's public half. Errors: errc::*.
+    /// The point of the key's public half. Errors: errc::*, errc::wrong_curve if it is not on the
+    /// curve of its kind.
     Result<Bytes> public_key();
     /// Thread-safe. Errors: errc::*.
     Result<Bytes> sign(ByteView message);

@@ -77,6 +77,8 @@ constexpr std::array advices{
     Advice{"key.bad_pin", ExitCode::bad_config, "the PIN does not open the device with a key",
            "correct it in the file that pin-source names. A device locks itself after some wrong "
            "ones"},
+    Advice{"key.wrong_curve", ExitCode::bad_config, "the key in the device is on another curve",
+           "use a key on secp256k1 for an account, and on Ed25519 for votes"},
     Advice{"key.in_device", ExitCode::bad_config,
            "this command needs the key itself, which a device does not give away",
            "use a key file here"},
@@ -152,8 +154,8 @@ constexpr std::array advices{
            "too few members of this private ledger sign its blocks, so no proof would be valid "
            "after the removal",
            "first start the nodes of the members that stay, and stop that of the member that "
-           "leaves; of two members, first admit a third; --force removes this one anyway, and "
-           "payments in flight to other ledgers then stay held"},
+           "leaves; of two members, first admit a third; --force skips this check, and "
+           "payments in flight to other ledgers may then stay held"},
     Advice{
         "init.other_ledger", ExitCode::bad_config, "the genesis belongs to another ledger",
         "nothing was changed; use genesis.json of that node's ledger, or name another node: --rpc"},
