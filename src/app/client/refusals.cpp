@@ -46,6 +46,10 @@ constexpr std::array repairs{
     Repair{"the last member cannot be removed",
            "first add another one, with the command that this prints: holdfast init --join "
            "--genesis FILE --id ID --host HOST --out FOLDER"},
+    Repair{"the members that stay could not sign the removal",
+           "first admit another member to this private ledger"},
+    Repair{"the last change of members may still need this member's signature",
+           "keep its node running, and try again in two minutes"},
     Repair{"too many members", "first remove one: holdfast member remove --id ID --key FILE"},
     Repair{"too many open proposals",
            "approve some, or wait until they expire: `holdfast member proposals` shows them"},

@@ -12,6 +12,7 @@
 #include "ledger/contracts/arrivals.h"
 #include "ledger/contracts/events.h"
 #include "ledger/contracts/fault_reports.h"
+#include "ledger/contracts/member_guards.h"
 #include "ledger/contracts/member_notes.h"
 #include "ledger/contracts/member_slots.h"
 #include "ledger/contracts/own_member.h"
@@ -37,23 +38,6 @@ Bytes encode_set(const chain::MemberSet& set) {
     abi::Encoder out;
     out.word(set.epoch).word(2 * abi::word_bytes).array(tuples);
     return out.take();
-}
-
-/// Null if the member may join; otherwise the reason. `all`: the members in force, and those that
-/// are decided. `next`: the result of both.
-Reason refuse_to_add(const chain::MemberSet& all, const chain::MemberSet& next,
-                     const chain::Member& member, bool id_was_used, const Rules& rules) {
-    if (member.id.value == 0) return "id is zero";
-    if (id_was_used) return "id was used before";
-    if (const Reason why = refuse_member(member, rules)) return why;
-    if (next.members.size() >= chain::members_max) return "too many members";
-    for (const chain::Member& other : all.members) {
-        for (const auto& key : {member.voting_key, member.transport_key}) {
-            if (key == other.voting_key || key == other.transport_key) return "key already in use";
-        }
-        if (member.endpoint == other.endpoint) return "endpoint already in use";
-    }
-    return std::nullopt;
 }
 
 class Validators {
@@ -179,7 +163,7 @@ Reason Validators::refuse(Action action, const chain::MemberSet& set, const chai
     const chain::Member* leaving = next.find(member.id);
     if (leaving == nullptr) return "no such member";
     if (next.total_weight() == leaving->weight) return "the last member cannot be removed";
-    return std::nullopt;
+    return refuse_private_removal(store_.storage(), rules_, set, *leaving);
 }
 
 Reason Validators::approve(Action action, const chain::Member& member) {
@@ -286,6 +270,7 @@ void Validators::take_effect(Action action, const chain::MemberSet& set,
         store_.remove_member(member.id);
     }
     store_.set_epoch(epoch);
+    note_private_change(store_.storage(), rules_, action, changed);
     store_.storage().emit(action == Action::add ? added_event : removed_event,
                           abi::word_of(changed.id.value), abi::word_of(changed.operator_account),
                           to_bytes(abi::word_of(epoch).view()));

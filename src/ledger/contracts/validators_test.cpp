@@ -6,6 +6,7 @@
 
 #include "base/random.h"
 #include "ledger/contracts/abi.h"
+#include "ledger/contracts/member_guards.h"
 #include "ledger/simulate/simulate.h"
 #include "ledger/testing/test_chain.h"
 
@@ -16,8 +17,9 @@ using namespace testing;
 
 class ValidatorsTest : public ::testing::Test {
   protected:
-    explicit ValidatorsTest(chain::EngineKind engine = chain::EngineKind::raft)
-        : chain{genesis(engine)} {}
+    explicit ValidatorsTest(chain::EngineKind engine = chain::EngineKind::raft,
+                            chain::RuleSet rules = {})
+        : chain{genesis(engine, rules)} {}
     /// Calls the contract from account `from`. True if the call succeeded.
     bool call(uint64_t from, const Bytes& data) {
         last = chain.execute({make_transaction({.from = from,
@@ -43,8 +45,9 @@ class ValidatorsTest : public ::testing::Test {
         return result;
     }
     static constexpr uint64_t approval_blocks = 20;
-    static chain::Genesis genesis(chain::EngineKind engine) {
+    static chain::Genesis genesis(chain::EngineKind engine, chain::RuleSet rules) {
         chain::Genesis result = make_genesis(12, 3);
+        result.rules = rules;
         result.engine = engine;
         result.hosted = {.ledger = crypto::sha256(Bytes{1}), .inbox = account_address(1)};
         result.parameters.approval_blocks_max = approval_blocks;
@@ -161,6 +164,65 @@ TEST_F(PrivateValidatorsTest, AnAuditorDecidesNothing) {
     ASSERT_TRUE(call(1, encode_remove_member(NodeId(4))));
     EXPECT_EQ(ids(), (Ids{1}));
     chain.expect_sound();
+}
+
+class GuardedValidatorsTest : public ValidatorsTest {
+  protected:
+    explicit GuardedValidatorsTest(uint64_t rules = 8)
+        : ValidatorsTest(chain::EngineKind::hosted, {rules}) {}
+    void decide(const Bytes& change, const Ids& approving) {
+        for (const uint64_t from : approving) EXPECT_TRUE(call(from, change)) << from;
+    }
+    void let_members_sign() {
+        OrderedPayload later = chain.payload({});
+        later.time_ms = (chain.ledger().head_block().header.timestamp + signing_time_s) * 1000;
+        chain.ledger().execute(later);
+    }
+    static Bytes removal(uint64_t id) { return encode_remove_member(NodeId(id)); }
+    static constexpr std::string_view too_early =
+        "the last change of members may still need this member's signature";
+};
+
+TEST_F(GuardedValidatorsTest, OfTwoMembersNoneCanLeave) {
+    decide(removal(3), {1, 2});
+    let_members_sign();
+    EXPECT_EQ(reason(1, removal(2)), "the members that stay could not sign the removal");
+    EXPECT_FALSE(call(2, removal(2)));
+    chain::Member auditor = make_member(4);
+    auditor.weight = 0;
+    decide(encode_add_member(auditor), {1, 2});
+    EXPECT_FALSE(call(1, removal(2))) << "an auditor's signature does not count";
+    decide(removal(4), {1, 2});
+    EXPECT_EQ(ids(), (Ids{1, 2}));
+    chain.expect_sound();
+}
+
+TEST_F(GuardedValidatorsTest, AMemberStaysWhileAnEarlierChangeMayNeedIt) {
+    decide(encode_add_member(make_member(4)), {1, 2});
+    let_members_sign();
+    decide(removal(4), {1, 2, 3});
+    EXPECT_EQ(reason(1, removal(3)), too_early) << "1 and 2 are half of four";
+    let_members_sign();
+    decide(removal(3), {1, 2});
+    decide(encode_add_member(make_member(5)), {1, 2});
+    EXPECT_EQ(reason(1, removal(2)), too_early) << "5 cannot sign its own admission";
+    decide(removal(5), {1, 2});
+    decide(encode_add_member(make_member(6)), {1, 2});
+    let_members_sign();
+    decide(removal(2), {1, 6});
+    EXPECT_EQ(ids(), (Ids{1, 6}));
+    chain.expect_sound();
+}
+
+class UnguardedValidatorsTest : public GuardedValidatorsTest {
+  protected:
+    UnguardedValidatorsTest() : GuardedValidatorsTest(7) {}
+};
+
+TEST_F(UnguardedValidatorsTest, Rules7RemoveWhatNoCertificateCanConfirm) {
+    decide(removal(3), {1, 2});
+    decide(removal(2), {1, 2});
+    EXPECT_EQ(ids(), Ids{1});
 }
 
 TEST_F(ValidatorsTest, RemovesButNotTheLast) {
