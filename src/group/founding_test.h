@@ -1,6 +1,9 @@
 // For tests: the keys of members, and the genesis of their private ledger.
 #pragma once
 
+#include <string>
+#include <vector>
+
 #include "chain/genesis.h"
 #include "group/shared_ledger_test.h"
 #include "sealing/sealing_key.h"
@@ -30,5 +33,13 @@ inline chain::Genesis private_genesis(std::initializer_list<uint64_t> members,
     for (const uint64_t id : members) genesis.members.members.push_back(member_of(id));
     return genesis;
 }
+
+/// What a private block did: here, each transaction is a word.
+struct Executed {
+    NodeId proposer;
+    uint64_t time_ms = 0;
+    std::vector<std::string> words;
+    bool operator==(const Executed&) const = default;
+};
 
 }  // namespace holdfast::group

@@ -58,6 +58,8 @@ class Host {
     /// Sends `data` to the inbox. May wait for its block, and need not. Errors: the shared ledger's
     /// reason, if it refuses the transaction.
     virtual Status send(uint64_t nonce, const Bytes& data) = 0;
+    /// A longer post is refused however long `payer` waits, because it exceeds the whole quota.
+    virtual Result<size_t> post_bytes_max() { return SIZE_MAX; }
 };
 
 }  // namespace holdfast::group

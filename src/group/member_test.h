@@ -14,14 +14,6 @@
 
 namespace holdfast::group {
 
-/// What a private block did: here, each transaction is a word.
-struct Executed {
-    NodeId proposer;
-    uint64_t time_ms = 0;
-    std::vector<std::string> words;
-    bool operator==(const Executed&) const = default;
-};
-
 /// One member's node. Its words are executed once each. "add 4" and "remove 3" change the members.
 class TestMember {
   public:
@@ -137,7 +129,11 @@ class TestMember {
         for (consensus::Effect& effect : effects) {
             if (const auto* it = std::get_if<consensus::Send>(&effect))
                 room_->on_engine(*hosted::decode_to_host(*it->bytes));
-            if (const auto* it = std::get_if<consensus::NeedPayload>(&effect)) ask_ = it->ask;
+            if (const auto* it = std::get_if<consensus::NeedPayload>(&effect)) {
+                ask_ = it->ask;
+                std::erase_if(waiting_,
+                              [&](const auto& one) { return one.size() > it->bytes_max; });
+            }
             if (const auto* it = std::get_if<consensus::Deliver>(&effect)) execute(*it);
             if (const auto* it = std::get_if<consensus::ReadAt>(&effect))
                 reads.emplace(it->id.value, it->height);

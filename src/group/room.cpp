@@ -27,23 +27,26 @@ Room::Room(Setup setup, Host& host)
       key_search_(setup_.counting.sealing_keys) {}
 
 void Room::on_engine(hosted::ToHost message) {
-    std::visit(
-        Overload{
-            [&](hosted::Follow& it) {
-                follow_ = std::move(it);
-                pending_.clear();
-                is_all_read_ = false;
-            },
-            [&](const hosted::Post& it) {
-                if (it.number <= last_number_) return;  // said again
-                last_number_ = it.number;
-                waiting_.push_back({.type = sealing::ContentType::payload, .content = *it.payload});
-            },
-            [&](const hosted::Ask& it) {
-                if (std::ranges::find(reads_, it.read) == reads_.end()) reads_.push_back(it.read);
-            },
-        },
-        message);
+    std::visit(Overload{
+                   [&](hosted::Follow& it) {
+                       follow_ = std::move(it);
+                       pending_.clear();
+                       is_all_read_ = false;
+                   },
+                   [&](const hosted::Post& it) {
+                       if (too_large_ && it.number == too_large_->number) tells_too_large_ = true;
+                       if (it.number <= last_number_) return;  // said again
+                       last_number_ = it.number;
+                       waiting_.push_back({.type = sealing::ContentType::payload,
+                                           .content = *it.payload,
+                                           .number = it.number});
+                   },
+                   [&](const hosted::Ask& it) {
+                       if (std::ranges::find(reads_, it.read) == reads_.end())
+                           reads_.push_back(it.read);
+                   },
+               },
+               message);
 }
 
 Room::Round Room::work(Instant now, uint64_t clock_s) {
@@ -56,6 +59,7 @@ Room::Round Room::work(Instant now, uint64_t clock_s) {
         round.key = counting_.key()->record;
         told_key_ = round.key->post;
     }
+    if (std::exchange(tells_too_large_, false)) round.to_engine.emplace_back(*too_large_);
     tell_condition(now, done, round);
     round.pause = done ? pause(now) : error_pause;
     return round;

@@ -46,6 +46,7 @@ class Room {
     struct Item {
         sealing::ContentType type = sealing::ContentType::payload;
         Bytes content;
+        uint64_t number = 0;  ///< of hosted::Post, for a payload
     };
     struct Sent {
         std::optional<Item> item;  ///< null: a new group key
@@ -89,6 +90,8 @@ class Room {
     Status send_again(Instant now, const sealing::Group& group, bool wants_key);
     Status write_key(Instant now, const sealing::Group& group);
     Status write_next(Instant now);
+    /// After a refusal of the first item, as a post of this size. False: it may fit later.
+    bool give_up_if_too_large(size_t post_bytes);
     Status send_to_host(Instant now, uint64_t nonce, const Bytes& data);
     Status send(Instant now, std::optional<Item> item, uint64_t nonce, Bytes data);
 
@@ -120,8 +123,10 @@ class Room {
     std::optional<Place> closed_at_;  ///< the key post there did not open then
 
     std::vector<consensus::ReadId> reads_;
-    std::deque<Item> waiting_;  ///< to be posted: a payload, words, or both
-    uint64_t last_number_ = 0;  ///< of hosted::Post
+    std::deque<Item> waiting_;                   ///< to be posted: a payload, words, or both
+    uint64_t last_number_ = 0;                   ///< of hosted::Post
+    std::optional<hosted::TooLarge> too_large_;  ///< the last payload that was given up
+    bool tells_too_large_ = false;
     std::optional<Sent> sent_;
     struct Refused {
         Error why;

@@ -262,6 +262,44 @@ TEST(room, says_when_its_posts_are_refused) {
     EXPECT_EQ(group[1].status().leader, NodeId(1));
 }
 
+TEST(room, gives_up_a_payload_above_the_whole_quota_and_posts_the_others) {
+    for (const int lost : {0, 2}) {
+        TestGroup group{1, 2};
+        group.run(3);
+        group[1].host.quota_bytes = 2000;
+        group[1].submit(std::string(3000, 'x'));
+        group[1].submit("a");
+        group[1].messages_lost = lost;
+        group.run(lost == 0 ? 3 : 10);
+        EXPECT_EQ(group[2].words(), Said{"a"});
+        EXPECT_EQ(group[1].host.refusals, 1);
+        EXPECT_EQ(group[1].status().note, "");
+    }
+}
+
+TEST(room, keeps_a_payload_while_the_quota_allows_no_post) {
+    TestGroup group{1, 2};
+    group.run(3);
+    group[1].host.quota_bytes = 500;
+    group[1].submit("a");
+    group.run(3);
+    EXPECT_TRUE(group[1].status().note.contains("shared.refused"));
+    group[1].host.quota_bytes = SIZE_MAX;
+    group.run(10);
+    EXPECT_EQ(group[2].words(), Said{"a"});
+}
+
+TEST(room, splits_words_that_exceed_the_whole_quota) {
+    TestGroup group{1, 2};
+    group.run(3);
+    group[1].host.quota_bytes = 2000;
+    for (const char letter : {'a', 'b', 'c', 'd', 'e'}) group[1].say(std::string(900, letter));
+    group[1].say(std::string(3000, 'f'));
+    group.run(10);
+    EXPECT_EQ(group[2].heard.size(), 5);
+    EXPECT_EQ(group[1].host.refusals, 1);
+}
+
 TEST(room, a_search_without_an_answer_skips_nothing) {
     TestGroup group{1, 2};
     group.run(3);

@@ -116,7 +116,7 @@ class MemoryHost final : public Host {
     Result<uint64_t> next_nonce() override { return ledger_.pending_nonce_of(payer_); }
     Result<uint64_t> final_nonce() override { return ledger_.nonce_of(payer_); }
     Status send(uint64_t nonce, const Bytes& data) override {
-        if (refuses) {
+        if (refuses || data.size() > quota_bytes) {
             ++refusals;
             return fail({"shared.refused"}, "test");
         }
@@ -126,7 +126,9 @@ class MemoryHost final : public Host {
             ledger_.send(payer_, nonce, data);
         return {};
     }
+    Result<size_t> post_bytes_max() override { return quota_bytes; }
 
+    size_t quota_bytes = SIZE_MAX;
     bool is_down = false, refuses = false;
     size_t behind = 0;
     size_t cut_off_after = SIZE_MAX;  ///< the number of the last block that this node gets

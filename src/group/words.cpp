@@ -53,4 +53,17 @@ Result<std::vector<Buffer>> Words::read(ByteView content) {
     return words;
 }
 
+std::vector<Bytes> Words::split(ByteView content, size_t bytes_max) {
+    std::vector<Bytes> parts;
+    Words part;
+    for (const Buffer& word : read(content).value_or(std::vector<Buffer>{})) {
+        const size_t bytes = length_bytes + word->size();
+        if (length_bytes + bytes > bytes_max) continue;
+        if (length_bytes + part.bytes_ + bytes > bytes_max) parts.push_back(part.take());
+        part.add(Instant{}, word);
+    }
+    if (!part.waiting_.empty()) parts.push_back(part.take());
+    return parts;
+}
+
 }  // namespace holdfast::group

@@ -25,6 +25,8 @@ class Words {
 
     /// Errors: codec_errc.
     static Result<std::vector<Buffer>> read(ByteView content);
+    /// The same words, in contents of at most `bytes_max`. A word that fits none is left out.
+    static std::vector<Bytes> split(ByteView content, size_t bytes_max);
 
   private:
     static constexpr Duration wait = 2s;

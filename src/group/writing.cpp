@@ -132,9 +132,30 @@ Status Room::write_next(Instant now) {
         *counting_.key(), {.sender = host_.payer(), .nonce = nonce},
         {.member = setup_.counting.self, .type = item.type, .bytes = item.content}));
     const auto signature = TRY(sign(counting_.key()->record.members, draft.message));
-    TRY(send(now, item, nonce, sealing::finish_payload_post(draft, signature)));
+    Bytes post = sealing::finish_payload_post(draft, signature);
+    const size_t post_bytes = post.size();
+    if (Status done = send(now, item, nonce, std::move(post)); !done)
+        return refused_ && give_up_if_too_large(post_bytes) ? Status{} : done;
     waiting_.pop_front();
     return {};
+}
+
+// If not even the shortest post fits, only an operator can help, so the refusal stays.
+bool Room::give_up_if_too_large(size_t post_bytes) {
+    const size_t post_bytes_max = host_.post_bytes_max().value_or(SIZE_MAX);
+    const size_t bytes_max = sealing::content_bytes_within(post_bytes_max);
+    if (post_bytes <= post_bytes_max || bytes_max == 0) return false;
+    const Item item = std::move(waiting_.front());
+    waiting_.pop_front();
+    refused_.reset();
+    if (item.type == sealing::ContentType::payload) {
+        too_large_ = {.number = item.number, .bytes_max = bytes_max};
+        tells_too_large_ = true;
+        return true;
+    }
+    for (Bytes& part : Words::split(item.content, bytes_max))
+        waiting_.push_back({.type = item.type, .content = std::move(part)});
+    return true;
 }
 
 // A transaction that fails costs money too.

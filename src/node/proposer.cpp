@@ -1,8 +1,11 @@
 // Building payloads out of the pool.
 #include "node/proposer.h"
 
+#include <fmt/format.h>
+
 #include "base/check.h"
 #include "chain/block_gas.h"
+#include "chain/errors.h"
 #include "ledger/rules_vote.h"
 
 namespace holdfast::node {
@@ -17,6 +20,22 @@ constexpr Duration gathering_max = 10ms;
 constexpr Duration gathering_each = 100us;
 /// A payload within this time after a block is probably followed by another one as soon.
 constexpr Duration brisk = 2ms;
+
+/// No other node posts the transactions of a private ledger's node, so these would wait forever.
+void drop_unpostable(mempool::Mempool& pool, size_t payload_bytes_max) {
+    constexpr size_t overhead =
+        chain::payload_overhead_bytes + chain::payload_transaction_overhead_bytes;
+    const size_t bytes_max = payload_bytes_max - std::min(payload_bytes_max, overhead);
+    if (bytes_max >= chain::hosted_transaction_bytes_max) return;
+    for (const TransactionPtr& one : pool.all())
+        if (one->raw.size() > bytes_max)
+            pool.drop(
+                one->hash,
+                {chain::errc::tx_too_large,
+                 fmt::format("{} bytes, and this node's quota on the shared ledger allows {}: "
+                             "send less, or ask for a larger quota",
+                             one->raw.size(), bytes_max)});
+}
 
 }  // namespace
 
@@ -34,6 +53,8 @@ void Proposer::on_need_payload(const consensus::NeedPayload& ask) {
     CHECK(!ask_ || ask_->ask < ask.ask, "engine: an ask was repeated");
     ask_ = ask;
     asked_at_ = context_.now();
+    if (context_.genesis.engine == chain::EngineKind::hosted)
+        drop_unpostable(intake_.pool(), ask.bytes_max);
     poke();
 }
 

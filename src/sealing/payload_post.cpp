@@ -44,6 +44,14 @@ Bytes payload_message(const Hash32& genesis, ByteView bound, ByteView said) {
 
 }  // namespace
 
+size_t content_bytes_within(size_t post_bytes) {
+    if (post_bytes < clear_bytes + text_bytes_min + seal_bytes) return 0;
+    const size_t room = std::min(post_bytes - clear_bytes - seal_bytes, text_bytes_max);
+    size_t text_bytes = room;
+    while (padded(text_bytes) > room) --text_bytes;
+    return text_bytes - crypto::NodeSignature::size_bytes - said_bytes_min;
+}
+
 Result<PayloadDraft> draft_payload_post(const KeyInForce& now, const PostPlace& place,
                                         const Content& content) {
     if (content.bytes.size() > content_bytes_max)

@@ -21,6 +21,8 @@ struct Content {
 };
 /// The most that one post can have. Longer payloads must be refused before they come here.
 inline constexpr size_t content_bytes_max = 130'799;
+/// The most content whose post has at most so many bytes. 0: each post is longer.
+size_t content_bytes_within(size_t post_bytes);
 
 /// The transaction on the shared ledger. No two have the same, so a copied post does not open.
 struct PostPlace {

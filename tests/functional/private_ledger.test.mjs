@@ -5,9 +5,10 @@ import { cpSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import path from "node:path";
 import { describe, it } from "node:test";
 import { JsonRpcProvider, Wallet } from "ethers";
-import { holdfast_ok, run } from "./lib/binary.mjs";
+import { holdfast, holdfast_ok, run } from "./lib/binary.mjs";
 import { Cluster } from "./lib/cluster.mjs";
 import { install_examples } from "./lib/examples.mjs";
+import { sender, sign_transfer } from "./lib/load.mjs";
 import { memory_has } from "./lib/memory.mjs";
 import { refused } from "./lib/printed.mjs";
 import { PrivateGroup } from "./lib/private_group.mjs";
@@ -109,7 +110,32 @@ describe("a private ledger", () => {
         const [, block] = /in force since block (\d+)/.exec(await holdfast_ok(remove(3, 2)));
         await until("signatures", async () => (await first.status()).certified >= Number(block));
         assert.match(await refused("member.too_few_sign", remove(2, 1)), /its own removal/);
-        await holdfast_ok([...remove(2, 1), "--force"]);
+        const forced = await holdfast([...remove(2, 1), "--force"]);
+        assert.match(forced.error_out, /could not sign the removal.*first admit another member/s);
+    });
+
+    it("refuses a transaction above its whole quota, and posts the others", async (t) => {
+        const cluster = await Cluster.create(t, { nodes: 1, init: ["--dev"] });
+        const [host] = cluster.nodes;
+        const [node] = (await PrivateGroup.create(t, cluster.nodes)).nodes;
+        await node.start();
+        await until("the node to be ready", async () => (await node.status()).ready);
+        const rights = (...args) =>
+            holdfast_ok(["rights", ...args, "--rpc", `127.0.0.1:${host.rpc_port}`]);
+        const keeper = (await holdfast_ok(["key", "show", "--kind", "account", "dev:8"])).trim();
+        await rights("appoint", keeper, "--key", path.join(host.folder, "keys/operator.key"));
+        await rights("limit", "--gas", "2000000", "--period", "1", "--key", "dev:8");
+        const chain_id = Number(await node.rpc.call("eth_chainId"));
+        const send = async (from, bytes) => {
+            const fields = { to: keeper, value: 0n, data: `0x${"07".repeat(bytes)}` };
+            const free = { gas: 3_000_000n, maxFeePerGas: 0n, maxPriorityFeePerGas: 0n };
+            const raw = await sign_transfer(sender(from), chain_id, 0, { ...fields, ...free });
+            return node.rpc.call("eth_sendRawTransactionSync", [raw], 60_000);
+        };
+        // The last two fit the quota, but not in one post.
+        const [large, ...others] = [send(0, 60_000), send(1, 0), send(2, 30_000), send(3, 30_000)];
+        await assert.rejects(large, /quota on the shared ledger allows/);
+        for (const receipt of await Promise.all(others)) assert.equal(receipt.status, "0x1");
     });
 
     it("uses the inbox of a supervisor, for as long as that admits it", async (t) => {

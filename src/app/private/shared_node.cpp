@@ -12,6 +12,8 @@
 #include "app/folder/keys.h"
 #include "app/private/inbox.h"
 #include "group/errors.h"
+#include "ledger/contracts/abi.h"
+#include "ledger/contracts/rights.h"
 
 namespace holdfast::app {
 namespace {
@@ -22,6 +24,7 @@ namespace json = boost::json;
 constexpr uint64_t wait_for_block_ms = 1'000;
 constexpr uint64_t request_timeout_ms = 5'000;
 constexpr size_t posts_at_once = 64;
+constexpr uint64_t gas_of_the_inbox = 5'000;
 
 std::string hex(uint64_t number) {
     return U256(number).to_hex_quantity();
@@ -30,9 +33,11 @@ std::string hex(uint64_t number) {
 Result<group::HostBlock> block_from(const json::value& value) {
     const auto hash = fixed_from_hex<Hash32>(text_at(value, "/hash"));
     if (!hash) return fail(errc::rpc_malformed, "the answer is no block");
-    return group::HostBlock{.number = quantity_at(value, "/number"),
-                            .hash = *hash,
-                            .time_s = quantity_at(value, "/timestamp")};
+    const group::HostBlock block{.number = quantity_at(value, "/number"),
+                                 .hash = *hash,
+                                 .time_s = quantity_at(value, "/timestamp")};
+    TRY(check_json_types());
+    return block;
 }
 
 }  // namespace
@@ -104,6 +109,7 @@ Result<std::vector<SharedNode::Log>> SharedNode::read_logs(std::span<const json:
                       .index = quantity_at(log, "/transactionIndex")};
         if (found.empty() || found.back().place() < one.place()) found.push_back(one);
     }
+    TRY(check_json_types());
     return found;
 }
 
@@ -145,6 +151,7 @@ Result<std::vector<group::Post>> SharedNode::read(std::span<const Log> logs) {
                          .nonce = quantity_at(answer, "/nonce"),
                          .data = std::move(*data)});
     }
+    TRY(check_json_types());
     return posts;
 }
 
@@ -224,7 +231,6 @@ Status SharedNode::send(uint64_t nonce, const Bytes& data) {
     transaction.to = inbox_;
     transaction.data = data;
     offer_for_gas(transaction, price_);
-    constexpr uint64_t gas_of_the_inbox = 5'000;
     transaction.gas_limit =
         std::max(chain::floor_gas(transaction), chain::intrinsic_gas(transaction)) +
         gas_of_the_inbox;
@@ -258,6 +264,30 @@ Status SharedNode::send(uint64_t nonce, const Bytes& data) {
     chain_id_ = 0;  // the price may have risen
     if (was_outrun(why)) return fail(group::errc::nonce_used, why.detail);
     return fail(errc::shared_refused, why.detail);
+}
+
+// A ledger without the rights contract answers with no bytes, which are read as zeros.
+Result<size_t> SharedNode::post_bytes_max() {
+    const auto second_word = [this](const Bytes& question) -> Result<uint64_t> {
+        const json::object asked{{"to", to_hex0x(ledger::rights_address().view())},
+                                 {"data", to_hex0x(question)}};
+        const auto answer = TRY(call("eth_call", {asked, "latest"}));
+        const Bytes words = from_hex(text_at(answer, "")).value_or(Bytes{});
+        ledger::abi::Decoder in(words);
+        in.number64();
+        return in.number64();
+    };
+    const uint64_t common_gas = TRY(second_word(ledger::encode_rules_call()));
+    if (common_gas == 0) return SIZE_MAX;
+    const uint64_t own_gas = TRY(second_word(ledger::encode_rights_of(account_)));
+    const uint64_t gas = own_gas != 0 ? own_gas : common_gas;
+    // Sealed bytes are rarely zero, so each counts with the higher price.
+    chain::Transaction post;
+    post.to = inbox_;
+    const uint64_t without_data = chain::floor_gas(post);
+    post.data = {1};
+    const uint64_t byte_gas = chain::floor_gas(post) - without_data;
+    return (gas - std::min(gas, without_data + gas_of_the_inbox)) / byte_gas;
 }
 
 }  // namespace holdfast::app

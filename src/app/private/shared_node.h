@@ -32,6 +32,7 @@ class SharedNode final : public group::Host {
     Result<uint64_t> next_nonce() override;
     Result<uint64_t> final_nonce() override;
     Status send(uint64_t nonce, const Bytes& data) override;
+    Result<size_t> post_bytes_max() override;
 
   private:
     struct Log {

@@ -111,10 +111,10 @@ class Engine final : public consensus::Engine {
         say(Follow{.height = at_, .mark = mark_}, out);
     }
 
-    void ask_for_payload(Effects& out) {
+    void ask_for_payload(Effects& out, size_t bytes_max = payload_bytes_max) {
         ask_ = ask_.next();
         out.emplace_back(consensus::NeedPayload{
-            .ask = ask_, .ancestors = {}, .bytes_max = payload_bytes_max, .time_min_ms = 0});
+            .ask = ask_, .ancestors = {}, .bytes_max = bytes_max, .time_min_ms = 0});
     }
 
     // ------------------------------------------------------------------- to the host ledger
@@ -171,6 +171,7 @@ class Engine final : public consensus::Engine {
         std::visit(Overload{
                        [&](Ordered& one) { on_ordered(now, one, out); },
                        [&](const Reached& one) { on_reached(now, one, out); },
+                       [&](const TooLarge& one) { on_too_large(one, out); },
                        [&](Condition& one) {
                            condition_ = std::move(one);
                            if (condition_.mark != mark_) return follow_again(now, out);
@@ -186,6 +187,14 @@ class Engine final : public consensus::Engine {
         if (one.mark != mark_) return follow_again(now, out);  // a payload before it was lost
         reads_.erase(one.read);
         out.emplace_back(consensus::ReadAt{.id = one.read, .height = at_});
+    }
+
+    // The limit is for one payload: the host ledger may raise it at any time.
+    void on_too_large(const TooLarge& one, Effects& out) {
+        if (!posted_ || posted_->number != one.number) return;
+        posted_.reset();
+        ask_for_payload(
+            out, std::clamp<size_t>(one.bytes_max, empty_payload_bytes + 1, payload_bytes_max));
     }
 
     void on_ordered(Instant now, Ordered& one, Effects& out) {

@@ -55,6 +55,9 @@ void fields(auto& codec, Like<Condition> auto& it) {
     codec.bytes(it.mark, mark_bytes_max);
     codec.bytes(it.note, note_bytes_max);
 }
+void fields(auto& codec, Like<TooLarge> auto& it) {
+    codec(it.number, it.bytes_max);
+}
 
 Buffer encode(const ToHost& message) {
     const auto* post = std::get_if<Post>(&message);

@@ -53,7 +53,12 @@ struct Condition {
     Bytes mark;        ///< of the last payload that was told
     std::string note;  ///< unless current: what is wrong, and what to do
 };
-using FromHost = std::variant<Ordered, Reached, Condition>;
+/// The answer to a Post that the host ledger would not take however long this node waited.
+struct TooLarge {
+    uint64_t number = 0;
+    uint64_t bytes_max = 0;  ///< of a payload that it takes
+};
+using FromHost = std::variant<Ordered, Reached, Condition, TooLarge>;
 
 Buffer encode(const ToHost& message);
 Buffer encode(const FromHost& message);
