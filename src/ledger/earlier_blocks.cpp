@@ -1,6 +1,7 @@
 // Checks blocks from the highest down, each against the one above it.
 #include "ledger/earlier_blocks.h"
 
+#include "chain/hidden_logs.h"
 #include "crypto/batch.h"
 #include "ledger/ledger.h"
 #include "ledger/pruning.h"
@@ -25,7 +26,7 @@ std::optional<Decoded> decode(const BlockRecords& records) {
     if (!header || !body || !receipts) return std::nullopt;
     const bool is_sound = chain::header_hash(header->header) == header->hash &&
                           chain::transactions_root(*body) == header->header.transactions_root &&
-                          chain::receipts_root(*receipts) == header->header.receipts_root &&
+                          chain::has_receipts(header->header, *body, *receipts) &&
                           encode_header_record(header->hash, header->header) == records.header &&
                           encode_body(*body) == records.body &&
                           encode_receipts(*receipts) == records.receipts;

@@ -4,6 +4,7 @@
 #include "base/check.h"
 #include "chain/block_gas.h"
 #include "chain/errors.h"
+#include "chain/hidden_logs.h"
 #include "crypto/hash.h"
 #include "evm/code.h"
 #include "ledger/block_records.h"
@@ -365,7 +366,10 @@ void Ledger::seal(const OrderedPayload& payload, JournaledState& state, const U2
                      rules_.set);
     if (!executed.receipts.empty()) {
         header.transactions_root = chain::transactions_root(executed.block.transactions);
-        header.receipts_root = chain::receipts_root(executed.receipts);
+        if (rules_.engine == chain::EngineKind::hosted && rules_.set.hides_private_logs())
+            chain::hide_logs(header, executed.block.transactions, executed.receipts);
+        else
+            header.receipts_root = chain::receipts_root(executed.receipts);
     }
     env::Batch batch;
     batch.reserve(executed.receipts.size() * 8 + 64);

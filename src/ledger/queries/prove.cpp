@@ -2,6 +2,7 @@
 // members is complete from the first block that this store has executed.
 #include "ledger/queries/prove.h"
 
+#include "chain/hidden_logs.h"
 #include "chain/trie.h"
 #include "ledger/continuations.h"
 #include "ledger/ledger.h"
@@ -199,10 +200,9 @@ Result<Evidence> prove_receipt(const Reader& reader, const Hash32& transaction) 
         place->index >= receipts->size())
         return fail(errc::unknown_transaction, to_hex0x(transaction.view()));
     auto certified = TRY(block_to_prove(reader, place->height));
-    std::vector<Bytes> raw, encoded;
+    std::vector<Bytes> raw;
     for (const auto& item : block->transactions) raw.push_back(item->raw);
-    for (const chain::Receipt& receipt : *receipts)
-        encoded.push_back(chain::encode_receipt(receipt));
+    const auto encoded = chain::receipt_items(block->header, block->transactions, *receipts);
     return Evidence{.block = std::move(certified),
                     .work = burial_of(reader, place->height),
                     .claim = chain::ReceiptClaim{.transaction = transaction,

@@ -4,6 +4,7 @@
 
 #include <gtest/gtest.h>
 
+#include "chain/hidden_logs.h"
 #include "ledger/snapshot.h"
 #include "ledger/state/store_layout.h"
 #include "ledger/testing/epoch_chain.h"
@@ -92,6 +93,54 @@ TEST(Prove, SlotsOfTheValidatorsContract) {
     const auto none = check(chain, prove_slot(chain.reader(), plain_address(1), {}, Height(2)));
     ASSERT_TRUE(none) << describe(none.error());
     EXPECT_TRUE(std::get<chain::ProvenSlot>(none->value).value.is_zero());
+}
+
+/// Block 1 has a call with a log, and a payment. Block 2 is empty.
+void log_privately(TestChain& chain) {
+    chain.execute({member_call(1, 0, encode_add_member(make_member(4))),
+                   make_transaction({.to = plain_address(1)})});
+    chain.execute({});
+    chain.certify_all();
+}
+
+chain::Genesis private_genesis_under(uint64_t rules) {
+    chain::Genesis genesis = make_genesis();
+    genesis.rules = {rules};
+    genesis.engine = chain::EngineKind::hosted;
+    genesis.hosted = {.ledger = Hash32{{1}}, .inbox = plain_address(2)};
+    return genesis;
+}
+
+TEST(Prove, ReceiptsThatAPrivateHeaderHides) {
+    TestChain chain(private_genesis_under(8));
+    log_privately(chain);
+    const auto block = chain.reader().block(Height(1)).value();
+    auto receipts = chain.reader().receipts(Height(1)).value();
+    ASSERT_EQ(receipts.size(), 2U);
+    ASSERT_FALSE(receipts[0].logs.empty());
+    EXPECT_EQ(std::ranges::count(block.header.logs_bloom.bytes, 0xff), 256);
+    EXPECT_NE(block.header.receipts_root, chain::receipts_root(receipts)) << "a right guess";
+    EXPECT_TRUE(chain.reader().header(Height(2))->logs_bloom.is_zero()) << "searches skip it";
+    for (size_t index = 0; index < receipts.size(); ++index) {
+        const auto proven =
+            check(chain, prove_receipt(chain.reader(), block.transactions[index]->hash));
+        ASSERT_TRUE(proven) << describe(proven.error());
+        EXPECT_EQ(std::get<chain::ProvenReceipt>(proven->value).receipt, receipts[index]);
+    }
+    chain.expect_sound();
+    receipts[1].success = false;
+    EXPECT_FALSE(chain::has_receipts(block.header, block.transactions, receipts));
+}
+
+TEST(Prove, ReceiptsOfRules7AndOfFullBloomsHaveNoSecret) {
+    TestChain chain(private_genesis_under(7));
+    log_privately(chain);
+    auto block = chain.reader().block(Height(1)).value();
+    const auto receipts = chain.reader().receipts(Height(1)).value();
+    EXPECT_EQ(block.header.logs_bloom, receipts[0].logs_bloom);
+    EXPECT_EQ(block.header.receipts_root, chain::receipts_root(receipts));
+    block.header.logs_bloom.bytes.fill(0xff);
+    EXPECT_TRUE(chain::has_receipts(block.header, block.transactions, receipts));
 }
 
 TEST(Prove, EveryReceipt) {

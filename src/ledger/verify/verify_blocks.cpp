@@ -1,4 +1,5 @@
 // Checks a range of blocks. Ranges share nothing, so they can be checked at the same time.
+#include "chain/hidden_logs.h"
 #include "crypto/batch.h"
 #include "ledger/verify/verify_parts.h"
 
@@ -96,7 +97,7 @@ void RangeVerifier::check_body(Height height, const chain::Header& header) {
     report_.transactions += block->transactions.size();
     if (chain::transactions_root(block->transactions) != header.transactions_root)
         problem("block {}: the transactions do not hash to their root", height);
-    if (chain::receipts_root(*receipts) != header.receipts_root)
+    if (!chain::has_receipts(header, block->transactions, *receipts))
         problem("block {}: the receipts do not hash to their root", height);
     for (uint32_t index = 0; index < block->transactions.size(); ++index) {
         const auto& item = *block->transactions[index];
