@@ -125,6 +125,7 @@ const std::vector<Method>& table() {
             {"holdfast_parts", 0, &method::parts},
             {"holdfast_peers", 0, &method::peers, other},
             {"holdfast_receiptProof", 1, &method::receipt_proof},
+            {"holdfast_recoveries", 0, &method::recoveries, other},
             {"holdfast_rules", 0, &method::rules, other},
             {"holdfast_faults", 0, &method::faults, other},
             {"holdfast_slotProof", 3, &method::slot_proof},

@@ -126,6 +126,7 @@ void rules(Service& service, const Call& call);
 Answer faults(Service& service, const Call& call);
 Answer genesis(Service& service, const Call& call);
 Answer genesis_hash(Service& service, const Call& call);
+Answer recoveries(Service& service, const Call& call);
 void mine(Service& service, const Call& call);
 void transfer_leadership(Service& service, const Call& call);
 

@@ -4,6 +4,7 @@
 #include "api/methods.h"
 #include "api/node_status.h"
 #include "api/server_tls.h"
+#include "chain/continuation_restart.h"
 #include "crypto/hash.h"
 #include "ledger/continuations.h"
 #include "ledger/queries/member_faults.h"
@@ -389,6 +390,20 @@ Answer genesis(Service& service, const Call&) {
 // A client that signs a pass needs it before it may read.
 Answer genesis_hash(Service& service, const Call&) {
     return json_data(service.backend().genesis_hash().view());
+}
+
+// Nodes of private ledgers ask at each block, so the answer is short.
+Answer recoveries(Service& service, const Call&) {
+    JsonOut out;
+    out.array();
+    for (const chain::Continuation& one :
+         ledger::continuations(service.backend().reader().view())) {
+        out.object().key("name").data(one.name());
+        out.key("height").quantity(one.height.value);
+        out.key("kind").text(chain::is_restart(one) ? "restart" : "recovery");
+        out.end_object();
+    }
+    return out.end_array().take();
 }
 
 // Without a parameter, it only returns the state.

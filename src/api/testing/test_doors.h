@@ -69,6 +69,7 @@ inline constexpr auto doors = std::to_array<Door>({
     {"holdfast_faults", "[]", R"("condition":"silent")"},
     {"holdfast_genesis", "[]", "$balance"},
     {"holdfast_history", "[]", R"("samples":)"},
+    {"holdfast_recoveries", "[]", R"("result":[])"},
     {"holdfast_home", R"(["$rich"])", "$balance"},
     {"holdfast_linkedLedgers", "[]", "$other"},
     {"holdfast_memberHistory", "[]", "$newcomer"},
