@@ -125,6 +125,8 @@ Counting::Outcome Counting::take_payload(const Post& post) {
     if (!content) return Skipped{std::move(content).error()};
     if (content->type == sealing::ContentType::messages)
         return Words{.from = content->member, .bytes = std::move(content->bytes)};
+    if (content->type == sealing::ContentType::approval)
+        return Approval{.from = content->member, .bytes = std::move(content->bytes)};
     if (content->type != sealing::ContentType::payload)
         return Skipped{{.code = sealing::errc::malformed, .detail = "of a newer program"}};
     height_ = height_.next();

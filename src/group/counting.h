@@ -33,6 +33,11 @@ class Counting {
         NodeId from;
         Bytes bytes;
     };
+    /// Of a restart: approvals.h.
+    struct Approval {
+        NodeId from;
+        Bytes bytes;
+    };
     struct NewKey {};
     struct Skipped {
         Error why;
@@ -46,7 +51,7 @@ class Counting {
     struct Stop {
         Error why;
     };
-    using Outcome = std::variant<Payload, Words, NewKey, Skipped, Later, NoKey, Stop>;
+    using Outcome = std::variant<Payload, Words, Approval, NewKey, Skipped, Later, NoKey, Stop>;
 
     explicit Counting(Setup setup) : setup_(std::move(setup)) {}
 

@@ -33,12 +33,21 @@ struct Post {
     [[nodiscard]] Place place() const { return {.block = block.number, .index = index}; }
 };
 
+/// A chain::Continuation of the shared ledger. Blocks after `height` are of a new instance.
+struct HostRecovery {
+    Hash32 name;
+    uint64_t height = 0;
+    bool is_restart = false;  ///< from a backup
+};
+
 class Host {
   public:
     virtual ~Host() = default;
     /// The newest final block that this node of the shared ledger has. `surely`: also the newest of
     /// that ledger, as far as any client can know.
     virtual Result<HostBlock> newest(bool surely) = 0;
+    /// The oldest first.
+    virtual Result<std::vector<HostRecovery>> recoveries() = 0;
     /// The time of the newest block, final or not.
     virtual Result<uint64_t> latest_time_s() = 0;
     /// Null: this node has no such block.

@@ -1,5 +1,5 @@
 // Where a private block comes from: the engine stores this with the block, and a restart continues
-// from it. So the only other thing that a node needs is its sealing key.
+// from it.
 #pragma once
 
 #include "base/codec.h"

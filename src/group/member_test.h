@@ -46,7 +46,9 @@ class TestMember {
                         .voting_keys = {crypto::VotingKey(voting_key_of(id_).seed())},
                         .executed = [this] { return Height(blocks_.size()); },
                         .is_confirmed = [this](Height) { return !is_doubted; },
-                        .random = [this] { return filled_with<Hash32>(++random_ * 1000 + id_); }},
+                        .random = [this] { return filled_with<Hash32>(++random_ * 1000 + id_); },
+                        .records = host.records(),
+                        .sync_blocks = [this] { ++host.syncs; }},
             host);
         ask_.reset();
         stopped.reset();
@@ -57,6 +59,7 @@ class TestMember {
     void lose_disk() {
         blocks_.clear();
         marks_.clear();
+        host.disk.clear();
         sets_ = {{Height{}, genesis_.members}};
         start();
     }
@@ -76,12 +79,9 @@ class TestMember {
         step(consensus::Tick{});
         Room::Round round = room_->work(now(), shared_.time_s);
         for (const hosted::FromHost& message : round.to_engine) {
-            if (messages_lost > 0) {
-                --messages_lost;
-                continue;
-            }
-            step(
-                consensus::Received{.from = hosted::host_ledger, .bytes = hosted::encode(message)});
+            if (std::exchange(messages_lost, std::max(messages_lost - 1, 0)) > 0) continue;
+            const Buffer bytes = hosted::encode(message);
+            step(consensus::Received{.from = hosted::host_ledger, .bytes = bytes});
         }
         for (const auto& [from, word] : round.words)
             heard.insert(fmt::format("{}: {}", from, text_of(*word)));

@@ -51,14 +51,16 @@ Status Room::find_place(Instant now) {
         last_ = {.place = {}, .block = *first};
     } else {
         const auto mark = TRY(decoded<Mark>(follow_->mark));
-        if (newest_.number < mark.place.block) return {};  // that node has yet to come there
-        const auto posts = TRY(host_.posts(before(mark.key), mark.key.block));
-        if (posts.empty() || posts.front().place() != mark.key)
-            return fail(errc::went_back, "the post with the group key is gone");
-        auto resumed = counting_.resume(mark, follow_->height, posts.front());
+        const bool is_behind = newest_.number < mark.place.block;
+        // Without a record, a recovery before the mark may be one that this node has followed.
+        if (accepted_ || !is_behind)
+            TRY(check_recoveries({.number = mark.place.block, .hash = mark.block_hash}));
+        if (is_behind) return {};  // that node has yet to come there
+        const Post key_post = TRY(key_post_at(mark.key));
+        auto resumed = counting_.resume(mark, follow_->height, key_post);
         if (!resumed) {
             TRY(learn_keys(now));
-            resumed = counting_.resume(mark, follow_->height, posts.front());
+            resumed = counting_.resume(mark, follow_->height, key_post);
         }
         TRY(resumed);
         at_ = mark.place;
@@ -72,7 +74,49 @@ Status Room::find_place(Instant now) {
     return {};
 }
 
-// Another history may have posts where this member has read that there are none.
+Result<Post> Room::key_post_at(const Place& place) {
+    if (auto kept = setup_.records.key_post(place)) return std::move(*kept);
+    const auto posts = TRY(host_.posts(before(place), place.block));
+    if (posts.empty() || posts.front().place() != place)
+        return fail(errc::went_back, "the post with the group key is gone");
+    TRY(setup_.records.keep_key_post(posts.front()));
+    return posts.front();
+}
+
+// A restart from a backup stops even a node that has lost nothing: it may have been down while the
+// others acknowledged payments. A recovery keeps all that the remaining members of the shared
+// ledger had, so it stops only a node that had more.
+Status Room::check_recoveries(const HostBlock& last) {
+    if (checked_at_ == newest_.hash) return {};
+    const auto all = TRY(host_.recoveries());
+    const bool is_new_node = !accepted_ && last.number == 0;
+    bool has_news = !accepted_;
+    for (const HostRecovery& one : all) {
+        if (is_new_node || (accepted_ && accepted_->contains(one.name))) continue;
+        has_news = true;
+        bool went_back = one.is_restart;
+        if (one.height < last.number) {
+            const auto there = TRY(host_.block(last.number));
+            went_back = !there || there->hash != last.hash;
+        }
+        if (went_back)
+            return fail(errc::went_back,
+                        fmt::format("it {} after its block {}",
+                                    one.is_restart ? "restarted from a backup" : "was recovered",
+                                    one.height));
+    }
+    if (has_news) {
+        TRY(setup_.records.keep_recoveries(all));
+        if (!accepted_) accepted_.emplace();
+        for (const HostRecovery& one : all) accepted_->insert(one.name);
+    }
+    shared_restart_ = newest_restart(all);
+    checked_at_ = newest_.hash;
+    return {};
+}
+
+// Blocks can also be replaced without a new instance: by an old copy of a node's data, or by more
+// work. Another history may have posts where this member has read that there are none.
 Result<bool> Room::is_history_the_same() {
     if (newest_.number >= seen_.number) {
         const auto there =
@@ -93,7 +137,8 @@ bool Room::is_in_doubt() const {
 
 Status Room::read(Instant now, Round& round) {
     is_all_read_ = false;
-    if (follow_ || !last_) return {};
+    if (follow_ || !last_ || has_restarted_) return {};
+    TRY(check_recoveries(last_->block));
     if (!TRY(is_history_the_same())) {
         if (newest_.number < seen_.number)
             return {};  // its node is behind, after a restart perhaps
@@ -150,6 +195,7 @@ Result<bool> Room::take(Instant now, const Post& post, Round& round) {
     auto outcome = TRY(judge(now, post));
     const bool counts = std::holds_alternative<Counting::Payload>(outcome) ||
                         std::holds_alternative<Counting::Words>(outcome) ||
+                        std::holds_alternative<Counting::Approval>(outcome) ||
                         std::holds_alternative<Counting::NewKey>(outcome);
     if (!carry_out(std::move(outcome), post, round)) return false;
     note_landed(post, counts);
@@ -174,10 +220,13 @@ bool Room::carry_out(Counting::Outcome outcome, const Post& post, Round& round) 
                                       round.words.emplace_back(it.from, word);
                               return true;
                           },
+                          [&](const Counting::Approval& it) { return take_approval(it, round); },
                           [&](const Counting::NewKey&) {
                               HF_SOMETIMES("group.new_key");
                               key_differs_since_.reset();
-                              return true;
+                              const Status kept = setup_.records.keep_key_post(post);
+                              if (!kept) round.stop = kept.error();
+                              return kept.has_value();
                           },
                           [&](const Counting::Skipped& it) {
                               if (it.why.code != sealing::errc::wrong_boxes) return true;
@@ -193,6 +242,16 @@ bool Room::carry_out(Counting::Outcome outcome, const Post& post, Round& round) 
                           },
                       },
                       outcome);
+}
+
+bool Room::take_approval(const Counting::Approval& approval, Round& round) {
+    const Height executed = setup_.executed();
+    if (executed < counting_.height()) return false;
+    // With a later block, the post is read for the second time.
+    if (!setup_.approvals || executed > counting_.height()) return true;
+    round.restarts = setup_.approvals->take(approval.from, approval.bytes);
+    has_restarted_ = round.restarts.has_value();
+    return !has_restarted_;
 }
 
 // Of copies, the first may count: those of strangers come later.

@@ -24,7 +24,8 @@ Room::Room(Setup setup, Host& host)
     : setup_(std::move(setup)),
       host_(host),
       counting_(setup_.counting),
-      key_search_(setup_.counting.sealing_keys) {}
+      key_search_(setup_.counting.sealing_keys),
+      accepted_(setup_.records.recoveries()) {}
 
 void Room::on_engine(hosted::ToHost message) {
     std::visit(Overload{
@@ -66,7 +67,7 @@ Room::Round Room::work(Instant now, uint64_t clock_s) {
 }
 
 Duration Room::pause(Instant now) const {
-    if (!is_all_read_) return is_in_doubt() ? idle_pause : busy_pause;
+    if (!is_all_read_) return is_in_doubt() || has_restarted_ ? idle_pause : busy_pause;
     if (!sent_) return waiting_.empty() || !may_write() ? idle_pause : busy_pause;
     // The host has usually waited for the block of what was just sent. With proof of work, that
     // block takes minutes to become final.
@@ -85,6 +86,8 @@ Status Room::go_on(Instant now, uint64_t clock_s, Round& round) {
     if (follow_) TRY(find_place(now));
     TRY(read(now, round));
     if (!is_all_read_ || round.stop || !has_to_write(now)) return {};
+    // After a crash, a node must still know which blocks it has signed.
+    if (words_.are_due(now)) setup_.sync_blocks();
     // Reading may have taken long. What is sealed now must be for the members of now.
     const bool is_old = TRY(is_newest_old(clock_s));
     newest_ = TRY(host_.newest(is_old));
@@ -107,7 +110,10 @@ void Room::tell_condition(Instant now, const Status& done, Round& round) {
                           : fmt::format("catching up: at block {} of {} of the shared ledger",
                                         std::min(at_.block, newest_.number), newest_.number);
     }
-    const bool is_news = condition.state != told_.state || condition.note != told_.note;
+    condition.wants_no_empty = setup_.awaits_operator ||
+                               (setup_.approvals && setup_.approvals->are_open(counting_.height()));
+    const bool is_news = condition.state != told_.state || condition.note != told_.note ||
+                         condition.wants_no_empty != told_.wants_no_empty;
     if (!is_news && told_at_ && now < *told_at_ + tell_every) return;
     told_at_ = now;
     told_ = condition;

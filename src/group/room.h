@@ -5,7 +5,9 @@
 
 #include "consensus/hosted/messages.h"
 #include "crypto/voting_key.h"
+#include "group/approvals.h"
 #include "group/counting.h"
+#include "group/records.h"
 #include "group/words.h"
 #include "sealing/former_keys.h"
 
@@ -22,12 +24,24 @@ class Room {
         /// Whether a later one than that has a certificate.
         std::function<bool(Height)> is_confirmed;
         std::function<Hash32()> random;  ///< 32 bytes for a new group key
+        Records records = {};
+        std::function<void()> sync_blocks = [] {};  ///< puts the executed ones on the disk
+        std::shared_ptr<Approvals> approvals = {};  ///< null: it knows no restarts
+        /// Its operator has yet to approve a restart, so the node adds no empty block.
+        bool awaits_operator = false;
     };
     Room(Setup setup, Host& host);
 
     void on_engine(hosted::ToHost message);
     /// For the other members.
     void on_word(Instant now, Buffer word) { words_.add(now, std::move(word)); }
+    /// Posts it: see approvals.h.
+    void on_approval(Bytes content) {
+        waiting_.push_back({.type = sealing::ContentType::approval, .content = std::move(content)});
+    }
+    [[nodiscard]] bool is_all_read() const { return is_all_read_; }
+    /// See group::newest_restart.
+    [[nodiscard]] const Hash32& shared_restart() const { return shared_restart_; }
 
     struct Round {
         std::vector<hosted::FromHost> to_engine;
@@ -35,7 +49,9 @@ class Room {
         std::vector<Error> warnings;                   ///< such as a dishonest member
         std::optional<Error> stop;                     ///< the node must not go on
         std::optional<sealing::KeyRecord> key;         ///< in force, if it is a new one
-        Duration pause{};                              ///< until the next round, if nothing happens
+        /// The ledger restarts: the node has to adopt these, and start again with a new room.
+        std::optional<chain::Continuations> restarts;
+        Duration pause{};  ///< until the next round, if nothing happens
     };
     /// `clock_s`: the time of day.
     Round work(Instant now, uint64_t clock_s);
@@ -66,6 +82,9 @@ class Room {
 
     // reading.cpp
     Status find_place(Instant now);
+    Result<Post> key_post_at(const Place& place);
+    /// `last`: the block of the last post that was taken. Errors: errc::went_back.
+    Status check_recoveries(const HostBlock& last);
     /// Errors: errc::went_back, if the last post that was taken is gone.
     Result<bool> is_history_the_same();
     Status read(Instant now, Round& round);
@@ -73,6 +92,7 @@ class Room {
     Result<bool> take(Instant now, const Post& post, Round& round);
     Result<Counting::Outcome> judge(Instant now, const Post& post);
     bool carry_out(Counting::Outcome outcome, const Post& post, Round& round);
+    bool take_approval(const Counting::Approval& approval, Round& round);
     Status learn_keys(Instant now);
     [[nodiscard]] bool is_in_doubt() const;
 
@@ -113,6 +133,11 @@ class Room {
     HostBlock newest_;
     bool has_caught_up_ = false;  ///< everything that there was at the start is executed
     bool is_all_read_ = false;
+    bool has_restarted_ = false;  ///< later posts are for the next instance
+
+    std::optional<std::set<Hash32>> accepted_;  ///< recoveries of the shared ledger
+    Hash32 checked_at_;                         ///< its newest block when they were compared
+    Hash32 shared_restart_;
 
     sealing::KeySearch key_search_;
     std::vector<Bytes> key_posts_;  ///< that were searched, and their places

@@ -4,7 +4,7 @@
 #include <map>
 #include <set>
 
-#include "group/host.h"
+#include "group/records.h"
 #include "sealing/post.h"
 
 namespace holdfast::group {
@@ -47,12 +47,18 @@ class SharedLedger {
             it = pool_.erase(it);
         }
     }
-    /// As after a restart from a backup.
-    void go_back(uint64_t to) {
+    /// As a new instance, which has no block of its own yet.
+    void recover(uint64_t to, bool is_restart) {
+        go_back(to, 0);
+        recoveries.push_back(
+            {.name = filled_with<Hash32>(life_), .height = to, .is_restart = is_restart});
+    }
+    /// As after an old copy of its data was put back.
+    void go_back(uint64_t to, int new_blocks = 3) {
         ++life_;
         blocks_.resize(to + 1);
         std::erase_if(posts_, [to](const Post& post) { return post.block.number > to; });
-        for (int more = 0; more < 3; ++more) add_block();
+        for (int more = 0; more < new_blocks; ++more) add_block();
     }
 
     [[nodiscard]] const std::vector<HostBlock>& blocks() const { return blocks_; }
@@ -70,6 +76,8 @@ class SharedLedger {
     /// As if all its nodes had restarted.
     void lose_pool() { pool_.clear(); }
     uint64_t time_s = 1'000'000;
+    std::vector<HostRecovery> recoveries;
+    uint64_t pruned_below = 0;
 
   private:
     std::vector<HostBlock> blocks_;
@@ -96,6 +104,7 @@ class MemoryHost final : public Host {
             --unanswered;
             return fail({"shared.unreachable"}, "test");
         }
+        if (after.block < ledger_.pruned_below) return fail({"shared.pruned"}, "test");
         std::vector<Post> found;
         constexpr size_t most = 3;
         for (const Post& post : ledger_.posts())
@@ -103,6 +112,7 @@ class MemoryHost final : public Host {
                 found.push_back(post);
         return found;
     }
+    Result<std::vector<HostRecovery>> recoveries() override { return ledger_.recoveries; }
     Result<uint64_t> latest_time_s() override { return newest_here().time_s; }
     Result<std::vector<Post>> key_posts(const Place& after, uint64_t upto) override {
         std::vector<Post> found;
@@ -128,11 +138,24 @@ class MemoryHost final : public Host {
     }
     Result<size_t> post_bytes_max() override { return quota_bytes; }
 
+    /// What the member keeps about this ledger.
+    Records records() {
+        const auto read = [this](const std::string& name) {
+            return disk.contains(name) ? std::optional(disk.at(name)) : std::nullopt;
+        };
+        const auto write = [this](const std::string& name, ByteView record) {
+            disk[name] = to_bytes(record);
+            return Status{};
+        };
+        return {read, write};
+    }
+
+    std::map<std::string, Bytes> disk;
     size_t quota_bytes = SIZE_MAX;
     bool is_down = false, refuses = false;
     size_t behind = 0;
     size_t cut_off_after = SIZE_MAX;  ///< the number of the last block that this node gets
-    int refusals = 0;
+    int refusals = 0, syncs = 0;
     int unanswered = 0;  ///< so many of the next searches for posts fail
     int lost = 0;        ///< so many of the next transactions disappear
 

@@ -36,8 +36,11 @@ Status Ledger::go_on() {
                                         to_hex0x(head_.hash.view()), to_hex0x(next.block.view())));
             if (deciding)
                 TRY(chain::check_continuation(next, before, *deciding, genesis_.quorum_rule()));
-            // The new members' engine starts from this block.
-            batch.push_back({Column::blocks, keys::block_part(BlockPart::mark, head()), Bytes{}});
+            // The new members' engine starts from this block. A private ledger keeps its place on
+            // the shared one.
+            if (genesis_.engine != chain::EngineKind::hosted)
+                batch.push_back(
+                    {Column::blocks, keys::block_part(BlockPart::mark, head()), Bytes{}});
             members_ = next.members;
             vouch(store_, head());
         }

@@ -12,6 +12,7 @@ namespace holdfast::sealing {
 enum class ContentType : uint8_t {
     payload = 0,   ///< the next block of the private ledger
     messages = 1,  ///< of members to each other, such as attestations
+    approval = 2,  ///< of an operator, that the private ledger restarts: group/approvals.h
 };
 struct Content {
     NodeId member;

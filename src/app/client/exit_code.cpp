@@ -190,6 +190,15 @@ constexpr std::array advices{
     Advice{"shared.went_back", ExitCode::stopped,
            "the shared ledger has lost blocks that this private ledger is made from",
            "see \"If the shared ledger has lost blocks\" in docs/private.md"},
+    Advice{"private.unapproved", ExitCode::failed,
+           "more than half of the operators must approve the restart of the private ledger",
+           "the others run the same command; then repeat it. To continue without proofs and "
+           "payments to other ledgers, add --alone"},
+    Advice{"private.no_inbox", ExitCode::failed,
+           "the shared ledger is back at a block before the private ledger was created",
+           "nothing was changed here. Run the command first at the member that created the private "
+           "ledger. If it fails there too, restart the shared ledger from its backup again, and "
+           "run the command before that member sends anything else"},
     Advice{"shared.pruned", ExitCode::stopped,
            "the node of the shared ledger no longer has the posts that come next",
            "add a node to shared.nodes that keeps all blocks"},

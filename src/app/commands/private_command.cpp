@@ -7,6 +7,7 @@
 #include "app/commands/verbs.h"
 #include "app/folder/node_keys.h"
 #include "app/private/again.h"
+#include "app/private/again_files.h"
 #include "app/private/membership.h"
 #include "app/private/publish_card.h"
 #include "crypto/typed_address.h"
@@ -21,6 +22,8 @@ struct PrivateArguments {
     uint64_t chain_id = 0, id = 0;
     uint16_t port = 0;
     bool send = false, only_reads = false;
+    std::string again_key;
+    bool is_alone = false;
 };
 
 std::vector<uint64_t> ids_of(const chain::Genesis& genesis) {
@@ -154,28 +157,57 @@ Result<ExitCode> invite(const PrivateArguments& options, PrivateMember& member) 
     return ExitCode::ok;
 }
 
-Result<ExitCode> send_lost(const PrivateArguments& options, const PrivateMember& member) {
-    const auto sent = TRY(send_again(member.folder() / options.name));
+Result<ExitCode> send_lost(const PrivateArguments& options, const std::filesystem::path& home) {
+    const auto usual_key = home.parent_path() / "keys" / "operator.key";
+    const auto sent = TRY(send_again(
+        {.config = home / "config.toml",
+         .operator_key = options.again_key.empty() ? usual_key.string() : options.again_key,
+         .is_alone = options.is_alone}));
+    if (sent.has_restarted)
+        fmt::print(
+            "the private ledger has restarted. Linked ledgers reject its discarded blocks after:  "
+            "holdfast link carry --once\n");
+    if (!sent.were_clients_waiting) {
+        fmt::print("no transaction waits to be sent\n");
+        return ExitCode::ok;
+    }
     fmt::print("{} transactions were executed again\n", sent.executed);
+    for (const std::string& one : sent.reverted) fmt::print("reverted: {}\n", one);
     for (const std::string& one : sent.refused) fmt::print("refused: {}\n", one);
+    if (options.is_alone)
+        fmt::print("the node signs no block until the operators run this without --alone\n");
     fmt::print("restart the node: then it answers clients again\n");
     return sent.refused.empty() ? ExitCode::ok : ExitCode::failed;
 }
 
 Result<ExitCode> start_again(const PrivateArguments& options) {
-    auto member = TRY(PrivateMember::find(options.config));
-    if (options.send) return send_lost(options, member);
-    const auto again = TRY(begin_again(member.folder() / options.name, member.shared()));
-    fmt::print("blocks up to {} are still on the shared ledger\n", again.kept);
-    if (!has_lost_transactions(TRY(read_config(again.file.parent_path() / "config.toml")))) {
-        fmt::print("no transaction was lost: start the node\n");
+    const auto home = TRY(read_config(options.config)).path("private") / options.name;
+    if (options.send) return send_lost(options, home);
+    const auto config = TRY(read_config(home / "config.toml"));
+    const auto again = TRY(begin_again(config, [&options]() -> Status {
+        auto member = TRY(PrivateMember::find(options.config));
+        TRY(member.publish());
+        return {};
+    }));
+    if (again.is_founded)
+        fmt::print("the shared ledger had lost the private one, which is now created again\n");
+    else
+        fmt::print("blocks up to {} are still on the shared ledger\n", again.kept);
+    if (!has_lost_transactions(config)) {
+        fmt::print("{}: start the node\n", again.is_auditor ? "the other members send what was lost"
+                                                            : "no transaction was lost");
         return ExitCode::ok;
     }
+    if (TRY(read_lost_transactions(config)).empty())
+        fmt::print("this node has lost no transaction, but other members may have\n");
+    else
+        fmt::print("{} transactions of later ones are in {}\n", again.lost,
+                   lost_transactions_file(config).string());
     fmt::print(
-        "{} transactions of later ones are in {}\n"
-        "start the node, which answers no clients until you send them:\n"
+        "start the node, which answers no clients until you approve the restart and send what was "
+        "lost:\n"
         "  holdfast private again {} --send --config {}\n",
-        again.lost, again.file.string(), options.name, options.config);
+        options.name, options.config);
     return ExitCode::ok;
 }
 
@@ -247,7 +279,16 @@ void add_private_command(CLI::App& app, Run& chosen) {
     CLI::App* again =
         add("again", "Begin again after the shared ledger has lost blocks", start_again);
     again->add_option("name", options->name, "Name of the private ledger")->required();
-    again->add_flag("--send", options->send, "Send the transactions that were lost");
+    CLI::Option* send = again->add_flag(
+        "--send", options->send, "Approve the restart, and send the transactions that were lost");
+    again
+        ->add_flag("--alone", options->is_alone,
+                   "Do not wait for other operators; the node signs no block until they approve")
+        ->needs(send);
+    again
+        ->add_option("--key", options->again_key,
+                     "Key of this member's operator there (default: private/keys/operator.key)")
+        ->needs(send);
     CLI::App* joining =
         add("join", "Take part in a private ledger that another member created", as_member<join>);
     add_name(joining);

@@ -15,8 +15,7 @@
 #include "app/node/monitor.h"
 #include "app/node/restored.h"
 #include "app/node/service_manager.h"
-#include "app/private/again.h"
-#include "app/private/private_network.h"
+#include "app/private/synced_store.h"
 #include "base/check.h"
 #include "ledger/continuations.h"
 #include "ledger/queries/followers.h"
@@ -124,13 +123,7 @@ Result<std::unique_ptr<RunningNode>> RunningNode::start(Config config, Logger lo
     if (!accounts) return std::unexpected(accounts.error());
     std::optional<Observer> observer;
     const bool is_hosted = genesis.engine == chain::EngineKind::hosted;
-    if (is_hosted && has_lost_transactions(config)) {
-        logger.warn("app",
-                    "no clients are answered until the lost transactions are sent: holdfast "
-                    "private again NAME --send");
-        config.listen.api.clear();
-        config.listen.gateway.clear();
-    }
+    if (is_hosted) keep_clients_out(config, logger);
     if (!is_hosted && is_restored(config.path(config.data)))
         observer = TRY(make_observer(config, genesis));
     const NodeKeys keys = observer ? observer->keys : TRY(read_keys(config, genesis));
@@ -155,8 +148,9 @@ Result<std::unique_ptr<RunningNode>> RunningNode::start(Config config, Logger lo
 Status RunningNode::open_journal(const std::filesystem::path& data) {
     if (is_observer_) return {};
     if (genesis_.engine == chain::EngineKind::hosted) {
-        // Its members promise nothing, so there is nothing to keep.
-        device_ = journal_in_memory({.genesis = chain::genesis_hash(genesis_), .node = self_});
+        // Its members have no votes, and the store keeps what they acknowledge.
+        const Hash32 instance = ledger::newest_instance(*store_, chain::genesis_hash(genesis_));
+        device_ = journal_in_memory({.genesis = instance, .node = self_});
         return {};
     }
     std::error_code error;
@@ -181,7 +175,9 @@ Status RunningNode::open_storage() {
         store_folder(data), {.cache_bytes = config_.store.cache_bytes,
                              .write_buffer_bytes = config_.store.write_buffer_bytes,
                              .open_files_max = shares_.store_files}));
-    store_ = storage::buffer_store(std::move(store), config_.store.write_buffer_bytes / 4);
+    store_ = genesis_.engine == chain::EngineKind::hosted
+                 ? sync_transactions(std::move(store))
+                 : storage::buffer_store(std::move(store), config_.store.write_buffer_bytes / 4);
     const Hash32 instance = ledger::newest_instance(*store_, chain::genesis_hash(genesis_));
     TRY(finish_recovery(data, instance));
     forget_restart_file(config_, instance);
@@ -221,7 +217,7 @@ Status RunningNode::open_storage() {
 
 // Keys are only read when the node starts, which takes less than a second. A device may hang.
 void RunningNode::take_keys(const chain::Member& self) {
-    if (turn_ || is_observer_) return;
+    if (turn_ || is_observer_ || needs_restart_) return;
     if (!is_in_device(config_.voting_key)) return use_keys(read_keys(config_, genesis_), self);
     const auto keys = std::make_shared<Result<NodeKeys>>();
     core_->run(
@@ -278,12 +274,7 @@ Status RunningNode::open_network() {
             [this, from, message = std::move(message)] { node_->on_message(from, message); },
             worth);
     };
-    if (genesis_.engine == chain::EngineKind::hosted) {
-        network_ = TRY(start_private_network(
-            config_, genesis_, keys_, [this] { return adapter_->reader(); }, received,
-            [this](Error why) { stop_for(std::move(why)); }, logger_));
-        return {};
-    }
+    if (genesis_.engine == chain::EngineKind::hosted) return open_private_network(received);
     if (members.find(self) == nullptr && !is_pow)
         logger_.warn("app",
                      "node {} is not a member in its own copy of the ledger; it follows the ledger "
@@ -392,8 +383,8 @@ Status RunningNode::open_node(const EngineMaker& maker) {
     const Address fallback = member == nullptr ? Address{} : member->operator_account;
     node::Config config{
         .self = self_,
-        .voting_key = keys_.voting,
-        .other_voting_keys = keys_.other_voting,
+        .voting_key = needs_restart_ ? crypto::VotingKey(new_node_key()) : keys_.voting,
+        .other_voting_keys = needs_restart_ ? std::vector<crypto::VotingKey>() : keys_.other_voting,
         .private_hash = keys_.private_hash(),
         .fee_recipient = fixed_from_hex<Address>(config_.fee_recipient).value_or(fallback),
         .report_key = report_key,

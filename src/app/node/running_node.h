@@ -82,6 +82,10 @@ class RunningNode {
     Status open_node(const EngineMaker& maker);
     Status open_api();
 
+    // private_node.cpp
+    static void keep_clients_out(Config& config, const Logger& logger);
+    Status open_private_network(std::function<void(NodeId, Buffer)> received);
+
     /// Thread-safe: ends the node, and `run` returns the reason.
     void stop_for(Error reason);
     /// Disk space that must stay free: for what the node has in memory, and for the next start.
@@ -107,6 +111,8 @@ class RunningNode {
     std::optional<Turn> turn_;
     NodeId self_;               ///< the id that the node itself uses
     bool is_observer_ = false;  ///< started from a backup: app/node/restored.h
+    /// A private ledger has lost blocks. Until it restarts, the node gets no key to sign others.
+    bool needs_restart_ = false;
     LogGate room_gate_{24h}, load_gate_{60s};
     Instant look_at_load_;
     bool is_shedding_ = false;

@@ -1,33 +1,51 @@
-// The shared ledger has lost blocks: the private one begins again from what is there, and the
-// transactions that are gone are sent again.
+// The shared ledger has lost blocks. The private one keeps the blocks that are still there,
+// restarts under a new name, follows the shared ledger's restart, and gets its lost transactions
+// again.
 #pragma once
 
 #include <filesystem>
+#include <functional>
+#include <string>
+#include <vector>
 
-#include "app/client/rpc_client.h"
 #include "app/folder/config.h"
 #include "base/number.h"
 
 namespace holdfast::app {
 
-/// Whether lost transactions wait to be sent. Until then, clients must not send others: these could
-/// have the same nonces, or be posted for a member that a lost one removed.
-bool has_lost_transactions(const Config& config);
+namespace errc {
+/// The shared ledger is back at a block before the private one was created, and this member cannot
+/// create it again.
+inline constexpr Errc private_no_inbox{"private.no_inbox"};
+/// Too few operators have approved the restart so far.
+inline constexpr Errc private_unapproved{"private.unapproved"};
+}  // namespace errc
 
 struct BeganAgain {
-    Height kept;                 ///< the newest private block that the shared ledger still has
-    size_t lost = 0;             ///< transactions in later blocks
-    std::filesystem::path file;  ///< that has them, if there are any
+    Height kept;              ///< the newest private block that the shared ledger still has
+    size_t lost = 0;          ///< transactions in later blocks
+    bool is_founded = false;  ///< the shared ledger had lost all of it
+    bool is_auditor = false;  ///< which signs and sends nothing
 };
-/// `home`: the folder of a private ledger whose node has stopped. Its former data is set aside.
-Result<BeganAgain> begin_again(const std::filesystem::path& home, RpcClient& shared);
+/// `config`: of a private ledger whose node has stopped. Data with lost blocks is set aside.
+/// `publish_card` is called before the ledger is founded again. Errors: errc::private_no_inbox,
+/// with nothing changed.
+Result<BeganAgain> begin_again(const Config& config, const std::function<Status()>& publish_card);
 
-struct SentAgain {
-    size_t executed = 0;
-    std::vector<std::string> refused;  ///< hash and reason of each
+struct SendOptions {
+    std::filesystem::path config;  ///< of the private ledger
+    std::string operator_key;
+    bool is_alone = false;  ///< without the restart: the node still signs no block
 };
-/// Sends them to the running node: first those of accounts that changed the members. Otherwise a
-/// member that was removed could read the others. After the next start, clients are let in again.
-Result<SentAgain> send_again(const std::filesystem::path& home);
+struct SentAgain {
+    bool has_restarted = false;
+    bool were_clients_waiting = false;
+    size_t executed = 0;
+    std::vector<std::string> reverted;  ///< hashes of those among them that failed
+    std::vector<std::string> refused;   ///< hash and reason of each other one
+};
+/// With the running node. After its next start, clients are let in again. Errors:
+/// errc::private_unapproved, with nothing sent.
+Result<SentAgain> send_again(const SendOptions& options);
 
 }  // namespace holdfast::app

@@ -8,8 +8,10 @@
 
 #include "app/client/exit_code.h"
 #include "app/folder/keys.h"
+#include "app/private/again_files.h"
 #include "group/standing.h"
 #include "node/shared/messages.h"
+#include "storage/files.h"
 
 namespace holdfast::app {
 namespace {
@@ -34,6 +36,7 @@ std::string repair_of_problem(std::string_view problem) {
 
 PrivateNetwork::PrivateNetwork(Setup setup, Logger logger)
     : setup_(std::move(setup)),
+      approvals_(setup_.room.approvals),
       room_(std::move(setup_.room), *setup_.shared),
       logger_(std::move(logger)),
       thread_([this] { work(); }) {
@@ -84,24 +87,61 @@ void PrivateNetwork::work() {
         const Instant now = moment_now();
         for (hosted::ToHost& message : waiting.from_engine) room_.on_engine(std::move(message));
         for (Buffer& word : waiting.words) room_.on_word(now, std::move(word));
+        if (plan_) pass_approval();
         group::Room::Round round = room_.work(now, clock_s());
         for (const hosted::FromHost& message : round.to_engine) {
             if (const auto* condition = std::get_if<hosted::Condition>(&message))
                 tell_problem(*condition);
             const Buffer bytes = hosted::encode(message);
-            setup_.received(hosted::host_ledger, node::encode_message(node::EngineMessage{*bytes}));
+            setup_.node.received(hosted::host_ledger,
+                                 node::encode_message(node::EngineMessage{*bytes}));
         }
-        for (auto& [from, word] : round.words) setup_.received(from, std::move(word));
+        for (auto& [from, word] : round.words) setup_.node.received(from, std::move(word));
         for (const Error& warning : round.warnings)
             logger_.warn("private", "{}", describe(warning));
         if (round.key) tell_key(*round.key);
+        if (round.restarts) {
+            logger_.info("private", "the operators have approved a restart after block {}",
+                         round.restarts->back().height);
+            setup_.node.restart(std::move(*round.restarts));
+        }
+        if (room_.is_all_read() && now >= plan_again_at_) offer_plan(now);
         pause = round.pause;
         if (round.stop) {
-            setup_.stop(std::move(*round.stop));
+            setup_.node.stop(std::move(*round.stop));
             pause = 1s;
         }
         lock.lock();
     }
+}
+
+void PrivateNetwork::offer_plan(Instant now) {
+    constexpr Duration plan_interval = 300ms;
+    plan_again_at_ = now + plan_interval;
+    const bool is_wanted =
+        setup_.needs_restart || approvals_->are_open(setup_.node.reader().head());
+    auto plan = is_wanted ? approvals_->plan(room_.shared_restart()) : std::nullopt;
+    if (plan == plan_) return;
+    std::error_code ignored;
+    if (!plan) {
+        std::filesystem::remove(setup_.plan_file, ignored);
+    } else if (auto ok = storage::write_file(setup_.plan_file, encoded(*plan), 0644); !ok) {
+        return setup_.node.stop(ok.error());
+    } else if (!plan->approvals.empty()) {
+        logger_.warn("private",
+                     "blocks may be lost, and {} of the operators have approved a restart after "
+                     "block {}. To approve it: holdfast private again NAME --send",
+                     plan->approvals.size(), plan->height);
+    }
+    plan_ = std::move(plan);
+}
+
+void PrivateNetwork::pass_approval() {
+    constexpr size_t approval_bytes_max = 1024;
+    auto approval = storage::read_file(setup_.approval_file, approval_bytes_max);
+    std::error_code error;
+    if (approval && std::filesystem::remove(setup_.approval_file, error))
+        room_.on_approval(std::move(*approval));
 }
 
 // So that members can compare it by telephone.
@@ -125,9 +165,8 @@ void PrivateNetwork::tell_problem(const hosted::Condition& condition) {
 }
 
 Result<std::unique_ptr<net::Network>> start_private_network(
-    const Config& config, const chain::Genesis& genesis, const NodeKeys& keys,
-    std::function<ledger::Reader()> reader, std::function<void(NodeId, Buffer)> received,
-    std::function<void(Error)> stop, const Logger& logger) {
+    const Config& config, const chain::Genesis& genesis, const NodeKeys& keys, bool needs_restart,
+    PrivateNetwork::Hooks node, const Logger& logger) {
     if (config.shared.nodes.empty() || config.shared.key.empty())
         return fail(errc::config_invalid,
                     "a private ledger needs shared.nodes, a node of the ledger that keeps it, and "
@@ -142,6 +181,9 @@ Result<std::unique_ptr<net::Network>> start_private_network(
         crypto::random_bytes(bytes.bytes);
         return bytes;
     };
+    std::error_code ignored;
+    std::filesystem::remove(restart_plan_file(config), ignored);
+    const auto reader = node.reader;
     PrivateNetwork::Setup setup{
         .room = {.host_ledger = genesis.hosted.ledger,
                  .counting = {.genesis = chain::genesis_hash(genesis),
@@ -155,10 +197,16 @@ Result<std::unique_ptr<net::Network>> start_private_network(
                  .executed = [reader] { return reader().head(); },
                  .is_confirmed =
                      [reader](Height height) { return group::is_confirmed(reader(), height); },
-                 .random = random},
+                 .random = random,
+                 .records = records_in(config.path(config.data)),
+                 .sync_blocks = node.flush,
+                 .approvals = std::make_shared<group::Approvals>(reader),
+                 .awaits_operator = needs_restart && has_lost_transactions(config)},
         .shared = std::make_unique<SharedNode>(config.shared.nodes, genesis.hosted.inbox, payer),
-        .received = std::move(received),
-        .stop = std::move(stop)};
+        .node = std::move(node),
+        .needs_restart = needs_restart,
+        .plan_file = restart_plan_file(config),
+        .approval_file = restart_approval_file(config)};
     return std::make_unique<PrivateNetwork>(std::move(setup), logger);
 }
 

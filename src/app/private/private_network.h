@@ -17,11 +17,20 @@ namespace holdfast::app {
 
 class PrivateNetwork final : public net::Network {
   public:
+    /// The node around it.
+    struct Hooks {
+        std::function<ledger::Reader()> reader;
+        std::function<void()> flush;  ///< the store
+        std::function<void(NodeId from, Buffer message)> received;
+        std::function<void(Error reason)> stop;             ///< ends the node
+        std::function<void(chain::Continuations)> restart;  ///< starts it again, with these
+    };
     struct Setup {
         group::Room::Setup room;
         std::unique_ptr<SharedNode> shared;
-        std::function<void(NodeId from, Buffer message)> received;
-        std::function<void(Error reason)> stop;  ///< ends the node
+        Hooks node;
+        bool needs_restart = false;  ///< see Loss
+        std::filesystem::path plan_file, approval_file;
     };
     PrivateNetwork(Setup setup, Logger logger);
     ~PrivateNetwork() override;
@@ -40,13 +49,18 @@ class PrivateNetwork final : public net::Network {
         [[nodiscard]] bool is_empty() const { return from_engine.empty() && words.empty(); }
     };
     void work();
+    void offer_plan(Instant now);
+    void pass_approval();
     void tell_problem(const hosted::Condition& condition);
     void tell_key(const sealing::KeyRecord& key);
 
     Setup setup_;
+    std::shared_ptr<const group::Approvals> approvals_;
     group::Room room_;
     Logger logger_;
-    std::string told_;  ///< the last problem in the log
+    std::string told_;                         ///< the last problem in the log
+    std::optional<chain::Continuation> plan_;  ///< in the file
+    Instant plan_again_at_;
 
     std::mutex mutex_;
     std::condition_variable wake_;
@@ -57,8 +71,7 @@ class PrivateNetwork final : public net::Network {
 
 /// Errors: errc::config_invalid, those of the key that pays.
 Result<std::unique_ptr<net::Network>> start_private_network(
-    const Config& config, const chain::Genesis& genesis, const NodeKeys& keys,
-    std::function<ledger::Reader()> reader, std::function<void(NodeId, Buffer)> received,
-    std::function<void(Error)> stop, const Logger& logger);
+    const Config& config, const chain::Genesis& genesis, const NodeKeys& keys, bool needs_restart,
+    PrivateNetwork::Hooks node, const Logger& logger);
 
 }  // namespace holdfast::app

@@ -11,6 +11,7 @@
 #include "app/client/sender.h"
 #include "app/folder/keys.h"
 #include "app/private/inbox.h"
+#include "chain/continuation_restart.h"
 #include "group/errors.h"
 #include "ledger/contracts/abi.h"
 #include "ledger/contracts/rights.h"
@@ -42,6 +43,14 @@ Result<group::HostBlock> block_from(const json::value& value) {
 
 }  // namespace
 
+Result<chain::Continuations> continuations_in(const json::value& genesis) {
+    if (!genesis.is_object()) return fail(errc::rpc_malformed, "the answer is no genesis");
+    if (!genesis.get_object().contains("continuations")) return chain::Continuations{};
+    const auto bytes = from_hex(text_at(genesis, "/continuations"));
+    if (!bytes) return fail(errc::rpc_malformed, "its recoveries are not in hex");
+    return chain::decode_continuations(*bytes);
+}
+
 SharedNode::SharedNode(std::vector<std::string> nodes, const Address& inbox,
                        const crypto::AccountKey& payer)
     : nodes_(std::move(nodes)),
@@ -65,6 +74,7 @@ Result<json::value> SharedNode::call(std::string_view method, json::array params
         last.detail = result.error().detail;
         client_.reset();
         asks_for_headers_ = true;  // the node may come back with a newer program
+        ask_older_node_at_ = {};
         used_ = (used_ + 1) % nodes_.size();
     }
     return std::unexpected(last);
@@ -90,6 +100,38 @@ Result<group::HostBlock> SharedNode::newest(bool surely) {
     auto answer = header("finalized");
     if (client_) client_->read_surely(false);
     return block_from(TRY(std::move(answer)));
+}
+
+Result<std::vector<group::HostRecovery>> SharedNode::recoveries() {
+    if (std::chrono::steady_clock::now() < ask_older_node_at_) return recoveries_;
+    auto asked = call("holdfast_recoveries");
+    if (!asked && is_unknown_method(asked.error())) return recoveries_of_older_node();
+    const json::value answer = TRY(std::move(asked));
+    if (!answer.is_array()) return fail(errc::rpc_malformed, "the answer is no list of recoveries");
+    std::vector<group::HostRecovery> all;
+    for (const json::value& one : answer.get_array()) {
+        const auto name = fixed_from_hex<Hash32>(text_at(one, "/name"));
+        if (!name) return fail(errc::rpc_malformed, "a recovery without a name");
+        all.push_back({.name = *name,
+                       .height = quantity_at(one, "/height"),
+                       .is_restart = text_at(one, "/kind") == "restart"});
+    }
+    return all;
+}
+
+// It names them only with its whole genesis, which may be too large to send. So it is asked seldom,
+// and whenever it comes back. Without an answer, the hashes of its blocks still show a loss.
+std::vector<group::HostRecovery> SharedNode::recoveries_of_older_node() {
+    constexpr std::chrono::seconds after_an_answer(10), after_none(600);
+    const auto answer = call("holdfast_genesis");
+    const auto all = answer ? continuations_in(*answer) : std::unexpected(answer.error());
+    ask_older_node_at_ = std::chrono::steady_clock::now() + (all ? after_an_answer : after_none);
+    if (!all) return recoveries_;
+    recoveries_.clear();
+    for (const chain::Continuation& one : *all)
+        recoveries_.push_back(
+            {.name = one.name(), .height = one.height.value, .is_restart = chain::is_restart(one)});
+    return recoveries_;
 }
 
 Result<std::optional<group::HostBlock>> SharedNode::block(uint64_t number) {

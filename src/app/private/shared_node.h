@@ -2,10 +2,12 @@
 // Ethereum's usual methods.
 #pragma once
 
+#include <chrono>
 #include <deque>
 
 #include "app/client/rpc_client.h"
 #include "app/private/post_logs.h"
+#include "chain/continuation.h"
 #include "group/host.h"
 
 namespace holdfast::app {
@@ -15,6 +17,9 @@ namespace errc {
 inline constexpr Errc shared_refused{"shared.refused"};
 inline constexpr Errc shared_unreachable{"shared.unreachable"};
 }  // namespace errc
+
+/// From an answer to `holdfast_genesis`. Errors: errc::rpc_malformed, those of the encoding.
+Result<chain::Continuations> continuations_in(const boost::json::value& genesis);
 
 class SharedNode final : public group::Host {
   public:
@@ -27,12 +32,17 @@ class SharedNode final : public group::Host {
     Result<std::optional<group::HostBlock>> block(uint64_t number) override;
     Result<std::vector<group::Post>> posts(const group::Place& after, uint64_t upto) override;
     Result<std::vector<group::Post>> key_posts(const group::Place& after, uint64_t upto) override;
+    Result<std::vector<group::HostRecovery>> recoveries() override;
     Result<uint64_t> latest_time_s() override;
     [[nodiscard]] Address payer() const override { return account_; }
     Result<uint64_t> next_nonce() override;
     Result<uint64_t> final_nonce() override;
     Status send(uint64_t nonce, const Bytes& data) override;
     Result<size_t> post_bytes_max() override;
+
+    Result<boost::json::value> call(std::string_view method, boost::json::array params = {});
+    /// Of the node that answered last.
+    [[nodiscard]] const std::string& address() const { return nodes_.at(used_); }
 
   private:
     struct Log {
@@ -48,7 +58,7 @@ class SharedNode final : public group::Host {
         Bytes data;
     };
 
-    Result<boost::json::value> call(std::string_view method, boost::json::array params = {});
+    std::vector<group::HostRecovery> recoveries_of_older_node();
     Result<boost::json::value> header(std::string_view block);
     static Result<std::vector<Log>> read_logs(std::span<const boost::json::value> logs);
     Result<std::vector<group::Post>> read(std::span<const Log> logs);
@@ -61,6 +71,8 @@ class SharedNode final : public group::Host {
     size_t used_ = 0;
     std::unique_ptr<RpcClient> client_;
     bool asks_for_headers_ = true;
+    std::vector<group::HostRecovery> recoveries_;              ///< as an older node named them...
+    std::chrono::steady_clock::time_point ask_older_node_at_;  ///< ...until then
     Address inbox_;
     crypto::AccountKey key_;
     Address account_;

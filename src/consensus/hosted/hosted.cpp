@@ -230,7 +230,7 @@ class Engine final : public consensus::Engine {
             posted_->said_at = now;
             say(Post{.number = posted_->number, .payload = posted_->payload}, out);
         }
-        if (empty_ && !posted_ && now >= empty_->due) {
+        if (empty_ && !posted_ && !condition_.wants_no_empty && now >= empty_->due) {
             out.emplace_back(consensus::Cancel{ask_});
             post(now, std::move(empty_->payload), out);
         }
@@ -246,7 +246,7 @@ class Engine final : public consensus::Engine {
         std::optional<Instant> next;
         const auto consider = [&next](Instant at) { next = next ? std::min(*next, at) : at; };
         if (posted_) consider(posted_->said_at + repeat_after);
-        if (empty_) consider(empty_->due);
+        if (empty_ && !condition_.wants_no_empty) consider(empty_->due);
         for (const auto& [id, since] : reads_) consider(since + read_patience);
         if (!next || next == armed_) return;
         armed_ = next;

@@ -18,6 +18,11 @@ class Member {
         carry_out(effects);
     }
     void pay() { answer(make_buffer(Bytes(150))); }
+    void want_no_empty(bool is_so) {
+        const FromHost told = Condition{
+            .state = Condition::State::current, .mark = mark_, .note = {}, .wants_no_empty = is_so};
+        step(consensus::Received{.from = host_ledger, .bytes = encode(told)});
+    }
     /// The seconds in which it had a block.
     std::vector<int> run(int seconds) {
         std::vector<int> found;
@@ -72,6 +77,16 @@ TEST(hosted, confirms_transactions_by_empty_blocks_that_become_rare) {
     EXPECT_EQ(member.run(130), (std::vector{1, 2, 4, 8, 16, 32, 64, 124}));
     member.pay();
     EXPECT_EQ(member.run(3), (std::vector{1, 2}));
+}
+
+TEST(hosted, adds_no_empty_block_while_operators_approve_a_restart) {
+    Member member;
+    member.want_no_empty(true);
+    EXPECT_EQ(member.run(130), std::vector<int>{});
+    member.pay();
+    EXPECT_EQ(member.run(10), std::vector<int>{});
+    member.want_no_empty(false);
+    EXPECT_FALSE(member.run(60).empty());
 }
 
 }  // namespace

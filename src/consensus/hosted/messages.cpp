@@ -54,6 +54,7 @@ void fields(auto& codec, Like<Condition> auto& it) {
     codec.one_of(it.state, Condition::State::current, Condition::State::silent);
     codec.bytes(it.mark, mark_bytes_max);
     codec.bytes(it.note, note_bytes_max);
+    codec(it.wants_no_empty);
 }
 void fields(auto& codec, Like<TooLarge> auto& it) {
     codec(it.number, it.bytes_max);

@@ -52,6 +52,8 @@ struct Condition {
     State state = State::silent;
     Bytes mark;        ///< of the last payload that was told
     std::string note;  ///< unless current: what is wrong, and what to do
+    /// Operators approve a restart after the newest block, and an empty one would void that.
+    bool wants_no_empty = false;
 };
 /// The answer to a Post that the host ledger would not take however long this node waited.
 struct TooLarge {

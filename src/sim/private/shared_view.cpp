@@ -3,7 +3,9 @@
 
 #include <algorithm>
 
+#include "chain/continuation_restart.h"
 #include "group/errors.h"
+#include "ledger/continuations.h"
 #include "mempool/mempool.h"
 
 namespace holdfast::sim {
@@ -49,7 +51,16 @@ Result<group::HostBlock> SharedView::newest(bool surely) {
     // Some blocks may be in snapshots only.
     while (!setup_.history.block(number)) --number;
     newest_ = *setup_.history.block(number);
+    recoveries_.clear();
+    for (const chain::Continuation& one : ledger::continuations(node.store_disk()))
+        recoveries_.push_back(
+            {.name = one.name(), .height = one.height.value, .is_restart = chain::is_restart(one)});
     return newest_;
+}
+
+// No request of its own: that would change the runs of saved plans.
+Result<std::vector<group::HostRecovery>> SharedView::recoveries() {
+    return recoveries_;
 }
 
 Result<std::optional<group::HostBlock>> SharedView::block(uint64_t number) {

@@ -44,6 +44,7 @@ class SharedView final : public group::Host {
     Result<std::optional<group::HostBlock>> block(uint64_t number) override;
     Result<std::vector<group::Post>> posts(const group::Place& after, uint64_t upto) override;
     Result<std::vector<group::Post>> key_posts(const group::Place& after, uint64_t upto) override;
+    Result<std::vector<group::HostRecovery>> recoveries() override;
     Result<uint64_t> latest_time_s() override;
     [[nodiscard]] Address payer() const override { return account(setup_.payer); }
     Result<uint64_t> next_nonce() override;
@@ -64,6 +65,7 @@ class SharedView final : public group::Host {
     Duration took_{};
     bool is_confirmed_ = false;
     group::HostBlock newest_;
+    std::vector<group::HostRecovery> recoveries_;  ///< of the node that named that block
 };
 
 }  // namespace holdfast::sim

@@ -1,0 +1,44 @@
+// What a running node does differently for a private ledger.
+#include "app/node/running_node.h"
+#include "app/private/again_files.h"
+#include "app/private/private_network.h"
+#include "ledger/continuations.h"
+
+namespace holdfast::app {
+
+void RunningNode::keep_clients_out(Config& config, const Logger& logger) {
+    if (!has_lost_transactions(config)) return;
+    logger.warn("app",
+                "no clients are answered until the lost transactions are sent: holdfast private "
+                "again NAME --send");
+    config.listen.api.clear();
+    config.listen.gateway.clear();
+    config.links.ledgers.clear();  // its relayer is a client too
+}
+
+Status RunningNode::open_private_network(std::function<void(NodeId, Buffer)> received) {
+    const auto loss = TRY(read_loss(config_));
+    needs_restart_ = loss && !loss->is_settled_by(ledger::continuations(*store_));
+    if (needs_restart_)
+        logger_.warn("app",
+                     "blocks after {} may be lost: this node signs no block until more than half "
+                     "of the operators have approved a restart: holdfast private again NAME --send",
+                     loss->kept);
+    const auto restart = [this](chain::Continuations all) {
+        core_->post(Source::inner, [this, all = std::move(all)] {
+            turn_ = Turn{.recovery = {.continuations = all, .tail_from = {}, .tail = {}},
+                         .birth = std::nullopt};
+            core_->stop();
+        });
+    };
+    network_ = TRY(start_private_network(config_, genesis_, keys_, needs_restart_,
+                                         {.reader = [this] { return adapter_->reader(); },
+                                          .flush = [this] { store_->flush(); },
+                                          .received = std::move(received),
+                                          .stop = [this](Error why) { stop_for(std::move(why)); },
+                                          .restart = restart},
+                                         logger_));
+    return {};
+}
+
+}  // namespace holdfast::app

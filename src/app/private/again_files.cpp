@@ -1,0 +1,97 @@
+// What must outlast a new data folder is next to the settings.
+#include "app/private/again_files.h"
+
+#include <algorithm>
+
+#include "app/folder/first_store.h"
+#include "base/codec.h"
+#include "group/approvals.h"
+#include "storage/files.h"
+
+namespace holdfast::app {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr size_t again_file_bytes_max = size_t{4} << 20;
+
+fs::path loss_file(const Config& config) {
+    return config.path("lost-blocks");
+}
+
+}  // namespace
+
+void fields(auto& codec, Like<Loss> auto& it) {
+    codec(it.kept, it.cause);
+    codec.list(it.earlier, chain::continuations_max);
+    codec(it.was_linked);
+}
+
+fs::path lost_transactions_file(const Config& config) {
+    return config.path("lost-transactions.txt");
+}
+
+bool has_lost_transactions(const Config& config) {
+    std::error_code error;
+    return fs::exists(lost_transactions_file(config), error);
+}
+
+Result<std::string> read_lost_transactions(const Config& config) {
+    constexpr size_t lost_bytes_max = size_t{1} << 30;
+    const auto bytes = TRY(storage::read_file(lost_transactions_file(config), lost_bytes_max));
+    return std::string(text_of(bytes));
+}
+
+bool Loss::is_settled_by(const chain::Continuations& restarts) const {
+    return std::ranges::any_of(restarts, [this](const chain::Continuation& one) {
+        return one.height >= kept && group::cause_of(one) == cause &&
+               std::ranges::find(earlier, one.name()) == earlier.end();
+    });
+}
+
+Result<std::optional<Loss>> read_loss(const Config& config) {
+    std::error_code error;
+    if (!fs::exists(loss_file(config), error) && !error) return std::nullopt;
+    auto loss = decoded<Loss>(TRY(storage::read_file(loss_file(config), again_file_bytes_max)));
+    if (!loss) return fail(storage::errc::damaged, loss_file(config).string());
+    return std::move(*loss);
+}
+
+Status write_loss(const Config& config, const Loss& loss) {
+    return storage::write_file(loss_file(config), encoded(loss), 0600);
+}
+
+void forget_loss(const Config& config) {
+    std::error_code ignored;
+    fs::remove(loss_file(config), ignored);
+}
+
+fs::path restart_plan_file(const Config& config) {
+    return config.path(config.data) / "restart-plan";
+}
+
+std::optional<chain::Continuation> read_restart_plan(const Config& config) {
+    const auto bytes = storage::read_file(restart_plan_file(config), again_file_bytes_max);
+    if (!bytes) return std::nullopt;
+    auto plan = decoded<chain::Continuation>(*bytes);
+    return plan ? std::optional(std::move(*plan)) : std::nullopt;
+}
+
+fs::path restart_approval_file(const Config& config) {
+    return config.path(config.data) / "restart-approval";
+}
+
+group::Records records_in(const fs::path& data) {
+    const fs::path folder = data / "shared";
+    const auto read = [folder](const std::string& name) -> std::optional<Bytes> {
+        auto record = storage::read_file(folder / name, again_file_bytes_max);
+        return record ? std::optional(std::move(*record)) : std::nullopt;
+    };
+    const auto write = [folder](const std::string& name, ByteView record) -> Status {
+        TRY(make_folder(folder));
+        return storage::write_file(folder / name, record, 0644);
+    };
+    return {read, write};
+}
+
+}  // namespace holdfast::app

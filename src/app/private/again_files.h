@@ -1,0 +1,45 @@
+// The files by which `holdfast private again` and the node of a private ledger inform each other.
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <vector>
+
+#include "app/folder/config.h"
+#include "chain/continuation.h"
+#include "group/records.h"
+
+namespace holdfast::app {
+
+/// One in hex a line. It may be empty.
+std::filesystem::path lost_transactions_file(const Config& config);
+/// Whether `--send` has yet to run. Until then, clients must not send transactions: these could
+/// have the nonces of lost ones, be posted for a member that a lost one removed, or have proofs
+/// from blocks that the shared ledger has discarded.
+bool has_lost_transactions(const Config& config);
+Result<std::string> read_lost_transactions(const Config& config);
+
+/// `again` has found that blocks may be lost. Until the ledger has restarted, this node signs no
+/// block: it may have signed another one of the same height.
+struct Loss {
+    Height kept;
+    Hash32 cause;                 ///< see group::cause_of
+    std::vector<Hash32> earlier;  ///< names of the restarts that the node had before
+    bool was_linked = false;      ///< with the shared ledger, perhaps only in lost blocks
+
+    [[nodiscard]] bool is_settled_by(const chain::Continuations& restarts) const;
+};
+/// Null: there is none. Errors: those of storage, storage::errc::damaged.
+Result<std::optional<Loss>> read_loss(const Config& config);
+Status write_loss(const Config& config, const Loss& loss);
+void forget_loss(const Config& config);
+
+/// The restart that the operator can approve now. The running node writes it.
+std::filesystem::path restart_plan_file(const Config& config);
+std::optional<chain::Continuation> read_restart_plan(const Config& config);
+/// The operator's approval. The node posts it, and removes the file.
+std::filesystem::path restart_approval_file(const Config& config);
+
+group::Records records_in(const std::filesystem::path& data);
+
+}  // namespace holdfast::app

@@ -1,0 +1,203 @@
+// The order of the steps protects money. After the private ledger's restart, linked ledgers can
+// reject its discarded blocks. After it has followed the shared ledger's restart, it rejects those
+// of the shared ledger. Only then are lost transactions sent: some have proofs from such blocks.
+#include <algorithm>
+#include <chrono>
+#include <set>
+#include <thread>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "app/client/connection.h"
+#include "app/client/contract_client.h"
+#include "app/client/json_at.h"
+#include "app/client/operators_words.h"
+#include "app/folder/genesis_file.h"
+#include "app/folder/keys.h"
+#include "app/links/linked_node.h"
+#include "app/private/again.h"
+#include "app/private/again_files.h"
+#include "app/private/shared_node.h"
+#include "group/approvals.h"
+#include "ledger/contracts/links.h"
+#include "ledger/contracts/validators.h"
+#include "storage/files.h"
+
+namespace holdfast::app {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// Together a minute.
+constexpr auto again_pause = std::chrono::milliseconds(200);
+constexpr int again_tries = 300;
+
+/// Before, the node does not know whether it may post.
+Status wait_until_ready(RpcClient& node) {
+    boost::json::value status;
+    for (int i = 0; i < again_tries; ++i) {
+        status = TRY(node.call("holdfast_status"));
+        const auto* ready = status.as_object().if_contains("ready");
+        if (ready != nullptr && *ready == true) return {};
+        std::this_thread::sleep_for(again_pause);
+    }
+    return fail(errc::rpc_refused, "the node is not ready: " + text_at(status, "/trouble"));
+}
+
+Result<chain::Continuations> ask_restarts(RpcClient& node) {
+    return continuations_in(TRY(node.call("holdfast_genesis")));
+}
+
+/// From a new account: any other one may need its nonces for lost transactions. Gas is free.
+Status send_as_stranger(RpcClient& node, const Address& to, Bytes data) {
+    const crypto::AccountKey key(new_account_key());
+    TRY(execute(node, key, {.to = to, .value = {}, .data = std::move(data)}));
+    return {};
+}
+
+/// Approves what the node plans, until the ledger has restarted or other operators are needed.
+Status approve_restart(const Config& config, const std::string& key_source, RpcClient& node,
+                       const std::function<bool(const chain::Continuations&)>& is_done) {
+    const auto key = TRY(read_account_key(key_source));
+    if (TRY(ask_number(node, "eth_blockNumber")) == 0)
+        TRY(send_as_stranger(node, account_of(key), {}));  // a restart needs a block before it
+    Hash32 approved;
+    for (int i = 0; i < again_tries; ++i, std::this_thread::sleep_for(again_pause)) {
+        const auto restarts = ask_restarts(node);  // no answer while the node starts again
+        if (restarts && is_done(*restarts)) return wait_until_ready(node);
+        const auto plan = read_restart_plan(config);
+        if (!restarts || !plan) continue;
+        if (!chain::is_operator(plan->members, account_of(key)))
+            return fail(errc::private_unapproved,
+                        fmt::format("{} is no operator after block {}",
+                                    to_hex0x(account_of(key).view()), plan->height));
+        const auto operators = chain::approving_operators(chain::digest_of_text(plan->text()),
+                                                          plan->approvals, plan->members);
+        if (std::ranges::find(operators, account_of(key)) != operators.end())
+            return fail(errc::private_unapproved,
+                        fmt::format("{} of {} operators have approved it, this one included",
+                                    operators.size(), chain::operators_of(plan->members).size()));
+        if (std::exchange(approved, plan->name()) == plan->name()) continue;
+        const auto signature = TRY(sign_approval(plan->text(), key));
+        TRY(storage::write_file(restart_approval_file(config),
+                                group::encode_restart_approval(*plan, signature), 0644));
+    }
+    return fail(errc::private_unapproved,
+                "this operator's approval has not counted: see the node's log. Each new block "
+                "voids the approvals, so clients of the other members have to pause");
+}
+
+/// `was_linked`: a lost transaction may admit the shared ledger, with the members of its genesis.
+Status follow_shared_ledger(const Config& config, const chain::Genesis& genesis, RpcClient& node,
+                            bool was_linked) {
+    const auto own = TRY(LinkedNode::connect({.name = "private", .endpoint = node.address()}));
+    if (!was_linked && TRY(own->followed()).empty()) return {};
+    const auto payer = TRY(read_account_key(config.key_source(config.shared.key)));
+    SharedNode nodes(config.shared.nodes, genesis.hosted.inbox, payer);
+    TRY(nodes.newest(false));
+    if (TRY(nodes.recoveries()).empty()) return {};
+    auto reached =
+        LinkedNode::connect({.name = "shared", .endpoint = nodes.address(), .key = payer});
+    if (!reached && reached.error().code == errc::links_unknown) return {};
+    const auto shared = TRY(std::move(reached));
+    for (int waited = 0; waited < again_tries;) {
+        const auto link = TRY(own->link(shared->ledger()));
+        if (!link && !was_linked) return {};
+        if (!link) {
+            const Bytes founding = TRY(shared->encoded_genesis());
+            TRY(send_as_stranger(node, ledger::links_address(),
+                                 ledger::encode_admit(founding, {})));
+            continue;
+        }
+        if (link->members == TRY(shared->members()).hash()) return {};
+        const auto steps = TRY(shared->member_steps(*link));
+        for (const chain::MemberStep& step : steps)
+            TRY(send_as_stranger(node, ledger::links_address(),
+                                 ledger::encode_follow(shared->ledger(), step)));
+        if (!steps.empty()) continue;
+        ++waited;
+        std::this_thread::sleep_for(again_pause);
+    }
+    return fail(errc::rpc_refused,
+                "the shared ledger does not prove its present members, so nothing was sent: repeat "
+                "the command when it has a new certified block");
+}
+
+/// First those of accounts that changed the members. Otherwise a member that was removed could read
+/// the others.
+Result<std::vector<chain::RecoveredTransaction>> lost_in_order(const Config& config,
+                                                               const chain::Genesis& genesis) {
+    const std::string text = TRY(read_lost_transactions(config));
+    std::vector<chain::RecoveredTransaction> all;
+    std::set<Address> operators;
+    std::set<Hash32> seen;
+    std::string_view rest = text;
+    while (!rest.empty()) {
+        const size_t end = rest.find('\n');
+        const auto raw = from_hex(rest.substr(0, end));
+        rest.remove_prefix(end == std::string_view::npos ? rest.size() : end + 1);
+        if (!raw) return fail(codec_errc::bad_value, lost_transactions_file(config).string());
+        auto transaction = chain::recover_transaction(*raw, genesis.tx_rules());
+        if (!transaction || !seen.insert(transaction->hash).second) continue;
+        if (transaction->transaction.to == ledger::validators_address())
+            operators.insert(transaction->sender);
+        all.push_back(std::move(*transaction));
+    }
+    std::ranges::stable_partition(all,
+                                  [&](const auto& one) { return operators.contains(one.sender); });
+    return all;
+}
+
+Status send_lost_transactions(const Config& config, const chain::Genesis& genesis, RpcClient& node,
+                              SentAgain& sent) {
+    for (const chain::RecoveredTransaction& one : TRY(lost_in_order(config, genesis))) {
+        auto done = node.call("eth_sendRawTransactionSync", {to_hex0x(one.raw)});
+        if (!done && done.error().code == errc::rpc_unreachable)
+            return std::unexpected(done.error());
+        // Another member may have sent it.
+        if (const auto receipt = done ? std::nullopt : TRY(ask_receipt(node, one.hash)))
+            done = *receipt;
+        const std::string hash = to_hex0x(one.hash.view());
+        if (!done) {
+            sent.refused.push_back(fmt::format("{}: {}", hash, done.error().detail));
+            continue;
+        }
+        ++sent.executed;
+        if (text_at(*done, "/status") == "0x0") sent.reverted.push_back(hash);
+    }
+    const fs::path sent_file = lost_transactions_file(config).string() + ".sent";
+    std::error_code error;
+    fs::rename(lost_transactions_file(config), sent_file, error);
+    if (error) return fail(storage::errc::cannot_write, sent_file.string());
+    return {};
+}
+
+}  // namespace
+
+Result<SentAgain> send_again(const SendOptions& options) {
+    const auto config = TRY(read_config(options.config));
+    const auto genesis = TRY(read_genesis(config.path(config.genesis)));
+    const auto node = TRY(connect_to(OperatorConnection{.config = options.config.string()}));
+    TRY(wait_until_ready(*node));
+    const auto loss = TRY(read_loss(config));
+    const auto before = TRY(ask_restarts(*node));
+    // A member that has lost nothing approves if another one asks for it.
+    const auto is_done = [&](const chain::Continuations& all) {
+        return loss ? loss->is_settled_by(all) : all.size() > before.size();
+    };
+    SentAgain sent;
+    if (!options.is_alone && (loss || read_restart_plan(config))) {
+        if (!is_done(before)) TRY(approve_restart(config, options.operator_key, *node, is_done));
+        sent.has_restarted = true;
+    }
+    sent.were_clients_waiting = has_lost_transactions(config);
+    if (sent.were_clients_waiting) {
+        TRY(follow_shared_ledger(config, genesis, *node, loss && loss->was_linked));
+        TRY(send_lost_transactions(config, genesis, *node, sent));
+    }
+    if (sent.has_restarted) forget_loss(config);
+    return sent;
+}
+
+}  // namespace holdfast::app

@@ -1,0 +1,40 @@
+// A private ledger that has lost blocks restarts under a new name (chain/continuation_restart.h).
+// Its members post their operators' approvals. The restart takes effect at the post that completes
+// them, so all nodes apply it after the same block. A new block voids the approvals before it.
+#pragma once
+
+#include <functional>
+#include <map>
+
+#include "chain/continuation.h"
+#include "ledger/reader.h"
+
+namespace holdfast::group {
+
+/// The content of a post. Each node builds the rest of the restart from its own ledger.
+Bytes encode_restart_approval(const chain::Continuation& restart,
+                              const crypto::RecoverableSignature& signature);
+/// The name of the shared ledger's newest restart when this one was planned. Zero: it had none.
+Hash32 cause_of(const chain::Continuation& restart);
+
+class Approvals {
+  public:
+    explicit Approvals(std::function<ledger::Reader()> reader) : reader_(std::move(reader)) {}
+
+    /// All blocks before the post are executed. Returns all restarts of the ledger if this post
+    /// completes another one. Anything but an approval of the newest block is ignored.
+    std::optional<chain::Continuations> take(NodeId from, ByteView content);
+    /// Whether an operator has approved a restart after this block, and others have yet to.
+    [[nodiscard]] bool are_open(Height height) const { return !open_.empty() && height == height_; }
+    /// What this member's operator should approve, with the approvals so far. Null: the ledger has
+    /// no block yet, or has restarted too often.
+    [[nodiscard]] std::optional<chain::Continuation> plan(const Hash32& cause) const;
+
+  private:
+    std::function<ledger::Reader()> reader_;
+    Height height_;                               ///< that the open ones are for
+    std::map<Hash32, chain::Continuation> open_;  ///< by name
+    std::map<NodeId, size_t> posted_;
+};
+
+}  // namespace holdfast::group

@@ -1,0 +1,161 @@
+// The shared ledger restarts from a backup, and the members of a private one follow the manual.
+import assert from "node:assert/strict";
+import { rmSync } from "node:fs";
+import path from "node:path";
+import { it } from "node:test";
+import { holdfast, holdfast_ok } from "./lib/binary.mjs";
+import { Cluster } from "./lib/cluster.mjs";
+import { carrier, payer } from "./lib/linked.mjs";
+import { PrivateGroup } from "./lib/private_group.mjs";
+import { until, within } from "./lib/wait.mjs";
+
+const payee = "0x00000000000000000000000000000000000000aa";
+
+const door = (node) => `127.0.0.1:${node.rpc_port}`;
+const status = (node) => node.operator_rpc.call("holdfast_status");
+const pay = (node) =>
+    holdfast_ok([
+        ...["transfer", "--rpc", door(node), "--key", payer],
+        ...["--to", payee, "--value", "1ether"],
+    ]);
+const paid = async (node) =>
+    Number(await node.rpc.call("eth_getBalance", [payee, "latest"])) / 1e18;
+
+/** Also if it answers no clients. */
+async function start(node) {
+    node.spawn();
+    await until("the private node to be ready", async () => (await status(node)).ready);
+}
+async function all_certified(node) {
+    const height = await node.height();
+    await until("a certificate", async () => (await status(node)).certified >= height);
+}
+async function back_up(cluster) {
+    const [host] = cluster.nodes;
+    const folder = path.join(cluster.folder, "backup");
+    await all_certified(host);
+    await holdfast_ok(["backup", folder, "--config", host.config]);
+    return folder;
+}
+async function restart_from(folder, cluster) {
+    await Promise.all(cluster.nodes.map((host) => host.kill()));
+    for (const { config, data } of cluster.nodes) {
+        rmSync(data, { recursive: true });
+        await holdfast_ok(["restore", folder, "--config", config]);
+        await holdfast_ok(["init", "--refound", "--discard", "--config", config]);
+    }
+    await cluster.start();
+    for (const host of cluster.nodes)
+        await until("the shared node to be ready", async () => (await status(host)).ready);
+}
+async function expect_stop(node) {
+    node.spawn();
+    await within(30_000, "the private node to stop", node.exit);
+    assert.match(node.last_run(), /shared\.went_back/);
+}
+
+it("two members restart their ledger, and keep payments but no discarded deposit", async (t) => {
+    const cluster = await Cluster.create(t, { nodes: 2, init: ["--dev"] });
+    const [host, other_host] = cluster.nodes;
+    const group = await PrivateGroup.create(t, cluster.nodes);
+    const [one, two] = group.nodes;
+    await Promise.all([start(one), start(two)]);
+    const env = { HOLDFAST_LEDGERS: `shared=${door(host)},deal=${door(one)}` };
+    const ok = (...args) => holdfast_ok(args, { env });
+    const file = (name) => path.join(cluster.folder, name);
+    await ok("link", "add", "--key", carrier);
+    await pay(one);
+    const backup = await back_up(cluster);
+
+    await ok(
+        ...["transfer", "--rpc", door(host), "--key", payer],
+        ...["--to", `deal:${payee}`, "--value", "5ether"],
+    );
+    await ok("proof", "account", payee, "--rpc", door(one), "--out", file("old.json"));
+    await pay(one);
+    await Promise.all([one.kill(), two.kill()]);
+    await restart_from(backup, cluster);
+
+    await Promise.all([expect_stop(one), expect_stop(two)]);
+    for (const each of cluster.nodes) await group.command(each, "again", group.name);
+    await Promise.all([start(one), start(two)]);
+    const send = ({ config }) =>
+        holdfast(["private", "again", group.name, "--send", "--config", config]);
+    const early = await send(host);
+    assert.match(early.error_out, /1 of 2 operators have approved/);
+    assert.match(early.error_out, /private\.unapproved/);
+    assert.match((await send(other_host)).out, /has restarted[^]*reverted: 0x/);
+    const late = await send(host);
+    assert.equal(late.code, 0, late.out + late.error_out);
+    await Promise.all([one.stop(), two.stop()]);
+    await Promise.all([start(one), start(two)]);
+
+    assert.deepEqual([await paid(one), await paid(two)], [2, 2]);
+    const balances = JSON.parse(await ok("link", "balance", payee, "--json"));
+    const deposit = balances.find(({ on, moneyOf }) => on === "deal" && moneyOf === "shared");
+    assert.equal(Number(deposit?.amount ?? 0), 0, "the shared ledger has discarded the deposit");
+
+    await pay(two);
+    await all_certified(one);
+    await ok("proof", "account", payee, "--rpc", door(one), "--out", file("new.json"));
+    const [name, parent] = await Promise.all(
+        [one, host].map((node) => node.rpc.call("holdfast_genesisHash")),
+    );
+    const verify = (proof) =>
+        holdfast([
+            ...["verify-proof", file(proof), "--genesis", name],
+            ...["--anchor", file("anchor.json"), "--anchor-genesis", parent],
+        ]);
+    await until("the shared ledger to follow the restart", async () => {
+        await ok("link", "carry", "--once", "--key", carrier);
+        await ok("proof", "anchor", name, "--rpc", door(host), "--out", file("anchor.json"));
+        return (await verify("new.json")).code === 0;
+    });
+    assert.match((await verify("old.json")).error_out, /NOT PROVEN.*members/);
+
+    // A member that has only its keys reads the restart on the shared ledger.
+    await two.stop();
+    rmSync(two.folder, { recursive: true });
+    const back = await group.join(other_host);
+    await start(back);
+    const height = await one.rpc.call("eth_blockNumber");
+    const block = (node) => node.rpc.call("eth_getBlockByNumber", [height, false]);
+    await until("it to have that block", () => block(back));
+    assert.equal((await block(back)).hash, (await block(one)).hash);
+    await back.stop();
+    await holdfast_ok(["verify", "--config", back.config]);
+});
+
+it("a ledger that the backup lacks is created again, and signs after its restart", async (t) => {
+    const cluster = await Cluster.create(t, { nodes: 1, init: ["--dev"] });
+    const [host] = cluster.nodes;
+    const backup = await back_up(cluster);
+    const group = await PrivateGroup.create(t, [host]);
+    const [node] = group.nodes;
+    await start(node);
+    await pay(node);
+    await node.kill();
+
+    // The nonce that created the inbox is used for something else.
+    await restart_from(backup, cluster);
+    const key = path.join(host.folder, "keys", "operator.key");
+    const nothing = ["transfer", "--rpc", door(host), "--key", key, "--to", payee, "--value", "0"];
+    for (let count = 0; count < 2; count++) await holdfast_ok(nothing);
+    const refused = await holdfast(["private", "again", group.name, "--config", host.config]);
+    assert.match(refused.error_out, /private\.no_inbox/);
+
+    await restart_from(backup, cluster);
+    assert.match(await group.command(host, "again", group.name), /created again\n1 transactions/);
+    await start(node);
+    await group.command(host, "again", group.name, "--send", "--alone");
+    await node.stop();
+    await start(node);
+    await pay(node);
+    assert.equal(await paid(node), 2);
+    assert.equal((await status(node)).certified, 0, "it has signed another block 1");
+
+    assert.match(await group.command(host, "again", group.name, "--send"), /has restarted/);
+    await pay(node);
+    await all_certified(node);
+    assert.match(await group.command(host, "list"), /joined/);
+});
