@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "base/overload.h"
+#include "crypto/hash.h"
 #include "sealing/former_keys.h"
 #include "sealing/key_layout.h"
 
@@ -119,9 +120,31 @@ Counting::Outcome Counting::take_key(const Post& post) {
         verdict);
 }
 
+std::optional<sealing::PostPlace> Counting::sealed_for(const sealing::PostPlace& transaction,
+                                                       uint64_t block) {
+    const HostRecovery* restart = nullptr;
+    for (const HostRecovery& one : recoveries_)
+        if (one.is_restart && one.height < block) restart = &one;
+    if (restart == nullptr) return transaction;
+    // Rules never become older, so later posts need not wait for the blocks before them.
+    if (!names_restarts_after_ || height_ < *names_restarts_after_) {
+        constexpr chain::RuleSet names_restarts{8};
+        const auto rules = setup_.rules_after(height_);
+        if (!rules) return std::nullopt;
+        if (*rules < names_restarts) return transaction;
+        names_restarts_after_ = height_;
+    }
+    Bytes both = to_bytes(restart->name.view());
+    append(both, transaction.sender.view());
+    const Hash32 hash = crypto::sha256(both);
+    return sealing::PostPlace{.sender = *Address::from(hash.view().first(Address::size_bytes)),
+                              .nonce = transaction.nonce};
+}
+
 Counting::Outcome Counting::take_payload(const Post& post) {
-    auto content =
-        sealing::open_payload_post(post.data, *key_, {.sender = post.sender, .nonce = post.nonce});
+    const auto place = sealed_for({.sender = post.sender, .nonce = post.nonce}, post.block.number);
+    if (!place) return Later{};
+    auto content = sealing::open_payload_post(post.data, *key_, *place);
     if (!content) return Skipped{std::move(content).error()};
     if (content->type == sealing::ContentType::messages)
         return Words{.from = content->member, .bytes = std::move(content->bytes)};

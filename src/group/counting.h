@@ -6,6 +6,7 @@
 #include <optional>
 #include <variant>
 
+#include "chain/rule_set.h"
 #include "group/mark.h"
 #include "sealing/key_verdict.h"
 #include "sealing/payload_post.h"
@@ -20,6 +21,10 @@ class Counting {
         std::vector<sealing::SealingKey> sealing_keys;
         /// The members after that private block. Null: it is not executed yet.
         std::function<std::optional<sealing::Group>(Height)> group_after;
+        /// The same for the rules.
+        std::function<std::optional<chain::RuleSet>(Height)> rules_after = [](Height) {
+            return chain::newest_rules;
+        };
     };
 
     /// The next private block.
@@ -67,6 +72,15 @@ class Counting {
     /// all keys were made for this node.
     [[nodiscard]] std::optional<Height> doubt() const { return doubt_; }
 
+    /// All that the shared ledger has.
+    void set_recoveries(std::vector<HostRecovery> all) { recoveries_ = std::move(all); }
+    /// What the next post is sealed for, if this transaction in that block has it. From rules 8 on,
+    /// that includes the shared ledger's newest restart: its discarded transactions are valid
+    /// again, and a post among them could credit a discarded deposit. Null: the rules depend on a
+    /// private block that is not executed yet.
+    std::optional<sealing::PostPlace> sealed_for(const sealing::PostPlace& transaction,
+                                                 uint64_t block = UINT64_MAX);
+
     /// The post after the last one.
     Outcome take(const Post& post);
 
@@ -90,6 +104,8 @@ class Counting {
     Height key_height_;
     Height height_;  ///< of the newest payload
     std::optional<Height> doubt_;
+    std::vector<HostRecovery> recoveries_;
+    std::optional<Height> names_restarts_after_;  ///< a block after which rules 8 hold
 };
 
 }  // namespace holdfast::group

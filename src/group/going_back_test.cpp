@@ -81,6 +81,32 @@ TEST(going_back, an_earlier_restart_stops_no_new_node_and_none_of_an_older_progr
     EXPECT_EQ(group[2].words(), (AllWords{"a", "b"}));
 }
 
+// Under older rules it does: older programs have counted such posts.
+TEST(going_back, a_discarded_post_that_a_stranger_sends_again_does_not_count) {
+    for (const uint64_t rules : {7U, 8U}) {
+        TestGroup group{1, 2};
+        for (const uint64_t id : {1U, 2U}) group[id].host.rules = {rules};
+        group.run(2);
+        const uint64_t backup = newest_of(group);
+        group[1].submit("deposit");
+        group.run(2, {2});
+        const Post discarded = group.shared.posts().back();
+        group.shared.recover(backup, true);
+        group.shared.send(discarded.sender, discarded.nonce, discarded.data);
+        group.shared.add_block();
+        ASSERT_EQ(group.shared.posts().back().data, discarded.data);
+
+        ASSERT_TRUE(group[2].host.records().keep_recoveries(group.shared.recoveries));
+        group[2].start();
+        group[2].submit("new");
+        group.run(4, {1});
+        EXPECT_EQ(group[2].words(), rules == 8 ? AllWords{"new"} : (AllWords{"deposit", "new"}));
+        group[1].lose_disk();
+        group.run(2);
+        EXPECT_EQ(group[1].words(), group[2].words());
+    }
+}
+
 TEST(going_back, a_node_starts_with_a_key_post_that_the_shared_ledger_has_pruned) {
     TestGroup group{1, 2, 3};
     for (const char* word : {"remove 3", "a"}) {

@@ -42,7 +42,8 @@ class TestMember {
                         .counting = {.genesis = chain::genesis_hash(genesis_),
                                      .self = NodeId(id_),
                                      .sealing_keys = {sealing_key_of(id_)},
-                                     .group_after = group_after},
+                                     .group_after = group_after,
+                                     .rules_after = [this](Height) { return host.rules; }},
                         .voting_keys = {crypto::VotingKey(voting_key_of(id_).seed())},
                         .executed = [this] { return Height(blocks_.size()); },
                         .is_confirmed = [this](Height) { return !is_doubted; },
@@ -80,8 +81,7 @@ class TestMember {
         Room::Round round = room_->work(now(), shared_.time_s);
         for (const hosted::FromHost& message : round.to_engine) {
             if (std::exchange(messages_lost, std::max(messages_lost - 1, 0)) > 0) continue;
-            const Buffer bytes = hosted::encode(message);
-            step(consensus::Received{.from = hosted::host_ledger, .bytes = bytes});
+            step(consensus::Received{.from = hosted::host_ledger, .bytes = encode(message)});
         }
         for (const auto& [from, word] : round.words)
             heard.insert(fmt::format("{}: {}", from, text_of(*word)));

@@ -111,6 +111,7 @@ Status Room::check_recoveries(const HostBlock& last) {
         for (const HostRecovery& one : all) accepted_->insert(one.name);
     }
     shared_restart_ = newest_restart(all);
+    counting_.set_recoveries(all);
     checked_at_ = newest_.hash;
     return {};
 }

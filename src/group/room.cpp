@@ -24,8 +24,8 @@ Room::Room(Setup setup, Host& host)
     : setup_(std::move(setup)),
       host_(host),
       counting_(setup_.counting),
-      key_search_(setup_.counting.sealing_keys),
-      accepted_(setup_.records.recoveries()) {}
+      accepted_(setup_.records.recoveries()),
+      key_search_(setup_.counting.sealing_keys) {}
 
 void Room::on_engine(hosted::ToHost message) {
     std::visit(Overload{

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "chain/rule_set.h"
 #include "group/records.h"
 #include "sealing/post.h"
 
@@ -50,6 +51,8 @@ class SharedLedger {
     /// As a new instance, which has no block of its own yet.
     void recover(uint64_t to, bool is_restart) {
         go_back(to, 0);
+        nonces_.clear();
+        for (const Post& post : posts_) nonces_[post.sender] = post.nonce + 1;
         recoveries.push_back(
             {.name = filled_with<Hash32>(life_), .height = to, .is_restart = is_restart});
     }
@@ -152,6 +155,7 @@ class MemoryHost final : public Host {
 
     std::map<std::string, Bytes> disk;
     size_t quota_bytes = SIZE_MAX;
+    chain::RuleSet rules = chain::newest_rules;  ///< of the private ledger
     bool is_down = false, refuses = false;
     size_t behind = 0;
     size_t cut_off_after = SIZE_MAX;  ///< the number of the last block that this node gets

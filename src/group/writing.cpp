@@ -128,8 +128,10 @@ Status Room::write_key(Instant now, const sealing::Group& group) {
 Status Room::write_next(Instant now) {
     const Item& item = waiting_.front();
     const uint64_t nonce = TRY(host_.next_nonce());
+    const auto place = counting_.sealed_for({.sender = host_.payer(), .nonce = nonce});
+    if (!place) return {};
     const auto draft = TRY(sealing::draft_payload_post(
-        *counting_.key(), {.sender = host_.payer(), .nonce = nonce},
+        *counting_.key(), *place,
         {.member = setup_.counting.self, .type = item.type, .bytes = item.content}));
     const auto signature = TRY(sign(counting_.key()->record.members, draft.message));
     Bytes post = sealing::finish_payload_post(draft, signature);

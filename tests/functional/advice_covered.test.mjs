@@ -66,6 +66,7 @@ const elsewhere = {
     "private.no_operator": "private_keys.test.mjs",
     "private.off": "private_mistakes.test.mjs",
     "private.pruned": "private_settings.test.mjs",
+    "private.unapproved": "private_restart.test.mjs",
     "private.unknown": "private_mistakes.test.mjs",
     "rpc.tls": "api_tls.test.mjs",
     "transfer.disputed": "commands.test.mjs",

@@ -192,6 +192,10 @@ Result<std::unique_ptr<net::Network>> start_private_network(
                               .group_after =
                                   [reader](Height height) {
                                       return group::group_after(reader(), height);
+                                  },
+                              .rules_after =
+                                  [reader](Height height) {
+                                      return group::rules_after(reader(), height);
                                   }},
                  .voting_keys = std::move(voting_keys),
                  .executed = [reader] { return reader().head(); },

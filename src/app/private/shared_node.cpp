@@ -119,16 +119,19 @@ Result<std::vector<group::HostRecovery>> SharedNode::recoveries() {
     return all;
 }
 
-// It names them only with its whole genesis, which may be too large to send. So it is asked seldom,
-// and whenever it comes back. Without an answer, the hashes of its blocks still show a loss.
-std::vector<group::HostRecovery> SharedNode::recoveries_of_older_node() {
-    constexpr std::chrono::seconds after_an_answer(10), after_none(600);
-    const auto answer = call("holdfast_genesis");
-    const auto all = answer ? continuations_in(*answer) : std::unexpected(answer.error());
-    ask_older_node_at_ = std::chrono::steady_clock::now() + (all ? after_an_answer : after_none);
-    if (!all) return recoveries_;
+// It names them only with its whole genesis. So it is asked seldom, and whenever it comes back.
+// Other clients have no recoveries.
+Result<std::vector<group::HostRecovery>> SharedNode::recoveries_of_older_node() {
+    constexpr std::chrono::seconds interval(10);
+    auto answer = call("holdfast_genesis");
+    chain::Continuations all;
+    if (answer || !is_unknown_method(answer.error())) {
+        const json::value genesis = TRY(std::move(answer));
+        all = TRY(continuations_in(genesis));
+    }
+    ask_older_node_at_ = std::chrono::steady_clock::now() + interval;
     recoveries_.clear();
-    for (const chain::Continuation& one : *all)
+    for (const chain::Continuation& one : all)
         recoveries_.push_back(
             {.name = one.name(), .height = one.height.value, .is_restart = chain::is_restart(one)});
     return recoveries_;

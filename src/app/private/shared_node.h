@@ -58,7 +58,7 @@ class SharedNode final : public group::Host {
         Bytes data;
     };
 
-    std::vector<group::HostRecovery> recoveries_of_older_node();
+    Result<std::vector<group::HostRecovery>> recoveries_of_older_node();
     Result<boost::json::value> header(std::string_view block);
     static Result<std::vector<Log>> read_logs(std::span<const boost::json::value> logs);
     Result<std::vector<group::Post>> read(std::span<const Log> logs);
