@@ -30,9 +30,9 @@ async function all_certified(node) {
     const height = await node.height();
     await until("a certificate", async () => (await status(node)).certified >= height);
 }
-async function back_up(cluster) {
+async function back_up(cluster, name = "backup") {
     const [host] = cluster.nodes;
-    const folder = path.join(cluster.folder, "backup");
+    const folder = path.join(cluster.folder, name);
     await all_certified(host);
     await holdfast_ok(["backup", folder, "--config", host.config]);
     return folder;
@@ -158,4 +158,28 @@ it("a ledger that the backup lacks is created again, and signs after its restart
     await pay(node);
     await all_certified(node);
     assert.match(await group.command(host, "list"), /joined/);
+
+    // A second loss keeps the first restart. The node was down, and has lost nothing itself.
+    await node.stop();
+    await restart_from(await back_up(cluster, "second"), cluster);
+    await expect_stop(node);
+    assert.match(await group.command(host, "again", group.name), /other members may have/);
+    await start(node);
+    await group.command(host, "again", group.name, "--send");
+    await node.stop();
+    await start(node);
+    await pay(node);
+
+    // A third one discards blocks above both.
+    const third = await back_up(cluster, "third");
+    await pay(node);
+    await restart_from(third, cluster);
+    await within(30_000, "the private node to stop", node.exit);
+    assert.match(await group.command(host, "again", group.name), /\n1 transactions/);
+    await start(node);
+    await group.command(host, "again", group.name, "--send");
+    await node.stop();
+    await holdfast_ok(["verify", "--config", node.config]);
+    await start(node);
+    assert.equal(await paid(node), 5);
 });
