@@ -186,8 +186,8 @@ Result<ExitCode> start_again(const PrivateArguments& options) {
     const auto config = TRY(read_config(home / "config.toml"));
     const auto again = TRY(begin_again(config, [&options]() -> Status {
         auto member = TRY(PrivateMember::find(options.config));
-        TRY(member.publish());
-        return {};
+        if (TRY(member.publish()).waiting.empty()) return {};
+        return fail(errc::private_no_operator, "the shared ledger has lost this member's card");
     }));
     if (again.is_founded)
         fmt::print("the shared ledger had lost the private one, which is now created again\n");
