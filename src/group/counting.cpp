@@ -128,10 +128,9 @@ std::optional<sealing::PostPlace> Counting::sealed_for(const sealing::PostPlace&
     if (restart == nullptr) return transaction;
     // Rules never become older, so later posts need not wait for the blocks before them.
     if (!names_restarts_after_ || height_ < *names_restarts_after_) {
-        constexpr chain::RuleSet names_restarts{8};
         const auto rules = setup_.rules_after(height_);
         if (!rules) return std::nullopt;
-        if (*rules < names_restarts) return transaction;
+        if (!rules->binds_posts_to_restarts()) return transaction;
         names_restarts_after_ = height_;
     }
     Bytes both = to_bytes(restart->name.view());

@@ -35,8 +35,6 @@ namespace fs = std::filesystem;
 constexpr uint64_t wait_ms = 30'000;
 constexpr size_t name_bytes_max = 32;
 constexpr uint64_t returns_max = 100;  ///< of one member to one ledger
-/// Only programs that demand approved cards can found a ledger under these rules.
-constexpr chain::RuleSet rules_without_old_cards{8};
 
 bool is_name(std::string_view name) {
     return !name.empty() && name.size() <= name_bytes_max && name != "keys" &&
@@ -118,7 +116,7 @@ Result<PrivateMember> PrivateMember::find(const fs::path& config, const std::str
     const auto genesis = TRY(read_genesis(member.config_.path(member.config_.genesis)));
     member.is_dev_ = genesis.dev;
     member.is_pow_ = genesis.is_pow();
-    member.has_old_cards_ = genesis.rules < rules_without_old_cards;
+    member.has_old_cards_ = !genesis.rules.needs_approved_cards();
     return member;
 }
 
