@@ -8,6 +8,7 @@
 #include "archive/range.h"
 #include "base/codec.h"
 #include "crypto/hash.h"
+#include "env/limits.h"
 #include "ledger/block_records.h"
 #include "ledger/state/store_layout.h"
 #include "storage/store_copy.h"
@@ -17,7 +18,7 @@ namespace {
 
 constexpr size_t chunk_bytes_min = 128 << 10, chunk_bytes_usual = 1 << 19,
                  chunk_bytes_max = 8 << 20;
-constexpr size_t record_bytes_max = 1 << 28;
+constexpr size_t record_bytes_max = env::stored_bytes_max;
 constexpr size_t parts_between_notes = 32;
 
 std::string name_of_part(const Hash32& hash) {
