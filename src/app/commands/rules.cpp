@@ -53,8 +53,9 @@ std::string risk_under(chain::RuleSet now) {
     if (now.credits_only_commits()) return {};
     if (now.asks_each_source())
         return fmt::format(
-            "under rules {}, a linked ledger's restart from a backup can create money unnoticed",
-            now.number);
+            "under rules {}, a linked ledger's restart from a backup can create money unnoticed"
+            "{}",
+            now.number, now.changes_parameters() ? ", and a vote can stop the ledger" : "");
     const std::string_view links =
         now.links_ledgers()
             ? "a third ledger can make this one credit money that was never sent, and "
