@@ -54,7 +54,6 @@ void Replay::begin_ethereum(const ethereum::Forks& forks) {
 void Replay::begin_ledger_block() {
     const Reader& reader = reader_;
     const chain::Continuations continuations = ledger::continuations(reader.view());
-    rules_.genesis = chain::instance_at(continuations, block_.header.number, reader.genesis());
     JournaledState first(state_, context_);
     begin_block(first, block_.header, rules_,
                 chain::last_before(continuations, block_.header.number));
