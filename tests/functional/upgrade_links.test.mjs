@@ -59,8 +59,8 @@ it("payments cross a link at each step of an upgrade", { skip: is_missing(releas
 
     await pay_both_ways();
     for (const node of [...group.nodes, ...cluster.nodes]) {
-        await node.stop();
         node.program = null;
+        await node.stop();
         await node.start();
         await until(`node ${node.id} to be ready`, async () => (await node.status()).ready);
         await pay_both_ways();

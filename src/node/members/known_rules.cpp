@@ -6,6 +6,8 @@ namespace {
 
 constexpr Duration interval = 5s;
 constexpr Duration silent_after = 4 * interval;
+/// A private ledger posts the same message only once in ten minutes (group/words.cpp).
+constexpr Duration hosted_silent_after = 1200s;
 
 }  // namespace
 
@@ -13,8 +15,9 @@ void KnownRules::on_tick() {
     if (context_.now() < next_) return;
     next_ = context_.now() + interval;
     context_.broadcast(env::Priority::bulk, RulesKnown{context_.config.newest_rules});
-    std::erase_if(told_, [now = context_.now()](const auto& one) {
-        return one.second.at + silent_after < now;
+    const bool is_hosted = context_.genesis.engine == chain::EngineKind::hosted;
+    std::erase_if(told_, [&](const auto& one) {
+        return one.second.at + (is_hosted ? hosted_silent_after : silent_after) < context_.now();
     });
 }
 
