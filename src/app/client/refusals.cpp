@@ -116,7 +116,9 @@ constexpr std::array repairs{
     Repair{"only whom genesis names may allow that",
            "omit --allowance, or use the --key of that account"},
     Repair{"more than the reserve", "use a smaller amount"},
-    Repair{"more than went there", "send less: a ledger can return only what was sent to it"},
+    Repair{"more than went there",
+           "send less: a ledger can return only what was sent to it. If one of the two has "
+           "restarted from a backup, its operators must first pay its debt"},
     Repair{"somebody does not agree",
            "each account that pays in it must agree: holdfast link agree NAME --key FILE"},
     Repair{"it takes nothing from the caller", "use the --key of an account that pays in it"},
@@ -130,6 +132,11 @@ constexpr std::array repairs{
     Repair{"this account has moved too often", "leave it where it is, or use a new account"},
     Repair{"send this ledger's own money as always",
            "use a normal transfer: holdfast transfer --to ACCOUNT --value AMOUNT --key FILE"},
+    Repair{"another correction came first", "list the debts again: less may be owed now"},
+    Repair{"that restart is followed already", "nothing to do"},
+    Repair{"proof of work has no operators", "no account can decide that on this ledger"},
+    Repair{"no members of that ledger are known here",
+           "name a linked ledger whose members sign its blocks"},
     // accounts on several ledgers
     Repair{"another decision came before", "run the command again, with new approvals"},
     Repair{

@@ -57,9 +57,10 @@ Result<std::vector<links::Difference>> all_differences(const LinkedNodes& nodes)
     return all;
 }
 
-Result<json::array> list_closed_links(const LinkArguments& options, LinkedNode& node,
-                                      const LinkedNodes& nodes) {
-    json::array closed;
+/// Returns the names of the other ledgers.
+Result<std::vector<std::string>> list_closed_links(const LinkArguments& options, LinkedNode& node,
+                                                   const LinkedNodes& nodes) {
+    std::vector<std::string> closed;
     for (const auto& other : nodes) {
         const auto link = TRY(closed_link(node, *other));
         if (!link) continue;
@@ -95,7 +96,7 @@ Result<ExitCode> list(const LinkArguments& options) {
             if (!options.json)
                 fmt::print("  {}\n    {}\n", difference_text(one), correcting_command(one));
         }
-        json::array closed = TRY(list_closed_links(options, *node, nodes));
+        const auto closed = TRY(list_closed_links(options, *node, nodes));
         json::array names;
         for (const auto& [name, bundle] : open) {
             names.push_back(json::string(to_hex0x(name.view())));
@@ -107,7 +108,7 @@ Result<ExitCode> list(const LinkArguments& options) {
                                    {"open", std::move(names)},
                                    {"done", done},
                                    {"debts", std::move(debts)},
-                                   {"closed", std::move(closed)}});
+                                   {"closed", json::array(closed.begin(), closed.end())}});
     }
     if (options.json) print_json(all);
     return ExitCode::ok;

@@ -33,7 +33,7 @@ Correction read_correction(abi::Decoder& in) {
 }
 
 Reason use_number(LinksStore& store, const Correction& correction, Total calls) {
-    if (!store.link(correction.ledger)) return "that ledger is not known here";
+    if (!store.link(correction.ledger)) return "this ledger is not known here";
     if (store.total(correction.ledger, correction.asset, calls) != U256(correction.number))
         return "another correction came first";
     store.add_total(correction.ledger, correction.asset, calls, 1);
