@@ -216,7 +216,9 @@ bool Room::carry_out(Counting::Outcome outcome, const Post& post, Round& round) 
                           },
                           [&](const Counting::Words& it) {
                               const auto words = Words::read(it.bytes);
-                              if (words && it.from != setup_.counting.self)
+                              // A node that has lost its data needs its own signatures too.
+                              const bool is_own = it.from == setup_.counting.self;
+                              if (words && (!is_own || !has_caught_up_))
                                   for (const Buffer& word : *words)
                                       round.words.emplace_back(it.from, word);
                               return true;

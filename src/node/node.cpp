@@ -184,6 +184,11 @@ void Node::on_message(NodeId from, const Buffer& bytes) {
                              describe(message.error()));
         return;
     }
+    // The node of a private ledger reads its earlier posts again.
+    if (from == context_.config.self) {
+        if (std::holds_alternative<Attestations>(*message)) dispatch(from, *message);
+        return;
+    }
     if (!finality_->is_heard(from, *message)) {
         ++context_.counters.messages_refused;
         return;

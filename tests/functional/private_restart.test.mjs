@@ -7,52 +7,10 @@ import { holdfast, holdfast_ok } from "./lib/binary.mjs";
 import { Cluster } from "./lib/cluster.mjs";
 import { carrier, payer } from "./lib/linked.mjs";
 import { PrivateGroup } from "./lib/private_group.mjs";
+import {
+    all_certified, back_up, door, expect_stop, paid, pay, payee, restart_from, start, status,
+} from "./lib/private_restart.mjs";
 import { until, within } from "./lib/wait.mjs";
-
-const payee = "0x00000000000000000000000000000000000000aa";
-
-const door = (node) => `127.0.0.1:${node.rpc_port}`;
-const status = (node) => node.operator_rpc.call("holdfast_status");
-const pay = (node) =>
-    holdfast_ok([
-        ...["transfer", "--rpc", door(node), "--key", payer],
-        ...["--to", payee, "--value", "1ether"],
-    ]);
-const paid = async (node) =>
-    Number(await node.rpc.call("eth_getBalance", [payee, "latest"])) / 1e18;
-
-/** Also if it answers no clients. */
-async function start(node) {
-    node.spawn();
-    await until("the private node to be ready", async () => (await status(node)).ready);
-}
-async function all_certified(node) {
-    const height = await node.height();
-    await until("a certificate", async () => (await status(node)).certified >= height);
-}
-async function back_up(cluster, name = "backup") {
-    const [host] = cluster.nodes;
-    const folder = path.join(cluster.folder, name);
-    await all_certified(host);
-    await holdfast_ok(["backup", folder, "--config", host.config]);
-    return folder;
-}
-async function restart_from(folder, cluster) {
-    await Promise.all(cluster.nodes.map((host) => host.kill()));
-    for (const { config, data } of cluster.nodes) {
-        rmSync(data, { recursive: true });
-        await holdfast_ok(["restore", folder, "--config", config]);
-        await holdfast_ok(["init", "--refound", "--discard", "--config", config]);
-    }
-    await cluster.start();
-    for (const host of cluster.nodes)
-        await until("the shared node to be ready", async () => (await status(host)).ready);
-}
-async function expect_stop(node) {
-    node.spawn();
-    await within(30_000, "the private node to stop", node.exit);
-    assert.match(node.last_run(), /shared\.went_back/);
-}
 
 it("two members restart their ledger, and keep payments but no discarded deposit", async (t) => {
     const cluster = await Cluster.create(t, { nodes: 2, init: ["--dev"] });
@@ -182,4 +140,39 @@ it("a ledger that the backup lacks is created again, and signs after its restart
     await holdfast_ok(["verify", "--config", node.config]);
     await start(node);
     assert.equal(await paid(node), 5);
+});
+
+it("a member that has lost its folder too approves", async (t) => {
+    const cluster = await Cluster.create(t, { nodes: 2, init: ["--dev"] });
+    const [host, other_host] = cluster.nodes;
+    const group = await PrivateGroup.create(t, [host]);
+    const [one] = group.nodes;
+    await start(one);
+    await group.command(other_host, "on");
+    await group.final();
+    await group.command(host, "add", group.name, "--id", 2);
+    await start(await until("the invitation", () => group.join(other_host)));
+    await pay(one);
+    await all_certified(one);
+    const backup = await back_up(cluster);
+    await pay(one);
+    await Promise.all(group.nodes.map((node) => node.kill()));
+    rmSync(group.node(2).folder, { recursive: true });
+    await restart_from(backup, cluster);
+
+    const two = await group.join(other_host);
+    for (const each of cluster.nodes) await group.command(each, "again", group.name);
+    await Promise.all([start(one), start(two)]);
+    await assert.rejects(group.command(other_host, "again", group.name, "--send"), /1 of 2/);
+    assert.match(await group.command(host, "again", group.name, "--send"), /has restarted/);
+    await until("the other node to have restarted", async () => {
+        const { continuations } = await two.operator_rpc.call("holdfast_genesis");
+        return continuations && (await status(two)).ready;
+    });
+    await group.command(other_host, "again", group.name, "--send");
+    await Promise.all([one.stop(), two.stop()]);
+    await Promise.all([start(one), start(two)]);
+    await pay(two);
+    await all_certified(two);
+    assert.equal(await paid(two), 3);
 });

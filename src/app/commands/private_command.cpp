@@ -157,7 +157,16 @@ Result<ExitCode> invite(const PrivateArguments& options, PrivateMember& member) 
     return ExitCode::ok;
 }
 
+/// The backup may be older than this member's card, without which no other member can join again.
+Status restore_card(const PrivateArguments& options) {
+    auto member = TRY(PrivateMember::find(options.config));
+    if (TRY(member.publish()).waiting.empty()) return {};
+    return fail(errc::private_no_operator, "the shared ledger lacks this member's card");
+}
+
 Result<ExitCode> send_lost(const PrivateArguments& options, const std::filesystem::path& home) {
+    if (const Status card = restore_card(options); !card)
+        fmt::print(stderr, "holdfast: {}; run `holdfast private on`\n", describe(card.error()));
     const auto usual_key = home.parent_path() / "keys" / "operator.key";
     const auto sent = TRY(send_again(
         {.config = home / "config.toml",
@@ -184,11 +193,7 @@ Result<ExitCode> start_again(const PrivateArguments& options) {
     const auto home = TRY(read_config(options.config)).path("private") / options.name;
     if (options.send) return send_lost(options, home);
     const auto config = TRY(read_config(home / "config.toml"));
-    const auto again = TRY(begin_again(config, [&options]() -> Status {
-        auto member = TRY(PrivateMember::find(options.config));
-        if (TRY(member.publish()).waiting.empty()) return {};
-        return fail(errc::private_no_operator, "the shared ledger has lost this member's card");
-    }));
+    const auto again = TRY(begin_again(config, [&options] { return restore_card(options); }));
     if (again.is_founded)
         fmt::print("the shared ledger had lost the private one, which is now created again\n");
     else

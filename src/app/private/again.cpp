@@ -67,9 +67,7 @@ bool knows_shared_ledger(const ledger::Reader& reader, const Hash32& shared) {
 /// Returns the number of lost transactions.
 Result<size_t> note_loss(const Config& config, const ledger::Reader& reader, Loss loss,
                          SharedNode& shared) {
-    // This command may have been given before, and the transactions not be sent yet.
     std::string lines;
-    if (has_lost_transactions(config)) lines = TRY(read_lost_transactions(config));
     size_t count = 0;
     for (Height height = loss.kept.next(); height <= reader.head(); ++height) {
         const auto block = reader.block(height);
@@ -78,6 +76,8 @@ Result<size_t> note_loss(const Config& config, const ledger::Reader& reader, Los
             lines += to_hex0x(transaction->raw) + "\n";
         count += block->transactions.size();
     }
+    // Those of an earlier run that are not sent yet came from later blocks.
+    if (has_lost_transactions(config)) lines += TRY(read_lost_transactions(config));
     for (const chain::Continuation& one : ledger::continuations(reader.view()))
         loss.earlier.push_back(one.name());
     const auto before = TRY(read_loss(config));

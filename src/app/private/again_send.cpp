@@ -21,6 +21,7 @@
 #include "app/private/shared_node.h"
 #include "group/approvals.h"
 #include "ledger/contracts/links.h"
+#include "ledger/contracts/member_guards.h"
 #include "ledger/contracts/validators.h"
 #include "storage/files.h"
 
@@ -149,12 +150,42 @@ Result<std::vector<chain::RecoveredTransaction>> lost_in_order(const Config& con
     return all;
 }
 
+/// A removal has to wait for the signatures of the change before it, which came long before it at
+/// first. If it reverted, the member would read all that is sent after it.
+Status wait_for_signing_time(RpcClient& node, const chain::RecoveredTransaction& one) {
+    constexpr int tries = 4 * again_tries;  // the time of an idle ledger moves in steps
+    if (one.transaction.to != ledger::validators_address()) return {};
+    const boost::json::object call{{"from", to_hex0x(one.sender.view())},
+                                   {"to", to_hex0x(one.transaction.to->view())},
+                                   {"data", to_hex0x(one.transaction.data)}};
+    for (int i = 0; i < tries; ++i, std::this_thread::sleep_for(again_pause)) {
+        const auto tried = node.call("eth_call", {call, "latest"});
+        if (tried || !tried.error().detail.contains(ledger::still_signing)) return {};
+    }
+    return fail(errc::rpc_refused, "a lost removal of a member has to wait: repeat the command");
+}
+
+/// It is in the pool and can be executed next, but its post waits: for a quota, perhaps.
+Result<bool> waits_for_its_post(RpcClient& node, const chain::RecoveredTransaction& one) {
+    const std::string sender = to_hex0x(one.sender.view());
+    const uint64_t pooled = TRY(ask_number(node, "eth_getTransactionCount", {sender, "pending"}));
+    const uint64_t executed = TRY(ask_number(node, "eth_getTransactionCount", {sender, "latest"}));
+    return executed <= one.transaction.nonce && one.transaction.nonce < pooled;
+}
+
 Status send_lost_transactions(const Config& config, const chain::Genesis& genesis, RpcClient& node,
                               SentAgain& sent) {
     for (const chain::RecoveredTransaction& one : TRY(lost_in_order(config, genesis))) {
+        TRY(wait_for_signing_time(node, one));
         auto done = node.call("eth_sendRawTransactionSync", {to_hex0x(one.raw)});
         if (!done && done.error().code == errc::rpc_unreachable)
             return std::unexpected(done.error());
+        if (!done && TRY(waits_for_its_post(node, one)))
+            return fail(
+                errc::rpc_refused,
+                fmt::format("the shared ledger takes no post now, after {} transactions. The "
+                            "others stay in {}: repeat the command later",
+                            sent.executed, lost_transactions_file(config).string()));
         // Another member may have sent it.
         if (const auto receipt = done ? std::nullopt : TRY(ask_receipt(node, one.hash)))
             done = *receipt;

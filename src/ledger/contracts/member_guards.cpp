@@ -70,8 +70,7 @@ Reason refuse_private_removal(Storage& storage, const Rules& rules, const chain:
         total = was_added ? total - change.weight : total + change.weight;
         if (was_added && change.id != leaving.id && set.find(change.id) != nullptr)
             staying -= change.weight;
-        if (!chain::is_quorum(staying, total, chain::QuorumRule::majority))
-            return "the last change of members may still need this member's signature";
+        if (!chain::is_quorum(staying, total, chain::QuorumRule::majority)) return still_signing;
     }
     return std::nullopt;
 }

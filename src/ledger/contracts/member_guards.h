@@ -15,6 +15,9 @@ Reason refuse_to_add(const chain::MemberSet& all, const chain::MemberSet& next,
 
 /// Running members of a private ledger post their signatures of a block within this time.
 inline constexpr uint64_t signing_time_s = 60;
+/// The reason of a refusal that ends after that time.
+inline constexpr std::string_view still_signing =
+    "the last change of members may still need this member's signature";
 
 /// A change needs a certificate of the members before it, or no later block can be proven. A member
 /// that has left a private ledger cannot post its signature. So those that stay must be a majority

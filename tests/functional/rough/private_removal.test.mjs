@@ -1,0 +1,53 @@
+// A restart of the shared ledger loses the cards, the private ledger, and two changes of its
+// members. A removal waits a minute for the signatures of the change before it, so this takes long.
+import assert from "node:assert/strict";
+import { rmSync } from "node:fs";
+import path from "node:path";
+import { it } from "node:test";
+import { holdfast_ok } from "../lib/binary.mjs";
+import { Cluster } from "../lib/cluster.mjs";
+import { PrivateGroup } from "../lib/private_group.mjs";
+import { back_up, door, paid, pay, restart_from, start } from "../lib/private_restart.mjs";
+import { until } from "../lib/wait.mjs";
+
+const minutes = 5 * 60_000;
+
+it("a member that was removed stays removed, and the lost cards return", async (t) => {
+    const cluster = await Cluster.create(t, { nodes: 3, init: ["--dev"] });
+    const founders = cluster.nodes.slice(0, 2);
+    const backup = await back_up(cluster);
+    const group = await PrivateGroup.create(t, founders);
+    const [one, two] = group.nodes;
+    await Promise.all([start(one), start(two)]);
+    await group.command(cluster.node(3), "on");
+    await group.final();
+    for (const host of founders) await group.command(host, "add", group.name, "--id", 3);
+    const remove = (host) =>
+        holdfast_ok([
+            ...["member", "remove", "--id", "2", "--force", "--rpc", door(one)],
+            ...["--key", path.join(host.folder, "private/keys/operator.key")],
+        ]);
+    for (const host of founders) await until("a removal", () => remove(host), { within: minutes });
+    await pay(one);
+    await Promise.all([one.kill(), two.kill()]);
+    await restart_from(backup, cluster);
+
+    for (const host of founders) await group.command(host, "again", group.name);
+    await Promise.all([start(one), start(two)]);
+    const send = ({ config }) =>
+        holdfast_ok(["private", "again", group.name, "--send", "--config", config], {
+            within: minutes,
+        });
+    await assert.rejects(send(founders[1]), /private\.unapproved/);
+    assert.doesNotMatch(await send(founders[0]), /reverted/);
+    await one.stop();
+    await start(one);
+    const { members } = await one.rpc.call("holdfast_members");
+    assert.deepEqual(members.map(({ id }) => id), [1, 3]);
+    assert.equal(await paid(one), 1);
+
+    await one.stop();
+    rmSync(one.folder, { recursive: true });
+    await group.final();
+    await group.join(founders[0]);
+});
