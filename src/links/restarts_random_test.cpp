@@ -59,7 +59,8 @@ class RestartRun : testing::RestartingWorld {
             return begin(offers_.emplace_back(Offer{.bundle = drawn_bundle(), .proofs = {}}));
         if (kind < 6) return static_cast<void>(relay());
         if (kind < 7) return pass(random_.between(1, patience_s));
-        if (kind < 10) return back_up_or_restart();
+        if (kind < 9) return back_up_or_restart();
+        if (kind < 10) return lose_a_cancellation();
         // Most interference goes to the newest bundle, so that its steps meet.
         Offer& offer = random_.chance(2, 3) ? offers_.back() : any_of(offers_);
         if (kind < 12) return random_.chance(1, 2) ? begin(offer) : end_early(offer);
@@ -124,11 +125,33 @@ class RestartRun : testing::RestartingWorld {
         at.execute(testing::links_calls(at.chain, ben, calls));
     }
 
+    bool may_restart(const testing::RestartingLedger& one) {
+        const auto ledgers = all();
+        return (victims_ >> (std::ranges::find(ledgers, &one) - ledgers.begin()) & 1) != 0;
+    }
+
+    /// Single steps rarely line up like this: the others hold a bundle, it is cancelled, and its
+    /// coordinator restarts from before that. Then old proofs commit it there.
+    void lose_a_cancellation() {
+        Offer& offer = offers_.emplace_back(Offer{.bundle = drawn_bundle(), .proofs = {}});
+        const chain::Bundle& bundle = offer.bundle;
+        testing::RestartingLedger& decides = named(bundle.coordinator());
+        begin(offer);
+        if (!may_restart(decides)) return;
+        const auto backup = decides.back_up();
+        relay();
+        keep_proofs(offer);
+        decides.call(payer_of(bundle.moves.front()), ledger::encode_cancel(bundle));
+        random_.chance(1, 2) ? relay_all() : rest();
+        decides.restart_from(backup);
+        for (const Hash32& other : bundle.participants())
+            decides.call(ben, ledger::encode_vote(other, bundle, offer.proofs[other].back()));
+    }
+
     void back_up_or_restart() {
-        const uint64_t place = random_.below(all().size());
-        testing::RestartingLedger& one = *all()[place];
+        testing::RestartingLedger& one = any_ledger();
         auto& backups = backups_[one.id];
-        if ((victims_ >> place & 1) == 0) return;
+        if (!may_restart(one)) return;
         if (random_.chance(1, 2)) return backups.push_back(one.back_up());
         for (Offer& offer : offers_) keep_proofs(offer);
         one.restart_from(random_.chance(1, 2) ? backups.back() : any_of(backups));
