@@ -9,6 +9,7 @@
 
 #include "app/folder/data_folder.h"
 #include "app/folder/encrypted_key.h"
+#include "app/folder/first_store.h"
 #include "app/folder/node_keys.h"
 
 namespace holdfast::app {

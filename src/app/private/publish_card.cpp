@@ -22,7 +22,7 @@ Result<std::optional<crypto::AccountKey>> find_operator_key(const Config& node,
         const std::string source = node.key_source(place);
         std::error_code error;
         if (!is_in_device(source) && !std::filesystem::exists(source, error)) continue;
-        const auto key = TRY(read_account_key(source));
+        auto key = TRY(read_account_key(source));
         if (account_of(key) == member.operator_account) return key;
     }
     return std::nullopt;
