@@ -226,9 +226,6 @@ Address parameters_address() {
 Bytes encode_adopt(uint64_t number, const Decision& decision,
                    const std::vector<crypto::RecoverableSignature>& approvals) {
     constexpr uint64_t first_offset = 4 * abi::word_bytes;
-    Bytes all;
-    for (const crypto::RecoverableSignature& one : approvals)
-        append(all, chain::encode_approval(one));
     const Bytes changes = encode_changes(decision.changes);
     return abi::Encoder()
         .raw(abi::selector(change_signature))
@@ -237,7 +234,7 @@ Bytes encode_adopt(uint64_t number, const Decision& decision,
         .word(first_offset)
         .word(first_offset + abi::size_of_bytes(changes.size()))
         .bytes(changes)
-        .bytes(all)
+        .bytes(join_approvals(approvals))
         .take();
 }
 

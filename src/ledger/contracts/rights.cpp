@@ -288,15 +288,12 @@ Bytes encode_limit(const Quota& quota) {
 }
 Bytes encode_appoint(uint64_t decision, const Address& account,
                      const std::vector<crypto::RecoverableSignature>& approvals) {
-    Bytes all;
-    for (const crypto::RecoverableSignature& one : approvals)
-        append(all, chain::encode_approval(one));
     return abi::Encoder()
         .raw(abi::selector(appoint_signature))
         .word(decision)
         .address(account)
         .word(3 * abi::word_bytes)
-        .bytes(all)
+        .bytes(join_approvals(approvals))
         .take();
 }
 Bytes encode_rules_call() {
