@@ -1,11 +1,8 @@
 // What must outlast a new data folder is next to the settings.
 #include "app/private/again_files.h"
 
-#include <algorithm>
-
 #include "app/folder/first_store.h"
 #include "base/codec.h"
-#include "group/approvals.h"
 #include "storage/files.h"
 
 namespace holdfast::app {
@@ -20,12 +17,6 @@ fs::path loss_file(const Config& config) {
 }
 
 }  // namespace
-
-void fields(auto& codec, Like<Loss> auto& it) {
-    codec(it.kept, it.cause);
-    codec.list(it.earlier, chain::continuations_max);
-    codec(it.was_linked);
-}
 
 fs::path lost_transactions_file(const Config& config) {
     return config.path("lost-transactions.txt");
@@ -42,22 +33,16 @@ Result<std::string> read_lost_transactions(const Config& config) {
     return std::string(text_of(bytes));
 }
 
-bool Loss::is_settled_by(const chain::Continuations& restarts) const {
-    return std::ranges::any_of(restarts, [this](const chain::Continuation& one) {
-        return one.height >= kept && group::cause_of(one) == cause &&
-               std::ranges::find(earlier, one.name()) == earlier.end();
-    });
-}
-
-Result<std::optional<Loss>> read_loss(const Config& config) {
+Result<std::optional<group::Loss>> read_loss(const Config& config) {
     std::error_code error;
     if (!fs::exists(loss_file(config), error) && !error) return std::nullopt;
-    auto loss = decoded<Loss>(TRY(storage::read_file(loss_file(config), again_file_bytes_max)));
+    auto loss =
+        decoded<group::Loss>(TRY(storage::read_file(loss_file(config), again_file_bytes_max)));
     if (!loss) return fail(storage::errc::damaged, loss_file(config).string());
     return std::move(*loss);
 }
 
-Status write_loss(const Config& config, const Loss& loss) {
+Status write_loss(const Config& config, const group::Loss& loss) {
     return storage::write_file(loss_file(config), encoded(loss), 0600);
 }
 

@@ -3,11 +3,10 @@
 
 #include <filesystem>
 #include <optional>
-#include <vector>
 
 #include "app/folder/config.h"
 #include "chain/continuation.h"
-#include "group/records.h"
+#include "group/loss.h"
 
 namespace holdfast::app {
 
@@ -19,19 +18,9 @@ std::filesystem::path lost_transactions_file(const Config& config);
 bool has_lost_transactions(const Config& config);
 Result<std::string> read_lost_transactions(const Config& config);
 
-/// `again` has found that blocks may be lost. Until the ledger has restarted, this node signs no
-/// block: it may have signed another one of the same height.
-struct Loss {
-    Height kept;
-    Hash32 cause;                 ///< see group::cause_of
-    std::vector<Hash32> earlier;  ///< names of the restarts that the node had before
-    bool was_linked = false;      ///< with the shared ledger, perhaps only in lost blocks
-
-    [[nodiscard]] bool is_settled_by(const chain::Continuations& restarts) const;
-};
-/// Null: there is none. Errors: those of storage, storage::errc::damaged.
-Result<std::optional<Loss>> read_loss(const Config& config);
-Status write_loss(const Config& config, const Loss& loss);
+/// What `again` has found. Null: nothing. Errors: those of storage, storage::errc::damaged.
+Result<std::optional<group::Loss>> read_loss(const Config& config);
+Status write_loss(const Config& config, const group::Loss& loss);
 void forget_loss(const Config& config);
 
 /// The restart that the operator can approve now. The running node writes it.

@@ -1,18 +1,12 @@
 // Clients read only from snapshots, and none is taken between a write and its sync.
 #include "app/private/synced_store.h"
 
-#include <algorithm>
 #include <mutex>
+
+#include "group/loss.h"
 
 namespace holdfast::app {
 namespace {
-
-/// A block writes its own hash, and that of each transaction.
-bool has_transactions(const env::Batch& batch) {
-    return std::ranges::count_if(batch, [](const env::BatchItem& item) {
-               return item.column == env::Column::hashes && item.value.has_value();
-           }) > 1;
-}
 
 class SyncedStore final : public env::StateStore {
   public:
@@ -30,7 +24,7 @@ class SyncedStore final : public env::StateStore {
         return below_->snapshot();
     }
     void write(env::Batch batch) override {
-        if (!has_transactions(batch)) return below_->write(std::move(batch));
+        if (!group::needs_sync(batch)) return below_->write(std::move(batch));
         const std::lock_guard lock(mutex_);
         below_->write(std::move(batch));
         below_->flush();

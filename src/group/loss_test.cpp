@@ -1,12 +1,12 @@
 // Which restart lets a node sign blocks again.
-#include "app/private/again_files.h"
+#include "group/loss.h"
 
 #include <gtest/gtest.h>
 
-namespace holdfast::app {
+namespace holdfast::group {
 namespace {
 
-TEST(again_files, a_loss_needs_a_new_restart_with_its_cause_above_the_kept_blocks) {
+TEST(loss, needs_a_new_restart_with_its_cause_above_the_kept_blocks) {
     Hash32 cause;
     cause.bytes[0] = 1;
     const auto restart_after = [](uint64_t height, const Hash32& why) {
@@ -25,4 +25,4 @@ TEST(again_files, a_loss_needs_a_new_restart_with_its_cause_above_the_kept_block
 }
 
 }  // namespace
-}  // namespace holdfast::app
+}  // namespace holdfast::group
