@@ -76,7 +76,7 @@ struct RuleSet {
     [[nodiscard]] constexpr bool limits_by_effect() const { return number >= 8; }
     /// A private ledger refuses a change of members that those who stay cannot certify.
     [[nodiscard]] constexpr bool guards_private_members() const { return number >= 8; }
-    /// The posts of a private ledger name the shared ledger's newest restart, so those from before
+    /// The posts of a private ledger name the shared ledger's newest recovery, so those from before
     /// it no longer count.
     [[nodiscard]] constexpr bool binds_posts_to_restarts() const { return number >= 8; }
     /// On a ledger founded under these rules, only cards that a member's operator has sent count.

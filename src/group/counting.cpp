@@ -122,10 +122,10 @@ Counting::Outcome Counting::take_key(const Post& post) {
 
 std::optional<sealing::PostPlace> Counting::sealed_for(const sealing::PostPlace& transaction,
                                                        uint64_t block) {
-    const HostRecovery* restart = nullptr;
+    const HostRecovery* recovery = nullptr;
     for (const HostRecovery& one : recoveries_)
-        if (one.is_restart && one.height < block) restart = &one;
-    if (restart == nullptr) return transaction;
+        if (one.height < block) recovery = &one;
+    if (recovery == nullptr) return transaction;
     // Rules never become older, so later posts need not wait for the blocks before them.
     if (!names_restarts_after_ || height_ < *names_restarts_after_) {
         const auto rules = setup_.rules_after(height_);
@@ -133,7 +133,7 @@ std::optional<sealing::PostPlace> Counting::sealed_for(const sealing::PostPlace&
         if (!rules->binds_posts_to_restarts()) return transaction;
         names_restarts_after_ = height_;
     }
-    Bytes both = to_bytes(restart->name.view());
+    Bytes both = to_bytes(recovery->name.view());
     append(both, transaction.sender.view());
     const Hash32 hash = crypto::sha256(both);
     return sealing::PostPlace{.sender = *Address::from(hash.view().first(Address::size_bytes)),

@@ -75,7 +75,7 @@ class Counting {
     /// All that the shared ledger has.
     void set_recoveries(std::vector<HostRecovery> all) { recoveries_ = std::move(all); }
     /// What the next post is sealed for, if this transaction in that block has it. From rules 8 on,
-    /// that includes the shared ledger's newest restart: its discarded transactions are valid
+    /// that includes the shared ledger's newest recovery: its discarded transactions are valid
     /// again, and a post among them could credit a discarded deposit. Null: the rules depend on a
     /// private block that is not executed yet.
     std::optional<sealing::PostPlace> sealed_for(const sealing::PostPlace& transaction,

@@ -83,7 +83,8 @@ TEST(going_back, an_earlier_restart_stops_no_new_node_and_none_of_an_older_progr
 
 // Under older rules it does: older programs have counted such posts.
 TEST(going_back, a_discarded_post_that_a_stranger_sends_again_does_not_count) {
-    for (const uint64_t rules : {7U, 8U}) {
+    for (const auto& [rules, is_restart] :
+         {std::pair(7U, true), std::pair(8U, true), std::pair(8U, false)}) {
         TestGroup group{1, 2};
         for (const uint64_t id : {1U, 2U}) group[id].host.rules = {rules};
         group.run(2);
@@ -91,7 +92,7 @@ TEST(going_back, a_discarded_post_that_a_stranger_sends_again_does_not_count) {
         group[1].submit("deposit");
         group.run(2, {2});
         const Post discarded = group.shared.posts().back();
-        group.shared.recover(backup, true);
+        group.shared.recover(backup, is_restart);
         group.shared.send(discarded.sender, discarded.nonce, discarded.data);
         group.shared.add_block();
         ASSERT_EQ(group.shared.posts().back().data, discarded.data);
