@@ -110,6 +110,11 @@ std::optional<chain::Continuations> Approvals::take(NodeId from, ByteView conten
     return all;
 }
 
+bool Approvals::has_unsigned_change() const {
+    const ledger::Reader reader = reader_();
+    return before_uncertified_change(reader) < reader.head();
+}
+
 // If another member lacks the certificate of a change, its plan is the one that all can prove.
 std::optional<chain::Continuation> Approvals::plan(const Hash32& cause) const {
     const ledger::Reader reader = reader_();

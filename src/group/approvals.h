@@ -26,6 +26,9 @@ class Approvals {
     std::optional<chain::Continuations> take(NodeId from, ByteView content);
     /// Whether an operator has approved a restart after this block, and others have yet to.
     [[nodiscard]] bool are_open(Height height) const { return !open_.empty() && height == height_; }
+    /// Whether a change of members has no certificate here. If the members can no longer sign it,
+    /// only a restart makes later blocks provable.
+    [[nodiscard]] bool has_unsigned_change() const;
     /// What this member's operator should approve, with the approvals so far. Null: the ledger has
     /// no block yet, or has restarted too often.
     [[nodiscard]] std::optional<chain::Continuation> plan(const Hash32& cause) const;

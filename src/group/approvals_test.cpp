@@ -85,7 +85,9 @@ TEST_F(ApprovalsTest, agree_although_one_member_lacks_the_certificate_of_a_chang
     blocks.execute({});
     const auto without = plan();
     EXPECT_EQ(without.certified, Height(1));
+    EXPECT_TRUE(approvals.has_unsigned_change());
     blocks.certify_all();
+    EXPECT_FALSE(approvals.has_unsigned_change());
     EXPECT_EQ(plan().certified, Height(3));
     EXPECT_FALSE(approve(1, without));
     EXPECT_EQ(plan().name(), without.name());

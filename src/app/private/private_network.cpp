@@ -118,8 +118,8 @@ void PrivateNetwork::work() {
 void PrivateNetwork::offer_plan(Instant now) {
     constexpr Duration plan_interval = 300ms;
     plan_again_at_ = now + plan_interval;
-    const bool is_wanted =
-        setup_.needs_restart || approvals_->are_open(setup_.node.reader().head());
+    const bool is_wanted = setup_.needs_restart || approvals_->has_unsigned_change() ||
+                           approvals_->are_open(setup_.node.reader().head());
     auto plan = is_wanted ? approvals_->plan(room_.shared_restart()) : std::nullopt;
     if (plan == plan_) return;
     std::error_code ignored;
