@@ -36,6 +36,26 @@ uint64_t decode_part(Reader in) {
     return 0;
 }
 
+/// Up to the end of the accounts, in the order of `encode_genesis`. `visit` gets the address and
+/// the balance of each. Returns the timestamp.
+uint64_t decode_accounts(Reader& in, const auto& visit) {
+    const size_t bytes_max = in.left();
+    if (in.text(format_tag.size()) != format_tag) in.fail_with(codec_errc::bad_value);
+    in.u64();
+    const uint64_t timestamp = in.u64();
+    in.raw(sizeof(uint64_t) + Address::size_bytes + Hash32::size_bytes);
+    in.bytes(header_extra_bytes_max);
+    const size_t accounts = in.count(bytes_max);
+    for (size_t i = 0; i < accounts && !in.failed(); ++i) {
+        const ByteView address = in.raw(Address::size_bytes);
+        visit(address, in.raw(Hash32::size_bytes));
+        in.u64();
+        in.bytes(bytes_max);
+        in.raw(in.count(bytes_max) * 2 * Hash32::size_bytes);
+    }
+    return timestamp;
+}
+
 }  // namespace
 
 std::vector<NamedNumber> changed_parameters(const Parameters& parameters) {
@@ -107,19 +127,8 @@ Hash32 genesis_hash(const Genesis& genesis) {
 
 Result<Founding> decode_founding(ByteView bytes) {
     Reader in(bytes);
-    if (in.text(format_tag.size()) != format_tag) in.fail_with(codec_errc::bad_value);
-    // Skips what is not needed. The order is that of `encode_genesis`.
-    in.u64();
     Founding found;
-    found.timestamp = in.u64();
-    in.raw(sizeof(uint64_t) + Address::size_bytes + Hash32::size_bytes);
-    in.bytes(header_extra_bytes_max);
-    const size_t accounts = in.count(bytes.size());
-    for (size_t i = 0; i < accounts && !in.failed(); ++i) {
-        in.raw(Address::size_bytes + Hash32::size_bytes + sizeof(uint64_t));
-        in.bytes(bytes.size());
-        in.raw(in.count(bytes.size()) * 2 * Hash32::size_bytes);
-    }
+    found.timestamp = decode_accounts(in, [](ByteView, ByteView) {});
     found.engine = static_cast<EngineKind>(in.u8());
     if (found.engine > EngineKind::pow) in.fail_with(codec_errc::bad_value);
     constexpr size_t flags = 2;  // dev, allow_unprotected
@@ -131,6 +140,17 @@ Result<Founding> decode_founding(ByteView bytes) {
     found.members = in.read<MemberSet>();
     if (in.failed()) return std::unexpected(in.finish().error());
     found.part = decode_part(in);
+    if (in.left() >= sizeof(uint64_t)) found.rules = {in.u64()};
+    return found;
+}
+
+Result<U256> decode_first_balance(ByteView bytes, const Address& account) {
+    Reader in(bytes);
+    U256 found;
+    decode_accounts(in, [&](ByteView address, ByteView balance) {
+        if (equal(address, account.view())) found = U256::from_big_endian(balance).value_or(U256{});
+    });
+    if (in.failed()) return std::unexpected(in.finish().error());
     return found;
 }
 

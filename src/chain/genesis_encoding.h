@@ -22,9 +22,12 @@ struct Founding {
     MemberSet members;
     uint64_t part = 0;  ///< see Parameters
     uint64_t timestamp = 0;
+    RuleSet rules;
     PowParameters pow;  ///< with proof of work
 };
 /// Does not check that the bytes are those of a ledger: their hash shows it. Errors: codec_errc.
 Result<Founding> decode_founding(ByteView bytes);
+/// Errors: codec_errc.
+Result<U256> decode_first_balance(ByteView bytes, const Address& account);
 
 }  // namespace holdfast::chain

@@ -2,8 +2,12 @@
 // only hides a difference, and never invents one.
 #include "links/differences.h"
 
+#include <algorithm>
+#include <set>
+
+#include "chain/genesis_encoding.h"
 #include "ledger/contracts/links_sources.h"
-#include "links/linked_ledger.h"
+#include "links/stock.h"
 
 namespace holdfast::links {
 namespace {
@@ -28,11 +32,14 @@ struct OpenPayment {
         return at_payer == Fate::preparing || at_payer == Fate::held;
     }
     [[nodiscard]] bool has_arrived() const { return at_receiver == Fate::committed && !is_awaited; }
+    [[nodiscard]] bool is_over_at_receiver() const {
+        return is_cleared || (ledger::is_over(at_receiver) && !is_awaited);
+    }
 };
 
 /// The payer's backup holds what the receiver has credited, so no account has that money twice.
 bool will_be_taken_again(const OpenPayment& it) {
-    return it.is_held() && (it.is_cleared || (ledger::is_over(it.at_receiver) && !it.is_awaited));
+    return it.is_held() && it.is_over_at_receiver();
 }
 
 /// A coordinator can have forgotten a bundle that the receiver holds again after a restart.
@@ -41,6 +48,20 @@ bool is_in_flight(const OpenPayment& it) {
         it.is_held() || it.at_payer == Fate::committed ||
         (it.at_payer == Fate::unknown && it.payer_decides && it.at_receiver == Fate::held);
     return may_be_taken && !it.has_arrived() && !it.is_cleared;
+}
+
+/// The receiver reserves money before the payer gives it up.
+bool may_be_in_stock_twice(const OpenPayment& it) {
+    return it.is_held() || (it.at_payer != Fate::committed && !it.is_over_at_receiver());
+}
+
+bool may_be_in_no_stock(const OpenPayment& it) {
+    const bool has_failed = it.at_payer == Fate::aborted || it.at_payer == Fate::refused;
+    return !has_failed && !it.has_arrived() && !it.is_cleared;
+}
+
+Difference::Side side_of(const LinkedLedger& ledger) {
+    return {.ledger = ledger.ledger(), .name = ledger.name()};
 }
 
 /// Payments of one asset, in one direction.
@@ -68,21 +89,11 @@ class Flow {
         return checked_sub(excess_of(taken, credited), *pending).value_or(U256{});
     }
 
-  private:
     Result<U256> sent() {
         return payer_.slot(ledger::total_slot(receiver_.ledger(), asset_, ledger::Total::sent));
     }
     Result<U256> received() {
         return receiver_.slot(ledger::total_slot(payer_.ledger(), asset_, ledger::Total::received));
-    }
-
-    [[nodiscard]] U256 amount_in(const chain::Bundle& bundle) const {
-        U256 sum;
-        for (const chain::Move& move : bundle.moves)
-            if (move.from_ledger == payer_.ledger() && move.to_ledger == receiver_.ledger() &&
-                move.asset == asset_)
-                sum += move.amount;
-        return sum;
     }
 
     /// Null: not all open bundles can be read.
@@ -116,13 +127,147 @@ class Flow {
         return sum;
     }
 
+  private:
+    [[nodiscard]] U256 amount_in(const chain::Bundle& bundle) const {
+        U256 sum;
+        for (const chain::Move& move : bundle.moves)
+            if (move.from_ledger == payer_.ledger() && move.to_ledger == receiver_.ledger() &&
+                move.asset == asset_)
+                sum += move.amount;
+        return sum;
+    }
+
     LinkedLedger& payer_;
     LinkedLedger& receiver_;
     Hash32 asset_;
 };
 
-Difference::Side side_of(const LinkedLedger& ledger) {
-    return {.ledger = ledger.ledger(), .name = ledger.name()};
+/// Of one asset, between each two of some ledgers.
+class Comparison {
+  public:
+    Comparison(std::vector<LinkedLedger*> ledgers, Difference::Side money, uint64_t open_max)
+        : ledgers_(std::move(ledgers)), money_(std::move(money)), open_max_(open_max) {}
+
+    /// Also those of amount zero.
+    Result<std::vector<Difference>> by_totals() const {
+        std::vector<Difference> all;
+        for (const auto& [payer, receiver] : pairs()) {
+            Flow flow(*payer, *receiver, money_.ledger);
+            Difference one{.payer = side_of(*payer),
+                           .receiver = side_of(*receiver),
+                           .money = money_,
+                           .amount = TRY(flow.debt(open_max_))};
+            all.push_back(one);
+            one.kind = Difference::Kind::missing;
+            one.amount = TRY(flow.missing(open_max_));
+            all.push_back(std::move(one));
+        }
+        return all;
+    }
+
+    /// Debts less missing money must be the excess of the stock. While payments are in flight, only
+    /// its bounds are known. Then missing money is the least, since releasing more would create it.
+    Result<std::vector<Difference>> fitted_to(const Stock& stock) const {
+        std::set<Hash32> gone_back;
+        for (LinkedLedger* one : ledgers_)
+            if (TRY(one->has_gone_back())) gone_back.insert(one->ledger());
+        const auto before = TRY(numbers_of(stock));
+        auto all = TRY(by_totals());
+        const auto twice = TRY(sum_of_open(may_be_in_stock_twice));
+        const auto nowhere = TRY(sum_of_open(may_be_in_no_stock));
+        const auto after = TRY(numbers_of(stock));
+        if (!twice || !nowhere) return without_missing(std::move(all));
+        U256 excess, moved;
+        for (size_t i = 0; i < before.size(); ++i) {
+            if (i < ledgers_.size()) excess += before[i];
+            moved += excess_of(after[i], before[i]) + excess_of(before[i], after[i]);
+        }
+        const U256 least = excess - *twice - moved, most = excess + *nowhere + moved;
+        const U256 debts = sum_of(all, Difference::Kind::debt),
+                   missing = sum_of(all, Difference::Kind::missing);
+        std::ranges::stable_partition(
+            all, [&](const Difference& one) { return gone_back.contains(one.debtor().ledger); });
+        share_out(all, Difference::Kind::debt,
+                  std::max(std::min(debts, excess_of(missing + most, {})), excess_of(least, {})));
+        share_out(all, Difference::Kind::missing,
+                  std::max(std::min(missing, excess_of(debts, most)), excess_of({}, most)));
+        return all;
+    }
+
+    static std::vector<Difference> without_missing(std::vector<Difference> all) {
+        share_out(all, Difference::Kind::missing, {});
+        return all;
+    }
+
+  private:
+    [[nodiscard]] std::vector<std::pair<LinkedLedger*, LinkedLedger*>> pairs() const {
+        std::vector<std::pair<LinkedLedger*, LinkedLedger*>> all;
+        for (LinkedLedger* payer : ledgers_)
+            for (LinkedLedger* receiver : ledgers_)
+                if (payer != receiver) all.emplace_back(payer, receiver);
+        return all;
+    }
+
+    /// After those of the stock come the totals, in which no two payments cancel each other.
+    Result<std::vector<U256>> numbers_of(const Stock& stock) const {
+        auto numbers = TRY(stock.read());
+        for (const auto& [payer, receiver] : pairs()) {
+            Flow flow(*payer, *receiver, money_.ledger);
+            numbers.push_back(TRY(flow.sent()));
+            numbers.push_back(TRY(flow.received()));
+        }
+        return numbers;
+    }
+
+    Result<std::optional<U256>> sum_of_open(bool (*counts)(const OpenPayment&)) const {
+        U256 sum;
+        for (const auto& [payer, receiver] : pairs()) {
+            Flow flow(*payer, *receiver, money_.ledger);
+            const auto some = TRY(flow.sum_of_open(open_max_, counts));
+            if (!some) return std::nullopt;
+            sum += *some;
+        }
+        return sum;
+    }
+
+    static U256 sum_of(const std::vector<Difference>& all, Difference::Kind kind) {
+        U256 sum;
+        for (const Difference& one : all)
+            if (one.kind == kind) sum += one.amount;
+        return sum;
+    }
+
+    /// Each keeps its amount as long as `sum` lasts. The first one gets the rest.
+    static void share_out(std::vector<Difference>& all, Difference::Kind kind, U256 sum) {
+        for (Difference& one : all) {
+            if (one.kind != kind) continue;
+            one.amount = std::min(one.amount, sum);
+            sum = sum - one.amount;
+        }
+        std::ranges::find(all, kind, &Difference::kind)->amount += sum;
+    }
+
+    std::vector<LinkedLedger*> ledgers_;
+    Difference::Side money_;
+    uint64_t open_max_;
+};
+
+Result<std::vector<Difference>> differences_in(const Difference::Side& money, LinkedLedger& one,
+                                               LinkedLedger& other,
+                                               std::span<LinkedLedger* const> all,
+                                               uint64_t open_max) {
+    const Comparison of_two({&one, &other}, money, open_max);
+    const bool has_gone_back = TRY(one.has_gone_back()) || TRY(other.has_gone_back());
+    if (!has_gone_back) return of_two.by_totals();
+    const auto stock = TRY(Stock::between(one, other, money.ledger, all));
+    if (stock) return Comparison(stock->ledgers(), money, open_max).fitted_to(*stock);
+    auto found = TRY(of_two.by_totals());
+    for (LinkedLedger* side : {&one, &other}) {
+        const Bytes genesis = TRY(side->encoded_genesis());
+        if (!TRY(chain::decode_founding(genesis)).rules.counts_link_totals())
+            return Comparison::without_missing(std::move(found));
+    }
+    return found;
 }
 
 }  // namespace
@@ -133,27 +278,22 @@ std::string_view to_string(Difference::Kind kind) {
 
 // Money of a third ledger cannot pass between two others: see links_accounts.h.
 Result<std::vector<Difference>> differences_between(LinkedLedger& one, LinkedLedger& other,
+                                                    std::span<LinkedLedger* const> all,
                                                     uint64_t open_max) {
     std::map<Hash32, std::string> assets;
     for (LinkedLedger* side : {&one, &other}) {
         const Hash32 money = TRY(side->money());
         assets.emplace(money, money == other.ledger() ? other.name() : side->name());
     }
-    std::vector<Difference> all;
+    const auto is_of_both = [&](const Difference::Side& side) {
+        return side.ledger == one.ledger() || side.ledger == other.ledger();
+    };
+    std::vector<Difference> found;
     for (const auto& [asset, name] : assets)
-        for (const auto& [payer, receiver] : {std::pair(&one, &other), std::pair(&other, &one)}) {
-            Flow flow(*payer, *receiver, asset);
-            const U256 debt = TRY(flow.debt(open_max));
-            const U256 missing = TRY(flow.missing(open_max));
-            if (debt.is_zero() && missing.is_zero()) continue;
-            all.push_back(
-                {.kind = debt.is_zero() ? Difference::Kind::missing : Difference::Kind::debt,
-                 .payer = side_of(*payer),
-                 .receiver = side_of(*receiver),
-                 .money = {.ledger = asset, .name = name},
-                 .amount = debt.is_zero() ? missing : debt});
-        }
-    return all;
+        for (Difference& it : TRY(differences_in({asset, name}, one, other, all, open_max)))
+            if (!it.amount.is_zero() && is_of_both(it.payer) && is_of_both(it.receiver))
+                found.push_back(std::move(it));
+    return found;
 }
 
 }  // namespace holdfast::links

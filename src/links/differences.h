@@ -1,10 +1,14 @@
 // Compares what one ledger has sent with what another has received. The totals differ by the money
 // in flight, and by what one of them has lost in a restart from a backup.
 //
+// Older rules keep no totals, and a backup can be older than the vote. So once a ledger has gone
+// back, the result is fitted to the stock (stock.h): correcting all of it then creates no money.
+//
 // The link keeps working meanwhile. Waiting until nothing is in flight would give exact numbers,
 // but any account can keep a bundle open. So each amount is a lower bound, and exact at rest.
 #pragma once
 
+#include <span>
 #include <string>
 #include <vector>
 
@@ -37,10 +41,11 @@ struct Difference {
 };
 std::string_view to_string(Difference::Kind kind);
 
-/// In both directions, and for the money of both. If a ledger has more than `open_max` open
-/// bundles, they are not read: then missing money is left out, and a debt includes money that the
-/// payer still holds.
+/// In both directions, and for the money of both. `all`: these two, and their other parts. If a
+/// ledger has more than `open_max` open bundles, they are not read: then missing money is left out,
+/// and a debt includes money that the payer still holds.
 Result<std::vector<Difference>> differences_between(LinkedLedger& one, LinkedLedger& other,
+                                                    std::span<LinkedLedger* const> all,
                                                     uint64_t open_max);
 
 }  // namespace holdfast::links

@@ -86,6 +86,8 @@ class LinkedLedger {
     /// Of its newest block, in seconds.
     virtual Result<uint64_t> time() = 0;
     virtual Result<chain::RuleSet> rules() = 0;
+    /// Whether it has restarted from a backup, or recovered after a lost quorum.
+    virtual Result<bool> has_gone_back() = 0;
 
     // Accounts that are spread over several ledgers.
     /// Number of the decision about it; 0: they are not.
@@ -105,11 +107,16 @@ class LinkedLedger {
         const U256 family = TRY(slot(ledger::family_slot()));
         return family.is_zero() ? ledger() : Hash32{family.to_big_endian()};
     }
+    /// The balance of its links contract in genesis.
+    Result<U256> first_reserve();
 
     /// One transaction for each call of the links contract, without waiting for receipts. A call
     /// that would revert is not sent, and its reason is returned in its place. Errors of a call:
     /// errc::outrun, and why the ledger refused it.
     virtual Result<std::vector<Status>> send(const std::vector<Bytes>& calls) = 0;
+
+  private:
+    std::optional<U256> first_reserve_;
 };
 
 /// For operators: which ledger, and what went wrong there.

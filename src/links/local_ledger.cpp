@@ -2,6 +2,7 @@
 #include "links/local_ledger.h"
 
 #include "chain/genesis_encoding.h"
+#include "ledger/continuations.h"
 #include "ledger/contracts/homes.h"
 #include "ledger/contracts/links.h"
 #include "ledger/ledger.h"
@@ -159,6 +160,11 @@ Result<uint64_t> LocalLedger::time() {
 Result<chain::RuleSet> LocalLedger::rules() {
     const auto reader = TRY(read());
     return ledger::rules_after(reader.head(), reader, genesis_);
+}
+
+Result<bool> LocalLedger::has_gone_back() {
+    const auto reader = TRY(read());
+    return !ledger::continuations(reader.view()).empty();
 }
 
 Result<uint64_t> LocalLedger::decision() {

@@ -46,6 +46,7 @@ class LocalLedger : public LinkedLedger {
     Result<WorkOnTop> work_on_top(Height height, uint64_t headers_max) override;
     Result<uint64_t> time() override;
     Result<chain::RuleSet> rules() override;
+    Result<bool> has_gone_back() override;
     Result<uint64_t> decision() override;
     Result<ledger::AstrayPage> misplaced(Height from) override;
     Result<std::vector<PlacedAccount>> accounts(const std::vector<Address>& accounts) override;

@@ -11,14 +11,20 @@ namespace {
 
 class RestartRun : testing::RestartingWorld {
   public:
-    explicit RestartRun(uint64_t seed) : random_(seed), victims_(random_.between(1, 7)) {}
+    /// In each third run, the bank has backups from before its vote for the newest rules.
+    explicit RestartRun(uint64_t seed)
+        : RestartingWorld(seed % 3 == 0 ? chain::RuleSet{7} : chain::newest_rules),
+          random_(seed),
+          victims_(random_.between(1, 7)) {}
 
     void play() {
         constexpr int steps = 60;
         fund();
         for (int step = 0; step < steps && !::testing::Test::HasFailure(); ++step) {
             act();
-            if (step % 4 == 0) expect_debts_to_explain_the_money(false);
+            // Without totals, open bundles can hide a debt.
+            if (step % 4 == 0 && bank.chain.genesis().rules.counts_link_totals())
+                expect_debts_to_explain_the_money(false);
         }
         heal();
     }
@@ -152,10 +158,13 @@ class RestartRun : testing::RestartingWorld {
         testing::RestartingLedger& one = any_ledger();
         auto& backups = backups_[one.id];
         if (!may_restart(one)) return;
+        if (random_.chance(1, 2)) bank.vote_for_rules();
         if (random_.chance(1, 2)) return backups.push_back(one.back_up());
         for (Offer& offer : offers_) keep_proofs(offer);
         one.restart_from(random_.chance(1, 2) ? backups.back() : any_of(backups));
-        if (random_.chance(1, 2)) reopen_links();
+        if (random_.chance(1, 2)) return;
+        bank.vote_for_rules();
+        reopen_links();
     }
 
     /// Before all has come to rest, some money is held, or in flight.
@@ -177,6 +186,7 @@ class RestartRun : testing::RestartingWorld {
     }
 
     void heal() {
+        bank.vote_for_rules();
         reopen_links();
         rest();
         ASSERT_TRUE(is_at_rest());

@@ -85,6 +85,42 @@ TEST_F(RestartsWithOldBank, APayerThatForgetsItsCommitHasStillPaid) {
     EXPECT_TRUE(differences().empty()) << "only payments between ledgers under rules 8 count";
 }
 
+TEST_F(RestartsWithOldBank, APaymentThatArrivesAgainBeforeTheVoteIsNotMissing) {
+    for (RestartingLedger* far : {&shop, &branch}) ASSERT_TRUE(pay(bank, *far, ann, bank.id, 1000));
+    rest();
+    const U256 issued = in_hands(bank.id);
+    const auto backup = bank.back_up();
+    bank.vote_for_rules();
+    ASSERT_TRUE(pay(shop, bank, ann, bank.id, 30));
+    rest();
+    for (RestartingLedger* far : {&shop, &branch}) ASSERT_TRUE(pay(*far, bank, ann, bank.id, 400));
+    bank.restart_from(backup);
+    pass(patience_s);
+    rest();
+    bank.vote_for_rules();
+    const Difference missing = only_difference();
+    EXPECT_EQ(missing.amount + in_hands(bank.id), issued);
+    EXPECT_TRUE(correct(missing));
+    EXPECT_TRUE(differences().empty());
+    EXPECT_EQ(in_hands(bank.id), issued);
+}
+
+TEST_F(RestartsWithOldBank, APaymentThatWasLostUnderOlderRulesIsADebt) {
+    const U256 issued = in_hands(bank.id);
+    const auto backup = bank.back_up();
+    for (RestartingLedger* far : {&shop, &branch}) ASSERT_TRUE(pay(bank, *far, ann, bank.id, 500));
+    bank.restart_from(backup);
+    const auto debts = differences();
+    ASSERT_EQ(debts.size(), 2U);
+    bank.vote_for_rules();
+    for (const Difference& debt : debts) {
+        EXPECT_EQ(debt.debtor().ledger, bank.id);
+        EXPECT_TRUE(correct(debt));
+    }
+    EXPECT_TRUE(differences().empty());
+    EXPECT_EQ(in_hands(bank.id), issued);
+}
+
 // The coordinator's members invent a genesis in which it has committed, and all ledgers count.
 TEST_F(RestartsWithOldBank, ADishonestCoordinatorMakesNoMoneySeemMissing) {
     chain::Genesis genesis = RestartingLedger::genesis_of(6004);

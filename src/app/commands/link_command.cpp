@@ -1,6 +1,5 @@
 // holdfast link: linked ledgers, and the bundles of payments between them.
 #include <csignal>
-#include <limits>
 #include <memory>
 #include <thread>
 
@@ -50,8 +49,7 @@ Result<std::vector<links::Difference>> all_differences(const LinkedNodes& nodes)
     std::vector<links::Difference> all;
     for (size_t i = 0; i < nodes.size(); ++i)
         for (size_t k = 0; k < i; ++k) {
-            const auto found = TRY(links::differences_between(
-                *nodes[k], *nodes[i], std::numeric_limits<uint64_t>::max()));
+            const auto found = TRY(differences_between(*nodes[k], *nodes[i], nodes));
             all.insert(all.end(), found.begin(), found.end());
         }
     return all;

@@ -2,7 +2,6 @@
 // They never send more than the two ledgers' totals show.
 #include <algorithm>
 #include <functional>
-#include <limits>
 
 #include <fmt/format.h>
 
@@ -51,8 +50,7 @@ Result<PlannedCorrection> plan_correction(const LinkArguments& options, const Li
     const auto calls =
         kind == Difference::Kind::debt ? ledger::Total::repayments : ledger::Total::releases;
     const U256 number = TRY(debtor->slot(ledger::total_slot(other->ledger(), asset, calls)));
-    const auto all =
-        TRY(links::differences_between(*debtor, *other, std::numeric_limits<uint64_t>::max()));
+    const auto all = TRY(differences_between(*debtor, *other, nodes));
     const auto found = std::ranges::find_if(all, [&](const Difference& one) {
         return one.kind == kind && one.debtor().ledger == debtor->ledger() &&
                one.money.ledger == asset;

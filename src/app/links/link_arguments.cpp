@@ -55,6 +55,13 @@ Result<LinkedNodes> connect_some(const LinkArguments& options) {
     return nodes;
 }
 
+Result<std::vector<links::Difference>> differences_between(LinkedNode& one, LinkedNode& other,
+                                                           const LinkedNodes& all) {
+    std::vector<links::LinkedLedger*> ledgers;
+    for (const auto& node : all) ledgers.push_back(node.get());
+    return links::differences_between(one, other, ledgers, UINT64_MAX);
+}
+
 Result<std::optional<ClosedLink>> closed_link(LinkedNode& at, LinkedNode& other) {
     const auto known = TRY(at.link(other.ledger()));
     if (!known) return std::nullopt;

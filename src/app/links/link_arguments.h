@@ -3,6 +3,7 @@
 
 #include "app/client/exit_code.h"
 #include "app/links/linked_node.h"
+#include "links/differences.h"
 
 namespace holdfast::app {
 
@@ -41,6 +42,10 @@ Result<ExitCode> move_home(const LinkArguments& options);
 Result<ExitCode> repay_debt(const LinkArguments& options);
 Result<ExitCode> release_missing(const LinkArguments& options);
 Result<ExitCode> reopen_link(const LinkArguments& options);
+
+/// However many bundles are open.
+Result<std::vector<links::Difference>> differences_between(LinkedNode& one, LinkedNode& other,
+                                                           const LinkedNodes& all);
 
 struct ClosedLink {
     ledger::Link known, reopened;

@@ -163,7 +163,7 @@ void LinkService::compare_totals() {
     compare_at_ = time_now() + compare_interval;
     for (links::LinkedLedger* other : relayed_.all()) {
         if (other == own) continue;
-        auto found = links::differences_between(*own, *other, compared_open_max);
+        auto found = links::differences_between(*own, *other, relayed_.all(), compared_open_max);
         if (!found || *found == differences_[other->ledger()]) continue;
         for (const links::Difference& one : *found)
             logger_.warn("links", "{}", difference_text(one));

@@ -164,6 +164,13 @@ Result<chain::Continuations> LinkedNode::recoveries() {
     return bytes->empty() ? chain::Continuations{} : chain::decode_continuations(*bytes);
 }
 
+// A node of an earlier version names them only with its whole genesis.
+Result<bool> LinkedNode::has_gone_back() {
+    const auto all = client_.call("holdfast_recoveries");
+    if (all && all->is_array()) return !all->get_array().empty();
+    return !TRY(recoveries()).empty();
+}
+
 // A node of an earlier version returns more than names.
 Result<std::vector<Hash32>> LinkedNode::open_names() {
     std::vector<Hash32> names;

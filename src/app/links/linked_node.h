@@ -61,6 +61,7 @@ class LinkedNode final : public links::LinkedLedger {
     /// Of the newest block, or of "finalized".
     Result<uint64_t> time_at(std::string_view block);
     Result<chain::RuleSet> rules() override;
+    Result<bool> has_gone_back() override;
     Result<uint64_t> decision() override;
     Result<ledger::AstrayPage> misplaced(Height from) override;
     Result<std::vector<links::PlacedAccount>> accounts(

@@ -2,6 +2,7 @@
 #include "ledger/contracts/links_store.h"
 
 #include "crypto/hash.h"
+#include "ledger/contracts/links_stock.h"
 
 namespace holdfast::ledger {
 namespace {
@@ -56,6 +57,16 @@ Hash32 steward_slot() {
 }
 Hash32 fate_slot(const Hash32& bundle) {
     return hashed_slot(fate_area, bundle);
+}
+
+Hash32 there_slot(const Hash32& ledger, const Hash32& asset) {
+    return slot_of_both(there_area, ledger, asset);
+}
+Hash32 supply_slot(const Hash32& asset) {
+    return hashed_slot(supply_area, asset);
+}
+Hash32 owed_slot() {
+    return slot_key(globals_area, 0, owed_field);
 }
 
 Hash32 token_slot(const Hash32& asset, const Address& owner) {
@@ -197,16 +208,16 @@ void LinksStore::put_consent(const Hash32& bundle, const Address& account, Conse
 }
 
 U256 LinksStore::there(const Hash32& ledger, const Hash32& asset) {
-    return storage_.read(slot_of_both(there_area, ledger, asset));
+    return storage_.read(there_slot(ledger, asset));
 }
 void LinksStore::put_there(const Hash32& ledger, const Hash32& asset, const U256& amount) {
-    storage_.write(slot_of_both(there_area, ledger, asset), amount);
+    storage_.write(there_slot(ledger, asset), amount);
 }
 U256 LinksStore::supply(const Hash32& asset) {
-    return storage_.read(hashed_slot(supply_area, asset));
+    return storage_.read(supply_slot(asset));
 }
 void LinksStore::put_supply(const Hash32& asset, const U256& amount) {
-    storage_.write(hashed_slot(supply_area, asset), amount);
+    storage_.write(supply_slot(asset), amount);
 }
 U256 LinksStore::balance(const Hash32& asset, const Address& owner) {
     return storage_.read(token_slot(asset, owner));
@@ -222,10 +233,10 @@ void LinksStore::add_total(const Hash32& ledger, const Hash32& asset, Total whic
     storage_.write(total_slot(ledger, asset, which), total(ledger, asset, which) + amount);
 }
 U256 LinksStore::owed() {
-    return storage_.read(slot_key(globals_area, 0, owed_field));
+    return storage_.read(owed_slot());
 }
 void LinksStore::put_owed(const U256& amount) {
-    storage_.write(slot_key(globals_area, 0, owed_field), amount);
+    storage_.write(owed_slot(), amount);
 }
 
 }  // namespace holdfast::ledger

@@ -4,6 +4,7 @@
 #include "chain/operators_word.h"
 #include "ledger/contracts/links_corrections.h"
 #include "ledger/queries/link_proof.h"
+#include "ledger/rules_vote.h"
 #include "links/testing/lossy_ledgers.h"
 
 namespace holdfast::links::testing {
@@ -43,6 +44,14 @@ class RestartingLedger {
     }
     bool call(uint64_t from, Bytes data) {
         return execute(links_calls(chain, from, {std::move(data)})) == 1;
+    }
+
+    /// Does nothing under the newest rules.
+    void vote_for_rules() {
+        ledger::RulesVote vote{.rules = chain::newest_rules, .until = Height(1'000'000)};
+        vote.approvals = approvals_of(ledger::approval_text(id, vote.rules, vote.until));
+        call(relayer_key, ledger::encode_rules_vote(vote));
+        execute({});
     }
 
     [[nodiscard]] Backup back_up() const { return env::copy_of(*chain.store); }

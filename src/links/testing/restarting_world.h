@@ -84,7 +84,7 @@ class RestartingWorld {
         const auto sides = ledgers_.all();
         for (size_t i = 0; i < sides.size(); ++i)
             for (size_t k = 0; k < i; ++k)
-                std::ranges::move(differences_between(*sides[k], *sides[i], 1000).value(),
+                std::ranges::move(differences_between(*sides[k], *sides[i], sides, 1000).value(),
                                   std::back_inserter(found));
         return found;
     }
