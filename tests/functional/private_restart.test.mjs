@@ -94,16 +94,10 @@ it("a ledger that the backup lacks is created again, and signs after its restart
     await pay(node);
     await node.kill();
 
-    // The nonce that created the inbox is used for something else.
     await restart_from(backup, cluster);
-    const key = path.join(host.folder, "keys", "operator.key");
-    const nothing = ["transfer", "--rpc", door(host), "--key", key, "--to", payee, "--value", "0"];
-    for (let count = 0; count < 2; count++) await holdfast_ok(nothing);
-    const refused = await holdfast(["private", "again", group.name, "--config", host.config]);
-    assert.match(refused.error_out, /private\.no_inbox/);
-
-    await restart_from(backup, cluster);
-    assert.match(await group.command(host, "again", group.name), /created again\n1 transactions/);
+    const again = await group.command(host, "again", group.name);
+    assert.match(again, /created again\n1 transactions/);
+    assert.doesNotMatch(again, /inbox is now/, "its address could be had");
     await start(node);
     await group.command(host, "again", group.name, "--send", "--alone");
     await node.stop();

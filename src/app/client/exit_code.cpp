@@ -195,10 +195,10 @@ constexpr std::array advices{
            "the others run the same command; then repeat it. To continue without proofs and "
            "payments to other ledgers, add --alone"},
     Advice{"private.no_inbox", ExitCode::failed,
-           "the shared ledger is back at a block before the private ledger was created",
-           "nothing was changed here. Run the command first at the member that created the private "
-           "ledger. If it fails there too, restart the shared ledger from its backup again, and "
-           "run the command before that member sends anything else"},
+           "the private ledger has no inbox that this member can use",
+           "no file was changed. If the inbox is lost, a founder runs `holdfast private again NAME "
+           "--inbox new`, or gives the address of a supervisor's inbox; then the others repeat "
+           "their command"},
     Advice{"shared.pruned", ExitCode::stopped,
            "the node of the shared ledger no longer has the posts that come next",
            "add a node to shared.nodes that keeps all blocks"},

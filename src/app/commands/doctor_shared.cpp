@@ -6,6 +6,7 @@
 #include "app/commands/doctor.h"
 #include "app/folder/keys.h"
 #include "app/private/cards.h"
+#include "app/private/inbox_claims.h"
 #include "app/private/shared_node.h"
 #include "crypto/typed_address.h"
 #include "group/errors.h"
@@ -20,13 +21,12 @@ constexpr uint64_t shared_patience_ms = 3'000;
 constexpr uint64_t posts_of_a_day = 2 * 1'440, least_post_bytes = 1'100;
 
 /// Whether the shared ledger would take a post of this account now, and for how long it can pay.
-Result<std::string> ask_about_posts(RpcClient& shared, const chain::Genesis& genesis,
-                                    const Address& payer) {
+Result<std::string> ask_about_posts(RpcClient& shared, const Address& inbox, const Address& payer) {
     const std::string account = to_hex0x(payer.view());
     const auto gas = ask_number(
         shared, "eth_estimateGas",
         {boost::json::object{{"from", account},
-                             {"to", to_hex0x(genesis.hosted.inbox.view())},
+                             {"to", to_hex0x(inbox.view())},
                              {"data", to_hex0x(Bytes(least_post_bytes, sealing::post_version))}}});
     if (!gas) return fail(errc::shared_refused, gas.error().detail);
     const U256 price = TRY(ask_quantity(shared, "eth_gasPrice"));
@@ -53,7 +53,7 @@ Result<std::string> examine_shared(const Config& config, const chain::Genesis& g
             continue;
         }
         if (*first != genesis.hosted.ledger) return fail(group::errc::other_ledger, node);
-        const auto posts = TRY(ask_about_posts(shared, genesis, account_of(key)));
+        const auto posts = TRY(ask_about_posts(shared, inbox_of(config, genesis), account_of(key)));
         return fmt::format("{} {}", node, posts);
     }
     return fail(errc::shared_unreachable, last);

@@ -32,6 +32,14 @@ std::vector<uint64_t> ids_of(const chain::Genesis& genesis) {
     return ids;
 }
 
+Result<std::optional<Address>> typed_inbox(const std::string& text) {
+    if (text.empty()) return std::nullopt;
+    const auto inbox = crypto::typed_address(text);
+    if (inbox) return *inbox;
+    return fail(inbox.error().code,
+                "--inbox " + text + " is not an address: " + inbox.error().detail);
+}
+
 void print_wait(const PrivateMember& member) {
     if (member.has_to_wait())
         fmt::print("the others see that when its block is final: with proof of work, in minutes\n");
@@ -105,15 +113,13 @@ Result<ExitCode> turn_on(const PrivateArguments& options) {
 Result<ExitCode> create(const PrivateArguments& options, PrivateMember& member) {
     const auto alloc = typed_alloc(options.alloc);
     if (!alloc) return std::unexpected(alloc.error());
-    const auto inbox = crypto::typed_address(options.inbox);
-    if (!options.inbox.empty() && !inbox)
-        return refuse_option("--inbox " + options.inbox +
-                             " is not an address: " + inbox.error().detail);
+    const auto inbox = typed_inbox(options.inbox);
+    if (!inbox) return refuse_option(inbox.error().detail);
     const auto joined = TRY(member.create({.name = options.name,
                                            .others = options.others,
                                            .chain_id = options.chain_id,
                                            .alloc = {alloc->begin(), alloc->end()},
-                                           .inbox = inbox ? std::optional(*inbox) : std::nullopt,
+                                           .inbox = *inbox,
                                            .port = options.port}));
     fmt::print("the private ledger \"{}\" is there\n", options.name);
     print_wait(member);
@@ -174,7 +180,7 @@ Result<ExitCode> send_lost(const PrivateArguments& options, const std::filesyste
          .is_alone = options.is_alone}));
     if (sent.has_restarted)
         fmt::print(
-            "the private ledger has restarted. Linked ledgers reject its discarded blocks after:  "
+            "the private ledger has restarted. Linked ledgers accept only its new blocks after:  "
             "holdfast link carry --once\n");
     if (!sent.were_clients_waiting) {
         fmt::print("no transaction waits to be sent\n");
@@ -193,7 +199,15 @@ Result<ExitCode> start_again(const PrivateArguments& options) {
     const auto home = TRY(read_config(options.config)).path("private") / options.name;
     if (options.send) return send_lost(options, home);
     const auto config = TRY(read_config(home / "config.toml"));
-    const auto again = TRY(begin_again(config, [&options] { return restore_card(options); }));
+    const bool wants_new = options.inbox == "new";
+    const auto inbox = typed_inbox(wants_new ? "" : options.inbox);
+    if (!inbox) return refuse_option(inbox.error().detail);
+    const auto publish = [&options] { return restore_card(options); };
+    const auto again = TRY(begin_again(
+        config, {.inbox = *inbox, .wants_new_inbox = wants_new, .publish_card = publish}));
+    if (again.moved_to)
+        fmt::print("its inbox is now {}. The other members find it with `private again`\n",
+                   crypto::with_checksum(*again.moved_to));
     if (again.is_founded)
         fmt::print("the shared ledger had lost the private one, which is now created again\n");
     else
@@ -222,8 +236,27 @@ Result<ExitCode> join(const PrivateArguments& options, PrivateMember& member) {
         return refuse_option(
             fmt::format("--id {} is no id of member {}: use the one that `private add` printed",
                         *id, member.id()));
-    print_start(TRY(member.join(options.name, options.port, id)));
+    const auto inbox = typed_inbox(options.inbox);
+    if (!inbox) return refuse_option(inbox.error().detail);
+    print_start(TRY(member.join(options.name, options.port, id, *inbox)));
     return ExitCode::ok;
+}
+
+void add_loss_options(CLI::App& again, PrivateArguments& options) {
+    CLI::Option* send = again.add_flag(
+        "--send", options.send, "Approve the restart, and send the transactions that were lost");
+    again
+        .add_flag("--alone", options.is_alone,
+                  "Do not wait for other operators; the node signs no block until they approve")
+        ->needs(send);
+    again
+        .add_option("--key", options.again_key,
+                    "Key of this member's operator there (default: private/keys/operator.key)")
+        ->needs(send);
+    again
+        .add_option("--inbox", options.inbox,
+                    "If its inbox is lost: the address of another one, or `new` to create one")
+        ->excludes(send);
 }
 
 }  // namespace
@@ -284,21 +317,14 @@ void add_private_command(CLI::App& app, Run& chosen) {
     CLI::App* again =
         add("again", "Begin again after the shared ledger has lost blocks", start_again);
     again->add_option("name", options->name, "Name of the private ledger")->required();
-    CLI::Option* send = again->add_flag(
-        "--send", options->send, "Approve the restart, and send the transactions that were lost");
-    again
-        ->add_flag("--alone", options->is_alone,
-                   "Do not wait for other operators; the node signs no block until they approve")
-        ->needs(send);
-    again
-        ->add_option("--key", options->again_key,
-                     "Key of this member's operator there (default: private/keys/operator.key)")
-        ->needs(send);
+    add_loss_options(*again, *options);
     CLI::App* joining =
         add("join", "Take part in a private ledger that another member created", as_member<join>);
     add_name(joining);
     joining->add_option("--id", options->id,
                         "New id of a member that returns, as `private add` printed it");
+    joining->add_option("--inbox", options->inbox,
+                        "Contract that the ledger has moved to, if it is not a plain inbox");
     for (CLI::App* verb : {creating, listing, inviting, joining})
         verb->add_option("--rpc", options->rpc,
                          "Read old posts from this node of the shared ledger, as host:port "

@@ -271,6 +271,9 @@ Status check_config(const Config& config) {
         if (!parse_endpoint(node_address(node).endpoint))
             return fail(errc::config_invalid,
                         fmt::format("shared.nodes: \"{}\" is not host:port", node));
+    if (!config.shared.inbox.empty() && !fixed_from_hex<Address>(config.shared.inbox))
+        return fail(errc::config_invalid,
+                    fmt::format("shared.inbox = \"{}\" is not an address", config.shared.inbox));
     if (!config.listen.gateway.empty() && config.listen.api.empty())
         return fail(errc::config_invalid,
                     "listen.gateway needs listen.api, because it uses this node's API");

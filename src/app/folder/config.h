@@ -108,6 +108,7 @@ struct Config {
     struct Shared {
         std::vector<std::string> nodes;  ///< "host:port"
         std::string key;                 ///< of the account that pays there
+        std::string inbox;               ///< empty: the one that genesis names
     } shared;
 
     struct Queues {

@@ -166,10 +166,10 @@ void visit_machine(AnyConfig& c, Visitor& v) {
     v.section("shared");
     v.field("nodes", c.shared.nodes,
             "For a private ledger: your node of the shared ledger that keeps it, as \"host:port\", "
-            "and\n"
-            "perhaps others that you trust like it. The first one that answers is used.");
+            "and\nperhaps others that you trust like it. The first one that answers is used.");
     v.field("key", c.shared.key,
             "Key of the account there that pays for the posts of this node. Mode 0600.");
+    v.field("inbox", c.shared.inbox, "Set by commands if the ledger has moved. Empty: genesis's.");
 
     v.section("queues");
     v.field("messages_max", c.queues.messages_max, Bounds{256, 10'000'000},

@@ -71,6 +71,7 @@ TEST(Config, NamesEveryKindOfMistake) {
     EXPECT_EQ(name_of_error(minimal() + "[api]\nbatch_max = 0\n"), "config.invalid");
     EXPECT_EQ(name_of_error(minimal() + "[shared]\nnodes = [\"here\"]\n"), "config.invalid");
     EXPECT_EQ(name_of_error(minimal() + "[shared]\nnodes = [\"https://a/?ca=b\"]\n"), "none");
+    EXPECT_EQ(name_of_error(minimal() + "[shared]\ninbox = \"0x12\"\n"), "config.invalid");
     const std::string open = minimal() + "operator = \"0.0.0.0:9001\"\n";
     EXPECT_EQ(name_of_error(open), "config.invalid") << "any client could be the operator";
     EXPECT_EQ(name_of_error(open + "operator_token = \"keys/token\"\n"), "none");

@@ -9,7 +9,9 @@
 #include "app/folder/keys.h"
 #include "app/private/again_files.h"
 #include "app/private/again_founding.h"
+#include "app/private/inbox_claims.h"
 #include "app/private/shared_node.h"
+#include "crypto/typed_address.h"
 #include "group/errors.h"
 #include "group/loss.h"
 #include "ledger/contracts/links.h"
@@ -74,6 +76,12 @@ Status use_next_data(const fs::path& data) {
     return fail(storage::errc::cannot_write, fmt::format("{}: {}", data.string(), error.message()));
 }
 
+Status keep_inbox(Config config, const Address& inbox) {
+    config.shared.inbox = crypto::with_checksum(inbox);
+    return storage::write_file(config.path(config.file_name), view_of(config_to_toml(config)),
+                               0644);
+}
+
 /// A node that is behind would make blocks seem lost. With proof of work, no node can be sure.
 Result<group::HostBlock> ask_whole_ledger(SharedNode& shared, const chain::Genesis& genesis) {
     const auto first = TRY(shared.block(0));
@@ -86,11 +94,12 @@ Result<group::HostBlock> ask_whole_ledger(SharedNode& shared, const chain::Genes
 
 }  // namespace
 
-Result<BeganAgain> begin_again(const Config& config, const std::function<Status()>& publish_card) {
+Result<BeganAgain> begin_again(const Config& config, const AgainOptions& options) {
     const auto genesis = TRY(read_genesis(config.path(config.genesis)));
     const auto payer = TRY(read_account_key(config.key_source(config.shared.key)));
-    SharedNode shared(config.shared.nodes, genesis.hosted.inbox, payer);
-    const auto newest = TRY(ask_whole_ledger(shared, genesis));
+    const Address inbox = inbox_of(config, genesis);
+    SharedNode shared(config.shared.nodes, inbox, payer);
+    TRY(ask_whole_ledger(shared, genesis));
     const auto recoveries = TRY(shared.recoveries());
     const fs::path data = config.path(config.data);
     TRY(use_next_data(data));
@@ -105,10 +114,17 @@ Result<BeganAgain> begin_again(const Config& config, const std::function<Status(
         result = {.kept = damage.kept,
                   .lost = damage.transactions.size(),
                   .is_auditor = damage.is_auditor};
-        if (result.kept == Height{} && !TRY(has_first_key_post(config, genesis, shared, newest))) {
-            TRY(found_again(config, genesis, shared.address(), publish_card));
-            result.is_founded = true;
+        if (result.kept == Height{}) {
+            const auto found =
+                TRY(found_again(config, genesis, shared.address(), recoveries, options));
+            result.is_founded = found.is_new;
+            if (found.inbox != inbox) result.moved_to = found.inbox;
+        } else if (options.inbox && *options.inbox != inbox) {
+            return fail(errc::private_no_inbox,
+                        fmt::format("blocks up to {} are still in the inbox {}: leave out --inbox",
+                                    result.kept, crypto::with_checksum(inbox)));
         }
+        if (result.moved_to) TRY(keep_inbox(config, *result.moved_to));
         if (damage.loss) TRY(note_loss(config, reader, damage, shared));
         is_replaced = damage.needs_new_store;
         if (is_replaced) TRY(make_next_data(reader, result.kept, genesis, data));

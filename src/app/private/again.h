@@ -5,32 +5,36 @@
 
 #include <filesystem>
 #include <functional>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "app/folder/config.h"
+#include "base/bytes.h"
 #include "base/number.h"
 
 namespace holdfast::app {
 
 namespace errc {
-/// The shared ledger is back at a block before the private one was created, and this member cannot
-/// create it again.
-inline constexpr Errc private_no_inbox{"private.no_inbox"};
 /// Too few operators have approved the restart so far.
 inline constexpr Errc private_unapproved{"private.unapproved"};
 }  // namespace errc
 
+struct AgainOptions {
+    std::optional<Address> inbox;          ///< see choose_inbox
+    bool wants_new_inbox = false;          ///< unless the ledger is in one already
+    std::function<Status()> publish_card;  ///< is called before the ledger is founded again
+};
 struct BeganAgain {
     Height kept;              ///< the newest private block that the shared ledger still has
     size_t lost = 0;          ///< transactions in later blocks
     bool is_founded = false;  ///< the shared ledger had lost all of it
     bool is_auditor = false;  ///< which signs and sends nothing
+    std::optional<Address> moved_to = {};  ///< the inbox, if it is another one than before
 };
 /// `config`: of a private ledger whose node has stopped. Data with lost blocks is set aside.
-/// `publish_card` is called before the ledger is founded again. Errors: errc::private_no_inbox,
-/// with nothing changed.
-Result<BeganAgain> begin_again(const Config& config, const std::function<Status()>& publish_card);
+/// Errors: errc::private_no_inbox, errc::private_pruned, with no file changed.
+Result<BeganAgain> begin_again(const Config& config, const AgainOptions& options);
 
 struct SendOptions {
     std::filesystem::path config;  ///< of the private ledger

@@ -8,9 +8,14 @@
 #include "app/client/contract_client.h"
 #include "app/client/json_at.h"
 #include "app/folder/node_keys.h"
-#include "app/private/again.h"
+#include "app/private/again_files.h"
 #include "app/private/inbox.h"
+#include "app/private/inbox_claims.h"
+#include "app/private/membership.h"
+#include "app/private/publish_card.h"
+#include "app/private/shared_node.h"
 #include "chain/contract_address.h"
+#include "crypto/typed_address.h"
 #include "sealing/key_layout.h"
 #include "sealing/key_post.h"
 #include "sealing/key_verdict.h"
@@ -18,90 +23,232 @@
 namespace holdfast::app {
 namespace {
 
-/// Each one costs a transaction.
-constexpr uint64_t skipped_nonces_max = 1024;
+/// From the next nonce, in both directions. Each skipped one costs a transaction.
+constexpr uint64_t searched_nonces_max = 1024;
 constexpr uint64_t founding_wait_ms = 30'000;
 
-std::vector<sealing::SealingKey> sealing_keys_in(const NodeKeys& keys) {
-    std::vector<sealing::SealingKey> all{sealing::SealingKey(keys.transport)};
-    for (const crypto::NodeSeed& seed : keys.other_transport) all.emplace_back(seed);
-    return all;
+/// With which this account creates a contract at that address, or could have.
+std::optional<uint64_t> nonce_for(const Address& contract, const Address& account, uint64_t next) {
+    for (uint64_t nonce = next - std::min(next, searched_nonces_max);
+         nonce <= next + searched_nonces_max; ++nonce)
+        if (chain::contract_address(account, nonce) == contract) return nonce;
+    return std::nullopt;
 }
 
-/// Uses the nonces before that of the inbox for payments of nothing.
-Status create_inbox_at(RpcClient& shared, const crypto::AccountKey& payer, const Address& inbox) {
-    const Address account = account_of(payer);
-    const uint64_t next =
-        TRY(ask_number(shared, "eth_getTransactionCount", {to_hex0x(account.view()), "pending"}));
-    uint64_t wanted = next;
-    for (; chain::contract_address(account, wanted) != inbox; ++wanted)
-        if (wanted - next == skipped_nonces_max)
+class Refounding {
+  public:
+    struct Setup {
+        const Config& config;
+        const chain::Genesis& genesis;
+        const std::string& shared_node;
+        std::span<const group::HostRecovery> recoveries;
+        const AgainOptions& options;
+        NodeKeys keys;  ///< those of genesis in force, if they are here
+        crypto::AccountKey payer;
+    };
+    explicit Refounding(Setup setup)
+        : setup_(std::move(setup)),
+          self_(setup_.config.id),
+          ledger_(chain::genesis_hash(setup_.genesis)),
+          shared_(setup_.shared_node) {
+        shared_.read_as(setup_.payer);
+    }
+    Result<FoundedAgain> run();
+
+  private:
+    [[nodiscard]] bool can_sign() const {
+        const chain::Member* founder = setup_.genesis.members.find(self_);
+        return founder != nullptr && setup_.keys.fit(*founder);
+    }
+    [[nodiscard]] Address present_inbox() const { return inbox_of(setup_.config, setup_.genesis); }
+    [[nodiscard]] Status check_founder() const;
+    [[nodiscard]] Status check_may_move() const;
+    Result<std::optional<Address>> claimed_inbox();
+    Result<Address> claim();
+    Result<Address> usable_inbox();
+    Status create_inbox_with(uint64_t next, uint64_t wanted);
+    Result<bool> has_first_key_post(const Address& inbox);
+    Status post_first_key(const Address& inbox);
+    Status post_move(const Address& inbox);
+    Status post(const Address& inbox, Bytes data);
+
+    Setup setup_;
+    NodeId self_;
+    Hash32 ledger_;
+    RpcClient shared_;
+    std::vector<InboxClaim> claims_;
+    bool has_posted_key_ = false;
+};
+
+Result<FoundedAgain> Refounding::run() {
+    auto inbox = TRY(claimed_inbox());
+    if (!inbox) inbox = TRY(claim());
+    const bool has_key = has_posted_key_ || TRY(has_first_key_post(*inbox));
+    if (!has_key) TRY(post_first_key(*inbox));
+    // With its own move, a founder can join again although the cards of others are lost.
+    if (*inbox != setup_.genesis.hosted.inbox && can_sign() &&
+        !has_moved_to(claims_, self_, *inbox))
+        TRY(post_move(*inbox));
+    return FoundedAgain{.inbox = *inbox, .is_new = has_posted_key_};
+}
+
+Status Refounding::check_founder() const {
+    if (can_sign()) return {};
+    return fail(errc::private_no_inbox,
+                "its first post is gone, and this node has no keys of a founder");
+}
+
+Status Refounding::check_may_move() const {
+    if (!setup_.recoveries.empty()) return {};
+    return fail(errc::private_no_inbox,
+                "the ledger can move to another inbox only after a restart of the shared ledger: "
+                "holdfast init --refound");
+}
+
+Result<std::optional<Address>> Refounding::claimed_inbox() {
+    const auto posts = TRY(find_posts(shared_, sealing::PostKind::key));
+    claims_ = TRY(find_claims(calls_of(shared_), posts.all, setup_.genesis));
+    if (!claims_.empty() && claims_.front().inbox == present_inbox() && !setup_.options.inbox)
+        return present_inbox();
+    // Other members may have moved the ledger after a recovery that this one has missed.
+    const auto accepted = records_in(setup_.config.path(setup_.config.data)).recoveries();
+    for (const group::HostRecovery& one : setup_.recoveries)
+        if (posts.from > one.height + 1 && !(accepted && accepted->contains(one.name)))
+            return fail(errc::private_pruned,
+                        fmt::format("the ledger may have moved before block {}: put a node that "
+                                    "keeps all blocks first in shared.nodes",
+                                    posts.from));
+    // This search fails if the post is not lost, but in a deleted block.
+    if (posts.from > 0) TRY(has_first_key_post(present_inbox()));
+    return choose_inbox(calls_of(shared_), claims_, setup_.genesis, setup_.options.inbox);
+}
+
+Result<Address> Refounding::claim() {
+    TRY(check_founder());
+    const Address own = TRY(usable_inbox());
+    TRY(own == setup_.genesis.hosted.inbox ? post_first_key(own) : post_move(own));
+    if (setup_.recoveries.empty()) return own;
+    // Another founder may have been faster.
+    const auto first = TRY(claimed_inbox());
+    if (!first)
+        return fail(errc::private_no_inbox, "its new post is not final yet: repeat the command");
+    has_posted_key_ = has_posted_key_ && *first == own;
+    return *first;
+}
+
+// A lost inbox that another account created may have been a supervisor's, so only the operator can
+// replace it by a plain one.
+Result<Address> Refounding::usable_inbox() {
+    const Address inbox = setup_.options.inbox.value_or(present_inbox());
+    if (inbox != setup_.genesis.hosted.inbox) TRY(check_may_move());
+    if (!setup_.options.wants_new_inbox) {
+        if (!TRY(ask_code_at(calls_of(shared_), inbox)).empty()) return inbox;
+        const Address account = account_of(setup_.payer);
+        const uint64_t next = TRY(
+            ask_number(shared_, "eth_getTransactionCount", {to_hex0x(account.view()), "pending"}));
+        const auto nonce = setup_.options.inbox ? std::nullopt : nonce_for(inbox, account, next);
+        if (!nonce)
             return fail(errc::private_no_inbox,
-                        fmt::format("{} is gone, and the account {} cannot create a contract there",
-                                    to_hex0x(inbox.view()), to_hex0x(account.view())));
+                        fmt::format("there is no inbox at {}", crypto::with_checksum(inbox)));
+        // Without a move, nodes of older releases still find the posts.
+        if (*nonce >= next) {
+            TRY(create_inbox_with(next, *nonce));
+            return inbox;
+        }
+    }
+    TRY(check_may_move());
+    return create_inbox(shared_, setup_.payer);
+}
+
+/// Uses the nonces before the wanted one for payments of nothing.
+Status Refounding::create_inbox_with(uint64_t next, uint64_t wanted) {
+    const Address account = account_of(setup_.payer);
     for (uint64_t nonce = next; nonce <= wanted; ++nonce) {
         constexpr uint64_t payment_gas = 21'000, inbox_gas = 150'000;
         const bool creates = nonce == wanted;
         auto transaction =
-            TRY(prepare(shared, account, account, {}, creates ? inbox_creation() : Bytes{},
+            TRY(prepare(shared_, account, account, {}, creates ? inbox_creation() : Bytes{},
                         creates ? inbox_gas : payment_gas));
         transaction.nonce = nonce;
         if (creates) transaction.to.reset();
-        const auto ready = TRY(sign(std::move(transaction), payer));
-        if (text_at(TRY(send_and_wait(shared, ready, founding_wait_ms)), "/status") != "0x1")
+        const auto ready = TRY(sign(std::move(transaction), setup_.payer));
+        if (text_at(TRY(send_and_wait(shared_, ready, founding_wait_ms)), "/status") != "0x1")
             return fail(errc::reverted, "the shared ledger did not create the inbox");
     }
     return {};
 }
 
-}  // namespace
-
-Result<bool> has_first_key_post(const Config& config, const chain::Genesis& genesis,
-                                SharedNode& shared, const group::HostBlock& newest) {
-    const sealing::OwnKeys own{.member = NodeId(config.id),
-                               .sealing = sealing_keys_in(TRY(read_keys(config, genesis))),
-                               .known = {}};
-    const bool is_founder = genesis.members.find(NodeId(config.id)) != nullptr;
-    const Hash32 name = chain::genesis_hash(genesis);
-    const auto posts = TRY(shared.key_posts({}, newest.number));
-    return std::ranges::any_of(posts, [&](const group::Post& post) {
-        const auto layout = sealing::read_key_post(post.data);
-        if (!layout || layout->facts.previous != name) return false;
+Result<bool> Refounding::has_first_key_post(const Address& inbox) {
+    sealing::OwnKeys own{
+        .member = self_, .sealing = {sealing::SealingKey(setup_.keys.transport)}, .known = {}};
+    for (const crypto::NodeSeed& seed : setup_.keys.other_transport) own.sealing.emplace_back(seed);
+    const bool is_founder = setup_.genesis.members.find(self_) != nullptr;
+    SharedNode node({setup_.shared_node}, inbox, setup_.payer);
+    const uint64_t newest = TRY(ask_final_block(shared_));
+    const auto posts = TRY(node.key_posts({}, newest));
+    return std::ranges::any_of(posts, [&](const group::Post& one) {
+        const auto layout = sealing::read_key_post(one.data);
+        if (!layout || layout->facts.previous != ledger_) return false;
         // A later member has no box in it, so it cannot judge it.
         return !is_founder || std::holds_alternative<sealing::FirstKey>(
-                                  sealing::judge_first_key_post(post.data, 0, own));
+                                  sealing::judge_first_key_post(one.data, 0, own));
     });
 }
 
-Status found_again(const Config& config, const chain::Genesis& genesis,
-                   const std::string& shared_node, const std::function<Status()>& publish_card) {
-    const chain::Member* self = genesis.members.find(NodeId(config.id));
-    const NodeKeys keys = TRY(read_keys(config, genesis)).named_by(self);
-    if (self == nullptr || !keys.fit(*self))
-        return fail(errc::private_no_inbox,
-                    "its first post is gone, and this node has no keys of a founder");
+Status Refounding::post_first_key(const Address& inbox) {
+    TRY(check_founder());
     Hash32 random;
     crypto::random_bytes(random.bytes);
-    auto draft = TRY(
-        sealing::draft_first_key_post(genesis, {.signer = self->id,
-                                                .sealing_key = sealing::SealingKey(keys.transport),
-                                                .random = random}));
-    const auto signature = TRY(keys.voting.sign(draft.message));
-
-    const auto payer = TRY(read_account_key(config.key_source(config.shared.key)));
-    RpcClient shared(shared_node);
-    shared.read_as(payer);
-    const Address& inbox = genesis.hosted.inbox;
-    if (TRY(shared.call("eth_getCode", {to_hex0x(inbox.view()), "latest"})) == "0x")
-        TRY(create_inbox_at(shared, payer, inbox));
+    auto draft = TRY(sealing::draft_first_key_post(
+        setup_.genesis, {.signer = self_,
+                         .sealing_key = sealing::SealingKey(setup_.keys.transport),
+                         .random = random}));
+    const auto signature = TRY(setup_.keys.voting.sign(draft.message));
     // `private join` compares genesis with the cards before its post.
-    TRY(publish_card());
-    TRY(execute(shared, payer,
-                {.to = inbox,
-                 .value = {},
-                 .data = sealing::finish_key_post(std::move(draft), signature),
-                 .wait_ms = founding_wait_ms}));
+    TRY(setup_.options.publish_card());
+    TRY(post(inbox, sealing::finish_key_post(std::move(draft), signature)));
+    has_posted_key_ = true;
     return {};
+}
+
+Status Refounding::post_move(const Address& inbox) {
+    const auto signature = TRY(setup_.keys.voting.sign(move_message(ledger_, inbox)));
+    return post(inbox, move_post(ledger_, self_, signature));
+}
+
+// The address may have another contract now, or a supervisor's that has lost its admissions.
+Status Refounding::post(const Address& inbox, Bytes data) {
+    const auto done =
+        execute(shared_, setup_.payer,
+                {.to = inbox, .value = {}, .data = std::move(data), .wait_ms = founding_wait_ms});
+    if (!done && done.error().code != errc::rpc_refused && done.error().code != errc::reverted)
+        return std::unexpected(done.error());
+    if (done && std::ranges::any_of(done->logs(), [&](const chain::Log& log) {
+            return log.address == inbox && !log.topics.empty() && log.topics[0] == post_topic();
+        }))
+        return {};
+    return fail(errc::private_no_inbox,
+                fmt::format("{} takes no post of {}: {}", crypto::with_checksum(inbox),
+                            crypto::with_checksum(account_of(setup_.payer)),
+                            done ? "it is no inbox" : done.error().detail));
+}
+
+}  // namespace
+
+Result<FoundedAgain> found_again(const Config& config, const chain::Genesis& genesis,
+                                 const std::string& shared_node,
+                                 std::span<const group::HostRecovery> recoveries,
+                                 const AgainOptions& options) {
+    const NodeKeys keys = TRY(read_keys(config, genesis));
+    const auto payer = TRY(read_account_key(config.key_source(config.shared.key)));
+    return Refounding({.config = config,
+                       .genesis = genesis,
+                       .shared_node = shared_node,
+                       .recoveries = recoveries,
+                       .options = options,
+                       .keys = keys.named_by(genesis.members.find(NodeId(config.id))),
+                       .payer = payer})
+        .run();
 }
 
 }  // namespace holdfast::app

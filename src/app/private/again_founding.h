@@ -1,23 +1,26 @@
-// The shared ledger is back at a block before the private one was created. Genesis names the
-// address of the inbox, so only the account that created the inbox can bring it back, with the same
-// nonce.
+// The shared ledger may be back at a block before the private one was created. Then a founder
+// creates it again, with the same genesis, and the other members follow it: inbox_claims.h.
 #pragma once
 
-#include <functional>
+#include <span>
+#include <string>
 
 #include "app/folder/config.h"
-#include "app/private/shared_node.h"
+#include "app/private/again.h"
 #include "chain/genesis.h"
+#include "group/host.h"
 
 namespace holdfast::app {
 
-/// Whether the inbox has the post that creates this private ledger.
-Result<bool> has_first_key_post(const Config& config, const chain::Genesis& genesis,
-                                SharedNode& shared, const group::HostBlock& newest);
-
-/// Creates the inbox if it is gone, and posts a new first group key for the same genesis.
-/// `shared_node`: an address. Errors: errc::private_no_inbox, before anything is sent.
-Status found_again(const Config& config, const chain::Genesis& genesis,
-                   const std::string& shared_node, const std::function<Status()>& publish_card);
+struct FoundedAgain {
+    Address inbox;
+    bool is_new = false;  ///< this call has posted the first group key
+};
+/// For a member that has no block left. Changes no file. `shared_node`: an address. `recoveries`:
+/// all of the shared ledger. Errors: errc::private_no_inbox, errc::private_pruned, rpc.*.
+Result<FoundedAgain> found_again(const Config& config, const chain::Genesis& genesis,
+                                 const std::string& shared_node,
+                                 std::span<const group::HostRecovery> recoveries,
+                                 const AgainOptions& options);
 
 }  // namespace holdfast::app

@@ -18,6 +18,7 @@
 #include "app/links/linked_node.h"
 #include "app/private/again.h"
 #include "app/private/again_files.h"
+#include "app/private/inbox_claims.h"
 #include "app/private/shared_node.h"
 #include "group/approvals.h"
 #include "ledger/contracts/links.h"
@@ -95,7 +96,7 @@ Status follow_shared_ledger(const Config& config, const chain::Genesis& genesis,
     const auto own = TRY(LinkedNode::connect({.name = "private", .endpoint = node.address()}));
     if (!was_linked && TRY(own->followed()).empty()) return {};
     const auto payer = TRY(read_account_key(config.key_source(config.shared.key)));
-    SharedNode nodes(config.shared.nodes, genesis.hosted.inbox, payer);
+    SharedNode nodes(config.shared.nodes, inbox_of(config, genesis), payer);
     TRY(nodes.newest(false));
     if (TRY(nodes.recoveries()).empty()) return {};
     auto reached =

@@ -19,13 +19,6 @@ void append_log(Bytes& code) {
     append(code, Bytes{op_push0, op_push0, op_log2});
 }
 
-Bytes inbox_code() {
-    Bytes code{op_push0, op_calldataload};
-    append_log(code);
-    code.push_back(op_stop);
-    return code;
-}
-
 /// Up to the card. It reads the first two bytes behind itself.
 Bytes card_code() {
     constexpr uint8_t kind_bytes = 2;
@@ -49,6 +42,13 @@ Hash32 topic_of(sealing::PostKind kind) {
     topic.bytes[Hash32::size_bytes - 2] = sealing::post_version;
     topic.bytes[Hash32::size_bytes - 1] = static_cast<uint8_t>(kind);
     return topic;
+}
+
+Bytes inbox_code() {
+    Bytes code{op_push0, op_calldataload};
+    append_log(code);
+    code.push_back(op_stop);
+    return code;
 }
 
 Bytes inbox_creation() {

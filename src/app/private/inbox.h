@@ -13,7 +13,9 @@ const Hash32& post_topic();
 /// The first two bytes of the post, as a number.
 Hash32 topic_of(sealing::PostKind kind);
 
-/// Creates an inbox.
+/// Of a plain inbox, which takes posts of all accounts.
+Bytes inbox_code();
+/// Creates one.
 Bytes inbox_creation();
 /// Creates an empty contract, and emits the log of this post, which is behind the code: for cards,
 /// which belong to no inbox.

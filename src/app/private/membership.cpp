@@ -8,7 +8,6 @@
 
 #include "app/client/command_key.h"
 #include "app/client/contract_client.h"
-#include "app/client/json_at.h"
 #include "app/client/member_changes.h"
 #include "app/folder/chain_ids.h"
 #include "app/folder/data_folder.h"
@@ -18,8 +17,8 @@
 #include "app/folder/node_keys.h"
 #include "app/private/cards.h"
 #include "app/private/free_port.h"
-#include "app/private/inbox.h"
 #include "app/private/publish_card.h"
+#include "crypto/typed_address.h"
 #include "group/errors.h"
 #include "ledger/contracts/validators.h"
 #include "sealing/former_keys.h"
@@ -143,28 +142,33 @@ Result<FoundPosts> PrivateMember::posts(sealing::PostKind kind) {
 
 // ---------------------------------------------------------------------------------- the ledgers
 
-Result<std::vector<PrivateMember::Found>> PrivateMember::list() {
+Result<std::vector<PrivateMember::Found>> PrivateMember::list(
+    const std::optional<Address>& wanted) {
     const auto own = TRY(keys_.sealing_keys());
-    auto key_posts = TRY(posts(sealing::PostKind::key));
+    const auto key_posts = TRY(posts(sealing::PostKind::key));
     ledgers_known_from_ = key_posts.from;
     std::map<Address, std::vector<FoundPost>> inboxes;
     std::vector<Address> order;
-    for (FoundPost& one : key_posts.all) {
+    for (const FoundPost& one : key_posts.all) {
         if (!one.to) continue;
         if (!inboxes.contains(*one.to)) order.push_back(*one.to);
-        const Address inbox = *one.to;
-        inboxes[inbox].push_back(std::move(one));
+        inboxes[*one.to].push_back(one);
     }
     const auto joined = joined_in(folder());
     std::vector<Found> found;
+    std::set<Hash32> listed;
     const auto is_listed = [&](const std::string& name) {
         return std::ranges::find(found, name, &Found::name) != found.end();
     };
     for (const Address& inbox : order)
         for (auto& [genesis, place] : founded_in(inboxes[inbox], id_, own)) {
-            if (genesis.hosted != chain::HostedParameters{.ledger = ledger_, .inbox = inbox})
-                continue;
+            if (genesis.hosted.ledger != ledger_) continue;
+            const auto claims = TRY(find_claims(calls_of(*shared_), key_posts.all, genesis));
+            const auto chosen = choose_inbox(calls_of(*shared_), claims, genesis, wanted);
+            if (!chosen && chosen.error().code != errc::private_no_inbox)
+                return std::unexpected(chosen.error());
             const Hash32 hash = chain::genesis_hash(genesis);
+            if ((chosen && *chosen != inbox) || !listed.insert(hash).second) continue;
             const auto is_here = [&](const std::string& name) {
                 return joined.contains(name) && chain::genesis_hash(joined.at(name)) == hash;
             };
@@ -175,7 +179,9 @@ Result<std::vector<PrivateMember::Found>> PrivateMember::list() {
                 (!is_name(name) || is_listed(name) || joined.contains(name) || is_here(digits)))
                 name = digits;
             Found next{.name = name, .genesis = std::move(genesis), .is_joined = is_here(name)};
-            if (!next.is_joined) next.refusal = TRY(compare(next.genesis, place));
+            if (inbox != next.genesis.hosted.inbox) next.moved_to = inbox;
+            if (!next.is_joined)
+                next.refusal = chosen ? TRY(refusal_of(next, claims, place)) : chosen.error();
             found.push_back(std::move(next));
         }
     for (const auto& [name, genesis] : joined)
@@ -189,6 +195,21 @@ Result<std::vector<PrivateMember::Found>> PrivateMember::list() {
     return found;
 }
 
+Result<std::optional<Error>> PrivateMember::refusal_of(const Found& ledger,
+                                                       std::span<const InboxClaim> claims,
+                                                       const group::Place& place) {
+    if (!ledger.moved_to) return compare(ledger.genesis, place);
+    if (ledgers_known_from_ > 0)
+        return Error{errc::private_pruned,
+                     fmt::format("the ledger has moved, and may be in another inbox that blocks "
+                                 "before {} name",
+                                 ledgers_known_from_)};
+    // This member had accepted the genesis before. The cards of the others may be lost.
+    const chain::Member* own = ledger.genesis.members.find(id_);
+    if (has_moved_to(claims, id_, *ledger.moved_to) && TRY(keys_.fit(*own))) return std::nullopt;
+    return compare(ledger.genesis, place);
+}
+
 Status PrivateMember::check_free(const std::string& name) const {
     const fs::path home = folder() / name;
     std::error_code error;
@@ -196,12 +217,14 @@ Status PrivateMember::check_free(const std::string& name) const {
     return fail(errc::private_exists, fmt::format("{} is there already", home.string()));
 }
 
-Result<Address> PrivateMember::create_inbox() {
-    const auto key = TRY(read_account_key(payer()));
-    const auto receipt = TRY(create_contract(*shared_, key, inbox_creation()));
-    const auto inbox = fixed_from_hex<Address>(text_at(receipt, "/contractAddress"));
-    if (!inbox) return fail(errc::rpc_malformed, "the receipt names no contract");
-    return *inbox;
+// A founder sees the first post before it is in a block. If it put a move in front of it, this node
+// would read another inbox than the members that join.
+Status PrivateMember::check_first_claim(const chain::Genesis& genesis) {
+    const auto key_posts = TRY(find_posts(*shared_, sealing::PostKind::key));
+    const auto claims = TRY(find_claims(calls_of(*shared_), key_posts.all, genesis));
+    if (claims.empty() || claims.front().inbox == genesis.hosted.inbox) return {};
+    return fail(errc::private_strange,
+                fmt::format("member {} has moved it to another inbox", claims.front().signer));
 }
 
 Result<PrivateMember::Joined> PrivateMember::create(const Options& options) {
@@ -254,7 +277,8 @@ Result<PrivateMember::Joined> PrivateMember::create(const Options& options) {
         return fail(errc::private_off, "the newest card of this member has another key");
     const auto voting = TRY(keys_.voting_key(founder.voting_key));
 
-    const Address inbox = options.inbox ? *options.inbox : TRY(create_inbox());
+    const auto payer_key = TRY(read_account_key(payer()));
+    const Address inbox = options.inbox ? *options.inbox : TRY(create_inbox(*shared_, payer_key));
     genesis.hosted = {.ledger = ledger_, .inbox = inbox};
     // As every node will read it.
     genesis = TRY(chain::parse_genesis(chain::genesis_to_json(genesis)));
@@ -263,12 +287,12 @@ Result<PrivateMember::Joined> PrivateMember::create(const Options& options) {
     auto draft = TRY(sealing::draft_first_key_post(
         genesis, {.signer = id_, .sealing_key = *seal, .random = random}));
     const auto signature = voting.sign(draft.message);
-    const auto payer_key = TRY(read_account_key(payer()));
     TRY(execute(*shared_, payer_key,
                 {.to = genesis.hosted.inbox,
                  .value = {},
                  .data = sealing::finish_key_post(std::move(draft), signature),
                  .wait_ms = wait_ms}));
+    TRY(check_first_claim(genesis));
     return write_folder(options.name, genesis, {.id = id_, .port = options.port});
 }
 
@@ -308,13 +332,17 @@ Result<PrivateMember::Approval> PrivateMember::invite(std::string_view name, Nod
 }
 
 Result<PrivateMember::Joined> PrivateMember::join(std::string_view name, uint16_t port,
-                                                  std::optional<NodeId> id) {
-    for (const Found& one : TRY(list())) {
+                                                  std::optional<NodeId> id,
+                                                  const std::optional<Address>& inbox) {
+    for (const Found& one : TRY(list(inbox))) {
         if (one.name != name) continue;
         if (one.is_joined) return change_id(folder() / name / "config.toml", id);
         if (one.refusal) return std::unexpected(*one.refusal);
         return write_folder(one.name, one.genesis,
-                            {.id = id.value_or(id_), .port = port, .needs_history = true});
+                            {.id = id.value_or(id_),
+                             .port = port,
+                             .needs_history = true,
+                             .moved_to = one.moved_to});
     }
     if (ledgers_known_from_ == 0) return fail(errc::private_unknown, fmt::format("\"{}\"", name));
     return fail(errc::private_pruned, fmt::format("\"{}\" was not created in block {} or later",
@@ -347,6 +375,7 @@ Result<PrivateMember::Joined> PrivateMember::write_folder(const std::string& nam
         config.shared.nodes.insert(config.shared.nodes.begin(), history_address_);
     config.shared.key =
         is_in_device(payer()) ? payer() : fs::relative(payer(), home, error).string();
+    if (seat.moved_to) config.shared.inbox = crypto::with_checksum(*seat.moved_to);
     config.store.cache_bytes = 16 << 20;
     config.store.state_cache_bytes = 64 << 20;
     config.store.write_buffer_bytes = 16 << 20;

@@ -6,12 +6,14 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
 #include "app/client/rpc_client.h"
 #include "app/folder/config.h"
 #include "app/private/cards.h"
+#include "app/private/inbox_claims.h"
 #include "app/private/own_keys.h"
 #include "chain/genesis.h"
 
@@ -59,12 +61,13 @@ class PrivateMember {
     struct Found {
         std::string name;
         chain::Genesis genesis;
-        bool is_joined = false;             ///< its folder is here
-        std::optional<Error> refusal = {};  ///< of `join`
+        bool is_joined = false;                ///< its folder is here
+        std::optional<Error> refusal = {};     ///< of `join`
+        std::optional<Address> moved_to = {};  ///< its inbox, if genesis names another one
     };
-    /// In the order of their creation, then those of which only the folder is left. Errors:
-    /// errc::private_off.
-    Result<std::vector<Found>> list();
+    /// In the order of their creation, then those of which only the folder is left. `wanted`: see
+    /// choose_inbox. Errors: errc::private_off.
+    Result<std::vector<Found>> list(const std::optional<Address>& wanted = {});
 
     struct Options {
         std::string name;
@@ -91,8 +94,9 @@ class PrivateMember {
     Result<Approval> invite(std::string_view name, NodeId member, bool only_reads);
     /// Takes part in one that another member created. `id`: of this member there, if it has
     /// returned. Errors: errc::private_unknown, errc::private_strange, errc::private_joined,
-    /// errc::private_pruned.
-    Result<Joined> join(std::string_view name, uint16_t port, std::optional<NodeId> id = {});
+    /// errc::private_pruned, errc::private_no_inbox.
+    Result<Joined> join(std::string_view name, uint16_t port, std::optional<NodeId> id = {},
+                        const std::optional<Address>& inbox = {});
 
   private:
     explicit PrivateMember(Config config);
@@ -106,13 +110,18 @@ class PrivateMember {
     Result<chain::Member> member_on_card(NodeId id);
     /// Null if its members have the keys of their cards at the time of its first key post.
     Result<std::optional<Error>> compare(const chain::Genesis& genesis, const group::Place& place);
+    /// Null: this member may join it.
+    Result<std::optional<Error>> refusal_of(const Found& ledger, std::span<const InboxClaim> claims,
+                                            const group::Place& place);
     /// Errors: errc::private_exists.
     [[nodiscard]] Status check_free(const std::string& name) const;
-    Result<Address> create_inbox();
+    /// Errors: errc::private_strange.
+    Status check_first_claim(const chain::Genesis& genesis);
     struct Seat {
         NodeId id;
         uint16_t port = 0;
         bool needs_history = false;  ///< its node must read old posts
+        std::optional<Address> moved_to = {};
     };
     Result<Joined> write_folder(const std::string& name, const chain::Genesis& genesis, Seat seat);
 

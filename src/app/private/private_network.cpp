@@ -9,6 +9,7 @@
 #include "app/client/exit_code.h"
 #include "app/folder/keys.h"
 #include "app/private/again_files.h"
+#include "app/private/inbox_claims.h"
 #include "group/standing.h"
 #include "node/shared/messages.h"
 #include "storage/files.h"
@@ -206,7 +207,8 @@ Result<std::unique_ptr<net::Network>> start_private_network(
                  .sync_blocks = node.flush,
                  .approvals = std::make_shared<group::Approvals>(reader),
                  .awaits_operator = needs_restart && has_lost_transactions(config)},
-        .shared = std::make_unique<SharedNode>(config.shared.nodes, genesis.hosted.inbox, payer),
+        .shared =
+            std::make_unique<SharedNode>(config.shared.nodes, inbox_of(config, genesis), payer),
         .node = std::move(node),
         .needs_restart = needs_restart,
         .plan_file = restart_plan_file(config),

@@ -69,4 +69,11 @@ Result<boost::json::object> create_contract(RpcClient& shared, const crypto::Acc
     return done.receipt;
 }
 
+Result<Address> create_inbox(RpcClient& shared, const crypto::AccountKey& key) {
+    const auto receipt = TRY(create_contract(shared, key, inbox_creation()));
+    const auto inbox = fixed_from_hex<Address>(text_at(receipt, "/contractAddress"));
+    if (!inbox) return fail(errc::rpc_malformed, "the receipt names no contract");
+    return *inbox;
+}
+
 }  // namespace holdfast::app

@@ -27,5 +27,7 @@ Status publish_card(RpcClient& shared, ByteView post, const crypto::AccountKey& 
 /// Creates a contract and waits for its receipt. Errors: rpc.*, errc::reverted.
 Result<boost::json::object> create_contract(RpcClient& shared, const crypto::AccountKey& key,
                                             const Bytes& creation);
+/// A plain one. Errors: the same.
+Result<Address> create_inbox(RpcClient& shared, const crypto::AccountKey& key);
 
 }  // namespace holdfast::app

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import path from "node:path";
 import { holdfast_ok } from "./binary.mjs";
-import { payer } from "./linked.mjs";
+import { carrier, payer } from "./linked.mjs";
 import { until, within } from "./wait.mjs";
 
 export const payee = "0x00000000000000000000000000000000000000aa";
@@ -49,4 +49,36 @@ export async function expect_stop(node) {
     node.spawn();
     await within(30_000, "the private node to stop", node.exit);
     assert.match(node.last_run(), /shared\.went_back/);
+}
+/** Each operator approves the restart, then sends what it has lost. `nodes` start again. */
+export async function approve_and_send(group, nodes) {
+    await Promise.all(nodes.map(start));
+    const hosts = nodes.map(({ id }) => group.hosts.find((host) => host.id === id));
+    const send = (host) => group.command(host, "again", group.name, "--send");
+    for (const host of hosts.slice(0, -1)) await assert.rejects(send(host), /private\.unapproved/);
+    assert.match(await send(hosts.at(-1)), /has restarted/);
+    for (const [index, host] of hosts.slice(0, -1).entries()) {
+        await until("the node to be ready", async () => (await status(nodes[index])).ready);
+        await send(host);
+    }
+    await Promise.all(nodes.map((node) => node.stop()));
+    await Promise.all(nodes.map(start));
+}
+
+/** Shared money that `payer` puts into the private ledger, and takes out for `payee`. */
+export function deposits(host, node) {
+    const env = { HOLDFAST_LEDGERS: `shared=${door(host)},deal=${door(node)}` };
+    const ok = (...args) => holdfast_ok(args, { env });
+    const transfer = (from, ...args) =>
+        ok("transfer", "--rpc", door(from), "--key", payer, "--value", "5ether", ...args);
+    return {
+        link: () => ok("link", "add", "--key", carrier),
+        carry: () => ok("link", "carry", "--once", "--key", carrier),
+        async put() {
+            const account = await ok("key", "show", "--kind", "account", payer);
+            await transfer(host, "--to", `deal:${account.trim()}`);
+        },
+        take: (...args) =>
+            transfer(node, "--to", `shared:${payee}`, "--money-of", "shared", ...args),
+    };
 }
