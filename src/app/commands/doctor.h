@@ -49,6 +49,10 @@ std::string own_door(const Config& config);
 /// the key.
 Result<std::string> examine_shared(const Config& config, const chain::Genesis& genesis);
 
+/// A change of members that the running node of a private ledger has no certificate for. Null:
+/// there is none.
+std::optional<Diagnosis> examine_unsigned_change(const Config& config);
+
 /// Key files that are less protected than the other keys of this member. Null: there are none.
 std::optional<Diagnosis> examine_key_forms(const Config& config);
 

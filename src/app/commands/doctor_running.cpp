@@ -260,6 +260,7 @@ std::vector<Diagnosis> examine_running(const Config& config,
                                                  "proof of work, upgrade all nodes",
                                                  chain::final_rules.number),
                            .command = "holdfast rules show --rpc " + own_door(config)});
+    if (auto change = examine_unsigned_change(config)) all.push_back(std::move(*change));
     if (const auto links = client.call("holdfast_linkedLedgers"))
         std::ranges::move(examine_links(*links), std::back_inserter(all));
     std::ranges::move(examine_parameters(client, *status), std::back_inserter(all));

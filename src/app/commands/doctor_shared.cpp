@@ -5,6 +5,7 @@
 #include "app/client/sender.h"
 #include "app/commands/doctor.h"
 #include "app/folder/keys.h"
+#include "app/private/again_files.h"
 #include "app/private/cards.h"
 #include "app/private/inbox_claims.h"
 #include "app/private/shared_node.h"
@@ -57,6 +58,20 @@ Result<std::string> examine_shared(const Config& config, const chain::Genesis& g
         return fmt::format("{} {}", node, posts);
     }
     return fail(errc::shared_unreachable, last);
+}
+
+std::optional<Diagnosis> examine_unsigned_change(const Config& config) {
+    const auto plan = read_restart_plan(config);
+    if (!plan || plan->certified == plan->height) return std::nullopt;
+    return Diagnosis{
+        .subject = "proofs",
+        .health = Health::doubtful,
+        .found = fmt::format("too few members have signed the change of members in block {}, so "
+                             "later blocks have no proofs",
+                             plan->certified.next()),
+        .repair =
+            "start the nodes of the members that stay. If they can no longer sign, more than "
+            "half of the operators run `holdfast private again NAME --send`"};
 }
 
 }  // namespace holdfast::app
