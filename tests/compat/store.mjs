@@ -8,7 +8,7 @@ import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { holdfast_ok } from "../functional/lib/binary.mjs";
 
-const ledgers = ["raft", "paxos", "bft-poa", "bft-dpos", "pow"];
+const ledgers = ["raft", "paxos", "bft-poa", "bft-dpos", "pow", "private"];
 const plan_engines = ["raft", "paxos", "bft", "pow"];
 const ether = (count) => `0x${(BigInt(count) * 10n ** 18n).toString(16)}`;
 const recipients = [1, 2, 3].map((n) => `0x${"0".repeat(38)}a${n}`);
@@ -24,12 +24,14 @@ if (!name || !process.env.HOLDFAST) throw new Error("HOLDFAST=PROGRAM node store
 const out = path.join(path.dirname(fileURLToPath(import.meta.url)), name);
 mkdirSync(out, { recursive: true });
 
-if (only) {
+if (only === "private") {
+    await store_private_ledger();
+} else if (only) {
     await store_ledger(only);
 } else {
     // How nodes agree is a setting of the process for all that tests/functional/lib does.
     for (const ledger of ledgers) {
-        const [engine, policy = ""] = ledger.split("-");
+        const [engine, policy = ""] = ledger === "private" ? ["raft"] : ledger.split("-");
         const env = { ...process.env, HOLDFAST_ENGINE: engine, HOLDFAST_POLICY: policy };
         const made = spawnSync(process.execPath, [process.argv[1], name, ledger], {
             env,
@@ -49,9 +51,7 @@ async function store_ledger(ledger) {
     const { Cluster, has_stakes, is_bft, is_pow } = await import("../functional/lib/cluster.mjs");
     const { bond_more } = await import("../functional/lib/operators.mjs");
     const { until } = await import("../functional/lib/wait.mjs");
-    // Genesis has the addresses of the peers, for ever. One that nobody else has costs no port.
-    const byte = () => 1 + Math.floor(Math.random() * 250);
-    const host = `127.${byte()}.${byte()}.1`;
+    const host = own_host();
     const cluster = await Cluster.create(null, {
         init: ["--dev", "--host", host, ...(is_bft ? ["--epoch-blocks", "8"] : [])],
         configure: (node) => node.set_config("listen", "api", `127.0.0.1:${node.rpc_port}`),
@@ -100,6 +100,60 @@ async function store_ledger(ledger) {
         await cluster.stop();
         pack(cluster.home, ledger);
     } finally {
+        await cluster.destroy();
+    }
+}
+
+/** Genesis has the addresses of the peers, permanently. An address of its own costs no port. */
+function own_host() {
+    const byte = () => 1 + Math.floor(Math.random() * 250);
+    return `127.${byte()}.${byte()}.1`;
+}
+
+/** A shared ledger of two members, with their private ledger `deal`, a link and a deposit. */
+async function store_private_ledger() {
+    const { Cluster } = await import("../functional/lib/cluster.mjs");
+    const { PrivateGroup } = await import("../functional/lib/private_group.mjs");
+    const { all_certified, door } = await import("../functional/lib/private_restart.mjs");
+    const cluster = await Cluster.create(null, {
+        nodes: 2,
+        init: ["--dev", "--host", own_host()],
+        configure: (node) => node.set_config("listen", "api", door(node)),
+    });
+    let group;
+    try {
+        group = await PrivateGroup.create(null, cluster.nodes);
+        await group.start();
+        const [shared, deal] = [cluster.nodes[0], group.nodes[0]];
+        const env = { HOLDFAST_LEDGERS: `shared=${door(shared)},deal=${door(deal)}` };
+        const json = async (...args) => JSON.parse(await holdfast_ok([...args, "--json"], { env }));
+        const pay = (node, to, value, ...more) =>
+            json("transfer", "--rpc", door(node), "--to", to, "--value", value, ...more);
+        const [payee] = recipients;
+        const paid = async (node) => {
+            const receipt = await pay(node, payee, "1ether", "--key", "dev:5");
+            return {
+                balances: { [payee]: ether(1) },
+                receipts: { [receipt.transactionHash]: receipt.blockHash },
+            };
+        };
+        const known = { ...(await paid(shared)), deal: await paid(deal) };
+        await holdfast_ok(["link", "add", "--key", "dev:9"], { env });
+        const depositor = (await holdfast_ok(["key", "show", "--kind", "account", "dev:6"])).trim();
+        await pay(shared, `deal:${depositor}`, "5ether", "--key", "dev:6");
+        const balances = await json("link", "balance", depositor);
+        known.deposit = { key: "dev:6", account: depositor, balances };
+        known.genesis = (await holdfast_ok(["genesis", "hash", cluster.genesis_file])).trim();
+        await all_certified(shared);
+        const proof = path.join(cluster.home, "account.proof");
+        await holdfast_ok(["proof", "account", payee, "--rpc", door(shared), "--out", proof]);
+        writeFileSync(path.join(cluster.home, "known.json"), JSON.stringify(known, null, 2));
+        await group.node(2).kill();
+        await deal.stop();
+        await cluster.stop();
+        pack(cluster.home, "private");
+    } finally {
+        await group?.destroy();
         await cluster.destroy();
     }
 }

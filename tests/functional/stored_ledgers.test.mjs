@@ -11,6 +11,8 @@ import { fileURLToPath } from "node:url";
 import { holdfast_ok } from "./lib/binary.mjs";
 import { NodeProcess } from "./lib/node_process.mjs";
 import { free_port_block } from "./lib/ports.mjs";
+import { door } from "./lib/private_restart.mjs";
+import { vote_for_newest_rules } from "./lib/rules_vote.mjs";
 import { until } from "./lib/wait.mjs";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
@@ -40,15 +42,16 @@ class Stored {
         this.home = path.join(this.folder, "ledger");
         this.known = JSON.parse(readFileSync(path.join(this.home, "known.json"), "utf8"));
         const folders = readdirSync(this.home).filter((name) => /^node\d+$/.test(name));
-        for (const name of folders.sort()) {
-            const port = await free_port_block(3);
-            const id = Number(name.slice("node".length));
-            const node = new NodeProcess({ id, folder: path.join(this.home, name), port });
-            node.set_config("listen", "api", `127.0.0.1:${node.rpc_port}`);
-            node.set_config("listen", "operator", `127.0.0.1:${node.operator_port}`);
-            this.nodes.push(node);
-        }
+        for (const name of folders.sort())
+            await this.add(Number(name.slice("node".length)), path.join(this.home, name));
         return this;
+    }
+    async add(id, folder) {
+        const node = new NodeProcess({ id, folder, port: await free_port_block(3) });
+        node.set_config("listen", "api", `127.0.0.1:${node.rpc_port}`);
+        node.set_config("listen", "operator", `127.0.0.1:${node.operator_port}`);
+        this.nodes.push(node);
+        return node;
     }
     /** All that was known, on every node; it may have to catch up first. */
     async check() {
@@ -89,6 +92,49 @@ class Stored {
     }
 }
 
+async function withdraw_under_newest_rules(t, archive) {
+    const deal = new Stored(t); // first, so that its nodes end before their folders are removed
+    const shared = await new Stored(t).unpack(archive);
+    deal.known = shared.known.deal;
+    for (const host of shared.nodes) {
+        const node = await deal.add(host.id, path.join(host.folder, "private/deal"));
+        node.set_config("shared", "nodes", [door(host)]);
+        await node.verify();
+    }
+    for (const ledger of [shared, deal]) {
+        await Promise.all(ledger.nodes.map((node) => node.start()));
+        await ledger.check();
+    }
+    const [host, member] = [shared.nodes[0], deal.nodes[0]];
+    const env = { HOLDFAST_LEDGERS: `shared=${door(host)},deal=${door(member)}` };
+    const json = async (...args) => JSON.parse(await holdfast_ok([...args, "--json"], { env }));
+    const { key, account, balances } = shared.known.deposit;
+    assert.deepEqual(await json("link", "balance", account), balances);
+
+    const keys = (file) => shared.nodes.map(({ folder }) => path.join(folder, file));
+    await vote_for_newest_rules(host, keys("keys/operator.key"));
+    await vote_for_newest_rules(member, keys("private/keys/operator.key"));
+    assert.deepEqual(await json("link", "balance", account), balances);
+
+    const deposit = (all) => all.find(({ on, moneyOf }) => on === "deal" && moneyOf === "shared");
+    const { amount } = deposit(balances);
+    await json(
+        ...["transfer", "--rpc", door(member), "--key", key, "--money-of", "shared"],
+        ...["--to", `shared:${newcomer}`, "--value", amount],
+    );
+    assert.equal(BigInt(await shared.balance(host, newcomer)), 5n * 10n ** 18n);
+    assert.equal(deposit(await json("link", "balance", account)).amount, "0");
+    for (const { rules, debts } of await json("link", "list")) {
+        assert.ok(rules >= 8);
+        assert.deepEqual(debts, []);
+    }
+    for (const ledger of [deal, shared]) {
+        await ledger.check();
+        await ledger.stop();
+        await Promise.all(ledger.nodes.map((node) => node.verify()));
+    }
+}
+
 for (const release of releases) {
     const folder = path.join(stored, release);
     describe(`stored by ${release}`, { concurrency: true }, () => {
@@ -113,6 +159,11 @@ for (const release of releases) {
                     within: 300_000,
                 }));
     });
+
+    // Not at the same time as the tests above: the peers have the same addresses.
+    for (const archive of files(release, "private.tar.zst"))
+        it(`${release}/${archive}: adopts the newest rules, and pays its deposit back`, (t) =>
+            withdraw_under_newest_rules(t, path.join(folder, archive)));
 
     // The program itself is too large to be kept here; it lies beside a checkout, if at all.
     const where = `../shared/ledgers/${release}/holdfast.zst`;

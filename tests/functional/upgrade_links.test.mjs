@@ -10,25 +10,12 @@ import { carrier, payer } from "./lib/linked.mjs";
 import { Load, load_alloc, senders } from "./lib/load.mjs";
 import { PrivateGroup } from "./lib/private_group.mjs";
 import { is_missing, program_of } from "./lib/released.mjs";
+import { vote_for_newest_rules } from "./lib/rules_vote.mjs";
 import { until } from "./lib/wait.mjs";
 
 const release = "1f52928a"; // knows rules 7
 const payee = "0x00000000000000000000000000000000000000aa";
 const door = ({ nodes }) => `127.0.0.1:${nodes[0].rpc_port}`;
-
-async function vote(ledger, keys) {
-    const [first, ...others] = keys.map((key) => ["--key", key, "--rpc", door(ledger)]);
-    const approvals = [];
-    for (const key of others)
-        approvals.push("--approval", (await holdfast_ok(["rules", "approve", ...key])).trim());
-    await until("all members to know the rules", async () => {
-        const { known, members } = await ledger.nodes[0].rpc.call("holdfast_rules");
-        return members.every((member) => member.known === known);
-    });
-    await holdfast_ok(["rules", "adopt", ...first, ...approvals]);
-    const { rules, known } = await ledger.nodes[0].rpc.call("holdfast_rules");
-    assert.equal(rules, known);
-}
 
 it("payments cross a link at each step of an upgrade", { skip: is_missing(release) }, async (t) => {
     const program = program_of(t, release);
@@ -66,9 +53,9 @@ it("payments cross a link at each step of an upgrade", { skip: is_missing(releas
         await pay_both_ways();
     }
     const keys = (nodes, file) => nodes.map(({ folder }) => path.join(folder, file));
-    await vote(cluster, keys(cluster.nodes, "keys/operator.key"));
+    await vote_for_newest_rules(cluster.nodes[0], keys(cluster.nodes, "keys/operator.key"));
     await pay_both_ways();
-    await vote(group, keys(group.hosts, "private/keys/operator.key"));
+    await vote_for_newest_rules(group.nodes[0], keys(group.hosts, "private/keys/operator.key"));
     await pay_both_ways();
     await load.stop();
 
