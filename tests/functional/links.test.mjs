@@ -4,12 +4,14 @@ import assert from "node:assert/strict";
 import path from "node:path";
 import { describe, it } from "node:test";
 import { holdfast, holdfast_ok, run } from "./lib/binary.mjs";
+import { clients_of, links_library } from "./lib/bundles.mjs";
 import { install_example } from "./lib/examples.mjs";
 import { carrier, LinkedLedgers, payer, stranger } from "./lib/linked.mjs";
-import { until } from "./lib/wait.mjs";
+import { until, within } from "./lib/wait.mjs";
 
 const operator = "0xf39Fd6e51aad88F6F4ce6aB8827279cffFb92266"; // dev:0
 const buyer = "0x70997970C51812dc3A010C7d01b50e0d17dc79C8"; // dev:1
+const buyer_key = "0x59c6995e998f97a5a0044966f0945389dc9e86dae88c7a8412f4603b6b78690d";
 const shopkeeper = "0x3C44CdDdB6a900fa2b585dd299e03d12FA4293BC"; // dev:2
 const supplier = "0x00000000000000000000000000000000000000bb";
 const nobody = "0x00000000000000000000000000000000000000aa";
@@ -105,6 +107,44 @@ describe("linked ledgers", () => {
         assert.equal(code, 0, error_out);
         const paid = (3n * 10n ** 18n).toString();
         assert.deepEqual(JSON.parse(out), { fate: "committed", paid, owned: 40 });
+    });
+
+    it("credit a payment to the coordinator when the library acknowledges it", async (t) => {
+        const linked = await LinkedLedgers.create(t, { bank: ["raft", 1], shop: ["raft", 1] });
+        const links = await links_library(linked.folder);
+        const clients = clients_of(linked.ledgers, buyer_key);
+        const [bank, shop] = clients;
+        const [at_bank, at_shop] = await Promise.all(clients.map(links.nameOf));
+        const payment = (fromLedger, toLedger, amount) => ({
+            ...{ fromLedger, from: buyer, toLedger, to: supplier },
+            ...{ asset: fromLedger, amount: amount * 10n ** 18n },
+        });
+        const bundle = {
+            deadline: (await bank.getBlock()).timestamp + 600n,
+            salt: 1n,
+            moves: [payment(at_bank, at_shop, 2n), payment(at_shop, at_bank, 3n)],
+        };
+        const name = links.bundleName(bundle);
+        await links.call(shop, ["agree", [name]]);
+        await links.begin(bank, bundle);
+
+        // Without `acknowledge`, both ledgers commit, and the shop's money stays in flight.
+        const word_of = (ledger, fate) =>
+            until(`a proof of ${fate}`, async () => {
+                const part = await links.partOf(ledger, name);
+                return part.fate === fate && part.word;
+            });
+        const bytes = links.encodeBundle(bundle);
+        await links.call(shop, ["prepare", [bytes, await word_of(bank, "preparing")]]);
+        await links.call(bank, ["vote", [at_shop, bytes, await word_of(shop, "held")]]);
+        await links.call(shop, ["finish", [bytes, await word_of(bank, "committed")]]);
+        assert.equal((await links.partOf(bank, name)).awaited, 1);
+        const before = await linked.balances(supplier);
+        assert.deepEqual([before["shop/bank"], before["bank/shop"]], [2, 0]);
+
+        const carried = within(30_000, "the library to relay", links.carry(bundle, clients));
+        assert.equal(await carried, "committed");
+        assert.deepEqual(await linked.balances(supplier), { ...before, "bank/shop": 3 });
     });
 
     it("anchor each other's members, so that old keys prove nothing", async (t) => {
