@@ -284,8 +284,13 @@ Result<chain::MemberSet> LinkedNode::members() {
     return ask_members(client_);
 }
 
+// A node of an earlier version names no recovery after a change of members in the same answer.
 Result<std::vector<chain::MemberStep>> LinkedNode::member_steps(const ledger::Link& known) {
-    const Height after = ledger::ask_steps_after(known.height);
+    auto steps = TRY(steps_after(ledger::ask_steps_after(known.height), known.members));
+    return steps.empty() ? steps_after(known.height, known.members) : steps;
+}
+
+Result<std::vector<chain::MemberStep>> LinkedNode::steps_after(Height after, const Hash32& known) {
     const auto answer =
         TRY(client_.call("holdfast_memberSteps", {U256(after.value).to_hex_quantity()}));
     if (!answer.is_array()) return malformed(client_, "no list of steps");
@@ -294,8 +299,7 @@ Result<std::vector<chain::MemberStep>> LinkedNode::member_steps(const ledger::Li
         const auto bytes = from_hex(text_at(one, "/step"));
         auto step = bytes ? chain::decode_member_step(*bytes) : fail(errc::rpc_malformed);
         if (!step) return malformed(client_, "a change of its members is invalid");
-        if (!steps.empty() || step->members.hash() == known.members)
-            steps.push_back(std::move(*step));
+        if (!steps.empty() || step->members.hash() == known) steps.push_back(std::move(*step));
     }
     return steps;
 }

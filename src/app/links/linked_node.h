@@ -73,6 +73,8 @@ class LinkedNode final : public links::LinkedLedger {
 
   private:
     explicit LinkedNode(const LedgerPlace& place);
+    /// From the members with the hash `known` on.
+    Result<std::vector<chain::MemberStep>> steps_after(Height after, const Hash32& known);
 
     Result<std::vector<Hash32>> open_names();
     /// As many as one answer has, from that place on. Returns how many those are, with those that

@@ -65,8 +65,12 @@ Result<std::vector<StepAt>> member_steps(const Reader& reader, Height after) {
         members = next;
     };
     const chain::Continuations all = continuations(reader.view());
-    auto next = std::ranges::find_if(
-        all, [after](const chain::Continuation& one) { return one.height > after; });
+    // No block is before a restart from block 0, so it comes with the first steps.
+    auto next = std::ranges::find_if(all, [after](const chain::Continuation& one) {
+        return one.height > after || after == Height{};
+    });
+    if (next != all.end() && next->height == Height{})
+        members = deciding_members(reader.view(), all, 0).value_or(*members);
     const auto add_continuations = [&](Height below) {
         for (; next != all.end() && next->height < below; ++next)
             add(next->height, {.members = *members, .next = *next}, next->members);
@@ -77,8 +81,12 @@ Result<std::vector<StepAt>> member_steps(const Reader& reader, Height after) {
         add_continuations(height);
         add(height, {.members = *members, .next = std::move(change)}, changed);
     }
-    // Not beyond the last change: changes that did not fit may precede the next recovery.
-    add_continuations(changes.empty() ? reader.head() : steps.back().height.next());
+    // Changes that did not fit, or cannot be proven, may precede the next recovery.
+    const Height last = changes.empty() ? after : steps.back().height;
+    const auto later = member_changes_after(reader, last, reader.certified());
+    add_continuations(!later           ? last.next()
+                      : later->empty() ? reader.head()
+                                       : later->front().block.header.number);
     return steps;
 }
 
