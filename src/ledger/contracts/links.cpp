@@ -370,6 +370,7 @@ Reason Links::on_finish(abi::Decoder& in) {
             it.bundle.moves, [this](const chain::Move& move) { return move.from_ledger == here_; });
         if (takes && is_late) return "the deadline has passed";
         if (const Reason why = hold(it)) return why;
+        void_releases(it.bundle);
         log_moves(it);
         it.record.fate = Fate::held;
     }
@@ -399,6 +400,7 @@ Reason Links::on_acknowledge(abi::Decoder& in) {
     if (!is_gone && !is_settled(said.fate) && said.fate != Fate::refused)
         return "that ledger has not finished it";
     if (is_lost && said.fate != Fate::committed) return "it is not decided";
+    if (is_lost) void_releases(it.bundle);
     if (is_lost) decide(it, Fate::aborted);
     return record_statement(it, participant, bit, said);
 }

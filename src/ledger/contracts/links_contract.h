@@ -109,6 +109,8 @@ class Links {
     [[nodiscard]] uint64_t believed(const chain::Bundle& bundle, uint64_t counting);
     /// False: a bundle with this deadline that is unknown here has had no effect here.
     [[nodiscard]] bool may_be_over(uint64_t deadline);
+    /// A lost payment arrives again. The operators may just be about to pay it out themselves.
+    void void_releases(const chain::Bundle& bundle);
     Reason hold(Case& it);
     /// Ends the bundle here, except for money that comes with another ledger's own statement.
     void decide(Case& it, chain::Fate fate);

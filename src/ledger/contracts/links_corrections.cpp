@@ -101,6 +101,13 @@ Bytes encode_reopen(const Hash32& ledger, const Link& next,
     return out.word(5 * abi::word_bytes).bytes(join_approvals(approvals)).take();
 }
 
+void Links::void_releases(const chain::Bundle& bundle) {
+    if (!rules_.set.counts_link_totals()) return;
+    for (const chain::Move& move : bundle.moves)
+        if (move.to_ledger == here_ && move.from_ledger != here_ && !move.amount.is_zero())
+            store_.add_total(move.from_ledger, move.asset, Total::releases, 1);
+}
+
 Reason Links::on_repay(abi::Decoder& in) {
     if (!rules_.set.counts_link_totals()) return unknown_function;
     Correction it = read_correction(in);
