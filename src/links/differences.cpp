@@ -24,7 +24,7 @@ U256 excess_of(const U256& one, const U256& other) {
 /// As the newest certified blocks have it, which can be older than the totals.
 struct OpenPayment {
     Fate at_payer = Fate::unknown, at_receiver = Fate::unknown;
-    bool payer_decides = false;
+    bool payer_decides = false, receiver_decides = false;
     bool is_awaited = false;  ///< the receiver waits for the payer's commit
     bool is_cleared = false;  ///< the receiver has forgotten it, or lost it: `release` then ends it
 
@@ -50,14 +50,18 @@ bool is_in_flight(const OpenPayment& it) {
     return may_be_taken && !it.has_arrived() && !it.is_cleared;
 }
 
-/// The receiver reserves money before the payer gives it up.
-bool may_be_in_stock_twice(const OpenPayment& it) {
-    return it.is_held() || (it.at_payer != Fate::committed && !it.is_over_at_receiver());
+/// The receiver reserves money before the payer gives it up. Only amounts that a payer has held
+/// count: any account can name any other amount in a bundle.
+bool is_in_stock_twice(const OpenPayment& it) {
+    const bool is_reserved = it.payer_decides ? it.at_receiver == Fate::held
+                                              : it.receiver_decides && it.is_awaited &&
+                                                    it.at_receiver == Fate::committed;
+    return will_be_taken_again(it) || (is_reserved && it.at_payer != Fate::committed);
 }
 
-bool may_be_in_no_stock(const OpenPayment& it) {
-    const bool has_failed = it.at_payer == Fate::aborted || it.at_payer == Fate::refused;
-    return !has_failed && !it.has_arrived() && !it.is_cleared;
+/// In blocks that are not certified yet, the receiver may have reserved it.
+bool may_be_in_stock_twice(const OpenPayment& it) {
+    return it.is_held() || is_in_stock_twice(it);
 }
 
 Difference::Side side_of(const LinkedLedger& ledger) {
@@ -119,6 +123,7 @@ class Flow {
             if (counts({.at_payer = paid[i].part.record.fate,
                         .at_receiver = end.record.fate,
                         .payer_decides = payer_bit == 0,
+                        .receiver_decides = bundle.coordinator() == receiver_.ledger(),
                         .is_awaited = (end.record.awaited & payer_bit) != 0,
                         .is_cleared =
                             end.record.fate == Fate::unknown && end.time >= bundle.deadline}))
@@ -153,10 +158,11 @@ class Comparison {
         std::vector<Difference> all;
         for (const auto& [payer, receiver] : pairs()) {
             Flow flow(*payer, *receiver, money_.ledger);
+            const U256 debt = TRY(flow.debt(open_max_));
             Difference one{.payer = side_of(*payer),
                            .receiver = side_of(*receiver),
                            .money = money_,
-                           .amount = TRY(flow.debt(open_max_))};
+                           .amount = debt};
             all.push_back(one);
             one.kind = Difference::Kind::missing;
             one.amount = TRY(flow.missing(open_max_));
@@ -173,22 +179,24 @@ class Comparison {
             if (TRY(one->has_gone_back())) gone_back.insert(one->ledger());
         const auto before = TRY(numbers_of(stock));
         auto all = TRY(by_totals());
-        const auto twice = TRY(sum_of_open(may_be_in_stock_twice));
-        const auto nowhere = TRY(sum_of_open(may_be_in_no_stock));
+        const auto twice = TRY(sum_of_open(is_in_stock_twice));
+        const auto twice_at_most = TRY(sum_of_open(may_be_in_stock_twice));
+        const auto nowhere = TRY(sum_of_open(is_in_flight));
         const auto after = TRY(numbers_of(stock));
-        if (!twice || !nowhere) return without_missing(std::move(all));
+        if (!twice || !twice_at_most || !nowhere) return without_missing(std::move(all));
         U256 excess, moved;
         for (size_t i = 0; i < before.size(); ++i) {
             if (i < ledgers_.size()) excess += before[i];
             moved += excess_of(after[i], before[i]) + excess_of(before[i], after[i]);
         }
-        const U256 least = excess - *twice - moved, most = excess + *nowhere + moved;
+        const U256 likely = excess - *twice - moved, least = excess - *twice_at_most - moved,
+                   most = excess + *nowhere + moved;
         const U256 debts = sum_of(all, Difference::Kind::debt),
                    missing = sum_of(all, Difference::Kind::missing);
         std::ranges::stable_partition(
             all, [&](const Difference& one) { return gone_back.contains(one.debtor().ledger); });
         share_out(all, Difference::Kind::debt,
-                  std::max(std::min(debts, excess_of(missing + most, {})), excess_of(least, {})));
+                  std::max(std::min(debts, excess_of(missing + likely, {})), excess_of(least, {})));
         share_out(all, Difference::Kind::missing,
                   std::max(std::min(missing, excess_of(debts, most)), excess_of({}, most)));
         return all;
@@ -257,8 +265,8 @@ Result<std::vector<Difference>> differences_in(const Difference::Side& money, Li
                                                std::span<LinkedLedger* const> all,
                                                uint64_t open_max) {
     const Comparison of_two({&one, &other}, money, open_max);
-    const bool has_gone_back = TRY(one.has_gone_back()) || TRY(other.has_gone_back());
-    if (!has_gone_back) return of_two.by_totals();
+    const bool has_one_gone_back = TRY(one.has_gone_back());
+    if (!has_one_gone_back && !TRY(other.has_gone_back())) return of_two.by_totals();
     const auto stock = TRY(Stock::between(one, other, money.ledger, all));
     if (stock) return Comparison(stock->ledgers(), money, open_max).fitted_to(*stock);
     auto found = TRY(of_two.by_totals());
@@ -289,10 +297,13 @@ Result<std::vector<Difference>> differences_between(LinkedLedger& one, LinkedLed
         return side.ledger == one.ledger() || side.ledger == other.ledger();
     };
     std::vector<Difference> found;
-    for (const auto& [asset, name] : assets)
-        for (Difference& it : TRY(differences_in({asset, name}, one, other, all, open_max)))
+    for (const auto& [asset, name] : assets) {
+        const Difference::Side money{.ledger = asset, .name = name};
+        auto some = TRY(differences_in(money, one, other, all, open_max));
+        for (Difference& it : some)
             if (!it.amount.is_zero() && is_of_both(it.payer) && is_of_both(it.receiver))
                 found.push_back(std::move(it));
+    }
     return found;
 }
 

@@ -1,6 +1,7 @@
 // What a restart from a backup does to payments between ledgers, case by case.
 #include <gtest/gtest.h>
 
+#include "ledger/contracts/own_member.h"
 #include "links/testing/restarting_world.h"
 
 namespace holdfast::links {
@@ -225,6 +226,38 @@ TEST_F(Restarts, OperatorsReleaseALostCreditOnce) {
     EXPECT_FALSE(branch.call(ann, ledger::encode_release(it, to, approvals)));
 }
 
+TEST_F(Restarts, ALostCreditThatArrivesAgainVoidsItsRelease) {
+    const auto backup = branch.back_up();
+    const chain::Bundle bundle = bundle_of({move(bank, ann, branch, ann, bank.id, 500)});
+    ASSERT_TRUE(bank.call(ann, encode_begin(bundle)));
+    relay_all();
+    const chain::SlotWord committed = bank.statement(bundle);
+    rest();
+    branch.restart_from(backup);
+    ASSERT_EQ(only_difference().amount, U256(500));
+    const ledger::Correction it{.ledger = bank.id, .asset = bank.id, .number = 0, .amount = 500};
+    const Address to = ledger::testing::account_address(ann);
+    const auto approvals =
+        RestartingLedger::approvals_of(ledger::release_text(branch.instance(), it, to));
+    ASSERT_TRUE(branch.call(ann, encode_finish(bundle, committed)));
+    EXPECT_FALSE(branch.call(ben, ledger::encode_release(it, to, approvals)));
+    EXPECT_EQ(branch.holding(bank.id, ann), U256(500));
+}
+
+TEST_F(Restarts, AnAmountThatNoPayerHoldsChangesNoDifference) {
+    const auto backup = branch.back_up();
+    ASSERT_TRUE(pay(bank, branch, ann, bank.id, 500));
+    rest();
+    branch.restart_from(backup);
+    const Difference missing = only_difference();
+    for (const U256& amount : {U256{} - U256(700), U256(1) << 200}) {
+        ASSERT_TRUE(bank.call(
+            ben, encode_begin(bundle_of({move(bank, ben, branch, ben, bank.id, 0),
+                                         move(branch, ben, bank, ben, bank.id, amount)}))));
+        EXPECT_EQ(only_difference(), missing);
+    }
+}
+
 TEST_F(Restarts, MoneyThatTheBackupHoldsIsNoDebt) {
     const chain::Bundle bundle = bundle_of({move(bank, ann, shop, ann, bank.id, 500)});
     ASSERT_TRUE(bank.call(ann, encode_begin(bundle)));
@@ -254,6 +287,33 @@ TEST_F(Restarts, ABundleThatStaysOpenHidesNoMissingMoney) {
     pass(patience_s);
     ASSERT_TRUE(branch.call(ben, encode_forget(bundle)));
     EXPECT_EQ(only_difference().amount, U256(500));
+}
+
+TEST_F(Restarts, OthersFollowARestartFromBlockZero) {
+    const auto empty = std::make_shared<env::MemoryStore>();
+    ASSERT_TRUE(ledger::Ledger::create(*empty, branch.chain.genesis()));
+    branch.restart_from(empty);
+    ASSERT_TRUE(
+        branch.call(ann, ledger::encode_admit(chain::encode_genesis(bank.chain.genesis()), {})));
+    EXPECT_TRUE(pay(bank, branch, ann, bank.id, 500));
+    EXPECT_EQ(bank.link(branch.id)->instance, branch.instance());
+}
+
+TEST_F(Restarts, OthersFollowARestartAfterAChangeOfMembers) {
+    namespace cast = ledger::testing;
+    ASSERT_EQ(branch.execute({cast::make_transaction(
+                  {.from = 1,
+                   .to = ledger::validators_address(),
+                   .data = ledger::encode_move_member(NodeId(1), "elsewhere.example:7000"),
+                   .gas_limit = 1'000'000,
+                   .tip = {},
+                   .cap = {}},
+                  branch.chain.genesis().chain_id)}),
+              1U);
+    ASSERT_TRUE(pay(bank, branch, ann, bank.id, 500));
+    ASSERT_NE(bank.link(branch.id)->height, Height{});
+    branch.restart_from(branch.back_up());
+    EXPECT_TRUE(pay(branch, bank, ann, bank.id, 500));
 }
 
 TEST_F(Restarts, OneRoundFollowsManyChangesOfMembers) {

@@ -51,9 +51,10 @@ Result<std::optional<Stock>> Stock::between(LinkedLedger& one, LinkedLedger& oth
     if (std::ranges::count(ledgers, nullptr) != 0 || std::ranges::count(ledgers, &one) == 0 ||
         std::ranges::count(ledgers, &other) == 0)
         return std::nullopt;
-    for (LinkedLedger* at : ledgers)
-        if (TRY(at->money()) == asset && !TRY(at->slot(ledger::steward_slot())).is_zero())
-            return std::nullopt;
+    for (LinkedLedger* at : ledgers) {
+        const U256 steward = TRY(at->slot(ledger::steward_slot()));
+        if (!steward.is_zero() && TRY(at->money()) == asset) return std::nullopt;
+    }
     return Stock(asset, is_part ? ledger::parts_account() : far.ledger(), std::move(ledgers));
 }
 
