@@ -281,7 +281,7 @@ Executed Ledger::execute(const OrderedPayload& payload) {
                          context_of(genesis_, header, std::max(head_time_ms_, payload.time_ms)),
                          seed_from(head_.hash));
     state.expect(touched_by(payload.transactions));
-    begin_block(state, header, rules_, chain::last_before(continuations_, payload.height));
+    begin_block(state, header, rules_, continuations_);
     if (payload.given) give(state, payload.given->accounts);
     U256 burnt_here;
     // The gas limit may be from older rules. Only a development network gives fields of a block.

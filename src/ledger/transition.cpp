@@ -183,15 +183,18 @@ RunResult run_call(Host& host, const Address& from, const Address& to, const U25
 }
 
 void begin_block(JournaledState& state, const chain::Header& header, const Rules& rules,
-                 const chain::Continuation* before) {
+                 const chain::Continuations& recoveries) {
     if (rules.set.runs_contracts()) {
         keep_parent_hash(state, header.parent_hash);
         if (rules.has_links()) put_native_code(state, links_address());
         if (rules.set.changes_parameters()) put_native_code(state, parameters_address());
         state.end_transaction();
     }
-    if (before == nullptr) return;
-    seat_continuation(state, rules, *before);
+    const chain::Continuation* last = chain::last_before(recoveries, header.number);
+    if (last == nullptr) return;
+    for (const chain::Continuation& one : recoveries)
+        if (&one == last || (one.height == last->height && rules.set >= first_rules_seating_all))
+            seat_continuation(state, rules, one);
     state.end_transaction();
 }
 

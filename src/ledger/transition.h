@@ -28,10 +28,10 @@ Status check_target(Host& host, const std::optional<Address>& to, const Rules& r
 RunResult run_call(Host& host, const Address& from, const Address& to, const U256& value,
                    ByteView data, uint64_t gas, const Rules& rules);
 
-/// What happens before the first transaction of a block. `before`: the recovery right before this
-/// block, if there was one.
+/// What happens before the first transaction of a block. `recoveries`: all of the ledger, or at
+/// least those right before this block.
 void begin_block(JournaledState& state, const chain::Header& header, const Rules& rules,
-                 const chain::Continuation* before);
+                 const chain::Continuations& recoveries);
 /// `gas_left`: the block's remaining gas.
 std::expected<Applied, Refusal> apply_transaction(JournaledState& state,
                                                   const chain::RecoveredTransaction& recovered,

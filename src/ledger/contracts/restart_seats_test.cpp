@@ -2,6 +2,7 @@
 // approved before still take effect.
 #include <gtest/gtest.h>
 
+#include "ledger/continuations.h"
 #include "ledger/contracts/validators.h"
 #include "ledger/testing/epoch_chain.h"
 
@@ -12,15 +13,16 @@ using namespace testing;
 
 constexpr std::string_view new_endpoint = "10.1.1.2:8546";
 
-/// Restarts after the newest block, with a new address for member 2.
-void restart(EpochChain& chain) {
+/// Restarts after the newest block, with a new address for member 2. With `lost`, it is a recovery
+/// without that member.
+void restart(EpochChain& chain, NodeId lost = {}) {
     chain.chain.certify_all();
     const Reader reader = chain.chain.reader();
     chain::MemberSet members = chain.chain.ledger().members();
     ++members.epoch;
     for (chain::Member& one : members.members)
         if (one.id == NodeId(2)) one.endpoint = new_endpoint;
-    chain::Continuation next{.instance = reader.genesis(),
+    chain::Continuation next{.instance = chain.chain.ledger().instance(),
                              .certified = reader.head(),
                              .height = reader.head(),
                              .block = *reader.block_hash(reader.head()),
@@ -28,10 +30,17 @@ void restart(EpochChain& chain) {
                              .members = std::move(members),
                              .lost = {},
                              .approvals = {}};
+    if (const chain::Member* gone = next.members.find(lost)) {
+        next.between.clear();
+        next.lost = {*gone};
+        std::erase(next.members.members, next.lost.front());
+    }
     for (const uint64_t id : {1U, 2U, 3U})
         next.approvals.push_back(
             crypto::sign(chain::digest_of_text(next.text()), secret_key(id)).value());
-    const Status adopted = chain.chain.ledger().adopt({next});
+    chain::Continuations all = continuations(reader.view());
+    all.push_back(next);
+    const Status adopted = chain.chain.ledger().adopt(all);
     ASSERT_TRUE(adopted) << describe(adopted.error());
 }
 
@@ -50,6 +59,17 @@ TEST(RestartSeats, AddressesOutliveTheEpoch) {
         EXPECT_EQ(endpoint_of_2(chain), new_endpoint);
         EXPECT_EQ(chain.ids(), (Ids{1, 2, 3, 4}));
     }
+}
+
+TEST(RestartSeats, AMemberThatWasJustGivenUpDoesNotReturn) {
+    chain::Genesis genesis = epoch_genesis(chain::Policy::pos);
+    genesis.rules = chain::newest_rules;
+    EpochChain chain(genesis);
+    chain.next();
+    restart(chain, NodeId(4));
+    restart(chain);
+    chain.end_epochs(2);
+    EXPECT_EQ(chain.ids(), (Ids{1, 2, 3}));
 }
 
 TEST(RestartSeats, ADecidedRemovalStillComes) {

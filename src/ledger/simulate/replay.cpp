@@ -55,8 +55,7 @@ void Replay::begin_ledger_block() {
     const Reader& reader = reader_;
     const chain::Continuations continuations = ledger::continuations(reader.view());
     JournaledState first(state_, context_);
-    begin_block(first, block_.header, rules_,
-                chain::last_before(continuations, block_.header.number));
+    begin_block(first, block_.header, rules_, continuations);
     if (const auto given = overrides_at(reader.view(), block_.header.number); !given.empty())
         give(first, given);
     state_.lay(first);

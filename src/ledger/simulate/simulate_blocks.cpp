@@ -165,7 +165,7 @@ Status Simulation::check_accounts(const std::vector<AccountOverride>& wishes) co
 void Simulation::begin(const chain::Header& header) {
     if (forks_) return begin_ethereum_block(state_, *forks_, header, machine());
     JournaledState first(state_, context_);
-    begin_block(first, header, rules_, nullptr);
+    begin_block(first, header, rules_, {});
     state_.lay(first);
 }
 
