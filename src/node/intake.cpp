@@ -52,7 +52,11 @@ Status check_rights(const Context& context, const ledger::Reader& head,
     constexpr WallMillis ahead_ms = 2 * Context::clock_apart_max_ms;
     const WallMillis clock = std::max(context.common_time(), ahead_ms) - ahead_ms;
     ledger::QuotaUse use{.time = std::max(context.head.timestamp, clock / 1000)};
-    if (now.quota.gas != 0) use.gas_before = pool.gas_waiting(transaction.sender, nonce);
+    // Those behind a gap must not keep out the one that they wait for.
+    const bool is_next =
+        nonce == ledger::next_nonce(head, transaction.sender, context.genesis.parameters);
+    if (now.quota.gas != 0 && !is_next)
+        use.gas_before = pool.gas_waiting(transaction.sender, nonce);
     return ledger::check_rights(view, rules_now(context, head), transaction, use);
 }
 

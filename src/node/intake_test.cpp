@@ -1,4 +1,5 @@
 // How gossip gathers: many transactions in one message, and on the workers in one list.
+#include "ledger/contracts/rights.h"
 #include "node/testing/cluster_test.h"
 
 namespace holdfast::node {
@@ -39,6 +40,26 @@ class IntakeTest : public NodeTest {
     using Sizes = std::vector<size_t>;
     uint64_t nonce_ = 0;
 };
+
+using IntakeWithQuota = NodeTest;
+
+TEST_F(IntakeWithQuota, TakesTheTransactionThatLaterOnesWaitFor) {
+    make(1, [](chain::Genesis& genesis) {
+        genesis.rules = chain::newest_rules;
+        genesis.alloc[ledger::rights_address()] = ledger::first_rights({account(2)}, 0);
+    });
+    start_all();
+    Node& node = *machine(1).node;
+    const Bytes limit = ledger::encode_limit({.gas = 2 * 21'000, .period_s = 1'000'000'000});
+    ASSERT_TRUE(node.submit(make_transaction(2, 0, ledger::rights_address(), 0, limit)));
+    settle();
+    for (const uint64_t nonce : {1U, 2U})
+        ASSERT_TRUE(node.submit(make_transaction(1, nonce, account(9), 1)));
+    EXPECT_FALSE(node.submit(make_transaction(1, 3, account(9), 1)));
+    EXPECT_TRUE(node.submit(make_transaction(1, 0, account(9), 1)));
+    settle();
+    EXPECT_EQ(machine(1).balance(account(9)), U256(2));
+}
 
 TEST_F(IntakeTest, TheMoreAreWaitingTheMoreAreOfferedTogether) {
     submit_each(8);
