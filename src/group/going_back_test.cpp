@@ -108,6 +108,38 @@ TEST(going_back, a_discarded_post_that_a_stranger_sends_again_does_not_count) {
     }
 }
 
+TEST(going_back, discarded_signatures_do_not_reach_a_node_that_waits_for_its_operator) {
+    TestGroup group{1, 2};
+    for (const uint64_t id : {1U, 2U}) group[id].host.rules = {7};
+    group.run(2);
+    const uint64_t backup = newest_of(group);
+    group[1].say("signature");
+    group.run(5, {2});
+    const Post discarded = group.shared.posts().back();
+    ASSERT_GT(discarded.block.number, backup);
+    group.shared.recover(backup, true);
+    group.shared.send(discarded.sender, discarded.nonce, discarded.data);
+    group.shared.add_block();
+    ASSERT_TRUE(group[2].host.records().keep_recoveries(group.shared.recoveries));
+    group[2].awaits_operator = true;
+    group[2].start();
+    group.run(4, {1});
+    EXPECT_TRUE(group[2].heard.empty());
+}
+
+// Its node of the shared ledger was cut off, and the next one that it asks has recovered.
+TEST(going_back, a_recovery_between_two_requests_hides_no_post) {
+    TestGroup group{1, 2};
+    group.run(2);
+    group.shared.recover(newest_of(group), false);
+    group[1].submit("a");
+    group.run(3, {2});
+    const auto recoveries = std::exchange(group.shared.recoveries, {});
+    group[2].host.before_posts = [&] { group.shared.recoveries = recoveries; };
+    group.run(3, {1});
+    EXPECT_EQ(group[2].words(), AllWords{"a"});
+}
+
 TEST(going_back, a_node_starts_with_a_key_post_that_the_shared_ledger_has_pruned) {
     TestGroup group{1, 2, 3};
     for (const char* word : {"remove 3", "a"}) {

@@ -112,6 +112,7 @@ Status Room::check_recoveries(const HostBlock& last) {
     }
     shared_restart_ = newest_restart(all);
     counting_.set_recoveries(all);
+    recoveries_known_ = all.size();
     checked_at_ = newest_.hash;
     return {};
 }
@@ -154,6 +155,11 @@ Status Room::read(Instant now, Round& round) {
             if (posts.empty()) {
                 at_ = end_of(newest_.number);
                 break;
+            }
+            // Another node may have answered. Posts after a recovery are sealed for its name.
+            if (TRY(host_.recoveries()).size() != recoveries_known_) {
+                checked_at_ = {};
+                return {};
             }
             pending_.assign(posts.begin(), posts.end());
         }
@@ -215,6 +221,8 @@ bool Room::carry_out(Counting::Outcome outcome, const Post& post, Round& round) 
                               return true;
                           },
                           [&](const Counting::Words& it) {
+                              // Old signatures of another block would stop the node.
+                              if (it.may_be_discarded && setup_.awaits_operator) return true;
                               const auto words = Words::read(it.bytes);
                               // A node that has lost its data needs its own signatures too.
                               const bool is_own = it.from == setup_.counting.self;

@@ -137,6 +137,7 @@ class Room {
 
     std::optional<std::set<Hash32>> accepted_;  ///< recoveries of the shared ledger
     Hash32 checked_at_;                         ///< its newest block when they were compared
+    size_t recoveries_known_ = 0;
     Hash32 shared_restart_;
 
     sealing::KeySearch key_search_;

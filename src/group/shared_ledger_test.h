@@ -108,6 +108,7 @@ class MemoryHost final : public Host {
             return fail({"shared.unreachable"}, "test");
         }
         if (after.block < ledger_.pruned_below) return fail({"shared.pruned"}, "test");
+        if (const auto action = std::exchange(before_posts, {})) action();
         std::vector<Post> found;
         constexpr size_t most = 3;
         for (const Post& post : ledger_.posts())
@@ -157,6 +158,7 @@ class MemoryHost final : public Host {
     size_t quota_bytes = SIZE_MAX;
     chain::RuleSet rules = chain::newest_rules;  ///< of the private ledger
     bool is_down = false, refuses = false;
+    std::function<void()> before_posts;  ///< once, when posts are asked for
     size_t behind = 0;
     size_t cut_off_after = SIZE_MAX;  ///< the number of the last block that this node gets
     int refusals = 0, syncs = 0;
