@@ -108,8 +108,6 @@ Status Refounding::check_may_move() const {
 Result<std::optional<Address>> Refounding::claimed_inbox() {
     const auto posts = TRY(find_posts(shared_, sealing::PostKind::key));
     claims_ = TRY(find_claims(calls_of(shared_), posts.all, setup_.genesis));
-    if (!claims_.empty() && claims_.front().inbox == present_inbox() && !setup_.options.inbox)
-        return present_inbox();
     // Other members may have moved the ledger after a recovery that this one has missed.
     const auto accepted = records_in(setup_.config.path(setup_.config.data)).recoveries();
     for (const group::HostRecovery& one : setup_.recoveries)
@@ -118,6 +116,8 @@ Result<std::optional<Address>> Refounding::claimed_inbox() {
                         fmt::format("the ledger may have moved before block {}: put a node that "
                                     "keeps all blocks first in shared.nodes",
                                     posts.from));
+    if (!claims_.empty() && claims_.front().inbox == present_inbox() && !setup_.options.inbox)
+        return present_inbox();
     // This search fails if the post is not lost, but in a deleted block.
     if (posts.from > 0) TRY(has_first_key_post(present_inbox()));
     return choose_inbox(calls_of(shared_), claims_, setup_.genesis, setup_.options.inbox);

@@ -15,7 +15,7 @@
 #include "app/client/operators_words.h"
 #include "app/folder/genesis_file.h"
 #include "app/folder/keys.h"
-#include "app/links/linked_node.h"
+#include "app/links/link_arguments.h"
 #include "app/private/again.h"
 #include "app/private/again_files.h"
 #include "app/private/inbox_claims.h"
@@ -112,6 +112,14 @@ Status follow_shared_ledger(const Config& config, const chain::Genesis& genesis,
                                  ledger::encode_admit(founding, {})));
             continue;
         }
+        // Two restarts from one backup have the same members.
+        if (TRY(closed_link(*own, *shared)))
+            return fail(errc::rpc_refused,
+                        fmt::format("this ledger has followed blocks that the shared one has "
+                                    "discarded, so nothing was sent. Its operators run `holdfast "
+                                    "link reopen private shared --ledger private={} --ledger "
+                                    "shared={}`. Then repeat the command",
+                                    node.address(), nodes.address()));
         if (link->members == TRY(shared->members()).hash()) return {};
         const auto steps = TRY(shared->member_steps(*link));
         for (const chain::MemberStep& step : steps)

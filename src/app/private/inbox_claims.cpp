@@ -95,7 +95,7 @@ Result<std::optional<Address>> choose_inbox(const AskNode& ask, std::span<const 
     for (const InboxClaim& claim : claims) {
         if (claim.inbox == wanted) return wanted;
         const std::string inbox = crypto::with_checksum(claim.inbox);
-        if (claim.inbox == genesis.hosted.inbox ||
+        if ((claim.inbox == genesis.hosted.inbox && !wanted) ||
             TRY(ask_code_at(ask, claim.inbox)) == inbox_code()) {
             if (!wanted) return claim.inbox;
             return fail(errc::private_no_inbox,

@@ -204,9 +204,12 @@ Result<std::optional<Error>> PrivateMember::refusal_of(const Found& ledger,
                      fmt::format("the ledger has moved, and may be in another inbox that blocks "
                                  "before {} name",
                                  ledgers_known_from_)};
-    // This member had accepted the genesis before. The cards of the others may be lost.
+    // This member had accepted the genesis before. The cards of the others may be lost. A thief may
+    // have its former keys.
     const chain::Member* own = ledger.genesis.members.find(id_);
-    if (has_moved_to(claims, id_, *ledger.moved_to) && TRY(keys_.fit(*own))) return std::nullopt;
+    if (has_moved_to(claims, id_, *ledger.moved_to) && TRY(keys_.fit(*own)) &&
+        TRY(keys_.card(id_)).voting_key == own->voting_key)
+        return std::nullopt;
     return compare(ledger.genesis, place);
 }
 
