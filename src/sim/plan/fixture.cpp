@@ -53,17 +53,21 @@ chain::Transaction blank(uint64_t nonce, uint64_t gas) {
 
 ledger::TransactionPtr sign(chain::Transaction transaction, uint64_t signer, uint64_t ledger) {
     transaction.chain_id = chain_id + ledger;
-    CHECK(chain::sign_transaction(transaction, secret_key(signer)), "sim: the cast can sign");
+    return signed_by(signer, std::move(transaction));
+}
+
+}  // namespace
+
+ledger::TransactionPtr signed_by(uint64_t number, chain::Transaction transaction) {
+    CHECK(chain::sign_transaction(transaction, secret_key(number)), "sim: the cast can sign");
     Bytes raw = chain::encode_transaction(transaction);
     // The signer is known here, and need not be recovered.
     return std::make_shared<const chain::RecoveredTransaction>(
         chain::RecoveredTransaction{.transaction = std::move(transaction),
-                                    .sender = account(signer),
+                                    .sender = account(number),
                                     .hash = crypto::keccak256(raw),
                                     .raw = std::move(raw)});
 }
-
-}  // namespace
 
 crypto::NodeSeed voting_seed(NodeId node, uint64_t number) {
     return seed_of(node, 1, number);

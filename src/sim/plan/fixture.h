@@ -52,6 +52,7 @@ inline constexpr uint64_t movers = 4, relayers = 3;
 uint64_t mover_number(uint64_t mover);
 uint64_t relayer_number(uint64_t relayer);
 crypto::SecretKey secret_key(uint64_t number);
+ledger::TransactionPtr signed_by(uint64_t number, chain::Transaction transaction);
 /// The unit of stakes in genesis and in operations.
 U256 stake_unit();
 

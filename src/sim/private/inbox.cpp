@@ -26,22 +26,33 @@ std::optional<group::HostBlock> InboxHistory::block(uint64_t number) const {
 }
 
 void InboxHistory::advance() {
-    for (const auto& [id, machine] : shared_.machines()) {
-        if (shared_.plan().lies(id)) continue;
-        const ledger::Reader reader = ledger::reader_at_head(machine->store_disk());
-        while (blocks_.size() <= reader.finalized().value) {
-            const Height next(blocks_.size());
-            const auto header = reader.header(next);
-            const auto hash = reader.block_hash(next);
-            if (!header || !hash) break;
-            if (next != Height(0)) {
-                const auto block = reader.block(next);
-                if (!block) break;
-                take(reader, *block);
-            }
-            blocks_.push_back({.number = next.value, .hash = *hash, .time_s = header->timestamp});
+    if (shared_ == nullptr) return;
+    for (const auto& [id, machine] : shared_->machines())
+        if (!shared_->plan().lies(id)) read(ledger::reader_at_head(machine->store_disk()));
+}
+
+void InboxHistory::read(const ledger::Reader& reader) {
+    while (blocks_.size() <= reader.finalized().value) {
+        const Height next(blocks_.size());
+        const auto header = reader.header(next);
+        const auto hash = reader.block_hash(next);
+        if (!header || !hash) break;
+        if (next != Height(0)) {
+            const auto block = reader.block(next);
+            if (!block) break;
+            take(reader, *block);
         }
+        blocks_.push_back({.number = next.value, .hash = *hash, .time_s = header->timestamp});
     }
+}
+
+std::vector<InboxHistory::Entry> InboxHistory::forget_after(Height height) {
+    blocks_.resize(std::min<size_t>(blocks_.size(), height.value + 1));
+    const auto first = std::ranges::find_if(
+        all_, [height](const Entry& it) { return it.post.block.number > height.value; });
+    std::vector<Entry> discarded(first, all_.end());
+    all_.erase(first, all_.end());
+    return discarded;
 }
 
 void InboxHistory::take(const ledger::Reader& reader, const chain::Block& block) {

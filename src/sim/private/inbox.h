@@ -22,10 +22,14 @@ class InboxHistory {
         Address inbox;
     };
 
-    explicit InboxHistory(const Run& shared) : shared_(shared) {}
+    /// Without `shared`, it has only what `read` is given.
+    explicit InboxHistory(const Run* shared = nullptr) : shared_(shared) {}
 
     /// Reads new blocks.
     void advance();
+    void read(const ledger::Reader& reader);
+    /// The shared ledger has discarded all later blocks. Returns their posts.
+    std::vector<Entry> forget_after(Height height);
     /// All posts up to the newest block that was read, in order.
     [[nodiscard]] const std::vector<Entry>& all() const { return all_; }
     /// Null: no node has it yet.
@@ -34,7 +38,7 @@ class InboxHistory {
   private:
     void take(const ledger::Reader& reader, const chain::Block& block);
 
-    const Run& shared_;
+    const Run* shared_;
     std::vector<group::HostBlock> blocks_;  ///< by number
     std::vector<Entry> all_;
 };

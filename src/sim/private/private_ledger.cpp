@@ -7,20 +7,14 @@
 
 #include "group/standing.h"
 #include "node/shared/messages.h"
-#include "sealing/key_post.h"
 #include "sim/private/atlas.h"
+#include "sim/private/member_setup.h"
 #include "sim/private/order.h"
 
 namespace holdfast::sim {
 namespace {
 
 constexpr Duration look_interval = 200ms, found_interval = 3s, time_to_return = 60s;
-
-Hash32 random_hash(Random dice) {
-    Hash32 hash;
-    for (uint8_t& byte : hash.bytes) byte = static_cast<uint8_t>(dice.next());
-    return hash;
-}
 
 }  // namespace
 
@@ -99,39 +93,13 @@ void PrivateLedger::take(Machine& from, NodeId to, const Buffer& message) {
 }
 
 std::shared_ptr<RoomThread> PrivateLedger::start_room(Machine& machine) {
-    auto thread =
-        std::make_shared<RoomThread>(*run_, machine, room_of(machine), view_of(machine.id()));
-    return thread;
-}
-
-group::Room::Setup PrivateLedger::room_of(Machine& machine) {
-    const NodeId self = machine.id();
-    const StoreDisk& store = machine.store_disk();
-    std::vector<crypto::VotingKey> voting_keys;
-    std::vector<sealing::SealingKey> sealing_keys;
-    for (uint64_t number = 0; number < machine.keys(); ++number) {
-        voting_keys.emplace_back(voting_seed(self, number));
-        sealing_keys.emplace_back(transport_seed(self, number));
-    }
-    const auto group_after = [&store](Height height) {
-        return group::group_after(ledger::reader_at_head(store), height);
-    };
-    return {.host_ledger = run_->genesis().hosted.ledger,
-            .counting = {.genesis = chain::genesis_hash(run_->genesis()),
-                         .self = self,
-                         .sealing_keys = std::move(sealing_keys),
-                         .group_after = group_after},
-            .voting_keys = std::move(voting_keys),
-            .executed = [&store] { return ledger::reader_at_head(store).head(); },
-            .is_confirmed =
-                [&store](Height height) {
-                    return group::is_confirmed(ledger::reader_at_head(store), height);
-                },
-            .random = [this] { return random_hash(Random(dice_.next())); }};
+    auto room = room_of(machine, run_->genesis(), dice_);
+    return std::make_shared<RoomThread>(run_->schedule(), machine, std::move(room),
+                                        view_of(machine.id()));
 }
 
 SharedView::Setup PrivateLedger::view_of(NodeId member) {
-    return {.shared = setup_.shared,
+    return {.shared = world_of(setup_.shared),
             .history = setup_.history,
             .inbox = run_->genesis().hosted.inbox,
             .payer = reporter_number(member),
@@ -226,13 +194,7 @@ void PrivateLedger::found() {
     reading_->advance();
     const auto nonce = founder_->next_nonce();
     if (!nonce || reading_->has_begun()) return;
-    constexpr NodeId first(1);
-    auto draft = sealing::draft_first_key_post(
-        run_->genesis(), {.signer = first,
-                          .sealing_key = sealing::SealingKey(transport_seed(first)),
-                          .random = random_hash(Random(dice_.next()))});
-    const auto signature = crypto::NodeKey(voting_seed(first)).sign(draft.value().message);
-    std::ignore = founder_->send(*nonce, sealing::finish_key_post(std::move(*draft), signature));
+    std::ignore = founder_->send(*nonce, first_key_post(run_->genesis(), dice_));
 }
 
 void PrivateLedger::lose_everything() {

@@ -38,7 +38,6 @@ class PrivateLedger final : public Outside {
         std::shared_ptr<RoomThread> thread;
     };
     [[nodiscard]] std::shared_ptr<RoomThread> start_room(Machine& machine);
-    [[nodiscard]] group::Room::Setup room_of(Machine& machine);
     [[nodiscard]] SharedView::Setup view_of(NodeId member);
     void say_nonsense(const Machine& forger, Buffer& word) const;
     [[nodiscard]] Bytes with_wrong_box(Bytes post);

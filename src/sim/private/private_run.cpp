@@ -30,7 +30,7 @@ class Inboxes final : public Outside {
 /// A shared ledger whose stage is set, and its private ledgers.
 struct Hosting {
     Hosting(const Plan& plan, RunOptions options)
-        : shared(shared_part(plan), with(options, inboxes)), history(started(shared)) {
+        : shared(shared_part(plan), with(options, inboxes)), history(&started(shared)) {
         options.recorder = nullptr;  // the shared ledger is drawn
         for (uint64_t number = 1; number <= plan.private_ledgers; ++number)
             ledgers.emplace_back(PrivateLedger::Setup{.number = number,

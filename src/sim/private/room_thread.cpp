@@ -12,16 +12,16 @@ constexpr uint64_t may_be_old_s = 50;
 
 }  // namespace
 
-RoomThread::RoomThread(Run& run, Machine& machine, group::Room::Setup room,
+RoomThread::RoomThread(Schedule& schedule, Machine& machine, group::Room::Setup room,
                        SharedView::Setup shared)
-    : run_(run),
+    : schedule_(schedule),
       machine_(machine),
       life_(machine.lives()),
       shared_(std::move(shared)),
       room_(std::move(room), shared_) {}
 
 Duration RoomThread::now() const {
-    return run_.schedule().now();
+    return schedule_.now();
 }
 
 void RoomThread::at(Duration when, std::function<void(RoomThread&)> action) {
@@ -94,13 +94,16 @@ void RoomThread::work() {
                   node::encode_message(node::EngineMessage{*bytes}));
     }
     for (auto& [from, word] : round.words) hand_over(busy_until_, from, std::move(word));
-    if (round.stop)
+    if (round.restarts && on_restart) on_restart(*round.restarts);
+    if (round.stop && on_stop)
+        on_stop(*round.stop);
+    else if (round.stop)
         at(busy_until_, [why = *round.stop](RoomThread& it) { it.machine_.node()->stop(why); });
     wake(from_engine_.empty() ? took + round.pause : took);
 }
 
 void RoomThread::hand_over(Duration when, NodeId from, Buffer message) {
-    run_.schedule().at(when, 0, [&machine = machine_, life = life_, from, message] {
+    schedule_.at(when, 0, [&machine = machine_, life = life_, from, message] {
         if (machine.up() && machine.lives() == life) machine.on_message(from, message);
     });
 }

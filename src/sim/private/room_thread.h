@@ -12,11 +12,17 @@ namespace holdfast::sim {
 /// For one life of a node.
 class RoomThread : public std::enable_shared_from_this<RoomThread> {
   public:
-    /// `run`: of the private ledger.
-    RoomThread(Run& run, Machine& machine, group::Room::Setup room, SharedView::Setup shared);
+    /// `schedule`: of the private ledger.
+    RoomThread(Schedule& schedule, Machine& machine, group::Room::Setup room,
+               SharedView::Setup shared);
 
     /// The node sends this.
     void take(NodeId to, const Buffer& message);
+    [[nodiscard]] group::Room& room() { return room_; }
+
+    /// The room wants the node to stop. Empty: the node is told.
+    std::function<void(const Error&)> on_stop;
+    std::function<void(const chain::Continuations&)> on_restart;
 
   private:
     [[nodiscard]] Duration now() const;
@@ -27,7 +33,7 @@ class RoomThread : public std::enable_shared_from_this<RoomThread> {
     void work();
     void hand_over(Duration when, NodeId from, Buffer message);
 
-    Run& run_;
+    Schedule& schedule_;
     Machine& machine_;
     uint64_t life_;
     SharedView shared_;

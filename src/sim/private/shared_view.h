@@ -7,10 +7,23 @@
 
 namespace holdfast::sim {
 
+/// The world of the shared ledger, which may have another schedule than that of the private one.
+struct SharedWorld {
+    std::function<Machine&(NodeId)> machine;
+    Schedule& schedule;
+    std::function<bool()> is_calm;
+    /// Runs `action` there, at this time of the private ledger's world.
+    std::function<void(Duration now, const std::function<void()>& action)> visit;
+    std::function<ledger::TransactionPtr(uint64_t payer, uint64_t nonce, const ContractCall&)> sign;
+    /// Whether the node can still send that block, for its posts or only for its key posts.
+    std::function<bool(const Machine&, uint64_t block, bool for_keys)> has_block;
+};
+SharedWorld world_of(Run& shared);
+
 class SharedView final : public group::Host {
   public:
     struct Setup {
-        Run& shared;
+        SharedWorld shared;
         InboxHistory& history;
         Address inbox;
         uint64_t payer = 0;  ///< number of the account that pays
@@ -50,6 +63,7 @@ class SharedView final : public group::Host {
     Result<uint64_t> next_nonce() override;
     Result<uint64_t> final_nonce() override;
     Status send(uint64_t nonce, const Bytes& data) override;
+    Result<size_t> post_bytes_max() override;
 
   private:
     [[nodiscard]] bool is_in_trouble() const {
@@ -57,7 +71,7 @@ class SharedView final : public group::Host {
     }
     /// The first node that answers.
     Result<Machine*> reach();
-    Status check_has(const Machine& node, uint64_t block) const;
+    Status check_has(const Machine& node, uint64_t block, bool for_keys) const;
     Status submit(Machine& node, const ledger::TransactionPtr& post);
 
     Setup setup_;

@@ -9,7 +9,6 @@
 #include "consensus/paxos/paxos.h"
 #include "consensus/raft/configuration.h"
 #include "consensus/raft/raft.h"
-#include "crypto/hash.h"
 #include "journal/recovery.h"
 #include "ledger/continuations.h"
 #include "ledger/senders.h"
@@ -68,16 +67,17 @@ Cluster::Cluster(const Plan& plan, chain::Genesis genesis, Schedule& schedule)
               .watch = watch_,
               .executed = [](NodeId, const ledger::Executed&) {},
               .dying = [](const Machine&) {},
-              .outdated = [](Machine&) {}} {}
-
-void Cluster::start() {
-    for (uint64_t id = 1; id <= plan_.nodes; ++id) {
-        members_.emplace_back(id);
+              .outdated = [](Machine&) {}} {
+    for (uint64_t id = 1; id <= plan_.nodes + plan_.spares; ++id) {
+        if (id <= plan_.nodes) members_.emplace_back(id);
         auto& machine = machines_[NodeId(id)];
         machine = std::make_unique<Machine>(around_, NodeId(id));
         machine->install();
-        machine->start();
     }
+}
+
+void Cluster::start() {
+    for (const NodeId id : members_) machines_.at(id)->start();
 }
 
 NodeView Cluster::view(NodeId node) const {
@@ -114,13 +114,7 @@ ledger::TransactionPtr Cluster::sign(uint64_t account, const std::optional<Addre
     made.to = to;
     made.value = value;
     made.data = std::move(data);
-    CHECK(chain::sign_transaction(made, secret_key(account)), "sim: the cast can sign");
-    Bytes raw = chain::encode_transaction(made);
-    return std::make_shared<const chain::RecoveredTransaction>(
-        chain::RecoveredTransaction{.transaction = std::move(made),
-                                    .sender = sender,
-                                    .hash = crypto::keccak256(raw),
-                                    .raw = std::move(raw)});
+    return signed_by(account, std::move(made));
 }
 
 void Cluster::send(const ledger::TransactionPtr& transaction, const Answer& answer) {
@@ -189,17 +183,16 @@ size_t Cluster::quorum() const {
 
 Result<node::Recovery> Cluster::plan_recovery(const std::vector<NodeId>& left,
                                               const std::vector<NodeId>& lost) const {
+    const StoreDisk& store = machines_.at(left.front())->store_disk();
+    const Hash32 name = ledger::newest_instance(store, id());
     std::vector<consensus::JournalRecords> journals;
     journals.reserve(left.size());
     for (const NodeId id : left)
         journals.push_back(
-            journal::scan(machines_.at(id)->journal_disk(), {.genesis = instance(), .node = id})
-                .records);
-    const consensus::Salvage salvage = plan_.engine == "raft" ? raft::salvage
-                                       : plan_.engine == "paxos"
-                                           ? paxos::salvage
-                                           : bft::salvage_for(genesis_, instance());
-    const StoreDisk& store = machines_.at(left.front())->store_disk();
+            journal::scan(machines_.at(id)->journal_disk(), {.genesis = name, .node = id}).records);
+    const consensus::Salvage salvage = plan_.engine == "raft"    ? raft::salvage
+                                       : plan_.engine == "paxos" ? paxos::salvage
+                                                                 : bft::salvage_for(genesis_, name);
     auto made = node::plan_recovery(store, genesis_, salvage, journals, lost);
     if (made || made.error().code != consensus::errc::salvage_gap) return made;
     return node::plan_recovery(store, genesis_, salvage, journals, lost, consensus::Gap::accept);
@@ -214,23 +207,30 @@ void Cluster::lose_quorum() {
     left.resize(static_cast<size_t>(kept));
     for (const NodeId id : members_)
         machines_.at(id)->die(dice_.chance(1, 2) ? Death::killed : Death::power_lost);
+    if (const Status done = recover(left, lost); !done)
+        return watch_.violation("recovery", "no way to recover: " + describe(done.error()));
+    for (const NodeId id : members_) start_later(id);
+}
+
+std::vector<crypto::RecoverableSignature> Cluster::approvals(std::string_view text) const {
+    std::vector<crypto::RecoverableSignature> all;
+    for (const auto& [id, machine] : machines_)
+        all.push_back(
+            crypto::sign(chain::digest_of_text(text), secret_key(operator_number(id))).value());
+    return all;
+}
+
+Status Cluster::recover(std::vector<NodeId> left, const std::vector<NodeId>& lost) {
     std::ranges::stable_sort(left, std::greater(), [this](NodeId id) { return head(id); });
-    auto recovery = plan_recovery(left, lost);
-    if (!recovery)
-        return watch_.violation("recovery", "no way to recover: " + describe(recovery.error()));
-    for (const NodeId id : members_)
-        recovery->newest().approvals.push_back(
-            crypto::sign(chain::digest_of_text(recovery->newest().text()),
-                         secret_key(operator_number(id)))
-                .value());
+    auto recovery = TRY(plan_recovery(left, lost));
+    recovery.newest().approvals = approvals(recovery.newest().text());
     std::ranges::sort(left);
     members_ = left;
-    for (const NodeId id : left) {
-        if (auto done = machines_.at(id)->go_on(*recovery, journal::Birth::newborn); !done)
+    for (const NodeId id : left)
+        if (auto done = machines_.at(id)->go_on(recovery, journal::Birth::newborn); !done)
             watch_.violation("recovery",
                              fmt::format("node {} cannot recover: {}", id, describe(done.error())));
-        start_later(id);
-    }
+    return {};
 }
 
 void Cluster::step_clocks(std::chrono::milliseconds ahead) {

@@ -20,6 +20,11 @@ class Cluster final : public Stage {
 
     void add(std::unique_ptr<Checker> checker) { watch_.add(std::move(checker)); }
     void start();
+    /// Those of the plan's spares too, which are not started.
+    [[nodiscard]] const std::map<NodeId, std::unique_ptr<Machine>>& machines() const {
+        return machines_;
+    }
+    [[nodiscard]] Surroundings& surroundings() { return around_; }
     [[nodiscard]] const Hash32& id() const { return around_.genesis_hash; }
     /// Genesis or the newest recovery, which members' signatures are bound to.
     [[nodiscard]] Hash32 instance() const;
@@ -48,6 +53,11 @@ class Cluster final : public Stage {
     void restart_from_backup();
     /// Too many members are lost to decide anything, and the operators approve a recovery.
     void lose_quorum();
+    /// The same with these members, all of which are down. Errors: those of node::plan_recovery,
+    /// with nothing changed.
+    Status recover(std::vector<NodeId> left, const std::vector<NodeId>& lost);
+    /// Of all operators that the ledger can have.
+    [[nodiscard]] std::vector<crypto::RecoverableSignature> approvals(std::string_view text) const;
     void step_clocks(std::chrono::milliseconds ahead);
 
     [[nodiscard]] Watch& watch() { return watch_; }

@@ -148,7 +148,9 @@ void StoreDisk::write(env::Batch batch) {
     }
     if (++shapes_[shape] <= rare_times) HF_SOMETIMES("sim.rare_write");
     note_end();
+    const bool needs_flush = needs_flush_ != nullptr && needs_flush_(batch);
     store_->write(std::move(batch));
+    if (needs_flush) flush();
 }
 
 bool PiecesDisk::write(const Hash32& name, ByteView bytes) {

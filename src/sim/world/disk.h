@@ -117,6 +117,9 @@ class StoreDisk final : public env::StateStore {
         flushed_ = std::move(flushed);
     }
 
+    /// Such writes are flushed at once.
+    void flush_after(bool (*needs_it)(const env::Batch&)) { needs_flush_ = needs_it; }
+
     void lose_power(Random& random) { store_->lose_power(random); }
     void clear() { store_ = std::make_shared<env::MemoryStore>(); }
     /// Replaces it by a backup of it.
@@ -132,6 +135,7 @@ class StoreDisk final : public env::StateStore {
     Pulse* pulse_ = nullptr;               ///< null for the operator's commands
     std::optional<size_t> written_alive_;  ///< set by the first write after the end
     std::map<uint64_t, unsigned> shapes_;  ///< how often a batch of each shape was written
+    bool (*needs_flush_)(const env::Batch&) = nullptr;
     std::function<void()> erased_ = [] {}, flushed_ = [] {};
 };
 

@@ -3,6 +3,7 @@
 
 #include "base/check.h"
 #include "base/sometimes.h"
+#include "ledger/continuations.h"
 #include "ledger/contracts/own_member.h"
 #include "sim/plan/draw.h"
 #include "sim/plan/fixture.h"
@@ -90,8 +91,9 @@ void Machine::rejoin(bool with_store) {
 // A node of a private ledger has its journal in memory, because the engine writes nothing.
 void Machine::renew_journal() {
     journal_disk_.clear();
+    const Hash32 instance = ledger::newest_instance(store_disk_, around_.genesis_hash);
     const auto made =
-        journal::Journal::create(journal_disk_, {.genesis = around_.genesis_hash, .node = id_},
+        journal::Journal::create(journal_disk_, {.genesis = instance, .node = id_},
                                  journal::Birth::newborn, random("journal").next() | 1);
     CHECK(made.has_value(), "sim: an empty journal can be created");
 }

@@ -34,6 +34,8 @@ struct Surroundings {
     class Machine* acting = nullptr;
     /// Takes what nodes send, if that does not go through the network. May be empty.
     std::function<void(class Machine&, NodeId to, const Buffer& message)> elsewhere = {};
+    /// Whether the node that starts now gets its voting keys. Empty: each one does.
+    std::function<bool(const class Machine&)> may_sign = {};
 };
 
 class Process;
@@ -99,7 +101,11 @@ class Machine final : public Socket {
     [[nodiscard]] NodeId address_of(NodeId peer) const;
     [[nodiscard]] NodeId address_for(NodeId peer) const;
     /// Proof of work has no snapshots, so newcomers execute all blocks: two nodes keep them.
-    [[nodiscard]] bool keeps_all_blocks() const { return around_.plan.is_pow() && id_.value <= 2; }
+    [[nodiscard]] bool keeps_all_blocks() const {
+        return is_keeper_ || (around_.plan.is_pow() && id_.value <= 2);
+    }
+    /// From its next start on, whatever the plan says.
+    void keep_all_blocks() { is_keeper_ = true; }
     [[nodiscard]] bool up() const { return process_ != nullptr; }
     [[nodiscard]] bool paused() const { return paused_; }
     [[nodiscard]] uint64_t lives() const { return lives_; }
@@ -177,7 +183,7 @@ class Machine final : public Socket {
     uint64_t keys_ = 1;  ///< key pairs that it has had, or will have
     uint64_t incarnation_ = 0;
     uint64_t journals_lost_ = 0;
-    bool is_old_ = false, has_parted_ = false;
+    bool is_old_ = false, has_parted_ = false, is_keeper_ = false;
     bool harmed_ = false;
     bool is_journal_new_ = false;  ///< its journal is new, and nothing in it is durable yet
     uint64_t draws_ = 0;
