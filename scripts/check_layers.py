@@ -34,7 +34,7 @@ LEVELS = {
     # Whole clusters, a storey of their own. A model must not see the world that it judges.
     "sim_plan": 5.1, "sim_world": 5.2, "sim_model": 5.2, "sim_check": 5.3, "sim_run": 5.4,
     "sim_explore": 5.1, "sim_payments": 5.2, "sim_private": 5.45, "sim_steps": 5.6,
-    "sim_campaign": 5.5, "sim_report": 5.6,
+    "sim_combined": 5.48, "sim_campaign": 5.5, "sim_report": 5.6,
     # The program around a node, room above room.
     "app_folder": 6, "app_dev": 6.1, "app_client": 6.1, "app_links": 6.2, "app_private": 6.25,
     "app_gateway": 6.3,

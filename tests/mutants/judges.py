@@ -147,8 +147,8 @@ class Trial:
 
     def _seed_options(self, first: int, count: int) -> list[str]:
         own = self.mutant.options
-        usual = {"--faults": self.settings.faults}
-        if "--ledgers" not in own:  # else each ledger has its own engine and size
+        usual = {} if "--combinations" in own else {"--faults": self.settings.faults}
+        if usual and "--ledgers" not in own:  # else each has its own engine and size
             usual |= {"--engine": "raft", "--nodes": str(self.settings.nodes)}
         return [*(word for pair in usual.items() if pair[0] not in own for word in pair),
                 *self.settings.extra.split(), *own, "--jobs", "1", "--quiet",

@@ -13,6 +13,7 @@
 
 #include "app/client/version.h"
 #include "app/commands/commands.h"
+#include "app/commands/sim_combinations.h"
 #include "app/commands/sim_drill.h"
 #include "app/commands/sim_explore.h"
 #include "app/commands/sim_steps.h"
@@ -21,6 +22,7 @@
 #include "chain/genesis.h"
 #include "sim/campaign/campaign.h"
 #include "sim/campaign/minimize.h"
+#include "sim/combined/combined_run.h"
 #include "sim/plan/draw.h"
 #include "sim/plan/linked_plans.h"
 #include "sim/plan/private_plans.h"
@@ -52,7 +54,8 @@ struct SimArguments {
     size_t tries = 2'000;
     std::string report, record, scenario, save, steps;
     bool seed_given = false, engine_given = false, no_disasters = false;
-    bool drill = false, minimize = false, keep_going = false, quiet = false, trace = false;
+    bool combinations = false, drill = false, minimize = false, keep_going = false, quiet = false,
+         trace = false;
 };
 
 /// A line of a terminal that is updated.
@@ -108,6 +111,10 @@ Status write_file(const std::string& path, std::string_view text) {
 
 /// A run of several ledgers uses only the seed and the duration of the plan.
 sim::Runner runner_of(const SimArguments& arguments) {
+    if (arguments.combinations)
+        return [](const sim::Plan& plan, const sim::RunOptions&) {
+            return sim::run_combination(plan.seed);
+        };
     if (arguments.ledgers == 1) return sim::run_with_private_ledgers;
     return [options = arguments.plan, ledgers = arguments.ledgers,
             no_disasters = arguments.no_disasters](const sim::Plan& plan,
@@ -160,7 +167,9 @@ class Simulation {
   private:
     /// `holdfast init` has another default engine.
     void announce_engine() const {
-        if (scenario_ || options_.engine_given || options_.quiet || options_.ledgers > 1) return;
+        if (scenario_ || options_.engine_given || options_.quiet || options_.ledgers > 1 ||
+            options_.combinations)
+            return;
         fmt::print(stderr,
                    "holdfast: simulating the default engine, {}. New ledgers use bft by default: "
                    "to simulate that, add --engine bft --nodes 4\n",
@@ -202,6 +211,8 @@ class Simulation {
     }
 
     [[nodiscard]] std::string command(uint64_t seed) const {
+        if (options_.combinations)
+            return fmt::format("holdfast sim --combinations --seed {}", seed);
         if (!options_.scenario.empty()) {
             std::string text = "holdfast sim --scenario " + options_.scenario;
             if (seed != scenario_->seed) text += fmt::format(" --seed {}", seed);
@@ -291,6 +302,7 @@ class Simulation {
 
     void say_table() {
         if (options_.quiet) return;
+        if (options_.combinations) return print_combinations(summary_.tally);
         fmt::print("{}", sim::table(sim::rows(summary_.tally, marks_to_pass())));
     }
     /// All marks except those of other engines.
@@ -462,6 +474,7 @@ void add_sim_command(CLI::App& app, Run& chosen) {
         ->needs(ledgers);
     add_steps_option(*command, options->steps);
     const Explore explore = add_exhaustive_options(*command);
+    add_combinations_option(*command, options->combinations);
     command->footer(
         "Exit codes: 0 all rules held, 1 a node crashed, 2 a safety rule was broken, 3 no "
         "progress, 64 nothing was simulated.");

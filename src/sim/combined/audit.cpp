@@ -1,0 +1,243 @@
+// Money is counted from all balances, as wallets see them. Only the debts come from the code that
+// is checked.
+#include "sim/combined/audit.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "ledger/continuations.h"
+#include "ledger/contracts/links.h"
+#include "ledger/contracts/links_stock.h"
+#include "ledger/queries/link_proof.h"
+#include "ledger/validators_slots.h"
+#include "links/local_ledger.h"
+#include "sim/combined/link_steps.h"
+
+namespace holdfast::sim {
+namespace {
+
+constexpr Duration audit_patience = 120s;
+constexpr uint64_t payment_s = 20;
+
+U256 balances_outside_links(const ledger::Reader& reader) {
+    U256 sum;
+    reader.view().scan(env::Column::accounts, {}, [&sum](ByteView, ByteView record) {
+        sum += chain::decode_account(record).value().balance;
+        return true;
+    });
+    return sum - reader.account_at_head(ledger::links_address()).balance;
+}
+
+/// `step` takes its next step at most that often, so that the one before can end.
+std::function<bool()> paced(Script& script, std::function<bool()> step) {
+    return [&script, step = std::move(step), next = Duration{}]() mutable {
+        constexpr Duration pause = 2s;
+        if (script.now() < next) return false;
+        next = script.now() + pause;
+        return step();
+    };
+}
+
+/// No more than went to the other ledger, which a debt may reduce.
+void release(Site& debtor, ledger::Correction missing) {
+    const ledger::Reader reader = debtor.newest();
+    const ledger::ReadSlot slots = ledger::links_slots(reader);
+    const Hash32 holder =
+        ledger::is_part(slots, missing.ledger) ? ledger::parts_account() : missing.ledger;
+    if (missing.asset == debtor.id())
+        missing.amount = std::min(missing.amount, slots(ledger::there_slot(holder, missing.asset)));
+    const Address to = account(treasury);
+    const Hash32 instance = ledger::newest_instance(debtor.newest().view(), debtor.id());
+    const std::string text = ledger::release_text(instance, missing, to);
+    debtor.call_links(ledger::encode_release(missing, to, debtor.cluster().approvals(text)));
+}
+
+std::string text_of(const links::Difference& it) {
+    return fmt::format("{} of {} of {}'s money, from {} to {}", to_string(it.kind),
+                       it.amount.to_decimal(), it.money.name, it.payer.name, it.receiver.name);
+}
+
+}  // namespace
+
+Site& Audit::site_named(const Hash32& id) const {
+    return **std::ranges::find(sites_, id, &Site::id);
+}
+
+void Audit::run() {
+    settle();
+    users_.replay_all();
+    script_.wait(1s);
+    settle();
+    script_.note("users withdraw");
+    script_.demand("withdraw", audit_patience, "all deposits are withdrawn",
+                   paced(script_, [this] { return withdraw(); }));
+    settle();
+    for (const Site* home : sites_) {
+        const U256 left = home->newest().account_at_head(ledger::links_address()).balance;
+        if (home->money() == home->id() && !left.is_zero())
+            script_.violate("withdraw", fmt::format("{} stay in the links contract of {}",
+                                                    left.to_decimal(), home->name()));
+    }
+}
+
+bool Audit::is_at_rest() const {
+    return std::ranges::all_of(sites_, [](const Site* site) {
+        const ledger::Reader reader = site->newest();
+        return ledger::links_slots(reader)(ledger::open_count_slot()).is_zero();
+    });
+}
+
+// Money that others hold for a ledger that lost its decision is released a day after the deadline.
+bool Audit::wait_for_rest() {
+    constexpr auto a_day_and_more = std::chrono::hours(25);
+    const auto rests = [this] { return is_at_rest(); };
+    if (script_.wait(4s, rests)) return true;
+    for (Site* site : sites_) site->cluster().step_clocks(a_day_and_more);
+    return script_.wait(35s, rests);
+}
+
+void Audit::settle() {
+    constexpr int rounds_max = 8;
+    for (int round = 0; round < rounds_max && !script_.is_broken(); ++round) {
+        const bool rests = wait_for_rest();
+        std::vector<links::Difference> named = differences();
+        if (rests) check_money(named);
+        if (rests && named.empty()) return;
+        // Money can come back to the bank, or be released there, only after its debts are repaid.
+        std::ranges::stable_sort(named, {}, [this](const links::Difference& one) {
+            return std::pair(one.kind, one.debtor().ledger != sites_.front()->id());
+        });
+        for (const links::Difference& one : named) correct(one);
+    }
+    script_.violate("liveness", "not all comes to rest:" + open_bundles());
+}
+
+std::vector<links::Difference> Audit::differences() {
+    std::deque<links::LocalLedger> readers;
+    std::vector<links::LinkedLedger*> all;
+    for (const Site* site : sites_)
+        all.push_back(&readers.emplace_back(
+            site->name(), site->genesis(),
+            links::LocalLedger::Access{
+                .read = [site] { return site->newest(); },
+                .whole_genesis = [site]() -> Result<chain::Genesis> { return site->genesis(); }}));
+    std::vector<links::Difference> found;
+    for (size_t second = 1; second < all.size(); ++second)
+        for (size_t first = 0; first < second; ++first) {
+            auto some = links::differences_between(*all[first], *all[second], all, UINT64_MAX);
+            if (!some) script_.violate("money", describe(some.error()));
+            if (some) std::ranges::move(*some, std::back_inserter(found));
+        }
+    return found;
+}
+
+U256 Audit::in_hands(const Site& home) const {
+    U256 sum;
+    for (const Site* site : sites_) {
+        const ledger::Reader reader = site->newest();
+        if (site->money() == home.id())
+            sum += balances_outside_links(reader) + reader.burnt() - reader.issued();
+        else
+            for (uint64_t number = first_user; number <= treasury; ++number)
+                sum += holding(*site, home.id(), number);
+    }
+    return sum;
+}
+
+void Audit::check_money(const std::vector<links::Difference>& named) {
+    for (const links::Difference& one : named)
+        if (!site_named(one.debtor().ledger).has_gone_back())
+            script_.violate("debtor", fmt::format("{} has lost nothing, and is named for a {}",
+                                                  one.debtor().name, text_of(one)));
+    for (const Site* home : sites_) {
+        if (home->money() != home->id()) continue;
+        U256 expected = home->genesis().supply().value();
+        for (const links::Difference& one : named)
+            if (one.money.ledger == home->id())
+                expected = one.kind == links::Difference::Kind::debt ? expected + one.amount
+                                                                     : expected - one.amount;
+        if (const U256 found = in_hands(*home); found != expected)
+            script_.violate("money",
+                            fmt::format("{} of {}'s money exist, and {} were issued or are owed",
+                                        found.to_decimal(), home->name(), expected.to_decimal()));
+    }
+}
+
+bool Audit::move_home(Site& home, uint64_t account) {
+    bool is_there = true;
+    for (Site* part : sites_)
+        if (part->money() == home.money()) is_there = choose_home(*part, home, account) && is_there;
+    return is_there;
+}
+
+// The rest of the treasury's money may be able to come only after it has repaid a part.
+void Audit::repay(Site& debtor, ledger::Correction debt) {
+    const bool is_own = debtor.money() == debt.asset;
+    Site& home = is_own ? debtor : site_named(debt.asset);
+    if (!move_home(home, treasury)) return;
+    const U256 held = holding(debtor, debt.asset, treasury);
+    if (is_own && !held.is_zero()) debt.amount = std::min(debt.amount, held);
+    if (held >= debt.amount) return debtor.call_links(treasury, ledger::encode_repay(debt));
+    if (is_own) return;
+    const chain::Move deposit = own_move(home, debtor, treasury, debt.asset, debt.amount);
+    home.call_links(treasury, ledger::encode_begin(
+                                  bundle_at(home, payment_s, script_.random().next(), {deposit})));
+}
+
+void Audit::correct(const links::Difference& difference) {
+    script_.note("correcting a " + text_of(difference));
+    ++corrected_[std::string(to_string(difference.kind))];
+    Site& debtor = site_named(difference.debtor().ledger);
+    const bool is_debt = difference.kind == links::Difference::Kind::debt;
+    ledger::Correction it{.ledger = difference.other().ledger,
+                          .asset = difference.money.ledger,
+                          .amount = difference.amount};
+    const auto calls = [&] {
+        const ledger::Reader reader = debtor.newest();
+        const auto kind = is_debt ? ledger::Total::repayments : ledger::Total::releases;
+        return ledger::links_slots(reader)(ledger::total_slot(it.ledger, it.asset, kind)).low64();
+    };
+    it.number = calls();
+    const auto step = [&] {
+        if (calls() != it.number) return true;
+        is_debt ? repay(debtor, it) : release(debtor, it);
+        return false;
+    };
+    script_.demand("withdraw", audit_patience, "the correction of a " + text_of(difference),
+                   paced(script_, step));
+}
+
+// Movers bring the money of a part to the home that an account chooses.
+bool Audit::withdraw() {
+    bool is_done = true;
+    for (Site* home : sites_)
+        for (uint64_t number = first_user; number <= treasury; ++number) {
+            if (home->money() != home->id()) continue;
+            if (!move_home(*home, number)) is_done = false;
+            for (Site* far : sites_) {
+                const U256 amount = far == home ? U256{} : holding(*far, home->id(), number);
+                if (amount.is_zero()) continue;
+                is_done = false;
+                if (far->money() == home->id()) continue;
+                far->call_links(number, ledger::encode_begin(bundle_at(
+                                            *far, payment_s, script_.random().next(),
+                                            {own_move(*far, *home, number, home->id(), amount)})));
+            }
+        }
+    return is_done;
+}
+
+std::string Audit::open_bundles() const {
+    constexpr size_t shown_max = 4;
+    std::string text;
+    for (const Site* site : sites_) {
+        text += " " + site->picture();
+        for (const ledger::OpenBundle& open : ledger::open_bundles(site->newest(), 0, shown_max))
+            text += fmt::format(" {} is {}{};", to_hex(open.name.view().first(4)),
+                                to_string(open.record.fate), open.bundle ? "" : ", without moves");
+    }
+    return text;
+}
+
+}  // namespace holdfast::sim

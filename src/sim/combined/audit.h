@@ -1,0 +1,49 @@
+// The end of a run: operators correct what `holdfast link list` shows, and users withdraw all that
+// they have. Rules:
+//
+//   money      over all ledgers, it equals what was issued plus the named debts
+//   debtor     only a ledger that has gone back owes anything
+//   withdraw   each correction works, and then each deposit can be withdrawn
+#pragma once
+
+#include "ledger/contracts/links_corrections.h"
+#include "links/differences.h"
+#include "sim/combined/users.h"
+
+namespace holdfast::sim {
+
+class Audit {
+  public:
+    /// The first is the bank. All must outlive it.
+    Audit(std::vector<Site*> sites, Users& users, Script& script)
+        : sites_(std::move(sites)), users_(users), script_(script) {}
+
+    /// All ledgers are well, and under the newest rules.
+    void run();
+    /// Those that were corrected, by their kind.
+    [[nodiscard]] const std::map<std::string, uint64_t>& corrections() const { return corrected_; }
+
+  private:
+    [[nodiscard]] Site& site_named(const Hash32& id) const;
+    [[nodiscard]] bool is_at_rest() const;
+    bool wait_for_rest();
+    /// Each bundle ends, and each difference is corrected.
+    void settle();
+    [[nodiscard]] std::vector<links::Difference> differences();
+    void check_money(const std::vector<links::Difference>& named);
+    [[nodiscard]] U256 in_hands(const Site& home) const;
+    void correct(const links::Difference& difference);
+    /// A step towards that.
+    void repay(Site& debtor, ledger::Correction debt);
+    bool move_home(Site& home, uint64_t account);
+    /// A step. True: all is withdrawn.
+    bool withdraw();
+    [[nodiscard]] std::string open_bundles() const;
+
+    std::vector<Site*> sites_;
+    Users& users_;
+    Script& script_;
+    std::map<std::string, uint64_t> corrected_;
+};
+
+}  // namespace holdfast::sim

@@ -1,0 +1,347 @@
+// First changes and events take turns. Then nothing fails any more, and all must become well.
+#include "sim/combined/combined_run.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "crypto/verdicts.h"
+#include "ledger/contracts/links.h"
+#include "ledger/validators_slots.h"
+#include "sim/combined/audit.h"
+#include "sim/combined/link_steps.h"
+#include "sim/combined/private_group.h"
+#include "sim/run/relayers.h"
+
+namespace holdfast::sim {
+namespace {
+
+/// The longest time-outs that a vote can set take minutes, if several members fail.
+constexpr Duration healing_patience = 400s;
+
+struct Party {
+    Party(Founded founded, Script& script)
+        : site(std::move(founded), script), promises(site, script), governors(site, script) {}
+
+    Site site;
+    Promises promises;
+    Governors governors;
+    std::vector<Site::Backup> backups;  ///< the oldest first
+    Aspects events;                     ///< that have struck it
+    bool takes_relayers = true;
+};
+
+class CombinedRun {
+  public:
+    explicit CombinedRun(uint64_t seed);
+    Outcome run();
+
+  private:
+    [[nodiscard]] Party& bank() { return parties_.front(); }
+    [[nodiscard]] std::vector<Site*> sites();
+    void start_relayers(uint64_t seed);
+    void reopen_links();
+    void back_up(Party& party);
+    bool becomes_well(Party& party);
+    void change(Party& party);
+    void spread_accounts(uint64_t used);
+    void strike(Party& party);
+    bool carry_out(Aspect event, Party& party);
+    void stop_all(Party& party, Death why);
+    bool lose_disk(Party& party);
+    bool lose_quorum(Party& party);
+    bool restart(Party& party);
+    bool lose_a_cancellation(Party& party);
+    void heal();
+
+    Script script_;
+    std::deque<Party> parties_;
+    std::optional<PrivateGroup> group_;  ///< of the last party
+    std::optional<Users> users_;
+    std::optional<Relayers> relayers_;
+    uint64_t spreads_ = 0;
+    bool is_calm_ = false;
+    std::set<std::string> pairs_;
+    std::map<std::string, uint64_t> struck_;
+};
+
+CombinedRun::CombinedRun(uint64_t seed) : script_(seed) {
+    const Founded founded = found_bank(seed);
+    parties_.emplace_back(founded, script_);
+    if (auto second = found_second(founded)) parties_.emplace_back(std::move(*second), script_);
+    if (founded.features.has(Aspect::private_ledger)) {
+        const Hash32 first_block = bank().site.newest().block_hash(Height{}).value();
+        Party& own = parties_.emplace_back(found_private(founded, first_block), script_);
+        group_.emplace(PrivateGroup::Setup{.site = own.site,
+                                           .governors = own.governors,
+                                           .promises = own.promises,
+                                           .shared = bank().site,
+                                           .shared_promises = bank().promises,
+                                           .script = script_});
+    }
+    users_.emplace(sites(), script_);
+    for (Party& party : parties_) {
+        script_.note(fmt::format("{} has {} and rules {}", party.site.name(),
+                                 party.site.plan().engine, party.site.plan().rules));
+        party.site.on_going_back.emplace_back(
+            [this, &party](Height) { users_->send_again(party.site, party.promises.discarded()); });
+        party.site.start();
+        if (!party.site.plan().is_hosted()) script_.every(2s, [this, &party] { back_up(party); });
+    }
+    start_relayers(seed);
+    script_.every(2s, [this] { reopen_links(); });
+    if (!founded.features.has(Aspect::parts)) return;
+    for (const uint64_t used : {1U, 3U}) spread_accounts(used);
+}
+
+std::vector<Site*> CombinedRun::sites() {
+    std::vector<Site*> all;
+    for (Party& party : parties_) all.push_back(&party.site);
+    return all;
+}
+
+void CombinedRun::start_relayers(uint64_t seed) {
+    std::vector<RelayedLedger> relayed;
+    for (Party& party : parties_) {
+        Site& site = party.site;
+        const auto connect = [&site]() -> AskNode {
+            return [&site, node = site.any_server()]() -> std::optional<ledger::Reader> {
+                if (node == nullptr || !node->up() || !site.serves(node->id())) return std::nullopt;
+                return ledger::Reader(node->store_disk().snapshot());
+            };
+        };
+        const auto call = [&party](Bytes data) {
+            if (party.takes_relayers) party.site.call_links(std::move(data));
+        };
+        relayed.push_back({.genesis = site.genesis(), .connect = connect, .call = call});
+    }
+    relayers_.emplace(std::move(relayed), script_.schedule(), seed);
+    relayers_->start();
+}
+
+// While a private ledger waits for its restart, it has no name that others could follow.
+void CombinedRun::reopen_links() {
+    for (Site* at : sites())
+        for (const Site* other : sites())
+            if (at != other && (!other->plan().is_hosted() || group_->is_settled()))
+                reopen_link(*at, *other);
+}
+
+// The first one stays, so that some are older than links, roles and the private ledger.
+void CombinedRun::back_up(Party& party) {
+    constexpr size_t backups_max = 4;
+    if (is_calm_) return;
+    if (party.backups.size() == backups_max)
+        party.backups.erase(party.backups.begin() +
+                            static_cast<ptrdiff_t>(script_.random().between(1, backups_max - 1)));
+    if (auto backup = party.site.back_up()) party.backups.push_back(std::move(backup));
+}
+
+/// Operators change members, and replace disks, one at a time.
+bool CombinedRun::becomes_well(Party& party) {
+    return script_.wait(6s, [&] {
+        return party.site.is_well() && party.governors.are_idle() &&
+               (!party.site.plan().is_hosted() || group_->is_settled());
+    });
+}
+
+/// `used`: the parts that get accounts, as bits.
+void CombinedRun::spread_accounts(uint64_t used) {
+    const ledger::Spread decision{
+        .number = ++spreads_,
+        .parts = {{.ledger = parties_[0].site.id(), .weight = used & 1},
+                  {.ledger = parties_[1].site.id(), .weight = used >> 1}}};
+    for (const size_t part : {0U, 1U}) parties_[part].governors.spread(decision);
+}
+
+void CombinedRun::change(Party& party) {
+    std::vector<Aspect> features;
+    for (const Aspect one :
+         {Aspect::parts, Aspect::stakes, Aspect::votes, Aspect::keys, Aspect::members})
+        if (party.site.uses(one)) features.push_back(one);
+    if (features.empty()) return;
+    const Aspect feature = script_.any_of(features);
+    if (feature == Aspect::parts) return spread_accounts(script_.random().between(1, 3));
+    if (feature == Aspect::votes || becomes_well(party)) party.governors.change(feature);
+}
+
+// ---------------------------------------------------------------------------------------- events
+
+// A feature and an event have met if the ledger showed the feature when the event struck it.
+void CombinedRun::strike(Party& party) {
+    constexpr std::array events{Aspect::kill,     Aspect::power_cut, Aspect::lost_disk,
+                                Aspect::recovery, Aspect::restart,   Aspect::restart,
+                                Aspect::upgrade};
+    const Aspect event = script_.any_of(events);
+    const bool goes_back = event == Aspect::recovery || event == Aspect::restart;
+    Party& victim = goes_back && party.site.plan().is_hosted() ? bank() : party;
+    Aspects met = victim.governors.features_in_effect();
+    met.set(Aspect::private_ledger, group_ && (&victim == &bank() || &victim == &parties_.back()) &&
+                                        parties_.back().site.newest().head() > Height{});
+    if (!carry_out(event, victim) || script_.is_broken()) return;
+    script_.note(fmt::format("{}: {}, now at block {}", victim.site.name(), to_string(event),
+                             victim.site.newest().head()));
+    ++struck_[std::string(to_string(event))];
+    victim.events.set(event);
+    met.set(event);
+    mark_pairs(met, pairs_);
+    mark_pairs(victim.events, pairs_);
+}
+
+bool CombinedRun::carry_out(Aspect event, Party& party) {
+    if (event == Aspect::lost_disk) return lose_disk(party);
+    if (event == Aspect::recovery) return lose_quorum(party);
+    if (event == Aspect::restart)
+        return script_.random().chance(1, 4) ? lose_a_cancellation(party) : restart(party);
+    if (event == Aspect::upgrade && party.site.rules() == chain::newest_rules) return false;
+    if (event == Aspect::upgrade) party.governors.want_newest_rules();
+    const std::vector<NodeId> members = party.site.members();
+    if (event == Aspect::power_cut)
+        stop_all(party, Death::power_lost);
+    else if (!members.empty())
+        party.site.stop(script_.any_of(members), Death::killed, script_.a_while(1ms, 2s));
+    return true;
+}
+
+// The nodes of a private ledger are on the machines of the shared one.
+void CombinedRun::stop_all(Party& party, Death why) {
+    for (const NodeId id : party.site.members())
+        party.site.stop(id, why, script_.a_while(1ms, 1500ms));
+    if (group_ && &party == &bank()) stop_all(parties_.back(), why);
+}
+
+bool CombinedRun::lose_disk(Party& party) {
+    if (!becomes_well(party)) return false;
+    const std::vector<NodeId> members = party.site.members();
+    const NodeId id = script_.any_of(members);
+    if (!party.site.can_spare(id)) return false;
+    script_.note(fmt::format("{} loses the disk of node {}", party.site.name(), id));
+    party.site.plan().is_hosted() ? group_->lose_folder(id) : party.site.lose_disk(id);
+    return true;
+}
+
+// Those that are left were cut off for a while, so blocks are lost with the others.
+bool CombinedRun::lose_quorum(Party& party) {
+    if (!becomes_well(party)) return false;
+    std::vector<NodeId> left = party.site.members();
+    if (left.size() < 2) return false;
+    const size_t stays = party.site.has_keeper() ? 1 : 0;
+    for (const size_t count = script_.random().between(1, left.size() / 2); left.size() > count;)
+        left.erase(left.begin() +
+                   static_cast<ptrdiff_t>(script_.random().between(stays, left.size() - 1)));
+    Fault split{.kind = FaultKind::split};
+    for (const NodeId id : left) split.amount |= uint64_t{1} << (id.value - 1);
+    Network& network = party.site.cluster().surroundings().network;
+    network.begin(split);
+    script_.wait(script_.a_while({}, 3s));
+    party.promises.read_certificates();
+    if (group_ && &party == &bank() && script_.random().chance(1, 2))
+        stop_all(parties_.back(), Death::power_lost);
+    const bool has_recovered = party.site.recover_with(left);
+    network.end(split);
+    return has_recovered;
+}
+
+bool CombinedRun::restart(Party& party) {
+    if (party.backups.empty()) return false;
+    party.promises.read_certificates();
+    if (script_.random().chance(1, 2)) stop_all(party, Death::power_lost);
+    party.site.restart_from(script_.random().chance(1, 2) ? party.backups.back()
+                                                          : script_.any_of(party.backups));
+    return true;
+}
+
+/// Single steps rarely line up like this: another ledger holds a bundle, it is cancelled, and its
+/// coordinator restarts from before that. Then the old proof commits it there.
+bool CombinedRun::lose_a_cancellation(Party& party) {
+    Site& other = (&party == &bank() ? parties_.back() : bank()).site;
+    if (party.site.money() != party.site.id() || other.money() != other.id()) return restart(party);
+    Users::Offer& offer = users_->offer_exchange(party.site, other);
+    party.takes_relayers = false;
+    const bool is_held = script_.wait(4s, [&] {
+        const ledger::Reader reader = other.newest();
+        const auto slot = reader.slot(ledger::links_address(),
+                                      ledger::fate_slot(offer.bundle.name()), reader.certified());
+        return slot && ledger::decode_fate(*slot).fate == chain::Fate::held;
+    });
+    const Site::Backup backup = party.site.back_up();
+    users_->keep_proofs(offer);
+    const Users::Offer held = offer;
+    users_->cancel(offer);
+    script_.wait(500ms);
+    party.takes_relayers = true;
+    if (!is_held || !backup) return restart(party);
+    script_.wait(script_.a_while(1s, 12s));
+    party.promises.read_certificates();
+    party.site.restart_from(backup);
+    party.takes_relayers = false;
+    script_.wait(2500ms, [&] {
+        users_->vote_with_old_proof(held, other);
+        return false;
+    });
+    party.takes_relayers = true;
+    return true;
+}
+
+// ------------------------------------------------------------------------------------------- end
+
+void CombinedRun::heal() {
+    script_.note("nothing fails any more");
+    script_.wait(2s);
+    is_calm_ = true;
+    users_->calm_down();
+    relayers_->calm_down();
+    for (Party& party : parties_) {
+        Site& site = party.site;
+        const auto demand = [&](std::string_view rule, std::string_view what, const auto& is_done) {
+            if (script_.wait(healing_patience, is_done)) return;
+            script_.violate(rule, fmt::format("{} {}: {}{}", site.name(), what, site.picture(),
+                                              group_ ? group_->picture() : ""));
+        };
+        party.governors.want_newest_rules();
+        demand("liveness", "makes no progress", [&] {
+            return site.newest().head() >= party.promises.height() &&
+                   site.rules() == chain::newest_rules &&
+                   (!site.plan().is_hosted() || group_->is_settled());
+        });
+        demand("undo", "cannot undo its votes", [&] { return party.governors.undo_votes(); });
+        const Height before = site.newest().head();
+        demand("liveness", "does not become well",
+               [&] { return site.is_well() && site.newest().certified() > before; });
+    }
+}
+
+Outcome CombinedRun::run() {
+    constexpr uint64_t steps_min = 5, steps_max = 9;
+    script_.wait(script_.a_while(1s, 4s));
+    for (uint64_t left = script_.random().between(steps_min, steps_max); left > 0; --left) {
+        Party& party = script_.random().chance(1, 3) ? bank() : script_.any_of(parties_);
+        change(party);
+        script_.wait(script_.a_while({}, 2s));
+        strike(party);
+        script_.wait(script_.a_while({}, 2s));
+    }
+    heal();
+    Audit audit(sites(), *users_, script_);
+    audit.run();
+    for (Party& party : parties_) party.promises.read_certificates();
+    if (group_) group_->check_acknowledged();
+    Outcome outcome = script_.outcome();
+    outcome.marks.assign(pairs_.begin(), pairs_.end());
+    outcome.faults = struck_;
+    for (const auto& [kind, count] : audit.corrections()) outcome.faults[kind] = count;
+    for (const Party& party : parties_) {
+        outcome.blocks += party.site.newest().head().value;
+        outcome.transfers_acknowledged += party.promises.transactions();
+    }
+    return outcome;
+}
+
+}  // namespace
+
+Outcome run_combination(uint64_t seed) {
+    crypto::remember_verdicts();
+    return CombinedRun(seed).run();
+}
+
+}  // namespace holdfast::sim

@@ -1,0 +1,36 @@
+// A sample of what `./test --long combinations` runs: each engine, with and without a private
+// ledger.
+#include <gtest/gtest.h>
+
+#include "sim/combined/aspects.h"
+#include "sim/combined/combined_run.h"
+
+namespace holdfast::sim {
+namespace {
+
+class Combination : public ::testing::TestWithParam<uint64_t> {};
+
+TEST_P(Combination, BreaksNoRule) {
+    const Outcome outcome = run_combination(GetParam());
+    for (const Violation& one : outcome.violations)
+        ADD_FAILURE() << one.checker << ": " << one.what;
+    EXPECT_FALSE(outcome.marks.empty());
+    EXPECT_GT(outcome.transfers_acknowledged, 100U);
+}
+INSTANTIATE_TEST_SUITE_P(Seeds, Combination, ::testing::Range<uint64_t>(1, 13));
+
+TEST(Pairs, AreMissedUntilBothHaveMet) {
+    Aspects together;
+    for (const Aspect one : {Aspect::links, Aspect::pruning, Aspect::restart}) together.set(one);
+    std::set<std::string> marks;
+    mark_pairs(together, marks);
+    EXPECT_EQ(marks, (std::set<std::string>{"links with pruning", "links with restart",
+                                            "pruning with restart"}));
+    std::map<std::string, uint64_t> seeds;
+    for (const std::string& mark : marks) seeds[mark] = 7;
+    EXPECT_EQ(missed_pairs(seeds).size(), aspect_count * (aspect_count - 1) / 2 - 3);
+    EXPECT_TRUE(table_of_pairs(seeds).contains("| pruning | 7 | **0** |"));
+}
+
+}  // namespace
+}  // namespace holdfast::sim

@@ -1,0 +1,31 @@
+// What a seed decides before its run starts: the features, and the genesis of each ledger.
+#pragma once
+
+#include "chain/genesis.h"
+#include "sim/combined/aspects.h"
+#include "sim/plan/plan.h"
+
+namespace holdfast::sim {
+
+/// Numbers of accounts. Users pay between ledgers, the treasury repays debts, and carriers pay for
+/// the calls of relayers.
+inline constexpr uint64_t first_user = 0, user_count = 3, treasury = 3;
+inline constexpr uint64_t first_carrier = 10, carrier_count = 12;
+/// All of these, and those that pay for the reports and posts of nodes.
+std::vector<uint64_t> sending_accounts(const Plan& plan);
+
+struct Founded {
+    std::string name;
+    Plan plan;
+    chain::Genesis genesis;
+    Aspects features;  ///< that its operators use
+};
+
+/// Each second seed has a private ledger, and each third one the same engine.
+Founded found_bank(uint64_t seed);
+/// Another part of the bank, or a ledger with its own money. Null: there is only the private one.
+std::optional<Founded> found_second(const Founded& bank);
+/// `first_block`: of the bank.
+Founded found_private(const Founded& bank, const Hash32& first_block);
+
+}  // namespace holdfast::sim

@@ -1,0 +1,58 @@
+// Each reads the newest block of a ledger, whichever node has it.
+#include "sim/combined/link_steps.h"
+
+#include "ledger/continuations.h"
+#include "ledger/contracts/links.h"
+#include "ledger/contracts/links_corrections.h"
+#include "ledger/validators_slots.h"
+
+namespace holdfast::sim {
+
+U256 holding(const Site& site, const Hash32& asset, uint64_t account) {
+    const ledger::Reader reader = site.newest();
+    const Address owner = sim::account(account);
+    return asset == site.money() ? reader.account_at_head(owner).balance
+                                 : ledger::links_slots(reader)(ledger::token_slot(asset, owner));
+}
+
+chain::Move own_move(const Site& from, const Site& to, uint64_t account, const Hash32& asset,
+                     const U256& amount) {
+    return {.from_ledger = from.id(),
+            .from = sim::account(account),
+            .to_ledger = to.id(),
+            .to = sim::account(account),
+            .asset = asset,
+            .amount = amount};
+}
+
+chain::Bundle bundle_at(const Site& coordinator, uint64_t within_s, uint64_t salt,
+                        std::vector<chain::Move> moves) {
+    const uint64_t now_s = coordinator.machine(NodeId(1)).clock().wall_millis() / 1000;
+    return {.deadline = now_s + within_s, .salt = salt, .moves = std::move(moves)};
+}
+
+bool choose_home(Site& asked, const Site& home, uint64_t account) {
+    constexpr uint64_t within_s = 10;
+    const ledger::Reader reader = asked.newest();
+    const Address owner = sim::account(account);
+    const ledger::Home now = ledger::home_of(ledger::links_slots(reader), asked.id(), asked.rules(),
+                                             owner, reader.account_at_head(owner));
+    if (now.ledger.is_zero() || (now.is_chosen && now.ledger == home.id())) return true;
+    asked.call_links(account, ledger::encode_begin(
+                                  bundle_at(asked, within_s, reader.head().value,
+                                            {own_move(asked, home, account, home.money(), {})})));
+    return false;
+}
+
+bool reopen_link(Site& at, const Site& other, Machine* via) {
+    const ledger::Reader reader = at.newest();
+    const auto known = ledger::read_link(ledger::links_slots(reader), other.id());
+    const auto next =
+        known ? ledger::reopened_link(*known, ledger::continuations(other.newest().view())) : known;
+    if (!next) return false;
+    const std::string text = ledger::reopen_text(at.id(), other.id(), *known, *next);
+    at.call_links(ledger::encode_reopen(other.id(), *next, at.cluster().approvals(text)), via);
+    return true;
+}
+
+}  // namespace holdfast::sim

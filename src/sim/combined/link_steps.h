@@ -1,0 +1,24 @@
+// Steps of `holdfast link` and `holdfast transfer`. Each sends at most one call, and is repeated
+// until the ledgers show its effect.
+#pragma once
+
+#include "chain/bundle.h"
+#include "sim/combined/site.h"
+
+namespace holdfast::sim {
+
+/// What the account has of that money on this ledger.
+U256 holding(const Site& site, const Hash32& asset, uint64_t account);
+/// Of one account to itself.
+chain::Move own_move(const Site& from, const Site& to, uint64_t account, const Hash32& asset,
+                     const U256& amount);
+/// By the clock of `coordinator`.
+chain::Bundle bundle_at(const Site& coordinator, uint64_t within_s, uint64_t salt,
+                        std::vector<chain::Move> moves);
+
+/// Makes `home` the account's part, with a call at `asked`. True: it is already, as `asked` has it.
+bool choose_home(Site& asked, const Site& home, uint64_t account);
+/// True: `at` cannot follow `other`, so its operators have to reopen the link.
+bool reopen_link(Site& at, const Site& other, Machine* via = nullptr);
+
+}  // namespace holdfast::sim

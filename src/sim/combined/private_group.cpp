@@ -1,0 +1,212 @@
+// The nodes and their rooms. What their operators do is in private_operators.cpp.
+#include "sim/combined/private_group.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "group/errors.h"
+#include "group/mark.h"
+#include "group/standing.h"
+#include "ledger/continuations.h"
+#include "sim/private/member_setup.h"
+
+namespace holdfast::sim {
+
+PrivateGroup::PrivateGroup(const Setup& setup)
+    : site_(setup.site),
+      governors_(setup.governors),
+      promises_(setup.promises),
+      shared_(setup.shared),
+      shared_promises_(setup.shared_promises),
+      script_(setup.script) {
+    for (const auto& [id, machine] : site_.cluster().machines()) {
+        choose_host(id, members_[id]);
+        machine->store_disk().flush_after(group::needs_sync);
+    }
+    Surroundings& around = site_.cluster().surroundings();
+    around.elsewhere = [this](Machine& from, NodeId to, const Buffer& message) {
+        take_message(from, to, message);
+    };
+    around.may_sign = [this](const Machine& machine) { return !needs_restart(machine.id()); };
+    site_.may_start = [this](NodeId id) { return !members_.at(id).stopped_until; };
+    site_.serves = [this](NodeId id) { return !are_clients_paused_ && !members_.at(id).unsent; };
+    site_.on_block.emplace_back(
+        [this](NodeId node, const ledger::Executed& executed) { take_block(node, executed); });
+    inbox_.read(shared_.newest());
+    shared_.on_block.emplace_back([this](NodeId node, const ledger::Executed&) {
+        inbox_.read(ledger::reader_at_head(shared_.machine(node).store_disk()));
+    });
+    shared_.on_going_back.emplace_back([this](Height last) { discard_posts(last); });
+    script_.every(200ms, [this] { operate(); });
+}
+
+// A backup can be of blocks that an earlier restart had discarded. Their posts are back then.
+void PrivateGroup::discard_posts(Height last) {
+    const ledger::Reader reader = shared_.newest();
+    while (!inbox_.block(last.value) || inbox_.block(last.value)->hash != reader.block_hash(last))
+        last = last.previous();
+    for (InboxHistory::Entry& one : inbox_.forget_after(last))
+        discarded_posts_.insert(std::move(one.post.data));
+    const size_t kept = inbox_.all().size();
+    inbox_.read(reader);
+    for (const InboxHistory::Entry& one : std::span(inbox_.all()).subspan(kept))
+        discarded_posts_.erase(one.post.data);
+    went_back_at_ = script_.now();
+}
+
+group::Records PrivateGroup::records_of(Member& member) {
+    return {[&member](const std::string& name) -> std::optional<Bytes> {
+                const auto found = member.records.find(name);
+                return found == member.records.end() ? std::nullopt : std::optional(found->second);
+            },
+            [&member](const std::string& name, ByteView record) {
+                member.records[name] = to_bytes(record);
+                return Status{};
+            }};
+}
+
+bool PrivateGroup::needs_restart(NodeId id) const {
+    const auto& loss = members_.at(id).loss;
+    return loss && !loss->is_settled_by(ledger::continuations(site_.machine(id).store_disk()));
+}
+
+void PrivateGroup::take_message(Machine& from, NodeId to, const Buffer& message) {
+    Member& member = members_.at(from.id());
+    if (std::exchange(member.life, from.lives()) != from.lives()) start_room(from, member);
+    member.thread->take(to, message);
+}
+
+// A process cannot be ended within its own event.
+void PrivateGroup::start_room(Machine& machine, Member& member) {
+    const NodeId id = machine.id();
+    StoreDisk& store = machine.store_disk();
+    member.approved = {};
+    member.approvals =
+        std::make_shared<group::Approvals>([&store] { return ledger::reader_at_head(store); });
+    group::Room::Setup room = room_of(machine, site_.genesis(), script_.random());
+    room.records = records_of(member);
+    room.sync_blocks = [&store] { store.flush(); };
+    room.approvals = member.approvals;
+    room.awaits_operator = needs_restart(id) && member.unsent;
+    member.thread = std::make_shared<RoomThread>(script_.schedule(), machine, std::move(room),
+                                                 view_through(id, member.hosts));
+    const auto end_life = [this, &machine, life = member.life](std::function<void()> then) {
+        script_.after({}, [this, &machine, life, then = std::move(then)] {
+            if (!machine.up() || machine.lives() != life) return;
+            site_.stop(machine.id(), Death::killed, {});
+            then();
+        });
+    };
+    member.thread->on_stop = [this, id, &member, end_life](const Error& why) {
+        if (why.code != group::errc::went_back)
+            script_.violate("stopped", fmt::format("private node {}: {}", id, describe(why)));
+        end_life(
+            [this, &member] { member.stopped_until = script_.now() + script_.a_while(100ms, 2s); });
+    };
+    member.thread->on_restart = [this, &machine, end_life](const chain::Continuations& all) {
+        end_life([this, &machine, all] {
+            script_.note(fmt::format("private node {} restarts after block {}", machine.id(),
+                                     all.back().height));
+            const Status done = machine.go_on({.continuations = all}, journal::Birth::newborn);
+            if (!done) script_.violate("restart", "private: " + describe(done.error()));
+        });
+    };
+}
+
+SharedView::Setup PrivateGroup::view_through(NodeId id, const std::vector<NodeId>& hosts) {
+    return {.shared = {.machine = [this](NodeId node) -> Machine& { return shared_.machine(node); },
+                       .schedule = script_.schedule(),
+                       .is_calm = [] { return true; },
+                       .visit = [](Duration, const auto& action) { action(); },
+                       .sign =
+                           [this](uint64_t payer, uint64_t nonce, const ContractCall& call) {
+                               return shared_.sign(payer, nonce, call, shared_.newest());
+                           },
+                       .has_block =
+                           [this, id](const Machine& host, uint64_t block, bool for_keys) {
+                               return has_block(id, host, block, for_keys);
+                           }},
+            .history = inbox_,
+            .inbox = site_.genesis().hosted.inbox,
+            .payer = reporter_number(id),
+            .nodes = hosts,
+            .dice = Random(script_.random().next()),
+            .now = [this] { return script_.now(); },
+            .is_cut_off = [] { return false; },
+            .sends = [](const Bytes&, uint64_t) {}};
+}
+
+// A node fetches blocks from the archive when a client asks for them.
+bool PrivateGroup::has_block(NodeId id, const Machine& host, uint64_t block, bool for_keys) {
+    const bool is_archived = shared_.uses(Aspect::archive) && !shared_.uses(Aspect::pruning);
+    if (is_archived || ledger::reader_at_head(host.store_disk()).lowest_block().value <= block)
+        return true;
+    members_.at(id).needs_old_blocks = true;
+    const ledger::Reader own = ledger::reader_at_head(site_.machine(id).store_disk());
+    const auto mark = decoded<group::Mark>(own.mark(own.head()).value_or(Bytes{}));
+    if (!for_keys && mark && block < mark->place.block)
+        script_.violate(
+            "old-blocks",
+            fmt::format("private node {} has read up to block {}, and asks for block {}", id,
+                        mark->place.block, block));
+    return false;
+}
+
+void PrivateGroup::take_block(NodeId node, const ledger::Executed& executed) {
+    for (const auto& transaction : executed.block.transactions)
+        acknowledged_[transaction->hash].insert(node);
+    const Height height = executed.block.header.number;
+    const ledger::Reader reader = ledger::reader_at_head(site_.machine(node).store_disk());
+    const auto mark = decoded<group::Mark>(reader.mark(height).value_or(Bytes{}));
+    const auto rules = group::rules_after(reader, height.previous());
+    if (!mark || !rules || !rules->binds_posts_to_restarts()) return;
+    const auto& all = inbox_.all();
+    const auto entry = std::ranges::lower_bound(
+        all, mark->place, {}, [](const InboxHistory::Entry& it) { return it.post.place(); });
+    if (entry != all.end() && entry->post.block.hash == mark->block_hash &&
+        discarded_posts_.contains(entry->post.data))
+        script_.violate("discarded-post",
+                        fmt::format("private node {} takes one for block {}", node, height));
+}
+
+void PrivateGroup::lose_folder(NodeId id) {
+    promises_.read_certificates();
+    site_.lose_disk(id);
+    Member& member = members_.at(id);
+    member.records.clear();
+    member.loss.reset();
+    member.stopped_until = script_.now() + script_.a_while(100ms, 2s);
+    for (auto& [hash, nodes] : acknowledged_) nodes.erase(id);
+}
+
+// A node notices within a round of its room, once a node of the shared ledger answers.
+bool PrivateGroup::is_settled() const {
+    constexpr Duration to_notice = 3s;
+    return script_.now() > went_back_at_ + to_notice &&
+           std::ranges::none_of(site_.members(), [this](NodeId id) {
+               const Member& member = members_.at(id);
+               return member.stopped_until || member.unsent || needs_restart(id);
+           });
+}
+
+std::string PrivateGroup::picture() const {
+    std::string text;
+    for (const auto& [id, member] : members_)
+        text += fmt::format(" member {}{}{}{};", id, member.stopped_until ? " has stopped" : "",
+                            needs_restart(id) ? " needs a restart" : "",
+                            member.unsent ? " has not sent again" : "");
+    return text;
+}
+
+void PrivateGroup::check_acknowledged() {
+    const ledger::Reader reader = site_.newest();
+    for (const auto& [hash, nodes] : acknowledged_)
+        if (!nodes.empty() && !reader.place_of(hash))
+            return script_.violate(
+                "acknowledged", fmt::format("private node {} has executed {}, which is gone, and "
+                                            "was not listed as lost",
+                                            *nodes.begin(), to_hex0x(hash.view())));
+}
+
+}  // namespace holdfast::sim

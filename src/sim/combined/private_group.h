@@ -1,0 +1,90 @@
+// The members of a private ledger, and what their operators do by docs/private.md when the shared
+// ledger loses blocks. Rules:
+//
+//   acknowledged     a transaction that a node has executed stays, or `private again` lists it
+//   discarded-post   under rules 8, no block comes from a post that the shared ledger had discarded
+//   old-blocks       a node that has missed nothing needs no old block of the shared ledger
+#pragma once
+
+#include "group/loss.h"
+#include "sim/combined/governors.h"
+#include "sim/combined/promises.h"
+#include "sim/private/room_thread.h"
+
+namespace holdfast::sim {
+
+class PrivateGroup {
+  public:
+    /// All must outlive it.
+    struct Setup {
+        Site& site;
+        Governors& governors;
+        Promises& promises;
+        Site& shared;
+        Promises& shared_promises;
+        Script& script;
+    };
+    explicit PrivateGroup(const Setup& setup);
+    PrivateGroup(const PrivateGroup&) = delete;
+    PrivateGroup& operator=(const PrivateGroup&) = delete;
+
+    /// All members have learnt what the shared ledger has lost, and have sent it again.
+    [[nodiscard]] bool is_settled() const;
+    /// Its operator keeps only the keys, and joins again.
+    void lose_folder(NodeId id);
+    [[nodiscard]] std::string picture() const;
+    /// At the end of a run.
+    void check_acknowledged();
+
+  private:
+    struct Member {
+        std::vector<NodeId> hosts;  ///< nodes of the shared ledger
+        bool needs_old_blocks = false;
+        // Its folder.
+        std::map<std::string, Bytes> records;
+        std::optional<group::Loss> loss;
+        std::optional<std::vector<ledger::TransactionPtr>> unsent;
+        // Its node.
+        uint64_t life = 0;
+        std::shared_ptr<RoomThread> thread;
+        std::shared_ptr<group::Approvals> approvals;
+        Hash32 approved;  ///< the last restart that it has posted in this life
+        std::optional<Duration> stopped_until;  ///< then its operator runs `private again`
+        Duration sends_from{};                  ///< and then with --send
+    };
+
+    void discard_posts(Height last);
+    void take_message(Machine& from, NodeId to, const Buffer& message);
+    void start_room(Machine& machine, Member& member);
+    [[nodiscard]] SharedView::Setup view_through(NodeId id, const std::vector<NodeId>& hosts);
+    [[nodiscard]] bool has_block(NodeId id, const Machine& host, uint64_t block, bool for_keys);
+    [[nodiscard]] static group::Records records_of(Member& member);
+    [[nodiscard]] bool needs_restart(NodeId id) const;
+    void take_block(NodeId node, const ledger::Executed& executed);
+
+    // private_operators.cpp
+    void operate();
+    void choose_host(NodeId id, Member& member);
+    void keep_payer_here(NodeId id);
+    void found();
+    void begin_again(NodeId id, Member& member);
+    void approve_restart(NodeId id, Member& member);
+    [[nodiscard]] bool follows_shared_ledger(Machine& node, const group::Loss* loss);
+    void send_again(NodeId id, Member& member);
+
+    Site& site_;
+    Governors& governors_;
+    Promises& promises_;
+    Site& shared_;
+    Promises& shared_promises_;
+    Script& script_;
+    InboxHistory inbox_;
+    std::map<NodeId, Member> members_;
+    std::set<Bytes> discarded_posts_;
+    std::map<Hash32, std::set<NodeId>> acknowledged_;  ///< and not listed as lost since
+    Duration found_at_{};
+    Duration went_back_at_{};
+    bool are_clients_paused_ = false;
+};
+
+}  // namespace holdfast::sim

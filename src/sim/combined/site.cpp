@@ -1,0 +1,268 @@
+// Restarts and recoveries take the steps of docs/backup.md and docs/operations.md.
+#include "sim/combined/site.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "crypto/hash.h"
+#include "ledger/continuations.h"
+#include "ledger/contracts/links.h"
+#include "ledger/rules_vote.h"
+#include "ledger/senders.h"
+#include "node/members/recovery_restart.h"
+
+namespace holdfast::sim {
+namespace {
+
+constexpr NodeId keeper(1);
+
+bool can_vote(const Machine& machine) {
+    if (machine.engine() == nullptr) return false;  // it has yet to reach a recovery
+    const std::string role = machine.engine()->status().role;
+    const auto probe = machine.engine()->probe();
+    return role != "abstaining" && role != "learner" &&
+           std::ranges::none_of(probe, [](const auto& one) {
+               return (one.first == "forgetful" || one.first == "missing") && one.second != 0;
+           });
+}
+
+}  // namespace
+
+Site::Site(Founded founded, Script& script)
+    : name_(std::move(founded.name)),
+      features_(founded.features),
+      script_(script),
+      cluster_(founded.plan, std::move(founded.genesis), script.schedule()) {
+    script_.add_watch(name_, cluster_.watch());
+    cluster_.surroundings().executed = [this](NodeId node, const ledger::Executed& executed) {
+        for (const auto& listener : on_block) listener(node, executed);
+    };
+    if (has_keeper()) machine(keeper).keep_all_blocks();
+    for (const chain::Member& member : genesis().members.members) running_[member.id] = {};
+}
+
+void Site::start() {
+    start_members();
+    script_.every(100ms, [this] { start_members(); });
+}
+
+void Site::start_members() {
+    for (const NodeId id : members()) invite(id);
+    for (const auto& [id, from] : running_)
+        if (!machine(id).up() && from <= script_.now() && may_start(id)) machine(id).start();
+}
+
+// The founders that a new node knows may all be gone.
+void Site::invite(NodeId id) {
+    const ledger::Reader reader = newest();
+    if (!running_.try_emplace(id).second || plan().is_hosted()) return;
+    machine(id).set_bootstrap(reader.members(reader.head()).value_or(chain::MemberSet{}));
+}
+
+Hash32 Site::money() const {
+    const auto contract = genesis().alloc.find(ledger::links_address());
+    return contract == genesis().alloc.end() ? id()
+                                             : contract->second.storage.at(ledger::family_slot());
+}
+
+NodeId Site::newest_node() const {
+    const auto place_of = [this](const auto& one) {
+        const StoreDisk& store = machine(one.first).store_disk();
+        return std::tuple(may_start(one.first), ledger::continuations_held(store),
+                          ledger::reader_at_head(store).head());
+    };
+    return std::ranges::max_element(running_, {}, place_of)->first;
+}
+
+ledger::Reader Site::newest() const {
+    return ledger::reader_at_head(machine(newest_node()).store_disk());
+}
+
+std::vector<NodeId> Site::members() const {
+    const ledger::Reader reader = newest();
+    const chain::MemberSet set = reader.members(reader.head()).value_or(chain::MemberSet{});
+    std::vector<NodeId> ids;
+    for (const chain::Member& member : set.members) ids.push_back(member.id);
+    return ids;
+}
+
+chain::RuleSet Site::rules() const {
+    const ledger::Reader reader = newest();
+    return ledger::rules_after(reader.head(), reader, genesis());
+}
+
+bool Site::has_gone_back() const {
+    return ledger::continuations_held(newest().view()) != 0;
+}
+
+bool Site::is_well() const {
+    constexpr uint64_t blocks_behind_max = 3;
+    const ledger::Reader reader = newest();
+    const auto set = reader.members(reader.head());
+    return set && std::ranges::all_of(set->members, [&](const chain::Member& member) {
+               const Machine& it = machine(member.id);
+               if (!it.up() || !serves(member.id) || !can_vote(it)) return false;
+               const node::NodeStatus status = it.node()->status();
+               return status.is_ready && status.members.epoch == set->epoch &&
+                      status.certified + blocks_behind_max >= reader.head();
+           });
+}
+
+std::string Site::picture() const {
+    std::string text = name_ + ":";
+    for (const auto& [id, from] : running_) {
+        text += fmt::format(" node {} ", id);
+        if (!machine(id).up()) {
+            text += "is down,";
+            continue;
+        }
+        const node::NodeStatus status = machine(id).node()->status();
+        text +=
+            fmt::format("is {} at block {}, certified {}, epoch {} ({}),", status.agreement.role,
+                        status.head, status.certified, status.members.epoch, status.trouble);
+    }
+    text.back() = ';';
+    return text;
+}
+
+// --------------------------------------------------------------------------------------- clients
+
+Machine* Site::any_server() {
+    std::vector<NodeId> ids = members();
+    std::erase_if(ids, [this](NodeId id) { return !machine(id).up() || !serves(id); });
+    return ids.empty() ? nullptr : &machine(script_.any_of(ids));
+}
+
+// A transaction that waits for long may offer too little, so the next one replaces it.
+uint64_t Site::nonce_at(const Machine& node, uint64_t account) {
+    constexpr Duration patience = 4s;
+    const Address sender = sim::account(account);
+    const uint64_t executed =
+        ledger::next_nonce(ledger::reader_at_head(node.store_disk()), sender, genesis().parameters);
+    const uint64_t pooled = std::max(executed, node.node()->pool().next_nonce(sender));
+    Waiting& waiting = waiting_[account];
+    const bool is_stuck = waiting.nonce == executed && script_.now() > waiting.since + patience;
+    if (is_stuck || waiting.nonce != executed || pooled == executed)
+        waiting = {.nonce = executed, .since = script_.now()};
+    return is_stuck ? executed : pooled;
+}
+
+ledger::TransactionPtr Site::sign(uint64_t account, uint64_t nonce, const ContractCall& call,
+                                  const ledger::Reader& reader) const {
+    constexpr uint64_t usual_gas = 3'000'000;
+    const U256 fee = reader.header(reader.head()).value_or(chain::Header{}).base_fee_per_gas;
+    chain::Transaction made;
+    made.chain_id = genesis().chain_id;
+    made.nonce = nonce;
+    made.gas_limit = call.gas == 0 ? usual_gas : call.gas;
+    made.max_fee_per_gas = fee + fee;
+    made.max_priority_fee_per_gas = fee;
+    made.to = call.to;
+    made.value = call.value;
+    made.data = call.data;
+    return signed_by(account, std::move(made));
+}
+
+void Site::submit(const ledger::TransactionPtr& transaction, Machine* via) {
+    Machine* node = via != nullptr ? via : any_server();
+    if (node != nullptr) node->handle([&] { std::ignore = node->node()->submit(transaction); });
+}
+
+void Site::send(uint64_t account, const ContractCall& call, Machine* via) {
+    Machine* node = via != nullptr ? via : any_server();
+    if (node == nullptr || !node->up()) return;
+    submit(
+        sign(account, nonce_at(*node, account), call, ledger::reader_at_head(node->store_disk())),
+        node);
+}
+
+void Site::call_links(uint64_t account, Bytes data) {
+    send(account, {.to = ledger::links_address(), .data = std::move(data)});
+}
+
+void Site::call_links(Bytes data, Machine* via) {
+    send(first_carrier + calls_++ % carrier_count,
+         {.to = ledger::links_address(), .data = std::move(data)}, via);
+}
+
+// ---------------------------------------------------------------------------------------- events
+
+void Site::stop(NodeId id, Death why, Duration down) {
+    machine(id).die(why);
+    if (running_.contains(id)) running_[id] = script_.now() + down;
+}
+
+void Site::lose_disk(NodeId id) {
+    stop(id, Death::killed, {});
+    running_.erase(id);
+    machine(id).lose_journal(true);
+    invite(id);
+}
+
+bool Site::has_keeper() const {
+    return uses(Aspect::private_ledger) || uses(Aspect::archive);
+}
+
+bool Site::can_spare(NodeId id) const {
+    const ledger::Reader reader = newest();
+    const auto set = reader.members(reader.head());
+    if (!set || set->find(id) == nullptr || (has_keeper() && id == keeper)) return false;
+    if (plan().is_hosted()) return true;
+    const uint64_t all = set->total_weight();
+    return chain::is_quorum(all - set->find(id)->weight, all, genesis().quorum_rule());
+}
+
+Site::Backup Site::back_up() {
+    const Machine* node = has_keeper() ? &machine(keeper) : any_server();
+    if (node == nullptr || !node->up() || !node->node()->status().is_ready) return nullptr;
+    return env::copy_of(node->store_disk());
+}
+
+void Site::continue_with(const std::vector<NodeId>& ids, Height last) {
+    running_.clear();
+    waiting_.clear();
+    for (const auto& [id, it] : cluster_.machines()) {
+        it->set_bootstrap({});
+        if (std::ranges::find(ids, id) == ids.end())
+            it->lose_journal(true);
+        else
+            running_[id] = script_.now() + script_.a_while({}, 1s);
+    }
+    for (const auto& listener : on_going_back) listener(last);
+}
+
+void Site::restart_from(const Backup& backup) {
+    auto restart = node::plan_restart(
+        *backup, genesis(), {}, crypto::sha256(U256(script_.random().next()).to_big_endian()));
+    if (!restart) return script_.violate("restart", describe(restart.error()));
+    restart->newest().approvals = cluster_.approvals(restart->newest().text());
+    for (const auto& [id, it] : cluster_.machines()) it->die(Death::power_lost);
+    std::vector<NodeId> ids;
+    for (const chain::Member& member : restart->newest().members.members) {
+        Machine& it = machine(ids.emplace_back(member.id));
+        it.pieces_disk().clear();
+        it.store_disk().restore(env::copy_of(*backup));
+        if (const Status done = it.go_on(*restart, journal::Birth::newborn); !done)
+            return script_.violate("restart", describe(done.error()));
+    }
+    continue_with(ids, restart->newest().height);
+}
+
+// The journals can have a change of members, so that `lost` is wrong.
+bool Site::recover_with(const std::vector<NodeId>& left) {
+    for (const auto& [id, it] : cluster_.machines())
+        it->die(script_.random().chance(1, 2) ? Death::killed : Death::power_lost);
+    const ledger::Reader reader = ledger::reader_at_head(machine(left.front()).store_disk());
+    const chain::MemberSet known = reader.members(reader.head()).value_or(chain::MemberSet{});
+    std::vector<NodeId> lost;
+    for (const chain::Member& member : known.members)
+        if (std::ranges::find(left, member.id) == left.end()) lost.push_back(member.id);
+    const Status done = cluster_.recover(left, lost);
+    if (!done && done.error().code != node::errc::recovery_impossible)
+        script_.violate("recovery", describe(done.error()));
+    if (done) continue_with(left, ledger::continuations(reader.view()).back().height);
+    return done.has_value();
+}
+
+}  // namespace holdfast::sim

@@ -1,0 +1,58 @@
+// Users who pay between the ledgers. They are dishonest: they keep every proof and every call that
+// they see, and send them again at any time.
+#pragma once
+
+#include <deque>
+
+#include "chain/bundle.h"
+#include "chain/slot_word.h"
+#include "sim/combined/site.h"
+
+namespace holdfast::sim {
+
+class Users {
+  public:
+    struct Offer {
+        chain::Bundle bundle;
+        std::map<Hash32, std::vector<chain::SlotWord>> proofs;  ///< by ledger, the oldest first
+    };
+
+    /// All must outlive it.
+    Users(std::vector<Site*> sites, Script& script);
+    Users(const Users&) = delete;
+    Users& operator=(const Users&) = delete;
+
+    /// No new payments, and no more replays.
+    void calm_down() { is_calm_ = true; }
+    /// Sends each call again with which money can arrive. It lets the script wait.
+    void replay_all();
+    /// Some senders' transactions, in their order.
+    void send_again(Site& site, const std::vector<ledger::TransactionPtr>& discarded);
+
+    /// An exchange in which `coordinator` pays little, and gets much.
+    Offer& offer_exchange(Site& coordinator, Site& other);
+    void keep_proofs(Offer& offer);
+    void cancel(const Offer& offer);
+    /// With the proof that `other` holds it.
+    void vote_with_old_proof(const Offer& offer, const Site& other);
+
+  private:
+    [[nodiscard]] Site& site_named(const Hash32& id) const;
+    [[nodiscard]] uint64_t any_user();
+    [[nodiscard]] chain::Move drawn_move(const Site& from, const Site& to);
+    Offer& begin(std::vector<chain::Move> moves);
+    void pay();
+    void pay_within();
+    void replay();
+    void replay_steps(Offer& offer);
+    void remember(const Site& site, const ledger::Executed& executed);
+
+    std::vector<Site*> sites_;
+    std::vector<Site*> homes_;  ///< with their own money
+    Script& script_;
+    std::deque<Offer> offers_;
+    std::map<Hash32, std::set<Bytes>> calls_;  ///< of the links contract with a proof, by ledger
+    bool is_calm_ = false;
+};
+
+}  // namespace holdfast::sim
