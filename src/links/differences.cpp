@@ -27,6 +27,7 @@ struct OpenPayment {
     bool payer_decides = false, receiver_decides = false;
     bool is_awaited = false;  ///< the receiver waits for the payer's commit
     bool is_cleared = false;  ///< the receiver has forgotten it, or lost it: `release` then ends it
+    bool may_be_reserved = false;  ///< by the receiver's newest block; known if the payer holds it
 
     [[nodiscard]] bool is_held() const {
         return at_payer == Fate::preparing || at_payer == Fate::held;
@@ -56,12 +57,8 @@ bool is_in_stock_twice(const OpenPayment& it) {
     const bool is_reserved = it.payer_decides ? it.at_receiver == Fate::held
                                               : it.receiver_decides && it.is_awaited &&
                                                     it.at_receiver == Fate::committed;
+    if (it.is_held() && it.may_be_reserved) return true;
     return will_be_taken_again(it) || (is_reserved && it.at_payer != Fate::committed);
-}
-
-/// In blocks that are not certified yet, the receiver may have reserved it.
-bool may_be_in_stock_twice(const OpenPayment& it) {
-    return it.is_held() || is_in_stock_twice(it);
 }
 
 Difference::Side side_of(const LinkedLedger& ledger) {
@@ -120,14 +117,20 @@ class Flow {
             const chain::Bundle& bundle = open.at(names[i]);
             const ledger::BundlePart& end = credited[i].part;
             const uint64_t payer_bit = ledger::participant_bit(bundle, payer_.ledger());
-            if (counts({.at_payer = paid[i].part.record.fate,
-                        .at_receiver = end.record.fate,
-                        .payer_decides = payer_bit == 0,
-                        .receiver_decides = bundle.coordinator() == receiver_.ledger(),
-                        .is_awaited = (end.record.awaited & payer_bit) != 0,
-                        .is_cleared =
-                            end.record.fate == Fate::unknown && end.time >= bundle.deadline}))
-                sum += amount_in(bundle);
+            OpenPayment it{
+                .at_payer = paid[i].part.record.fate,
+                .at_receiver = end.record.fate,
+                .payer_decides = payer_bit == 0,
+                .receiver_decides = bundle.coordinator() == receiver_.ledger(),
+                .is_awaited = (end.record.awaited & payer_bit) != 0,
+                .is_cleared = end.record.fate == Fate::unknown && end.time >= bundle.deadline};
+            if (it.is_held()) {
+                const auto newest =
+                    ledger::decode_fate(TRY(receiver_.slot(ledger::fate_slot(names[i]))));
+                it.may_be_reserved = newest.fate != Fate::unknown &&
+                                     (newest.fate != Fate::preparing || !newest.is_late);
+            }
+            if (counts(it)) sum += amount_in(bundle);
         }
         return sum;
     }
@@ -180,23 +183,21 @@ class Comparison {
         const auto before = TRY(numbers_of(stock));
         auto all = TRY(by_totals());
         const auto twice = TRY(sum_of_open(is_in_stock_twice));
-        const auto twice_at_most = TRY(sum_of_open(may_be_in_stock_twice));
         const auto nowhere = TRY(sum_of_open(is_in_flight));
         const auto after = TRY(numbers_of(stock));
-        if (!twice || !twice_at_most || !nowhere) return without_missing(std::move(all));
+        if (!twice || !nowhere) return without_missing(std::move(all));
         U256 excess, moved;
         for (size_t i = 0; i < before.size(); ++i) {
             if (i < ledgers_.size()) excess += before[i];
             moved += excess_of(after[i], before[i]) + excess_of(before[i], after[i]);
         }
-        const U256 likely = excess - *twice - moved, least = excess - *twice_at_most - moved,
-                   most = excess + *nowhere + moved;
+        const U256 least = excess - *twice - moved, most = excess + *nowhere + moved;
         const U256 debts = sum_of(all, Difference::Kind::debt),
                    missing = sum_of(all, Difference::Kind::missing);
         std::ranges::stable_partition(
             all, [&](const Difference& one) { return gone_back.contains(one.debtor().ledger); });
         share_out(all, Difference::Kind::debt,
-                  std::max(std::min(debts, excess_of(missing + likely, {})), excess_of(least, {})));
+                  std::max(std::min(debts, excess_of(missing + least, {})), excess_of(least, {})));
         share_out(all, Difference::Kind::missing,
                   std::max(std::min(missing, excess_of(debts, most)), excess_of({}, most)));
         return all;

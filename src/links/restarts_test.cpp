@@ -113,11 +113,14 @@ TEST_F(RestartsWithOldBank, APaymentThatWasLostUnderOlderRulesIsADebt) {
     bank.restart_from(backup);
     const auto debts = differences();
     ASSERT_EQ(debts.size(), 2U);
+    EXPECT_FALSE(pay(branch, bank, ann, bank.id, 500));
+    EXPECT_EQ(differences(), debts) << "her withdrawal waits for the debt, and must not hide it";
     bank.vote_for_rules();
     for (const Difference& debt : debts) {
         EXPECT_EQ(debt.debtor().ledger, bank.id);
         EXPECT_TRUE(correct(debt));
     }
+    rest();
     EXPECT_TRUE(differences().empty());
     EXPECT_EQ(in_hands(bank.id), issued);
 }
