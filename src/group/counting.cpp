@@ -146,10 +146,7 @@ Counting::Outcome Counting::take_payload(const Post& post) {
     auto content = sealing::open_payload_post(post.data, *key_, *place);
     if (!content) return Skipped{std::move(content).error()};
     if (content->type == sealing::ContentType::messages)
-        return Words{.from = content->member,
-                     .bytes = std::move(content->bytes),
-                     .may_be_discarded = place->sender == post.sender && !recoveries_.empty() &&
-                                         recoveries_.front().height < post.block.number};
+        return Words{.from = content->member, .bytes = std::move(content->bytes)};
     if (content->type == sealing::ContentType::approval)
         return Approval{.from = content->member, .bytes = std::move(content->bytes)};
     if (content->type != sealing::ContentType::payload)

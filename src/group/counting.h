@@ -37,7 +37,6 @@ class Counting {
     struct Words {
         NodeId from;
         Bytes bytes;
-        bool may_be_discarded = false;  ///< older rules cannot tell: see `sealed_for`
     };
     /// Of a restart: approvals.h.
     struct Approval {

@@ -108,25 +108,6 @@ TEST(going_back, a_discarded_post_that_a_stranger_sends_again_does_not_count) {
     }
 }
 
-TEST(going_back, discarded_signatures_do_not_reach_a_node_that_waits_for_its_operator) {
-    TestGroup group{1, 2};
-    for (const uint64_t id : {1U, 2U}) group[id].host.rules = {7};
-    group.run(2);
-    const uint64_t backup = newest_of(group);
-    group[1].say("signature");
-    group.run(5, {2});
-    const Post discarded = group.shared.posts().back();
-    ASSERT_GT(discarded.block.number, backup);
-    group.shared.recover(backup, true);
-    group.shared.send(discarded.sender, discarded.nonce, discarded.data);
-    group.shared.add_block();
-    ASSERT_TRUE(group[2].host.records().keep_recoveries(group.shared.recoveries));
-    group[2].awaits_operator = true;
-    group[2].start();
-    group.run(4, {1});
-    EXPECT_TRUE(group[2].heard.empty());
-}
-
 // Its node of the shared ledger was cut off, and the next one that it asks has recovered.
 TEST(going_back, a_recovery_between_two_requests_hides_no_post) {
     TestGroup group{1, 2};

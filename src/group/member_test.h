@@ -49,8 +49,7 @@ class TestMember {
                         .is_confirmed = [this](Height) { return !is_doubted; },
                         .random = [this] { return filled_with<Hash32>(++random_ * 1000 + id_); },
                         .records = host.records(),
-                        .sync_blocks = [this] { ++host.syncs; },
-                        .awaits_operator = awaits_operator},
+                        .sync_blocks = [this] { ++host.syncs; }},
             host);
         ask_.reset();
         stopped.reset();
@@ -107,7 +106,6 @@ class TestMember {
   public:
     MemoryHost host;
     std::set<std::string> heard;
-    bool awaits_operator = false;  ///< from its next start on
     std::map<uint64_t, Height> reads;
     std::optional<Error> stopped;
     int messages_lost = 0;    ///< from the room to the engine

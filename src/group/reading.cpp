@@ -221,8 +221,6 @@ bool Room::carry_out(Counting::Outcome outcome, const Post& post, Round& round) 
                               return true;
                           },
                           [&](const Counting::Words& it) {
-                              // Old signatures of another block would stop the node.
-                              if (it.may_be_discarded && setup_.awaits_operator) return true;
                               const auto words = Words::read(it.bytes);
                               // A node that has lost its data needs its own signatures too.
                               const bool is_own = it.from == setup_.counting.self;
