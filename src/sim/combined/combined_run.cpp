@@ -40,6 +40,7 @@ class CombinedRun {
     [[nodiscard]] Party& bank() { return parties_.front(); }
     [[nodiscard]] std::vector<Site*> sites();
     void start_relayers(uint64_t seed);
+    void send_discarded(Party& party);
     void reopen_links();
     void back_up(Party& party);
     bool becomes_well(Party& party);
@@ -83,8 +84,7 @@ CombinedRun::CombinedRun(uint64_t seed) : script_(seed) {
     for (Party& party : parties_) {
         script_.note(fmt::format("{} has {} and rules {}", party.site.name(),
                                  party.site.plan().engine, party.site.plan().rules));
-        party.site.on_going_back.emplace_back(
-            [this, &party](Height) { users_->send_again(party.site, party.promises.discarded()); });
+        party.site.on_going_back.emplace_back([this, &party](Height) { send_discarded(party); });
         party.site.start();
         if (!party.site.plan().is_hosted()) script_.every(2s, [this, &party] { back_up(party); });
     }
@@ -117,6 +117,14 @@ void CombinedRun::start_relayers(uint64_t seed) {
     }
     relayers_.emplace(std::move(relayed), script_.schedule(), seed);
     relayers_->start();
+}
+
+// Under older rules, discarded posts can stop private nodes: docs/private.md.
+void CombinedRun::send_discarded(Party& party) {
+    std::vector<ledger::TransactionPtr> all = party.promises.discarded();
+    if (const Site& last = parties_.back().site; !last.genesis().rules.binds_posts_to_restarts())
+        std::erase_if(all, [](const auto& one) { return one->transaction.to == inbox_address(1); });
+    users_->send_again(party.site, all);
 }
 
 // While a private ledger waits for its restart, it has no name that others could follow.

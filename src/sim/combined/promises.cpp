@@ -32,9 +32,14 @@ void Promises::take_block(NodeId node, const chain::Block& block) {
                                     site_.name(), node, height, *known->second.by.begin()));
 }
 
-// A recovery must keep what the remaining members have acknowledged.
+// A recovery must keep what the remaining members have acknowledged. Below its last block, it can
+// have other blocks than the lost members had, and so can a backup.
 void Promises::discard_after(Height last) {
-    const chain::Continuation newest = ledger::continuations(site_.newest().view()).back();
+    const ledger::Reader reader = site_.newest();
+    const chain::Continuation newest = ledger::continuations(reader.view()).back();
+    for (const auto& [height, block] : blocks_)
+        if (height <= last && reader.block_hash(height).value_or(block.hash) != block.hash)
+            last = height.previous();
     discarded_.clear();
     for (auto one = blocks_.upper_bound(last); one != blocks_.end(); one = blocks_.erase(one)) {
         const auto& [height, block] = *one;
