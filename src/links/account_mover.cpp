@@ -50,6 +50,13 @@ Status AccountMover::read_blocks(LinkedLedger& ledger, Side& side) {
     if (decision != side.decision) side.next = {};
     side.decision = decision;
     if (decision == 0) return {};
+    // Money can move only once the other parts have followed a restart, so one of them is asked.
+    for (LinkedLedger* other : ledgers_.all()) {
+        if (other == &ledger || sides_[other->ledger()].decision == 0) continue;
+        const auto instance = other->slot(ledger::link_instance_slot(ledger.ledger()));
+        if (instance && std::exchange(side.instance, *instance) != *instance) side.next = {};
+        break;
+    }
     const auto page = TRY(ledger.misplaced(side.next));
     side.next = page.next;
     for (const ledger::Astray& one : page.accounts) {

@@ -39,6 +39,7 @@ class AccountMover {
     /// What is known of the accounts of one ledger.
     struct Side {
         uint64_t decision = 0;  ///< after a new one, all blocks are read again
+        U256 instance;          ///< and after a restart from a backup
         Height next;
         std::map<Address, Misplaced> misplaced;
         /// Accounts that were moved, and when to check whether their money has gone.

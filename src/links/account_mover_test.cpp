@@ -5,7 +5,7 @@
 
 #include "ledger/testing/spread_ledgers.h"
 #include "links/relayer.h"
-#include "links/testing/relayed_ledgers.h"
+#include "links/testing/restarting_ledger.h"
 
 namespace holdfast::links {
 namespace {
@@ -47,6 +47,27 @@ TEST_F(AccountMoverTest, MovesEachAccountToItsLedger) {
     EXPECT_EQ(misplaced(), 0U);
     EXPECT_EQ(money_of_all(), before);
     EXPECT_EQ(moves.move(now += 10s).misplaced, 0U);
+}
+
+TEST_F(AccountMoverTest, ReadsAllBlocksAgainAfterARestartFromABackup) {
+    spread_all({1, 1, 1});
+    const size_t all = misplaced();
+    ledger::testing::TestChain& first = parts[0]->chain;
+    const auto backup = env::copy_of(*first.store);
+    Ledgers between(places);
+    AccountMover moves(between, seed());
+    Relayer relayer(between);
+    ASSERT_EQ(moves.move(now).moved, all);
+    for (int i = 0; i < 3; ++i) moves.move(now += 10s);
+    testing::restart_from(first, backup, 1);
+    first.execute({});
+    first.certify_head();
+    ASSERT_EQ(misplaced(), all);
+    for (int i = 0; i < 12; ++i) {
+        relayer.relay(now += 61s);
+        moves.move(now);
+    }
+    EXPECT_EQ(misplaced(), 0U);
 }
 
 TEST_F(AccountMoverTest, LeavesOthersTheirTimeAndWaitsForLedgersThatAreAway) {

@@ -9,6 +9,30 @@
 
 namespace holdfast::links::testing {
 
+/// `number` makes it differ from other restarts.
+inline void restart_from(ledger::testing::TestChain& chain,
+                         const std::shared_ptr<env::MemoryStore>& backup, uint8_t number) {
+    chain.begin_again_from(env::copy_of(*backup));
+    const ledger::Reader reader = chain.reader();
+    chain::Continuations all = ledger::continuations(reader.view());
+    chain::Continuation next{.instance = chain.ledger().instance(),
+                             .certified = reader.head(),
+                             .height = reader.head(),
+                             .block = reader.block_hash(reader.head()).value(),
+                             .between = {Hash32{{number}}},
+                             .members = chain.ledger().members(),
+                             .lost = {},
+                             .approvals = {}};
+    ++next.members.epoch;
+    for (const chain::Member& member : next.members.members)
+        next.approvals.push_back(crypto::sign(chain::digest_of_text(next.text()),
+                                              ledger::testing::secret_key(member.id.value))
+                                     .value());
+    all.push_back(std::move(next));
+    const Status adopted = chain.ledger().adopt(all);
+    EXPECT_TRUE(adopted) << describe(adopted.error());
+}
+
 class RestartingLedger {
   public:
     using Backup = std::shared_ptr<env::MemoryStore>;
@@ -56,22 +80,7 @@ class RestartingLedger {
 
     [[nodiscard]] Backup back_up() const { return env::copy_of(*chain.store); }
     void restart_from(const Backup& backup) {
-        chain.begin_again_from(env::copy_of(*backup));
-        const ledger::Reader reader = chain.reader();
-        chain::Continuations all = recoveries();
-        chain::Continuation next{.instance = instance(),
-                                 .certified = reader.head(),
-                                 .height = reader.head(),
-                                 .block = reader.block_hash(reader.head()).value(),
-                                 .between = {Hash32{{++restarts}}},
-                                 .members = chain.ledger().members(),
-                                 .lost = {},
-                                 .approvals = {}};
-        ++next.members.epoch;
-        next.approvals = approvals_of(next.text());
-        all.push_back(std::move(next));
-        const Status adopted = chain.ledger().adopt(all);
-        EXPECT_TRUE(adopted) << describe(adopted.error());
+        testing::restart_from(chain, backup, ++restarts);
         execute({});
     }
     [[nodiscard]] chain::Continuations recoveries() const {
