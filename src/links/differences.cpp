@@ -27,7 +27,7 @@ struct OpenPayment {
     bool payer_decides = false, receiver_decides = false;
     bool is_awaited = false;  ///< the receiver waits for the payer's commit
     bool is_cleared = false;  ///< the receiver has forgotten it, or lost it: `release` then ends it
-    bool may_be_reserved = false;  ///< by the receiver's newest block; known if the payer holds it
+    bool is_unreserved = false;  ///< by the receiver's newest block, and it can still arrive
 
     [[nodiscard]] bool is_held() const {
         return at_payer == Fate::preparing || at_payer == Fate::held;
@@ -57,8 +57,24 @@ bool is_in_stock_twice(const OpenPayment& it) {
     const bool is_reserved = it.payer_decides ? it.at_receiver == Fate::held
                                               : it.receiver_decides && it.is_awaited &&
                                                     it.at_receiver == Fate::committed;
-    if (it.is_held() && it.may_be_reserved) return true;
+    if (it.is_held() && !it.is_unreserved) return true;
     return will_be_taken_again(it) || (is_reserved && it.at_payer != Fate::committed);
+}
+
+/// A debt can keep it from arriving, so it must not hide that debt.
+bool is_in_no_stock(const OpenPayment& it) {
+    return it.at_payer == Fate::committed && it.is_unreserved && !it.is_cleared;
+}
+
+/// See links_accounts.h.
+bool is_unreserved(const ledger::FateRecord& at_receiver, const OpenPayment& it,
+                   uint64_t payer_bit) {
+    if (at_receiver.fate == Fate::unknown) return true;
+    if (!at_receiver.is_late || it.payer_decides) return false;
+    if (at_receiver.fate == Fate::preparing) return true;
+    if (it.receiver_decides)
+        return at_receiver.fate == Fate::aborted && (at_receiver.heard & payer_bit) == 0;
+    return at_receiver.fate == Fate::held || (at_receiver.awaited & payer_bit) != 0;
 }
 
 Difference::Side side_of(const LinkedLedger& ledger) {
@@ -124,11 +140,9 @@ class Flow {
                 .receiver_decides = bundle.coordinator() == receiver_.ledger(),
                 .is_awaited = (end.record.awaited & payer_bit) != 0,
                 .is_cleared = end.record.fate == Fate::unknown && end.time >= bundle.deadline};
-            if (it.is_held()) {
-                const auto newest =
-                    ledger::decode_fate(TRY(receiver_.slot(ledger::fate_slot(names[i]))));
-                it.may_be_reserved = newest.fate != Fate::unknown &&
-                                     (newest.fate != Fate::preparing || !newest.is_late);
+            if (it.is_held() || (it.at_payer == Fate::committed && !it.has_arrived())) {
+                const U256 newest = TRY(receiver_.slot(ledger::fate_slot(names[i])));
+                it.is_unreserved = is_unreserved(ledger::decode_fate(newest), it, payer_bit);
             }
             if (counts(it)) sum += amount_in(bundle);
         }
@@ -183,15 +197,16 @@ class Comparison {
         const auto before = TRY(numbers_of(stock));
         auto all = TRY(by_totals());
         const auto twice = TRY(sum_of_open(is_in_stock_twice));
-        const auto nowhere = TRY(sum_of_open(is_in_flight));
+        const auto nowhere = TRY(sum_of_open(is_in_no_stock));
+        const auto in_flight = TRY(sum_of_open(is_in_flight));
         const auto after = TRY(numbers_of(stock));
-        if (!twice || !nowhere) return without_missing(std::move(all));
+        if (!twice || !nowhere || !in_flight) return without_missing(std::move(all));
         U256 excess, moved;
         for (size_t i = 0; i < before.size(); ++i) {
             if (i < ledgers_.size()) excess += before[i];
             moved += excess_of(after[i], before[i]) + excess_of(before[i], after[i]);
         }
-        const U256 least = excess - *twice - moved, most = excess + *nowhere + moved;
+        const U256 least = excess + *nowhere - *twice - moved, most = excess + *in_flight + moved;
         const U256 debts = sum_of(all, Difference::Kind::debt),
                    missing = sum_of(all, Difference::Kind::missing);
         std::ranges::stable_partition(

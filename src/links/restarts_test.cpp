@@ -199,6 +199,29 @@ TEST_F(Restarts, ALostPaymentIsADebtOfThePayersLedger) {
     EXPECT_EQ(in_hands(bank.id), issued);
 }
 
+// The shop coordinates, so the bank reserves nothing before the branch has paid.
+TEST_F(Restarts, APaymentThatWaitsForADebtDoesNotHideIt) {
+    const auto backup = bank.back_up();
+    ASSERT_TRUE(pay(bank, branch, ann, bank.id, 500));
+    const chain::Bundle bundle = bundle_of(
+        {move(shop, ann, shop, ann, shop.id, 0), move(branch, ann, bank, ann, bank.id, 500)});
+    ASSERT_TRUE(branch.call(ann, ledger::encode_agree(bundle.name())));
+    ASSERT_TRUE(shop.call(ann, encode_begin(bundle)));
+    for (RestartingLedger* one : {&bank, &branch}) {
+        ASSERT_TRUE(one->call(ann, encode_prepare(bundle, shop.statement(bundle))));
+        ASSERT_TRUE(shop.call(ann, encode_vote(one->id, bundle, one->statement(bundle))));
+    }
+    ASSERT_TRUE(branch.call(ann, encode_finish(bundle, shop.statement(bundle))));
+    bank.restart_from(backup);
+    relay_all();
+    const Difference debt = only_difference();
+    EXPECT_EQ(debt.amount, U256(500));
+    EXPECT_TRUE(correct(debt));
+    rest();
+    EXPECT_TRUE(is_at_rest());
+    EXPECT_TRUE(differences().empty());
+}
+
 TEST_F(Restarts, OperatorsReleaseALostCreditOnce) {
     const auto backup = branch.back_up();
     const chain::Bundle bundle = bundle_of({move(bank, ann, branch, ann, bank.id, 500)});
