@@ -9,7 +9,6 @@
 #include "ledger/continuations.h"
 #include "ledger/contracts/links.h"
 #include "ledger/contracts/links_stock.h"
-#include "ledger/queries/link_proof.h"
 #include "ledger/validators_slots.h"
 #include "links/local_ledger.h"
 #include "sim/combined/link_steps.h"
@@ -70,9 +69,12 @@ void Audit::run() {
     script_.wait(1s);
     settle();
     script_.note("users withdraw");
-    script_.demand("withdraw", audit_patience, "all deposits are withdrawn",
-                   paced(script_, [this] { return withdraw(); }));
-    settle();
+    // A withdrawal in flight returns when the clocks pass its deadline.
+    for (int rounds = 3; rounds > 0 && !withdraw(); --rounds) {
+        script_.demand("withdraw", audit_patience, "all deposits are withdrawn",
+                       paced(script_, [this] { return withdraw(); }));
+        settle();
+    }
     for (const Site* home : sites_) {
         const U256 left = home->newest().account_at_head(ledger::links_address()).balance;
         if (home->money() == home->id() && !left.is_zero())
@@ -234,8 +236,23 @@ std::string Audit::open_bundles() const {
     for (const Site* site : sites_) {
         text += " " + site->picture();
         for (const ledger::OpenBundle& open : ledger::open_bundles(site->newest(), 0, shown_max))
-            text += fmt::format(" {} is {}{};", to_hex(open.name.view().first(4)),
-                                to_string(open.record.fate), open.bundle ? "" : ", without moves");
+            text += state_of(open);
+    }
+    return text;
+}
+
+std::string Audit::state_of(const ledger::OpenBundle& open) const {
+    std::string text = " bundle " + to_hex(open.name.view().first(4));
+    for (const chain::Move& move : open.bundle.value_or(chain::Bundle{}).moves)
+        text += fmt::format(" moves {} of {}'s money from {} to {},", move.amount.to_decimal(),
+                            site_named(move.asset).name(), site_named(move.from_ledger).name(),
+                            site_named(move.to_ledger).name());
+    for (const Site* site : sites_) {
+        const ledger::Reader reader = site->newest();
+        const auto record =
+            ledger::decode_fate(ledger::links_slots(reader)(ledger::fate_slot(open.name)));
+        text += fmt::format(" is {} at {} (heard {}, awaited {});", to_string(record.fate),
+                            site->name(), record.heard, record.awaited);
     }
     return text;
 }

@@ -7,6 +7,7 @@
 #pragma once
 
 #include "ledger/contracts/links_corrections.h"
+#include "ledger/queries/link_proof.h"
 #include "links/differences.h"
 #include "sim/combined/users.h"
 
@@ -39,6 +40,7 @@ class Audit {
     /// A step. True: all is withdrawn.
     bool withdraw();
     [[nodiscard]] std::string open_bundles() const;
+    [[nodiscard]] std::string state_of(const ledger::OpenBundle& open) const;
 
     std::vector<Site*> sites_;
     Users& users_;

@@ -48,7 +48,7 @@ class CombinedRun {
     void spread_accounts(uint64_t used);
     void strike(Party& party);
     bool carry_out(Aspect event, Party& party);
-    void stop_all(Party& party, Death why);
+    void cut_power(Party& party);
     bool lose_disk(Party& party);
     bool lose_quorum(Party& party);
     bool restart(Party& party);
@@ -204,18 +204,20 @@ bool CombinedRun::carry_out(Aspect event, Party& party) {
     if (event == Aspect::upgrade && party.site.rules() == chain::newest_rules) return false;
     if (event == Aspect::upgrade) party.governors.want_newest_rules();
     const std::vector<NodeId> members = party.site.members();
+    const Duration down = script_.a_while(1ms, 2s);
     if (event == Aspect::power_cut)
-        stop_all(party, Death::power_lost);
+        cut_power(party);
     else if (!members.empty())
-        party.site.stop(script_.any_of(members), Death::killed, script_.a_while(1ms, 2s));
+        party.site.stop(script_.any_of(members), Death::killed, down);
     return true;
 }
 
 // The nodes of a private ledger are on the machines of the shared one.
-void CombinedRun::stop_all(Party& party, Death why) {
+void CombinedRun::cut_power(Party& party) {
+    if (party.site.plan().is_hosted()) return group_->cut_power();
     for (const NodeId id : party.site.members())
-        party.site.stop(id, why, script_.a_while(1ms, 1500ms));
-    if (group_ && &party == &bank()) stop_all(parties_.back(), why);
+        party.site.stop(id, Death::power_lost, script_.a_while(1ms, 1500ms));
+    if (group_ && &party == &bank()) group_->cut_power();
 }
 
 bool CombinedRun::lose_disk(Party& party) {
@@ -228,7 +230,7 @@ bool CombinedRun::lose_disk(Party& party) {
     return true;
 }
 
-// Those that are left were cut off for a while, so blocks are lost with the others.
+// Most often, those that are left were cut off for a while, so blocks are lost with the others.
 bool CombinedRun::lose_quorum(Party& party) {
     if (!becomes_well(party)) return false;
     std::vector<NodeId> left = party.site.members();
@@ -241,10 +243,9 @@ bool CombinedRun::lose_quorum(Party& party) {
     for (const NodeId id : left) split.amount |= uint64_t{1} << (id.value - 1);
     Network& network = party.site.cluster().surroundings().network;
     network.begin(split);
-    script_.wait(script_.a_while({}, 3s));
+    if (script_.random().chance(2, 3)) script_.wait(script_.a_while({}, 3s));
     party.promises.read_certificates();
-    if (group_ && &party == &bank() && script_.random().chance(1, 2))
-        stop_all(parties_.back(), Death::power_lost);
+    if (group_ && &party == &bank() && script_.random().chance(1, 2)) group_->cut_power();
     const bool has_recovered = party.site.recover_with(left);
     network.end(split);
     return has_recovered;
@@ -253,7 +254,7 @@ bool CombinedRun::lose_quorum(Party& party) {
 bool CombinedRun::restart(Party& party) {
     if (party.backups.empty()) return false;
     party.promises.read_certificates();
-    if (script_.random().chance(1, 2)) stop_all(party, Death::power_lost);
+    if (script_.random().chance(1, 2)) cut_power(party);
     party.site.restart_from(script_.random().chance(1, 2) ? party.backups.back()
                                                           : script_.any_of(party.backups));
     return true;

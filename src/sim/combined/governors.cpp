@@ -122,7 +122,8 @@ void Governors::change_members() {
                  .data = adds ? ledger::encode_add_member(who) : ledger::encode_remove_member(id)});
 }
 
-// Less than a unit, so that most weights stay.
+// Less than a unit, so that most weights stay. A member loses its seat if only the second call is
+// executed, which node 1 must not.
 void Governors::change_stakes() {
     const std::vector<NodeId> members = site_.members();
     const NodeId id = script_.any_of(members);
@@ -130,7 +131,8 @@ void Governors::change_stakes() {
     const Address staking = ledger::staking_address();
     send_as(id, {.to = staking, .value = amount, .data = ledger::encode_bond_more(id)});
     if (site_.uses(Aspect::parts)) return;  // its operators must stay without money
-    send_as(id, {.to = staking, .data = ledger::encode_unbond(id, amount / U256(2))});
+    if (id != NodeId(1))
+        send_as(id, {.to = staking, .data = ledger::encode_unbond(id, amount / U256(2))});
     for (const NodeId one : members)
         send_as(one, {.to = staking, .data = ledger::encode_withdraw(one)});
 }

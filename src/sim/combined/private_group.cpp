@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "chain/continuation_restart.h"
 #include "group/errors.h"
 #include "group/mark.h"
 #include "group/standing.h"
@@ -44,10 +45,16 @@ PrivateGroup::PrivateGroup(const Setup& setup)
 // A backup can be of blocks that an earlier restart had discarded. Their posts are back then.
 void PrivateGroup::discard_posts(Height last) {
     const ledger::Reader reader = shared_.newest();
+    went_back_to_ = last;
     while (!inbox_.block(last.value) || inbox_.block(last.value)->hash != reader.block_hash(last))
         last = last.previous();
-    for (InboxHistory::Entry& one : inbox_.forget_after(last))
-        discarded_posts_.insert(std::move(one.post.data));
+    auto discarded = inbox_.forget_after(last);
+    for (InboxHistory::Entry& one : discarded) discarded_posts_.insert(std::move(one.post.data));
+    const bool is_restart = chain::is_restart(ledger::continuations(reader.view()).back());
+    for (auto& [id, member] : members_) {
+        member.must_stop |= is_restart && records_of(member).recoveries().has_value();
+        member.may_stop |= is_restart || !discarded.empty();
+    }
     const size_t kept = inbox_.all().size();
     inbox_.read(reader);
     for (const InboxHistory::Entry& one : std::span(inbox_.all()).subspan(kept))
@@ -101,6 +108,8 @@ void PrivateGroup::start_room(Machine& machine, Member& member) {
     member.thread->on_stop = [this, id, &member, end_life](const Error& why) {
         if (why.code != group::errc::went_back)
             script_.violate("stopped", fmt::format("private node {}: {}", id, describe(why)));
+        if (!member.may_stop)
+            script_.violate("went-back", fmt::format("private node {} stops for nothing", id));
         end_life(
             [this, &member] { member.stopped_until = script_.now() + script_.a_while(100ms, 2s); });
     };
@@ -159,15 +168,46 @@ void PrivateGroup::take_block(NodeId node, const ledger::Executed& executed) {
     const Height height = executed.block.header.number;
     const ledger::Reader reader = ledger::reader_at_head(site_.machine(node).store_disk());
     const auto mark = decoded<group::Mark>(reader.mark(height).value_or(Bytes{}));
+    const auto block = mark ? inbox_.block(mark->place.block) : std::nullopt;
+    if (!block || block->hash != mark->block_hash) return;
+    if (members_.at(node).must_stop && block->number > went_back_to_.value)
+        script_.violate("went-back", fmt::format("private node {} misses a restart", node));
     const auto rules = group::rules_after(reader, height.previous());
-    if (!mark || !rules || !rules->binds_posts_to_restarts()) return;
+    if (!rules || !rules->binds_posts_to_restarts()) return;
     const auto& all = inbox_.all();
     const auto entry = std::ranges::lower_bound(
         all, mark->place, {}, [](const InboxHistory::Entry& it) { return it.post.place(); });
-    if (entry != all.end() && entry->post.block.hash == mark->block_hash &&
-        discarded_posts_.contains(entry->post.data))
+    if (entry != all.end() && discarded_posts_.contains(entry->post.data))
         script_.violate("discarded-post",
                         fmt::format("private node {} takes one for block {}", node, height));
+}
+
+/// The newest of its blocks for which another node has its signature.
+Height PrivateGroup::signed_by(NodeId id) const {
+    const ledger::Reader own = ledger::reader_at_head(site_.machine(id).store_disk());
+    Height newest;
+    for (const auto& [other, machine] : site_.cluster().machines()) {
+        const ledger::Reader reader = ledger::reader_at_head(machine->store_disk());
+        const auto certificate = reader.certificate(reader.certified());
+        if (other == id || !certificate ||
+            own.block_hash(certificate->height) != certificate->block_hash)
+            continue;
+        if (std::ranges::any_of(certificate->signatures,
+                                [id](const auto& one) { return one.first == id; }))
+            newest = std::max(newest, certificate->height);
+    }
+    return newest;
+}
+
+// A new store can have blocks that were signed from the old one.
+void PrivateGroup::cut_power() {
+    for (const auto& [id, member] : members_) {
+        const Height promised = member.has_first_store ? signed_by(id) : Height{};
+        site_.stop(id, Death::power_lost, script_.a_while(1ms, 1500ms));
+        if (ledger::reader_at_head(site_.machine(id).store_disk()).head() < promised)
+            script_.violate("signed-unsynced",
+                            fmt::format("private node {} has lost block {}", id, promised));
+    }
 }
 
 void PrivateGroup::lose_folder(NodeId id) {
@@ -176,6 +216,7 @@ void PrivateGroup::lose_folder(NodeId id) {
     Member& member = members_.at(id);
     member.records.clear();
     member.loss.reset();
+    member.has_first_store = false;
     member.stopped_until = script_.now() + script_.a_while(100ms, 2s);
     for (auto& [hash, nodes] : acknowledged_) nodes.erase(id);
 }

@@ -3,6 +3,9 @@
 //
 //   acknowledged     a transaction that a node has executed stays, or `private again` lists it
 //   discarded-post   under rules 8, no block comes from a post that the shared ledger had discarded
+//   went-back        each node stops after a restart of the shared ledger, and none after a
+//                    recovery that has lost no post
+//   signed-unsynced  a block whose signature others have is on the signer's disk
 //   old-blocks       a node that has missed nothing needs no old block of the shared ledger
 #pragma once
 
@@ -30,6 +33,8 @@ class PrivateGroup {
 
     /// All members have learnt what the shared ledger has lost, and have sent it again.
     [[nodiscard]] bool is_settled() const;
+    /// Of all nodes.
+    void cut_power();
     /// Its operator keeps only the keys, and joins again.
     void lose_folder(NodeId id);
     [[nodiscard]] std::string picture() const;
@@ -40,6 +45,8 @@ class PrivateGroup {
     struct Member {
         std::vector<NodeId> hosts;  ///< nodes of the shared ledger
         bool needs_old_blocks = false;
+        bool must_stop = false, may_stop = false;  ///< until its operator has run `private again`
+        bool has_first_store = true;
         // Its folder.
         std::map<std::string, Bytes> records;
         std::optional<group::Loss> loss;
@@ -54,6 +61,7 @@ class PrivateGroup {
     };
 
     void discard_posts(Height last);
+    [[nodiscard]] Height signed_by(NodeId id) const;
     void take_message(Machine& from, NodeId to, const Buffer& message);
     void start_room(Machine& machine, Member& member);
     [[nodiscard]] SharedView::Setup view_through(NodeId id, const std::vector<NodeId>& hosts);
@@ -84,6 +92,7 @@ class PrivateGroup {
     std::map<Hash32, std::set<NodeId>> acknowledged_;  ///< and not listed as lost since
     Duration found_at_{};
     Duration went_back_at_{};
+    Height went_back_to_;
     bool are_clients_paused_ = false;
 };
 

@@ -92,9 +92,11 @@ void PrivateGroup::begin_again(NodeId id, Member& member) {
         member.records.clear();
         if (key_post) records_of(member).keep_key_post(*key_post).value();
         store.restore(std::move(next));
+        member.has_first_store = false;
     }
     records_of(member).keep_recoveries(recoveries).value();
     member.stopped_until.reset();
+    member.must_stop = member.may_stop = false;
     member.sends_from = script_.now() + script_.a_while({}, 2s);
 }
 

@@ -65,8 +65,9 @@ chain::Move Users::drawn_move(const Site& from, const Site& to) {
 
 Users::Offer& Users::begin(std::vector<chain::Move> moves) {
     Site& coordinator = site_named(moves.front().from_ledger);
-    const chain::Bundle bundle = bundle_at(coordinator, script_.random().between(3, 10),
-                                           script_.random().next(), std::move(moves));
+    const uint64_t within_s = script_.random().between(3, 10);
+    const chain::Bundle bundle =
+        bundle_at(coordinator, within_s, script_.random().next(), std::move(moves));
     for (const chain::Move& move : std::span(bundle.moves).subspan(1))
         site_named(move.from_ledger)
             .call_links(payer_of(move), ledger::encode_agree(bundle.name()));
