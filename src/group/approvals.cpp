@@ -110,6 +110,12 @@ std::optional<chain::Continuations> Approvals::take(NodeId from, ByteView conten
     return all;
 }
 
+bool Approvals::has_just_restarted() const {
+    const ledger::Reader reader = reader_();
+    return chain::last_before(ledger::continuations(reader.view()), reader.head().next()) !=
+           nullptr;
+}
+
 bool Approvals::has_unsigned_change() const {
     const ledger::Reader reader = reader_();
     return before_uncertified_change(reader) < reader.head();

@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "chain/continuation_restart.h"
+#include "group/loss.h"
 #include "ledger/testing/test_chain.h"
 
 namespace holdfast::group {
@@ -95,6 +96,22 @@ TEST_F(ApprovalsTest, agree_although_one_member_lacks_the_certificate_of_a_chang
     const auto all = approve(4, plan());
     ASSERT_TRUE(all);
     EXPECT_TRUE(blocks.ledger().adopt(*all));
+}
+
+TEST_F(ApprovalsTest, that_are_lost_no_longer_cover_an_unsigned_change) {
+    add_member(4);
+    blocks.execute({});
+    for (const uint64_t id : {1U, 2U}) EXPECT_FALSE(approve(id, plan()));
+    ASSERT_TRUE(blocks.ledger().adopt(approve(3, plan()).value()));
+    EXPECT_TRUE(approvals.has_just_restarted());
+    EXPECT_FALSE(approvals.has_unsigned_change());
+
+    env::MemoryStore store;
+    ASSERT_TRUE(ledger::Ledger::create(store, blocks.genesis()));
+    ASSERT_FALSE(copy_kept_blocks(blocks.reader(), Height(3), blocks.genesis(), store).value());
+    const Approvals copied([&store] { return ledger::reader_at_head(store); });
+    EXPECT_FALSE(copied.has_just_restarted());
+    EXPECT_TRUE(copied.has_unsigned_change());
 }
 
 }  // namespace

@@ -67,10 +67,13 @@ Result<Damage> find_damage(const ledger::Reader& reader, NodeId self, const Reco
     const chain::Continuations restarts = ledger::continuations(reader.view());
     damage.needs_new_store =
         has_lost || chain::last_before(restarts, damage.kept.next()) != nullptr;
-    if (damage.is_auditor || (!has_lost && !has_missed_restart(reader, recoveries, records)))
+    if (damage.is_auditor ||
+        (!damage.needs_new_store && !has_missed_restart(reader, recoveries, records)))
         return damage;
     damage.loss = Loss{.kept = damage.kept, .cause = newest_restart(recoveries), .earlier = {}};
-    for (const chain::Continuation& one : restarts) damage.loss->earlier.push_back(one.name());
+    // If the approvals of a restart without a block are still there, it counts again.
+    for (const chain::Continuation& one : restarts)
+        if (one.height < reader.head()) damage.loss->earlier.push_back(one.name());
     for (Height height = damage.kept.next(); height <= reader.head(); ++height)
         if (auto block = reader.block(height))
             std::ranges::move(block->transactions, std::back_inserter(damage.transactions));
@@ -102,7 +105,11 @@ Result<std::optional<Height>> copy_kept_blocks(const ledger::Reader& old, Height
         if (const auto certificate = old.certificate(height))
             ledger::put_certificate(store, *certificate);
     }
-    ledger::vouch(store, std::min(old.certified(), copy->head()));
+    // A restart that is left out may have covered a change of members without a certificate.
+    Height certified = std::min(old.certified(), copy->head());
+    for (const chain::Continuation& one : restarts)
+        if (one.height >= copy->head()) certified = std::min(certified, one.certified);
+    ledger::vouch(store, certified);
     store.flush();
     return std::nullopt;
 }

@@ -99,7 +99,8 @@ Status Room::check_recoveries(const HostBlock& last) {
             const auto there = TRY(host_.block(last.number));
             went_back = !there || there->hash != last.hash;
         }
-        if (went_back)
+        const bool may_lack_approvals = setup_.approvals && setup_.approvals->has_just_restarted();
+        if (went_back || (accepted_ && may_lack_approvals))
             return fail(errc::went_back,
                         fmt::format("it {} after its block {}",
                                     one.is_restart ? "restarted from a backup" : "was recovered",
