@@ -148,8 +148,13 @@ U256 Audit::in_hands(const Site& home) const {
 }
 
 void Audit::check_money(const std::vector<links::Difference>& named) {
+    // With payments that were not counted, the wrong ledger may be named: docs/links.md.
+    const auto counts_all = [this](const links::Difference::Side& side) {
+        return site_named(side.ledger).genesis().rules.counts_link_totals();
+    };
     for (const links::Difference& one : named)
-        if (!site_named(one.debtor().ledger).has_gone_back())
+        if (!site_named(one.debtor().ledger).has_gone_back() && counts_all(one.payer) &&
+            counts_all(one.receiver))
             script_.violate("debtor", fmt::format("{} has lost nothing, and is named for a {}",
                                                   one.debtor().name, text_of(one)));
     for (const Site* home : sites_) {

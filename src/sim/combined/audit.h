@@ -2,7 +2,7 @@
 // they have. Rules:
 //
 //   money      over all ledgers, it equals what was issued plus the named debts
-//   debtor     only a ledger that has gone back owes anything
+//   debtor     only a ledger that has gone back owes anything, if both counted all payments
 //   withdraw   each correction works, and then each deposit can be withdrawn
 #pragma once
 

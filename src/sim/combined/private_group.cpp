@@ -53,7 +53,8 @@ void PrivateGroup::discard_posts(Height last) {
     const bool is_restart = chain::is_restart(ledger::continuations(reader.view()).back());
     for (auto& [id, member] : members_) {
         member.must_stop |= is_restart && records_of(member).recoveries().has_value();
-        member.may_stop |= is_restart || !discarded.empty();
+        member.may_stop |= is_restart || !discarded.empty() ||
+                           (member.approvals && member.approvals->has_just_restarted());
     }
     const size_t kept = inbox_.all().size();
     inbox_.read(reader);

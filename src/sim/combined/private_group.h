@@ -57,7 +57,8 @@ class PrivateGroup {
         std::shared_ptr<group::Approvals> approvals;
         Hash32 approved;  ///< the last restart that it has posted in this life
         std::optional<Duration> stopped_until;  ///< then its operator runs `private again`
-        Duration sends_from{};                  ///< and then with --send
+        Duration all_signed_at{};  ///< when it last had the certificates of all changes
+        Duration sends_from{};     ///< and then with --send
     };
 
     void discard_posts(Height last);

@@ -100,11 +100,13 @@ void PrivateGroup::begin_again(NodeId id, Member& member) {
     member.sends_from = script_.now() + script_.a_while({}, 2s);
 }
 
-// A member that has lost nothing approves if another one asks for it.
+// A member that has lost nothing approves if another one asks for it, or if `doctor` does.
 void PrivateGroup::approve_restart(NodeId id, Member& member) {
     Machine& node = site_.machine(id);
     const Height head = node.node()->head();
-    if (!needs_restart(id) && !member.approvals->are_open(head)) return;
+    if (!member.approvals->has_unsigned_change()) member.all_signed_at = script_.now();
+    const bool is_unsigned = script_.now() > member.all_signed_at + 30s;
+    if (!needs_restart(id) && !member.approvals->are_open(head) && !is_unsigned) return;
     if (head == Height{}) return site_.call_links(ledger::encode_claim({}), &node);
     const auto plan = member.approvals->plan(member.thread->room().shared_restart());
     if (!plan || std::exchange(member.approved, plan->name()) == plan->name()) return;
