@@ -102,9 +102,12 @@ bool Audit::wait_for_rest() {
 void Audit::settle() {
     constexpr int rounds_max = 8;
     for (int round = 0; round < rounds_max && !script_.is_broken(); ++round) {
-        const bool rests = wait_for_rest();
+        // A bundle that ends can let another one begin, which needs its own day.
+        const bool rests = wait_for_rest() || wait_for_rest();
         std::vector<links::Difference> named = differences();
+        check_debtors(named);
         if (rests) check_money(named);
+        if (rests && !named.empty()) ++counts_["sums with debts"];
         if (rests && named.empty()) return;
         // Money can come back to the bank, or be released there, only after its debts are repaid.
         std::ranges::stable_sort(named, {}, [this](const links::Difference& one) {
@@ -147,7 +150,7 @@ U256 Audit::in_hands(const Site& home) const {
     return sum;
 }
 
-void Audit::check_money(const std::vector<links::Difference>& named) {
+void Audit::check_debtors(const std::vector<links::Difference>& named) {
     // With payments that were not counted, the wrong ledger may be named: docs/links.md.
     const auto counts_all = [this](const links::Difference::Side& side) {
         return site_named(side.ledger).genesis().rules.counts_link_totals();
@@ -157,6 +160,9 @@ void Audit::check_money(const std::vector<links::Difference>& named) {
             counts_all(one.receiver))
             script_.violate("debtor", fmt::format("{} has lost nothing, and is named for a {}",
                                                   one.debtor().name, text_of(one)));
+}
+
+void Audit::check_money(const std::vector<links::Difference>& named) {
     for (const Site* home : sites_) {
         if (home->money() != home->id()) continue;
         U256 expected = home->genesis().supply().value();
@@ -194,7 +200,7 @@ void Audit::repay(Site& debtor, ledger::Correction debt) {
 
 void Audit::correct(const links::Difference& difference) {
     script_.note("correcting a " + text_of(difference));
-    ++corrected_[std::string(to_string(difference.kind))];
+    ++counts_[difference.kind == links::Difference::Kind::debt ? "repayments" : "releases"];
     Site& debtor = site_named(difference.debtor().ledger);
     const bool is_debt = difference.kind == links::Difference::Kind::debt;
     ledger::Correction it{.ledger = difference.other().ledger,

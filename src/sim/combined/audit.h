@@ -21,8 +21,8 @@ class Audit {
 
     /// All ledgers are well, and under the newest rules.
     void run();
-    /// Those that were corrected, by their kind.
-    [[nodiscard]] const std::map<std::string, uint64_t>& corrections() const { return corrected_; }
+    /// Of corrections, and of sums that were checked with debts.
+    [[nodiscard]] const std::map<std::string, uint64_t>& counts() const { return counts_; }
 
   private:
     [[nodiscard]] Site& site_named(const Hash32& id) const;
@@ -31,6 +31,7 @@ class Audit {
     /// Each bundle ends, and each difference is corrected.
     void settle();
     [[nodiscard]] std::vector<links::Difference> differences();
+    void check_debtors(const std::vector<links::Difference>& named);
     void check_money(const std::vector<links::Difference>& named);
     [[nodiscard]] U256 in_hands(const Site& home) const;
     void correct(const links::Difference& difference);
@@ -45,7 +46,7 @@ class Audit {
     std::vector<Site*> sites_;
     Users& users_;
     Script& script_;
-    std::map<std::string, uint64_t> corrected_;
+    std::map<std::string, uint64_t> counts_;
 };
 
 }  // namespace holdfast::sim

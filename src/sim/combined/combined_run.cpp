@@ -338,7 +338,7 @@ Outcome CombinedRun::run() {
     Outcome outcome = script_.outcome();
     outcome.marks.assign(pairs_.begin(), pairs_.end());
     outcome.faults = struck_;
-    for (const auto& [kind, count] : audit.corrections()) outcome.faults[kind] = count;
+    for (const auto& [kind, count] : audit.counts()) outcome.faults[kind] = count;
     for (const Party& party : parties_) {
         outcome.blocks += party.site.newest().head().value;
         outcome.transfers_acknowledged += party.promises.transactions();

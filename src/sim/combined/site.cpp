@@ -201,7 +201,7 @@ void Site::lose_disk(NodeId id) {
 }
 
 bool Site::has_keeper() const {
-    return uses(Aspect::private_ledger) || uses(Aspect::archive);
+    return uses(Aspect::private_ledger) || uses(Aspect::archive) || uses(Aspect::pruning);
 }
 
 bool Site::can_spare(NodeId id) const {
