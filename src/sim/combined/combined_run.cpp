@@ -60,6 +60,8 @@ class CombinedRun {
     std::optional<PrivateGroup> group_;  ///< of the last party
     std::optional<Users> users_;
     std::optional<Relayers> relayers_;
+    /// If only one ledger goes back, each debt of another one is a fault. Null: any can.
+    Party* only_victim_ = nullptr;
     uint64_t spreads_ = 0;
     bool is_calm_ = false;
     std::set<std::string> pairs_;
@@ -80,6 +82,7 @@ CombinedRun::CombinedRun(uint64_t seed) : script_(seed) {
                                            .shared_promises = bank().promises,
                                            .script = script_});
     }
+    if (!group_ && script_.random().chance(2, 3)) only_victim_ = &script_.any_of(parties_);
     users_.emplace(sites(), script_);
     for (Party& party : parties_) {
         script_.note(fmt::format("{} has {} and rules {}", party.site.name(),
@@ -182,7 +185,10 @@ void CombinedRun::strike(Party& party) {
                                 Aspect::upgrade};
     const Aspect event = script_.any_of(events);
     const bool goes_back = event == Aspect::recovery || event == Aspect::restart;
-    Party& victim = goes_back && party.site.plan().is_hosted() ? bank() : party;
+    Party& victim = !goes_back                      ? party
+                    : only_victim_ != nullptr       ? *only_victim_
+                    : party.site.plan().is_hosted() ? bank()
+                                                    : party;
     Aspects met = victim.governors.features_in_effect();
     met.set(Aspect::private_ledger, group_ && (&victim == &bank() || &victim == &parties_.back()) &&
                                         parties_.back().site.newest().head() > Height{});
@@ -200,7 +206,8 @@ bool CombinedRun::carry_out(Aspect event, Party& party) {
     if (event == Aspect::lost_disk) return lose_disk(party);
     if (event == Aspect::recovery) return lose_quorum(party);
     if (event == Aspect::restart)
-        return script_.random().chance(1, 4) ? lose_a_cancellation(party) : restart(party);
+        return script_.random().chance(1, group_ ? 4 : 2) ? lose_a_cancellation(party)
+                                                          : restart(party);
     if (event == Aspect::upgrade && party.site.rules() == chain::newest_rules) return false;
     if (event == Aspect::upgrade) party.governors.want_newest_rules();
     const std::vector<NodeId> members = party.site.members();
