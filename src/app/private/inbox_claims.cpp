@@ -46,6 +46,15 @@ std::optional<InboxClaim> claim_in(const FoundPost& found, const chain::Genesis&
     return claim;
 }
 
+/// The highest number if the shared ledger had no recovery.
+Result<uint64_t> last_block_before_recovery(const AskNode& ask) {
+    auto answer = ask("holdfast_genesis", {});
+    if (!answer && is_unknown_method(answer.error())) return UINT64_MAX;
+    const boost::json::value shared = TRY(std::move(answer));
+    const auto recoveries = TRY(continuations_in(shared));
+    return recoveries.empty() ? UINT64_MAX : recoveries.front().height.value;
+}
+
 }  // namespace
 
 Address inbox_of(const Config& config, const chain::Genesis& genesis) {
@@ -72,14 +81,9 @@ Result<std::vector<InboxClaim>> find_claims(const AskNode& ask,
     for (const FoundPost& found : key_posts)
         if (const auto claim = claim_in(found, genesis, ledger)) claims.push_back(*claim);
     if (std::ranges::none_of(claims, &InboxClaim::is_move)) return claims;
-    chain::Continuations recoveries;
-    if (auto answer = ask("holdfast_genesis", {}); answer || !is_unknown_method(answer.error())) {
-        const boost::json::value shared = TRY(std::move(answer));
-        recoveries = TRY(continuations_in(shared));
-    }
-    std::erase_if(claims, [&recoveries](const InboxClaim& one) {
-        return one.is_move && (recoveries.empty() || one.block <= recoveries.front().height.value);
-    });
+    const uint64_t unbroken = TRY(last_block_before_recovery(ask));
+    std::erase_if(
+        claims, [unbroken](const InboxClaim& one) { return one.is_move && one.block <= unbroken; });
     return claims;
 }
 
@@ -95,8 +99,10 @@ Result<std::optional<Address>> choose_inbox(const AskNode& ask, std::span<const 
     for (const InboxClaim& claim : claims) {
         if (claim.inbox == wanted) return wanted;
         const std::string inbox = crypto::with_checksum(claim.inbox);
-        if ((claim.inbox == genesis.hosted.inbox && !wanted) ||
-            TRY(ask_code_at(ask, claim.inbox)) == inbox_code()) {
+        // After a recovery, the creator can have put any contract at the address in genesis.
+        const bool is_original = claim.inbox == genesis.hosted.inbox &&
+                                 (!wanted || claim.block <= TRY(last_block_before_recovery(ask)));
+        if (is_original || TRY(ask_code_at(ask, claim.inbox)) == inbox_code()) {
             if (!wanted) return claim.inbox;
             return fail(errc::private_no_inbox,
                         fmt::format("the ledger is in the inbox {}: leave out --inbox", inbox));

@@ -112,6 +112,13 @@ TEST_F(InboxClaimsTest, a_ledger_that_has_its_first_post_does_not_move) {
     EXPECT_EQ(chosen(at(plain)), refused);
 }
 
+TEST_F(InboxClaimsTest, members_can_pass_over_a_new_contract_at_the_old_address) {
+    send(original, first_key());
+    send(plain, move_to(plain, 2));
+    EXPECT_EQ(chosen(), original);
+    EXPECT_EQ(chosen(at(plain)), plain);
+}
+
 TEST_F(InboxClaimsTest, moves_count_only_after_a_recovery) {
     send(plain, move_to(plain), 10);
     EXPECT_EQ(chosen(), none);
