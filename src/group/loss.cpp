@@ -3,27 +3,31 @@
 
 #include <algorithm>
 
+#include <fmt/format.h>
+
 #include "group/approvals.h"
-#include "group/mark.h"
+#include "group/errors.h"
 #include "ledger/certificates.h"
 #include "ledger/continuations.h"
 
 namespace holdfast::group {
 namespace {
 
-Result<Mark> stored_mark(const ledger::Reader& reader, Height height) {
-    return decoded<Mark>(reader.mark(height).value_or(Bytes{}));
-}
-
 /// If a block is gone, so are all later ones.
 Result<Height> newest_kept(const ledger::Reader& reader, Host& shared) {
-    Height kept, lost = reader.head().next();
+    const Height deleted = std::max(reader.lowest_block(), Height(1)).previous();
+    Height kept = deleted, lost = reader.head().next();
     while (kept.next() < lost) {
         const Height middle((kept.value + lost.value) / 2);
         const auto mark = TRY(stored_mark(reader, middle));
         const auto there = TRY(shared.block(mark.place.block));
         (there && there->hash == mark.block_hash ? kept : lost) = middle;
     }
+    if (kept == deleted && deleted != Height{})
+        return fail(errc::loss_unknown,
+                    fmt::format("all blocks from {} on are lost, and this node has deleted the "
+                                "earlier ones",
+                                deleted.next()));
     return kept;
 }
 
@@ -41,6 +45,10 @@ bool has_missed_restart(const ledger::Reader& reader, std::span<const HostRecove
 }
 
 }  // namespace
+
+Result<Mark> stored_mark(const ledger::Reader& reader, Height height) {
+    return decoded<Mark>(reader.mark(height).value_or(Bytes{}));
+}
 
 // A block writes its own hash, and that of each transaction.
 bool needs_sync(const env::Batch& batch) {

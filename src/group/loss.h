@@ -3,11 +3,15 @@
 #pragma once
 
 #include "chain/continuation.h"
+#include "group/mark.h"
 #include "group/records.h"
 #include "ledger/ledger.h"
 #include "ledger/reader.h"
 
 namespace holdfast::group {
+
+/// Errors: those of the codec, if the store has no such block.
+Result<Mark> stored_mark(const ledger::Reader& reader, Height height);
 
 /// Whether this write has a block with transactions. It must be on the disk before a client sees
 /// it: if the shared ledger loses the post, no other record of the receipts exists.
@@ -37,7 +41,8 @@ struct Damage {
     std::vector<ledger::TransactionPtr> transactions;  ///< of the lost blocks, if there is a loss
     bool needs_new_store = false;                      ///< see copy_kept_blocks
 };
-/// For a node that has stopped. `recoveries`: all of the shared ledger. Errors: those of `shared`.
+/// For a node that has stopped. `recoveries`: all of the shared ledger. Errors: those of `shared`,
+/// and errc::loss_unknown.
 Result<Damage> find_damage(const ledger::Reader& reader, NodeId self, const Records& records,
                            Host& shared, std::span<const HostRecovery> recoveries);
 

@@ -3,6 +3,11 @@
 
 #include <gtest/gtest.h>
 
+#include "group/errors.h"
+#include "group/shared_ledger_test.h"
+#include "ledger/pruning.h"
+#include "ledger/testing/test_chain.h"
+
 namespace holdfast::group {
 namespace {
 
@@ -22,6 +27,27 @@ TEST(loss, needs_a_new_restart_with_its_cause_above_the_kept_blocks) {
     EXPECT_FALSE(loss.is_settled_by({restart_after(9, cause)}));
     EXPECT_FALSE(loss.is_settled_by({restart_after(11, Hash32{})}));
     EXPECT_TRUE(loss.is_settled_by({earlier, restart_after(11, cause)}));
+}
+
+TEST(loss, is_found_in_a_pruned_store_or_named_as_unknown) {
+    SharedLedger shared;
+    MemoryHost host(shared, {});
+    ledger::testing::TestChain own;
+    for (int blocks = 0; blocks < 20; ++blocks) {
+        shared.add_block();
+        const HostBlock& block = shared.blocks().back();
+        ledger::OrderedPayload payload = own.payload({});
+        payload.mark = encoded(Mark{.place = {.block = block.number}, .block_hash = block.hash});
+        own.ledger().execute(payload);
+    }
+    ledger::prune_bodies(*own.store, Height(15));
+    const auto after_restart_from = [&](uint64_t backup) {
+        shared.recover(backup, true);
+        return find_damage(own.reader(), NodeId(1), {}, host, shared.recoveries);
+    };
+    EXPECT_EQ(after_restart_from(20).value().kept, Height(20));
+    EXPECT_EQ(after_restart_from(15).value().kept, Height(15));
+    EXPECT_EQ(after_restart_from(14).error().code, errc::loss_unknown);
 }
 
 }  // namespace

@@ -24,6 +24,11 @@ Status RunningNode::open_private_network(std::function<void(NodeId, Buffer)> rec
                      "blocks after {} may be lost: this node signs no block until more than half "
                      "of the operators have approved a restart: holdfast private again NAME --send",
                      loss->kept);
+    if (config_.store.blocks_kept != 0 || config_.store.block_bytes_kept != 0)
+        logger_.warn("app",
+                     "this node deletes old blocks. If the shared ledger restarts from an older "
+                     "backup, it cannot send their transactions again: set store.blocks_kept and "
+                     "store.block_bytes_kept to 0");
     const auto restart = [this](chain::Continuations all) {
         core_->post(Source::inner, [this, all = std::move(all)] {
             turn_ = Turn{.recovery = {.continuations = all, .tail_from = {}, .tail = {}},
