@@ -28,6 +28,7 @@ struct OpenPayment {
     bool is_awaited = false;  ///< the receiver waits for the payer's commit
     bool is_cleared = false;  ///< the receiver has forgotten it, or lost it: `release` then ends it
     bool is_unreserved = false;  ///< by the receiver's newest block, and it can still arrive
+    bool will_return = false;    ///< by the newest blocks of both
 
     [[nodiscard]] bool is_held() const {
         return at_payer == Fate::preparing || at_payer == Fate::held;
@@ -61,9 +62,15 @@ bool is_in_stock_twice(const OpenPayment& it) {
     return will_be_taken_again(it) || (is_reserved && it.at_payer != Fate::committed);
 }
 
-/// A debt can keep it from arriving, so it must not hide that debt.
+/// A debt can keep it from arriving or returning, so it must not hide that debt.
 bool is_in_no_stock(const OpenPayment& it) {
-    return it.at_payer == Fate::committed && it.is_unreserved && !it.is_cleared;
+    return it.will_return || (it.at_payer == Fate::committed && it.is_unreserved && !it.is_cleared);
+}
+
+/// A coordinator takes its money back when it hears that the receiver has ended differently.
+bool awaits_refund(const ledger::FateRecord& at_coordinator, uint64_t receiver_bit) {
+    return at_coordinator.fate == Fate::committed && !at_coordinator.is_kept &&
+           (at_coordinator.counting & ~at_coordinator.heard & receiver_bit) != 0;
 }
 
 /// See links_accounts.h.
@@ -140,16 +147,24 @@ class Flow {
                 .receiver_decides = bundle.coordinator() == receiver_.ledger(),
                 .is_awaited = (end.record.awaited & payer_bit) != 0,
                 .is_cleared = end.record.fate == Fate::unknown && end.time >= bundle.deadline};
-            if (it.is_held() || (it.at_payer == Fate::committed && !it.has_arrived())) {
-                const U256 newest = TRY(receiver_.slot(ledger::fate_slot(names[i])));
-                it.is_unreserved = is_unreserved(ledger::decode_fate(newest), it, payer_bit);
-            }
+            if (it.is_held() || (it.at_payer == Fate::committed && !it.has_arrived()))
+                TRY(add_newest(bundle, it));
             if (counts(it)) sum += amount_in(bundle);
         }
         return sum;
     }
 
   private:
+    Status add_newest(const chain::Bundle& bundle, OpenPayment& it) {
+        const Hash32 slot = ledger::fate_slot(bundle.name());
+        const ledger::FateRecord end = ledger::decode_fate(TRY(receiver_.slot(slot)));
+        it.is_unreserved = is_unreserved(end, it, ledger::participant_bit(bundle, payer_.ledger()));
+        if (it.payer_decides && (end.fate == Fate::refused || end.fate == Fate::aborted))
+            it.will_return = awaits_refund(ledger::decode_fate(TRY(payer_.slot(slot))),
+                                           ledger::participant_bit(bundle, receiver_.ledger()));
+        return {};
+    }
+
     [[nodiscard]] U256 amount_in(const chain::Bundle& bundle) const {
         U256 sum;
         for (const chain::Move& move : bundle.moves)
