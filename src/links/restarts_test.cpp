@@ -29,6 +29,17 @@ class Restarts : public ::testing::Test, protected testing::RestartingWorld {
         return bundle_of(
             {move(branch, ann, bank, ann, bank.id, 1), move(bank, ann, branch, ann, bank.id, 900)});
     }
+    void change_members_of_branch() {
+        const auto call = ledger::testing::make_transaction(
+            {.from = 1,
+             .to = ledger::validators_address(),
+             .data = ledger::encode_move_member(NodeId(1), "elsewhere.example:7000"),
+             .gas_limit = 1'000'000,
+             .tip = {},
+             .cap = {}},
+            branch.chain.genesis().chain_id);
+        EXPECT_EQ(branch.execute({call}), 1U);
+    }
     Difference only_difference() {
         const auto found = differences();
         EXPECT_EQ(found.size(), 1U);
@@ -222,6 +233,38 @@ TEST_F(Restarts, APaymentThatWaitsForADebtDoesNotHideIt) {
     EXPECT_TRUE(differences().empty());
 }
 
+TEST_F(Restarts, ARefundThatWaitsForADebtDoesNotHideIt) {
+    const U256 issued = in_hands(bank.id);
+    ASSERT_TRUE(pay(bank, shop, ann, bank.id, 10));
+    rest();
+    const auto backup = shop.back_up();
+    ASSERT_TRUE(pay(shop, bank, ann, bank.id, 10));
+    const chain::Bundle bundle = bundle_of(
+        {move(bank, ben, shop, ben, bank.id, 10), move(shop, ben, bank, ben, shop.id, 1)});
+    ASSERT_TRUE(bank.call(ben, encode_begin(bundle)));
+    ASSERT_TRUE(shop.call(ben, encode_prepare(bundle, bank.statement(bundle))));
+    ASSERT_TRUE(bank.call(ben, encode_vote(shop.id, bundle, shop.statement(bundle))));
+    shop.restart_from(backup);
+    ASSERT_TRUE(shop.call(ben, ledger::encode_refuse(bundle)));
+    // Ann's second withdrawal takes what the refund needs.
+    const auto restart = ledger::member_steps(shop.chain.reader(), {}).value().front().step;
+    ASSERT_TRUE(bank.call(ann, ledger::encode_follow(shop.id, restart)));
+    const chain::Bundle again = bundle_of({move(shop, ann, bank, ann, bank.id, 10)});
+    ASSERT_TRUE(shop.call(ann, encode_begin(again)));
+    ASSERT_TRUE(bank.call(ann, encode_prepare(again, shop.statement(again))));
+    rest();
+    ASSERT_FALSE(is_at_rest());
+    const Difference debt = only_difference();
+    EXPECT_EQ(debt.debtor().ledger, shop.id);
+    EXPECT_EQ(debt.amount, U256(10));
+    ASSERT_TRUE(pay(bank, shop, treasury, bank.id, 20));
+    EXPECT_TRUE(correct(debt));
+    rest();
+    EXPECT_TRUE(is_at_rest());
+    EXPECT_TRUE(differences().empty());
+    EXPECT_EQ(in_hands(bank.id), issued);
+}
+
 TEST_F(Restarts, OperatorsReleaseALostCreditOnce) {
     const auto backup = branch.back_up();
     const chain::Bundle bundle = bundle_of({move(bank, ann, branch, ann, bank.id, 500)});
@@ -326,20 +369,26 @@ TEST_F(Restarts, OthersFollowARestartFromBlockZero) {
 }
 
 TEST_F(Restarts, OthersFollowARestartAfterAChangeOfMembers) {
-    namespace cast = ledger::testing;
-    ASSERT_EQ(branch.execute({cast::make_transaction(
-                  {.from = 1,
-                   .to = ledger::validators_address(),
-                   .data = ledger::encode_move_member(NodeId(1), "elsewhere.example:7000"),
-                   .gas_limit = 1'000'000,
-                   .tip = {},
-                   .cap = {}},
-                  branch.chain.genesis().chain_id)}),
-              1U);
+    change_members_of_branch();
     ASSERT_TRUE(pay(bank, branch, ann, bank.id, 500));
     ASSERT_NE(bank.link(branch.id)->height, Height{});
     branch.restart_from(branch.back_up());
     EXPECT_TRUE(pay(branch, bank, ann, bank.id, 500));
+}
+
+// As a private ledger does, which continues until its operators have approved the restart.
+TEST_F(Restarts, OperatorsReopenALinkIfALostChangeOfMembersWasOvertaken) {
+    ASSERT_TRUE(pay(bank, branch, ann, bank.id, 500));
+    rest();
+    const auto backup = branch.back_up();
+    change_members_of_branch();
+    relay_all();
+    branch.chain.begin_again_from(env::copy_of(*backup));
+    while (branch.chain.reader().head() <= bank.link(branch.id)->height) branch.execute({});
+    branch.restart_from(branch.back_up());
+    EXPECT_EQ(reopen_links(), 2U);
+    EXPECT_TRUE(pay(branch, bank, ann, bank.id, 500));
+    EXPECT_EQ(reopen_links(), 0U);
 }
 
 TEST_F(Restarts, OneRoundFollowsManyChangesOfMembers) {
@@ -370,7 +419,7 @@ TEST_F(Restarts, OperatorsReopenALinkThatFollowedADiscardedRestart) {
     EXPECT_FALSE(pay(branch, bank, ann, bank.id, 500));
 
     const ledger::Link known = bank.link(branch.id).value();
-    const ledger::Link next = ledger::reopened_link(known, branch.recoveries()).value();
+    const ledger::Link next = ledger::reopened_link(known, branch.chain.reader()).value();
     EXPECT_FALSE(bank.call(ann, ledger::encode_reopen(branch.id, next, {})));
     EXPECT_EQ(reopen_links(), 2U);
     rest();

@@ -7,6 +7,7 @@
 #include "app/folder/keys.h"
 #include "ledger/contracts/links.h"
 #include "ledger/contracts/links_corrections.h"
+#include "ledger/queries/link_proof.h"
 
 namespace holdfast::app {
 
@@ -69,7 +70,11 @@ Result<std::optional<ClosedLink>> closed_link(LinkedNode& at, LinkedNode& other)
     ClosedLink link{.known = *known, .reopened = {}};
     const U256 instance = TRY(at.slot(ledger::link_instance_slot(other.ledger())));
     link.known.instance = {instance.to_big_endian()};
-    const auto reopened = ledger::reopened_link(link.known, recoveries);
+    if (recoveries.empty() || recoveries.back().name() == link.known.instance) return std::nullopt;
+    // A backup can end below that block.
+    const auto steps = other.steps_after(ledger::ask_steps_after(known->height));
+    const auto reopened = ledger::reopened_link(link.known, recoveries,
+                                                steps.value_or(std::vector<chain::MemberStep>{}));
     if (!reopened) return std::nullopt;
     link.reopened = *reopened;
     return link;

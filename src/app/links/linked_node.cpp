@@ -286,11 +286,17 @@ Result<chain::MemberSet> LinkedNode::members() {
 
 // A node of an earlier version names no recovery after a change of members in the same answer.
 Result<std::vector<chain::MemberStep>> LinkedNode::member_steps(const ledger::Link& known) {
-    auto steps = TRY(steps_after(ledger::ask_steps_after(known.height), known.members));
-    return steps.empty() ? steps_after(known.height, known.members) : steps;
+    const auto from_known = [&](Height after) -> Result<std::vector<chain::MemberStep>> {
+        auto steps = TRY(steps_after(after));
+        const auto members_of = [](const chain::MemberStep& one) { return one.members.hash(); };
+        steps.erase(steps.begin(), std::ranges::find(steps, known.members, members_of));
+        return steps;
+    };
+    auto steps = TRY(from_known(ledger::ask_steps_after(known.height)));
+    return steps.empty() && known.height != Height{} ? from_known(known.height) : steps;
 }
 
-Result<std::vector<chain::MemberStep>> LinkedNode::steps_after(Height after, const Hash32& known) {
+Result<std::vector<chain::MemberStep>> LinkedNode::steps_after(Height after) {
     const auto answer =
         TRY(client_.call("holdfast_memberSteps", {U256(after.value).to_hex_quantity()}));
     if (!answer.is_array()) return malformed(client_, "no list of steps");
@@ -299,7 +305,7 @@ Result<std::vector<chain::MemberStep>> LinkedNode::steps_after(Height after, con
         const auto bytes = from_hex(text_at(one, "/step"));
         auto step = bytes ? chain::decode_member_step(*bytes) : fail(errc::rpc_malformed);
         if (!step) return malformed(client_, "a change of its members is invalid");
-        if (!steps.empty() || step->members.hash() == known) steps.push_back(std::move(*step));
+        steps.push_back(std::move(*step));
     }
     return steps;
 }

@@ -70,11 +70,12 @@ class LinkedNode final : public links::LinkedLedger {
     Result<std::vector<bool>> are_sending(const std::vector<Address>& accounts) override;
     Result<U256> slot(const Hash32& key) override;
     Result<std::vector<Status>> send(const std::vector<Bytes>& calls) override;
+    /// Its changes of members and its recoveries after that block, as many as fit one answer.
+    Result<std::vector<chain::MemberStep>> steps_after(Height after);
 
   private:
     explicit LinkedNode(const LedgerPlace& place);
     /// From the members with the hash `known` on.
-    Result<std::vector<chain::MemberStep>> steps_after(Height after, const Hash32& known);
 
     Result<std::vector<Hash32>> open_names();
     /// As many as one answer has, from that place on. Returns how many those are, with those that

@@ -47,6 +47,17 @@ Reason refuse_correction(LinksStore& store, const Rules& rules, ByteView approva
     return refuse_approvals(store.storage(), rules, approvals, text);
 }
 
+/// A private ledger makes new blocks before its restart, also at the height of a lost change of
+/// members. Then no step up to that restart starts from the known members.
+bool has_other_history(const Link& known, std::span<const chain::MemberStep> steps) {
+    for (const chain::MemberStep& step : steps) {
+        if (step.members.hash() == known.members) return false;
+        const auto* restart = std::get_if<chain::Continuation>(&step.next);
+        if (restart != nullptr && restart->instance == known.instance) return true;
+    }
+    return false;
+}
+
 }  // namespace
 
 std::string release_text(const Hash32& instance, const Correction& correction, const Address& to) {
@@ -72,11 +83,14 @@ Bytes encode_release(const Correction& correction, const Address& to,
         .take();
 }
 
-std::optional<Link> reopened_link(const Link& known, const chain::Continuations& recoveries) {
+std::optional<Link> reopened_link(const Link& known, const chain::Continuations& recoveries,
+                                  std::span<const chain::MemberStep> steps) {
     if (recoveries.empty() || recoveries.back().name() == known.instance) return std::nullopt;
     const auto after =
         std::ranges::find(recoveries, known.instance, &chain::Continuation::instance);
-    if (after != recoveries.end() && after->certified >= known.height) return std::nullopt;
+    if (after != recoveries.end() && after->certified >= known.height &&
+        !has_other_history(known, steps))
+        return std::nullopt;
     Link next = known;
     next.height = recoveries.back().height;
     next.members = recoveries.back().members.hash();

@@ -31,7 +31,7 @@
 #include <vector>
 
 #include "base/u256.h"
-#include "chain/continuation.h"
+#include "chain/slot_word.h"
 #include "ledger/contracts/links_store.h"
 
 namespace holdfast::ledger {
@@ -52,8 +52,9 @@ Bytes encode_release(const Correction& correction, const Address& to,
                      const std::vector<crypto::RecoverableSignature>& approvals);
 
 /// The link as `reopen` should set it, if `known` is closed; otherwise null. `recoveries`: all of
-/// the other ledger.
-std::optional<Link> reopened_link(const Link& known, const chain::Continuations& recoveries);
+/// the other ledger. `steps`: its changes of members and recoveries, from block `known.height` on.
+std::optional<Link> reopened_link(const Link& known, const chain::Continuations& recoveries,
+                                  std::span<const chain::MemberStep> steps);
 /// It names the instance that is given up, so its approvals count only once.
 std::string reopen_text(const Hash32& here, const Hash32& ledger, const Link& known,
                         const Link& next);

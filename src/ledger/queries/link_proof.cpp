@@ -6,6 +6,7 @@
 #include "ledger/bundle_logs.h"
 #include "ledger/continuations.h"
 #include "ledger/contracts/links.h"
+#include "ledger/contracts/links_corrections.h"
 #include "ledger/ledger.h"
 #include "ledger/queries/next_steps.h"
 #include "ledger/queries/pow_link_proof.h"
@@ -97,6 +98,13 @@ Result<std::vector<StepAt>> member_steps_from(const Reader& reader, Height heigh
                                         [](const StepAt& one) { return one.step.members.hash(); });
     steps.erase(steps.begin(), next);
     return steps;
+}
+
+std::optional<Link> reopened_link(const Link& known, const Reader& reader) {
+    std::vector<chain::MemberStep> steps;
+    if (auto found = member_steps(reader, ask_steps_after(known.height)))
+        for (StepAt& one : *found) steps.push_back(std::move(one.step));
+    return reopened_link(known, continuations(reader.view()), steps);
 }
 
 // The block in which a bundle became known has a log with its moves.

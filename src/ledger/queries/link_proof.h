@@ -30,6 +30,9 @@ inline Height ask_steps_after(Height height) {
 Result<std::vector<StepAt>> member_steps_from(const Reader& reader, Height height,
                                               const Hash32& members);
 
+/// reopened_link for the link of another ledger to the one of `reader`.
+std::optional<Link> reopened_link(const Link& known, const Reader& reader);
+
 /// Bundles that became known here in this block.
 std::vector<chain::Bundle> begun_bundles(const Reader& reader, Height height);
 /// Bundles that were committed, aborted or paid here in this block, and are not cleared yet.

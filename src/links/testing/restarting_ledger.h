@@ -83,9 +83,6 @@ class RestartingLedger {
         testing::restart_from(chain, backup, ++restarts);
         execute({});
     }
-    [[nodiscard]] chain::Continuations recoveries() const {
-        return ledger::continuations(chain.reader().view());
-    }
     [[nodiscard]] Hash32 instance() const {
         return ledger::newest_instance(chain.reader().view(), id);
     }

@@ -1,9 +1,9 @@
 // Each reads the newest block of a ledger, whichever node has it.
 #include "sim/combined/link_steps.h"
 
-#include "ledger/continuations.h"
 #include "ledger/contracts/links.h"
 #include "ledger/contracts/links_corrections.h"
+#include "ledger/queries/link_proof.h"
 #include "ledger/validators_slots.h"
 
 namespace holdfast::sim {
@@ -47,8 +47,7 @@ bool choose_home(Site& asked, const Site& home, uint64_t account) {
 bool reopen_link(Site& at, const Site& other, Machine* via) {
     const ledger::Reader reader = at.newest();
     const auto known = ledger::read_link(ledger::links_slots(reader), other.id());
-    const auto next =
-        known ? ledger::reopened_link(*known, ledger::continuations(other.newest().view())) : known;
+    const auto next = known ? ledger::reopened_link(*known, other.newest()) : known;
     if (!next) return false;
     const std::string text = ledger::reopen_text(at.id(), other.id(), *known, *next);
     at.call_links(ledger::encode_reopen(other.id(), *next, at.cluster().approvals(text)), via);
