@@ -20,6 +20,8 @@ constexpr Duration gone_after = 3s;
 constexpr size_t bundles_max = 64;
 constexpr size_t accounts_max = bundles_max * chain::bundle_moves_max;
 constexpr Duration contracts_interval = 5s;
+/// Parts learn of a new home one after the other.
+constexpr Duration dispute_patience = 30s;
 
 }  // namespace
 
@@ -113,7 +115,8 @@ Status AccountMover::look_for_contracts_at(LinkedLedger& ledger,
 Status AccountMover::check_again(LinkedLedger& ledger, Side& side) {
     std::set<Address> all = asked_;
     for (const auto& [account, misplaced] : side.misplaced)
-        if (misplaced.was_refused && all.size() < accounts_max) all.insert(account);
+        if ((misplaced.was_refused || misplaced.disputed_since) && all.size() < accounts_max)
+            all.insert(account);
     auto checked = side.check_at.begin();
     for (; checked != side.check_at.end() && checked->first <= now_ && all.size() < accounts_max;
          ++checked)
@@ -159,9 +162,44 @@ Result<std::vector<Address>> AccountMover::due_accounts(LinkedLedger& ledger, co
     return due;
 }
 
+// A part that has gone back can lack a decision, or an account's choice. Its mover would send the
+// money back at once, without end.
+Status AccountMover::drop_disputed(LinkedLedger& ledger, Side& side, std::vector<Address>& due) {
+    std::map<Hash32, std::vector<Address>> by_home;
+    for (const Address& account : due)
+        if (const Misplaced& it = side.misplaced.at(account); !it.has_code)
+            by_home[it.home].push_back(account);
+    for (const auto& [name, accounts] : by_home) {
+        LinkedLedger& home = *ledgers_.find(name);
+        const auto there = TRY(home.accounts(accounts));
+        bool is_told = false;
+        for (size_t i = 0; i < accounts.size(); ++i) {
+            std::optional<Instant>& since = side.misplaced.at(accounts[i]).disputed_since;
+            if (there[i].home != ledger.ledger())
+                since.reset();
+            else if (!since && !TRY(home.has_code(accounts[i])))  // a contract stays anyway
+                since = now_;
+            if (!since || now_ < *since + dispute_patience || std::exchange(is_told, true))
+                continue;
+            round_.problems.push_back(
+                {fmt::format("{} and {}", ledger.name(), home.name()),
+                 {errc::no_home,
+                  fmt::format("each says that {} belongs to the other. If `holdfast link parts` "
+                              "shows different decisions, repeat `holdfast link spread`. Otherwise "
+                              "the account runs `holdfast link home`",
+                              to_hex0x(accounts[i].view()))}});
+        }
+    }
+    std::erase_if(due, [&side](const Address& account) {
+        return side.misplaced.at(account).disputed_since.has_value();
+    });
+    return {};
+}
+
 Status AccountMover::begin(LinkedLedger& ledger, Side& side) {
     if (side.misplaced.empty()) return {};
-    const auto accounts = TRY(due_accounts(ledger, side));
+    auto accounts = TRY(due_accounts(ledger, side));
+    TRY(drop_disputed(ledger, side, accounts));
     if (accounts.empty()) return {};
     const auto money = TRY(ledger.money());
     const auto time = TRY(ledger.time());

@@ -9,6 +9,10 @@
 
 namespace holdfast::links {
 
+namespace errc {
+inline constexpr Errc no_home{"links.no_home"};  ///< two parts name each other for an account
+}  // namespace errc
+
 class AccountMover {
   public:
     /// `wait`: an account must have been misplaced for so long before it is moved from here,
@@ -35,6 +39,7 @@ class AccountMover {
         Instant since;
         bool was_refused = false;  ///< together with others: it is moved alone next time
         bool has_code = false;     ///< at home: the bundle has to ask for it
+        std::optional<Instant> disputed_since = {};  ///< its home says that it belongs here
     };
     /// What is known of the accounts of one ledger.
     struct Side {
@@ -54,6 +59,7 @@ class AccountMover {
                                  const std::vector<std::pair<Address, Hash32>>& some);
     /// Accounts that can be moved now.
     Result<std::vector<Address>> due_accounts(LinkedLedger& ledger, const Side& side);
+    Status drop_disputed(LinkedLedger& ledger, Side& side, std::vector<Address>& due);
     Status begin(LinkedLedger& ledger, Side& side);
     /// Moves accounts away from `from`. Money for a contract is called for by the ledger that has
     /// the contract, which then decides.

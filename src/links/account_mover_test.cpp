@@ -70,6 +70,35 @@ TEST_F(AccountMoverTest, ReadsAllBlocksAgainAfterARestartFromABackup) {
     EXPECT_EQ(misplaced(), 0U);
 }
 
+TEST_F(AccountMoverTest, ReportsAnAccountThatTwoPartsSendToEachOther) {
+    spread_all({1, 1, 1});
+    bring_all_home();
+    const uint64_t owner = account_of_part(0);
+    const auto choice = [&](size_t from, size_t to) {
+        return homeward_bundle(*parts[from], {.account = ledger::testing::account_address(owner),
+                                              .balance = {},
+                                              .home = parts[to]->id});
+    };
+    ledger::testing::TestChain& second = parts[1]->chain;
+    const auto backup = env::copy_of(*second.store);
+    const chain::Bundle lost = choice(0, 1);
+    ASSERT_EQ(parts[0]->call(owner, ledger::encode_begin(lost)), "");
+    ASSERT_EQ(carry(lost), "");
+    testing::restart_from(second, backup, 1);
+    Ledgers between(places);
+    AccountMover moves(between, seed());
+    EXPECT_TRUE(moves.move(now).problems.empty()) << "the other part may only be late";
+    const AccountMover::Round later = moves.move(now += 1min);
+    EXPECT_EQ(later.moved, 0U);
+    ASSERT_EQ(later.problems.size(), 1U);
+    EXPECT_EQ(later.problems.front().error.code, errc::no_home);
+
+    ASSERT_EQ(parts[1]->call(owner, ledger::encode_begin(choice(1, 1))), "");
+    const AccountMover::Round repaired = moves.move(now += 1s);
+    EXPECT_TRUE(repaired.problems.empty());
+    EXPECT_EQ(repaired.moved, 1U);
+}
+
 TEST_F(AccountMoverTest, LeavesOthersTheirTimeAndWaitsForLedgersThatAreAway) {
     spread_all({1, 1, 1});
     const size_t all = misplaced();
