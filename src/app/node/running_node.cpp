@@ -22,6 +22,7 @@
 #include "net/detours.h"
 #include "node/engines/engines.h"
 #include "node/reader_engine.h"
+#include "node/shared/withheld_keys.h"
 #include "pkcs11/errors.h"
 #include "storage/buffered_store.h"
 #include "storage/piece_folder.h"
@@ -383,8 +384,8 @@ Status RunningNode::open_node(const EngineMaker& maker) {
     const Address fallback = member == nullptr ? Address{} : member->operator_account;
     node::Config config{
         .self = self_,
-        .voting_key = needs_restart_ ? crypto::VotingKey(new_node_key()) : keys_.voting,
-        .other_voting_keys = needs_restart_ ? std::vector<crypto::VotingKey>() : keys_.other_voting,
+        .voting_key = keys_.voting,
+        .other_voting_keys = keys_.other_voting,
         .private_hash = keys_.private_hash(),
         .fee_recipient = fixed_from_hex<Address>(config_.fee_recipient).value_or(fallback),
         .report_key = report_key,
@@ -402,6 +403,7 @@ Status RunningNode::open_node(const EngineMaker& maker) {
         .old_states = config_.store.old_states,
         .state_cache_bytes = config_.store.state_cache_bytes,
         .engine = std::move(engine)};
+    if (needs_restart_) node::withhold_voting_keys(config, new_node_key());
     node_ = TRY(node::Node::open(std::move(config),
                                  {.transport = *network_,
                                   .lanes = *core_,
