@@ -199,7 +199,10 @@ Result<ExitCode> plan(const RecoverArguments& options) {
     }
     fmt::print(
         "The decision in {}:\n"
-        "  {}\n",
+        "  {}\n"
+        "Any later block is lost with the members that are given up. Clients with a receipt from "
+        "one "
+        "must send that transaction again.\n",
         options.file, file.decision().text());
     for (const uint64_t id : made.not_asked)
         fmt::print(
