@@ -3,7 +3,6 @@
 
 #include <chrono>
 #include <cstdlib>
-#include <set>
 
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
@@ -95,16 +94,18 @@ std::shared_ptr<sim::PaymentBounds> add_payment_options(CLI::App& command,
 
 }  // namespace
 
+void allow_only(CLI::App& command, CLI::Option& mode, const std::set<std::string>& names) {
+    for (CLI::Option* other : command.get_options())
+        if (other != &mode && other != command.get_help_ptr() && !names.contains(other->get_name()))
+            mode.excludes(other);
+}
+
 Explore add_exhaustive_options(CLI::App& command) {
     const auto bounds = std::make_shared<sim::EngineBounds>();
-    const std::vector<CLI::Option*> others = command.get_options();
     CLI::Option* exhaustive =
         command.add_flag("--exhaustive")
             ->description("Try every schedule up to a bound, instead of random ones");
-    for (CLI::Option* other : others)
-        if (!std::set<std::string>{"--help", "--engine", "--nodes", "--ledgers", "--quiet"}
-                 .contains(other->get_name()))
-            exhaustive->excludes(other);
+    allow_only(command, *exhaustive, {"--engine", "--nodes", "--ledgers", "--quiet"});
     const auto number = [&](const std::string& name, uint64_t& value, const std::string& help) {
         command.add_option(name, value, "With --exhaustive: " + help)
             ->capture_default_str()
