@@ -63,6 +63,10 @@ Site& Audit::site_named(const Hash32& id) const {
     return **std::ranges::find(sites_, id, &Site::id);
 }
 
+void Audit::check_while_nothing_is_lost() {
+    if (std::ranges::none_of(sites_, &Site::has_gone_back)) check_debtors(differences());
+}
+
 void Audit::run() {
     settle();
     users_.replay_all();
@@ -107,13 +111,10 @@ void Audit::settle() {
         std::vector<links::Difference> named = differences();
         check_debtors(named);
         if (rests) check_money(named);
+        if (rests) check_corrected(named);
         if (rests && !named.empty()) ++counts_["sums with debts"];
         if (rests && named.empty()) return;
-        // Money can come back to the bank, or be released there, only after its debts are repaid.
-        std::ranges::stable_sort(named, {}, [this](const links::Difference& one) {
-            return std::pair(one.kind, one.debtor().ledger != sites_.front()->id());
-        });
-        for (const links::Difference& one : named) correct(one);
+        correct_all(std::move(named));
     }
     script_.violate("liveness", "not all comes to rest:" + open_bundles());
 }
@@ -162,6 +163,18 @@ void Audit::check_debtors(const std::vector<links::Difference>& named) {
                                                   one.debtor().name, text_of(one)));
 }
 
+// Without totals, a debt and missing money cancel each other until that money arrives.
+void Audit::check_corrected(const std::vector<links::Difference>& named) {
+    for (const Site* site : sites_)
+        if (!site->genesis().rules.counts_link_totals()) return;
+    U256 debts;
+    for (const links::Difference& one : named)
+        if (one.kind == links::Difference::Kind::debt) debts += one.amount;
+    if (const U256 before = std::exchange(debts_at_rest_, debts).value_or(debts); debts > before)
+        script_.violate("corrected", fmt::format("debts rise from {} to {}", before.to_decimal(),
+                                                 debts.to_decimal()));
+}
+
 void Audit::check_money(const std::vector<links::Difference>& named) {
     for (const Site* home : sites_) {
         if (home->money() != home->id()) continue;
@@ -198,22 +211,39 @@ void Audit::repay(Site& debtor, ledger::Correction debt) {
                                   bundle_at(home, payment_s, script_.random().next(), {deposit})));
 }
 
-void Audit::correct(const links::Difference& difference) {
-    script_.note("correcting a " + text_of(difference));
-    ++counts_[difference.kind == links::Difference::Kind::debt ? "repayments" : "releases"];
-    Site& debtor = site_named(difference.debtor().ledger);
+uint64_t Audit::number_for(const links::Difference& difference) const {
     const bool is_debt = difference.kind == links::Difference::Kind::debt;
-    ledger::Correction it{.ledger = difference.other().ledger,
-                          .asset = difference.money.ledger,
-                          .amount = difference.amount};
-    const auto calls = [&] {
-        const ledger::Reader reader = debtor.newest();
-        const auto kind = is_debt ? ledger::Total::repayments : ledger::Total::releases;
-        return ledger::links_slots(reader)(ledger::total_slot(it.ledger, it.asset, kind)).low64();
-    };
-    it.number = calls();
+    const ledger::Reader reader = site_named(difference.debtor().ledger).newest();
+    const Hash32 slot =
+        ledger::total_slot(difference.other().ledger, difference.money.ledger,
+                           is_debt ? ledger::Total::repayments : ledger::Total::releases);
+    return ledger::links_slots(reader)(slot).low64();
+}
+
+// Money can come back to the bank, or be released there, only after its debts are repaid. Operators
+// need days for their approvals, so users can come first with old proofs.
+void Audit::correct_all(std::vector<links::Difference> named) {
+    std::ranges::stable_sort(named, {}, [this](const links::Difference& one) {
+        return std::pair(one.kind, one.debtor().ledger != sites_.front()->id());
+    });
+    std::vector<uint64_t> numbers;
+    for (const links::Difference& one : named) numbers.push_back(number_for(one));
+    const bool has_release = !named.empty() && named.back().kind != links::Difference::Kind::debt;
+    if (has_release && script_.random().chance(1, 2)) users_.replay_all();
+    for (size_t i = 0; i < named.size(); ++i) correct(named[i], numbers[i]);
+}
+
+void Audit::correct(const links::Difference& difference, uint64_t number) {
+    script_.note("correcting a " + text_of(difference));
+    const bool is_debt = difference.kind == links::Difference::Kind::debt;
+    ++counts_[is_debt ? "repayments" : "releases"];
+    Site& debtor = site_named(difference.debtor().ledger);
+    const ledger::Correction it{.ledger = difference.other().ledger,
+                                .asset = difference.money.ledger,
+                                .number = number,
+                                .amount = difference.amount};
     const auto step = [&] {
-        if (calls() != it.number) return true;
+        if (number_for(difference) != number) return true;
         is_debt ? repay(debtor, it) : release(debtor, it);
         return false;
     };

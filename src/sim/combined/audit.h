@@ -3,6 +3,7 @@
 //
 //   money      over all ledgers, it equals what was issued plus the named debts
 //   debtor     only a ledger that has gone back owes anything, if both counted all payments
+//   corrected  once all bundles have ended, no replay and no correction raises the debts
 //   withdraw   each correction works, and then each deposit can be withdrawn
 #pragma once
 
@@ -19,6 +20,8 @@ class Audit {
     Audit(std::vector<Site*> sites, Users& users, Script& script)
         : sites_(std::move(sites)), users_(users), script_(script) {}
 
+    /// Payments in flight must not look like debts, or like missing money.
+    void check_while_nothing_is_lost();
     /// All ledgers are well, and under the newest rules.
     void run();
     /// Of corrections, and of sums that were checked with debts.
@@ -32,9 +35,13 @@ class Audit {
     void settle();
     [[nodiscard]] std::vector<links::Difference> differences();
     void check_debtors(const std::vector<links::Difference>& named);
+    void check_corrected(const std::vector<links::Difference>& named);
     void check_money(const std::vector<links::Difference>& named);
     [[nodiscard]] U256 in_hands(const Site& home) const;
-    void correct(const links::Difference& difference);
+    /// Of the next correction of this kind.
+    [[nodiscard]] uint64_t number_for(const links::Difference& difference) const;
+    void correct_all(std::vector<links::Difference> named);
+    void correct(const links::Difference& difference, uint64_t number);
     /// A step towards that.
     void repay(Site& debtor, ledger::Correction debt);
     bool move_home(Site& home, uint64_t account);
@@ -47,6 +54,7 @@ class Audit {
     Users& users_;
     Script& script_;
     std::map<std::string, uint64_t> counts_;
+    std::optional<U256> debts_at_rest_;
 };
 
 }  // namespace holdfast::sim

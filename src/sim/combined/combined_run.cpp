@@ -9,6 +9,7 @@
 #include "ledger/contracts/links.h"
 #include "ledger/validators_slots.h"
 #include "sim/combined/audit.h"
+#include "sim/combined/extremes.h"
 #include "sim/combined/link_steps.h"
 #include "sim/combined/private_group.h"
 #include "sim/run/relayers.h"
@@ -88,6 +89,7 @@ CombinedRun::CombinedRun(uint64_t seed) : script_(seed) {
         script_.note(fmt::format("{} has {} and rules {}", party.site.name(),
                                  party.site.plan().engine, party.site.plan().rules));
         party.site.on_going_back.emplace_back([this, &party](Height) { send_discarded(party); });
+        watch_extremes(party.site, script_);
         party.site.start();
         if (!party.site.plan().is_hosted()) script_.every(2s, [this, &party] { back_up(party); });
     }
@@ -173,6 +175,11 @@ void CombinedRun::change(Party& party) {
     if (features.empty()) return;
     const Aspect feature = script_.any_of(features);
     if (feature == Aspect::parts) return spread_accounts(script_.random().between(1, 3));
+    const Site& site = party.site;
+    const bool takes_all = !site.uses(Aspect::parts) && !site.uses(Aspect::quotas) &&
+                           !site.plan().is_hosted() && feature == Aspect::votes;
+    if (takes_all && script_.random().chance(site.rules().limits_by_effect() ? 1 : 3, 4))
+        return go_to_extremes(party.site, party.governors, script_);
     if (feature == Aspect::votes || becomes_well(party)) party.governors.change(feature);
 }
 
@@ -288,6 +295,7 @@ bool CombinedRun::lose_a_cancellation(Party& party) {
     party.takes_relayers = true;
     if (!is_held || !backup) return restart(party);
     script_.wait(script_.a_while(1s, 12s));
+    other.call_links(ledger::encode_forget(held.bundle));
     party.promises.read_certificates();
     party.site.restart_from(backup);
     party.takes_relayers = false;
@@ -329,19 +337,24 @@ void CombinedRun::heal() {
 
 Outcome CombinedRun::run() {
     constexpr uint64_t steps_min = 5, steps_max = 9;
+    Audit audit(sites(), *users_, script_);
     script_.wait(script_.a_while(1s, 4s));
     for (uint64_t left = script_.random().between(steps_min, steps_max); left > 0; --left) {
         Party& party = script_.random().chance(1, 3) ? bank() : script_.any_of(parties_);
         change(party);
         script_.wait(script_.a_while({}, 2s));
+        audit.check_while_nothing_is_lost();
         strike(party);
         script_.wait(script_.a_while({}, 2s));
     }
     heal();
-    Audit audit(sites(), *users_, script_);
     audit.run();
     for (Party& party : parties_) party.promises.read_certificates();
-    if (group_) group_->check_acknowledged();
+    if (group_) {
+        script_.wait(script_.a_while({}, 8s));  // only empty blocks are not synced at once
+        group_->cut_power();
+        group_->check_acknowledged();
+    }
     Outcome outcome = script_.outcome();
     outcome.marks.assign(pairs_.begin(), pairs_.end());
     outcome.faults = struck_;

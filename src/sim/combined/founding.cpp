@@ -5,6 +5,7 @@
 
 #include "ledger/contracts/links.h"
 #include "ledger/contracts/rights.h"
+#include "sim/combined/extremes.h"
 #include "sim/plan/draw.h"
 #include "sim/plan/fixture.h"
 #include "sim/private/inbox.h"
@@ -50,6 +51,7 @@ chain::Genesis genesis_with(const Plan& plan, bool is_free) {
     for (uint64_t user = 0; user < user_count; ++user)
         genesis.alloc[account(first_user + user)].balance = fortune();
     genesis.alloc[account(treasury)].balance = fortune() * U256(1'000);
+    add_greedy_contracts(genesis);
     chain::GenesisAccount& rights = genesis.alloc[ledger::rights_address()];
     rights = ledger::first_rights({account(operator_number(NodeId(1)))}, 0);
     std::erase_if(rights.storage, [](const auto& slot) { return slot.second.is_zero(); });

@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "chain/block_gas.h"
 #include "ledger/contracts/decision_harm.h"
 #include "ledger/contracts/links.h"
 #include "ledger/contracts/staking.h"
@@ -187,6 +188,22 @@ void Governors::vote_for_parameters() {
     const auto& [name, value] = decision.changes.front();
     script_.note(fmt::format("{} = {}", name, value.to_decimal()));
     vote(decision);
+    constexpr auto slow_sync = 100ms;
+    if ((name == "deltaMs" || name == "electionTimeoutMs") && value < U256(slow_sync.count() / 10))
+        for (const auto& [id, machine] : site_.cluster().machines())
+            machine->set_sync_latency(slow_sync);
+}
+
+// Under older rules, the command of an older program signs any gas limit.
+void Governors::vote_for_largest_blocks() {
+    const auto most = [this](const std::string& name) {
+        return chain::range_of(name, site_.genesis().engine).value().most;
+    };
+    const U256 gas = site_.rules().limits_by_effect() ? chain::block_gas_max : most("gasLimit");
+    vote({.from = site_.newest().head() + script_.random().between(6, 12),
+          .changes = {{"gasLimit", gas},
+                      {"transactionGasMax", gas},
+                      {"payloadBytesMax", most("payloadBytesMax")}}});
 }
 
 bool Governors::undo_votes() {
@@ -198,7 +215,8 @@ bool Governors::undo_votes() {
     Height last;
     for (const ledger::Decision& one : all) last = std::max(last, one.from);
     const auto wanted = chain::values_of(first, engine);
-    const auto voted = chain::values_of(ledger::terms_at(first, all, last, engine), engine);
+    const chain::Terms newest = ledger::terms_at(first, all, last, engine);
+    const auto voted = chain::values_of(newest, engine);
     if (wanted == voted && head >= last) return true;
     if (wanted == voted || script_.now() < undo_again_) {
         if (wanted == voted) ask_for_a_block();
@@ -209,6 +227,12 @@ bool Governors::undo_votes() {
     ledger::Decision decision{.from = std::max(last, head + undo_notice_), .changes = {}};
     for (size_t i = 0; i < wanted.size(); ++i)
         if (wanted[i] != voted[i]) decision.changes.push_back(wanted[i]);
+    // Values beyond their limits come last: they must not keep other votes out.
+    auto others = decision.changes;
+    for (const chain::Excess& excess : chain::excesses_of(newest, engine))
+        std::erase_if(others, [&](const auto& one) { return one.name == excess.name; });
+    if (!others.empty() && site_.newest().header(head).value().gas_limit > chain::block_gas_max)
+        decision.changes = std::move(others);
     vote(decision);
     return false;
 }
@@ -241,7 +265,7 @@ Aspects Governors::features_in_effect() const {
             ledger::read_archive_counts(ledger::validators_slots(reader)).ranges != 0 &&
                 site_.uses(Aspect::archive));
     for (const NodeId id : site_.members())
-        if (site_.uses(Aspect::pruning) &&
+        if (site_.uses(Aspect::pruning) && !site_.machine(id).keeps_all_blocks() &&
             ledger::reader_at_head(site_.machine(id).store_disk()).lowest_block() > Height(1))
             now.set(Aspect::pruning);
     return now;

@@ -17,6 +17,7 @@ class Governors {
 
     /// One change, of a feature that the ledger uses.
     void change(Aspect feature);
+    void vote_for_largest_blocks();
     void want_newest_rules() { wants_rules_ = true; }
     void vote_for_rules(Machine* via = nullptr);
     /// The first decision must leave all accounts on the bank.

@@ -7,7 +7,6 @@
 
 #include "chain/continuation_restart.h"
 #include "group/errors.h"
-#include "group/mark.h"
 #include "group/standing.h"
 #include "ledger/continuations.h"
 #include "sim/private/member_setup.h"
@@ -149,12 +148,13 @@ SharedView::Setup PrivateGroup::view_through(NodeId id, const std::vector<NodeId
 
 // A node fetches blocks from the archive when a client asks for them.
 bool PrivateGroup::has_block(NodeId id, const Machine& host, uint64_t block, bool for_keys) {
-    const bool is_archived = shared_.uses(Aspect::archive) && !shared_.uses(Aspect::pruning);
+    const bool is_archived = shared_.uses(Aspect::archive) &&
+                             (!shared_.uses(Aspect::pruning) || host.keeps_all_blocks());
     if (is_archived || ledger::reader_at_head(host.store_disk()).lowest_block().value <= block)
         return true;
     members_.at(id).needs_old_blocks = true;
     const ledger::Reader own = ledger::reader_at_head(site_.machine(id).store_disk());
-    const auto mark = decoded<group::Mark>(own.mark(own.head()).value_or(Bytes{}));
+    const auto mark = group::stored_mark(own, own.head());
     if (!for_keys && mark && block < mark->place.block)
         script_.violate(
             "old-blocks",
@@ -168,7 +168,7 @@ void PrivateGroup::take_block(NodeId node, const ledger::Executed& executed) {
         acknowledged_[transaction->hash].insert(node);
     const Height height = executed.block.header.number;
     const ledger::Reader reader = ledger::reader_at_head(site_.machine(node).store_disk());
-    const auto mark = decoded<group::Mark>(reader.mark(height).value_or(Bytes{}));
+    const auto mark = group::stored_mark(reader, height);
     const auto block = mark ? inbox_.block(mark->place.block) : std::nullopt;
     if (!block || block->hash != mark->block_hash) return;
     if (members_.at(node).must_stop && block->number > went_back_to_.value)

@@ -3,7 +3,6 @@
 
 #include <fmt/format.h>
 
-#include "chain/continuation_restart.h"
 #include "ledger/continuations.h"
 
 namespace holdfast::sim {
@@ -23,34 +22,29 @@ Height Promises::height() const {
 void Promises::take_block(NodeId node, const chain::Block& block) {
     const Height height = block.header.number;
     const auto [known, is_new] =
-        blocks_.try_emplace(height, Acknowledged{block.hash, block.transactions, {}});
+        blocks_.try_emplace(height, Acknowledged{block.hash, block.transactions, node});
     if (is_new) transactions_ += block.transactions.size();
-    known->second.by.insert(node);
     if (known->second.hash != block.hash)
         script_.violate("acknowledged",
                         fmt::format("{}: node {} replaces block {}, which node {} had executed",
-                                    site_.name(), node, height, *known->second.by.begin()));
+                                    site_.name(), node, height, known->second.first_by));
 }
 
-// A recovery must keep what the remaining members have acknowledged. Below its last block, it can
-// have other blocks than the lost members had, and so can a backup.
+// A node acknowledges what a quorum has on disk, so it can lose that block in a power cut itself.
+// Below the last block, a recovery can have other blocks than the lost members had, and so can a
+// backup.
 void Promises::discard_after(Height last) {
     const ledger::Reader reader = site_.newest();
-    const chain::Continuation newest = ledger::continuations(reader.view()).back();
     for (const auto& [height, block] : blocks_)
         if (height <= last && reader.block_hash(height).value_or(block.hash) != block.hash)
             last = height.previous();
+    if (last < site_.must_stay())
+        script_.violate("acknowledged",
+                        fmt::format("{}: the recovery discards block {}, which a member has",
+                                    site_.name(), last.next()));
     discarded_.clear();
-    for (auto one = blocks_.upper_bound(last); one != blocks_.end(); one = blocks_.erase(one)) {
-        const auto& [height, block] = *one;
-        discarded_.insert(discarded_.end(), block.transactions.begin(), block.transactions.end());
-        for (const NodeId node : block.by)
-            if (!chain::is_restart(newest) && newest.members.find(node) != nullptr &&
-                site_.machine(node).journals_lost() <= 1)
-                script_.violate("acknowledged",
-                                fmt::format("{}: the recovery discards block {} of node {}",
-                                            site_.name(), height, node));
-    }
+    for (auto one = blocks_.upper_bound(last); one != blocks_.end(); one = blocks_.erase(one))
+        std::ranges::copy(one->second.transactions, std::back_inserter(discarded_));
 }
 
 void Promises::read_certificates() {

@@ -1,7 +1,8 @@
 // What the nodes of one ledger have promised, and the rules that they keep it:
 //
 //   acknowledged   a block that a node has executed stays, unless the operators have approved a
-//                  recovery or restart that discards it. Private ledgers: private_group.h
+//                  recovery or restart that discards it. A recovery keeps what the remaining
+//                  members have on their disks. Private ledgers: private_group.h
 //   two-proofs     no two blocks of one height and one instance have certificates
 #pragma once
 
@@ -36,7 +37,7 @@ class Promises {
     struct Acknowledged {
         Hash32 hash;
         std::vector<ledger::TransactionPtr> transactions;
-        std::set<NodeId> by;
+        NodeId first_by;
     };
     std::map<Height, Acknowledged> blocks_;
     std::vector<ledger::TransactionPtr> discarded_;

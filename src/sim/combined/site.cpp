@@ -15,7 +15,7 @@
 namespace holdfast::sim {
 namespace {
 
-constexpr NodeId keeper(1);
+constexpr NodeId keeper(1), pruner(2);
 
 bool can_vote(const Machine& machine) {
     if (machine.engine() == nullptr) return false;  // it has yet to reach a recovery
@@ -38,7 +38,14 @@ Site::Site(Founded founded, Script& script)
     cluster_.surroundings().executed = [this](NodeId node, const ledger::Executed& executed) {
         for (const auto& listener : on_block) listener(node, executed);
     };
-    if (has_keeper()) machine(keeper).keep_all_blocks();
+    // Members that prune seal nothing, so an archive needs a quorum of the others.
+    if (uses(Aspect::archive))
+        for (const auto& [id, it] : cluster_.machines())
+            if (id != pruner) it->let_delete(Machine::Deletes::only_archived_blocks);
+    if (has_keeper()) machine(keeper).let_delete(Machine::Deletes::nothing);
+    auto deliveries = std::make_unique<Deliveries>();
+    deliveries_ = deliveries.get();
+    cluster_.add(std::move(deliveries));
     for (const chain::Member& member : genesis().members.members) running_[member.id] = {};
 }
 
@@ -246,7 +253,19 @@ void Site::restart_from(const Backup& backup) {
         if (const Status done = it.go_on(*restart, journal::Birth::newborn); !done)
             return script_.violate("restart", describe(done.error()));
     }
+    must_stay_ = {};
     continue_with(ids, restart->newest().height);
+}
+
+Height Site::newest_on_disks(const std::vector<NodeId>& ids) const {
+    Height newest;
+    for (const NodeId id : ids)
+        newest = std::max(newest, ledger::reader_at_head(machine(id).store_disk()).head());
+    const auto has_next = [&](NodeId id) {
+        return deliveries_->is_in(machine(id).journal_disk(), newest.next());
+    };
+    while (std::ranges::any_of(ids, has_next)) ++newest;
+    return newest;
 }
 
 // The journals can have a change of members, so that `lost` is wrong.
@@ -258,6 +277,7 @@ bool Site::recover_with(const std::vector<NodeId>& left) {
     std::vector<NodeId> lost;
     for (const chain::Member& member : known.members)
         if (std::ranges::find(left, member.id) == left.end()) lost.push_back(member.id);
+    must_stay_ = newest_on_disks(left);
     const Status done = cluster_.recover(left, lost);
     if (!done && done.error().code != node::errc::recovery_impossible)
         script_.violate("recovery", describe(done.error()));

@@ -8,6 +8,7 @@
 #include "sim/combined/script.h"
 #include "sim/plan/fixture.h"
 #include "sim/run/cluster.h"
+#include "sim/run/deliveries.h"
 
 namespace holdfast::sim {
 
@@ -67,6 +68,8 @@ class Site {
     void restart_from(const Backup& backup);
     /// Of the members, only these are left. False: nothing could be planned, and all return.
     bool recover_with(const std::vector<NodeId>& left);
+    /// Up to here, the disks of those members had each block. Zero after a restart.
+    [[nodiscard]] Height must_stay() const { return must_stay_; }
 
     std::vector<std::function<void(NodeId, const ledger::Executed&)>> on_block;
     /// The operators have approved that all later blocks are discarded.
@@ -78,12 +81,15 @@ class Site {
     void start_members();
     /// All machines are down. Those that do not continue lose their disks.
     void continue_with(const std::vector<NodeId>& ids, Height last);
+    [[nodiscard]] Height newest_on_disks(const std::vector<NodeId>& ids) const;
     [[nodiscard]] uint64_t nonce_at(const Machine& node, uint64_t account);
 
     std::string name_;
     Aspects features_;
     Script& script_;
     Cluster cluster_;
+    const Deliveries* deliveries_ = nullptr;
+    Height must_stay_;
     std::map<NodeId, Duration> running_;  ///< or about to, from that time on
     struct Waiting {
         uint64_t nonce = 0;

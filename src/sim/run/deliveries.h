@@ -1,9 +1,11 @@
-// For the drill: an observer that judges nothing.
+// For checks of recoveries: an observer that judges nothing.
 #pragma once
 
+#include <algorithm>
 #include <map>
 
 #include "sim/plan/observer.h"
+#include "sim/world/disk.h"
 
 namespace holdfast::sim {
 
@@ -18,6 +20,13 @@ class Deliveries final : public Checker {
                 if (payloads.empty() || it->position > payloads.rbegin()->first) first = node;
                 payloads.insert_or_assign(it->position, it->payload);
             }
+    }
+    [[nodiscard]] bool is_in(const JournalDisk& journal, Height height) const {
+        const auto payload = payloads.find(height);
+        return payload != payloads.end() && std::ranges::any_of(journal.list(), [&](uint64_t file) {
+                   const Bytes bytes = journal.read(file);
+                   return !std::ranges::search(bytes, *payload->second).empty();
+               });
     }
     std::map<Height, Buffer> payloads;
     NodeId first;  ///< that delivered the newest

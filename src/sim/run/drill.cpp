@@ -174,15 +174,9 @@ void Drill::note_what_is_left(const std::vector<NodeId>& consulted) {
         for (Height height(1); height <= store.head(); ++height)
             if (const auto hash = store.block_hash(height); hash && executed_[height] == *hash)
                 must_stay_[height] = *hash;
-        for (const uint64_t file : machine(id).journal_disk().list()) {
-            const Bytes bytes = machine(id).journal_disk().read(file);
-            for (const auto& [height, hash] : executed_) {
-                const auto payload = deliveries_->payloads.find(height);
-                if (height <= store.head() || payload == deliveries_->payloads.end()) continue;
-                if (!std::ranges::search(bytes, *payload->second).empty())
-                    must_stay_[height] = hash;
-            }
-        }
+        for (const auto& [height, hash] : executed_)
+            if (height > store.head() && deliveries_->is_in(machine(id).journal_disk(), height))
+                must_stay_[height] = hash;
     }
 }
 

@@ -102,10 +102,11 @@ class Machine final : public Socket {
     [[nodiscard]] NodeId address_for(NodeId peer) const;
     /// Proof of work has no snapshots, so newcomers execute all blocks: two nodes keep them.
     [[nodiscard]] bool keeps_all_blocks() const {
-        return is_keeper_ || (around_.plan.is_pow() && id_.value <= 2);
+        return deletes_ != Deletes::as_planned || (around_.plan.is_pow() && id_.value <= 2);
     }
-    /// From its next start on, whatever the plan says.
-    void keep_all_blocks() { is_keeper_ = true; }
+    enum class Deletes : uint8_t { as_planned, only_archived_blocks, nothing };
+    /// From its next start on.
+    void let_delete(Deletes what) { deletes_ = what; }
     [[nodiscard]] bool up() const { return process_ != nullptr; }
     [[nodiscard]] bool paused() const { return paused_; }
     [[nodiscard]] uint64_t lives() const { return lives_; }
@@ -183,7 +184,8 @@ class Machine final : public Socket {
     uint64_t keys_ = 1;  ///< key pairs that it has had, or will have
     uint64_t incarnation_ = 0;
     uint64_t journals_lost_ = 0;
-    bool is_old_ = false, has_parted_ = false, is_keeper_ = false;
+    bool is_old_ = false, has_parted_ = false;
+    Deletes deletes_ = Deletes::as_planned;
     bool harmed_ = false;
     bool is_journal_new_ = false;  ///< its journal is new, and nothing in it is durable yet
     uint64_t draws_ = 0;

@@ -5,6 +5,7 @@
 #include "base/sometimes.h"
 #include "ledger/continuations.h"
 #include "ledger/rules_vote.h"
+#include "node/shared/withheld_keys.h"
 #include "sim/plan/book.h"
 #include "sim/plan/draw.h"
 #include "sim/plan/fixture.h"
@@ -113,13 +114,12 @@ Status Process::open() {
         .mempool = pool_limits(around_.plan),
         .bootstrap = std::move(bootstrap),
         .blocks_kept = machine_.keeps_all_blocks() ? 0 : around_.plan.blocks_kept,
-        .block_bytes_kept = machine_.is_keeper_ ? 0 : around_.plan.block_bytes_kept,
+        .block_bytes_kept =
+            machine_.deletes_ == Machine::Deletes::nothing ? 0 : around_.plan.block_bytes_kept,
         .engine = [this](const node::RestoreArguments& it) { return make_engine(it); },
         .newest_rules = machine_.is_old() ? chain::RuleSet{} : chain::newest_rules};
-    if (around_.may_sign && !around_.may_sign(machine_)) {
-        config.voting_key = crypto::VotingKey(voting_seed(NodeId{}));
-        config.other_voting_keys.clear();
-    }
+    if (around_.may_sign && !around_.may_sign(machine_))
+        node::withhold_voting_keys(config, voting_seed(NodeId{}));
     config.old_states = around_.plan.portions != 0 && machine_.id_.value % 2 == 0;
     config.state_cache_bytes = portion(config.state_cache_bytes, 4'096);
     look_at_rules();  // the last life may have executed the vote, and died before it noted that
