@@ -52,6 +52,7 @@ class CombinedRun {
     void cut_power(Party& party);
     bool lose_disk(Party& party);
     bool lose_quorum(Party& party);
+    void restart_after_recovery(Party& party, NodeId member);
     bool restart(Party& party);
     bool lose_a_cancellation(Party& party);
     void heal();
@@ -262,7 +263,18 @@ bool CombinedRun::lose_quorum(Party& party) {
     if (group_ && &party == &bank() && script_.random().chance(1, 2)) group_->cut_power();
     const bool has_recovered = party.site.recover_with(left);
     network.end(split);
+    if (has_recovered && script_.random().chance(1, party.site.uses(Aspect::stakes) ? 2 : 8))
+        restart_after_recovery(party, left.front());
     return has_recovered;
+}
+
+// From a backup without a newer block. Under older rules, that can stop the ledger: docs/backup.md.
+void CombinedRun::restart_after_recovery(Party& party, NodeId member) {
+    if (party.site.rules() != chain::newest_rules) return;
+    const Site::Backup backup = env::copy_of(party.site.machine(member).store_disk());
+    script_.wait(script_.a_while({}, 2s));
+    party.promises.read_certificates();
+    party.site.restart_from(backup);
 }
 
 bool CombinedRun::restart(Party& party) {

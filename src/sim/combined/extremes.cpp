@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 
 #include "chain/block_gas.h"
-#include "ledger/senders.h"
 
 namespace holdfast::sim {
 namespace {
@@ -51,21 +50,16 @@ void fill_blocks(Site& site, Script& script) {
     }
 }
 
-// A pool that took the first call would keep all later ones waiting behind it.
+// It would keep all later transactions of its sender waiting.
 void ask_for_too_much_gas(Site& site, Script& script) {
-    constexpr Duration patience = 120s;
-    const auto executed = [&site] {
-        return ledger::next_nonce(site.newest(), account(greedy_user), site.genesis().parameters);
-    };
-    for (const NodeId id : site.members())
-        site.send(greedy_user, {.to = gas_burner(), .gas = chain::block_gas_max + 1},
-                  &site.machine(id));
-    script.wait(1s);
-    script.demand("liveness", patience, "a payment after one with too much gas",
-                  [&, before = executed()] {
-                      site.send(greedy_user, {.to = account(treasury)});
-                      return executed() > before;
-                  });
+    Machine* via = site.any_server();
+    if (via == nullptr) return;
+    const auto call = site.sign(greedy_user, via->node()->pool().next_nonce(account(greedy_user)),
+                                {.to = gas_burner(), .gas = chain::block_gas_max + 1},
+                                ledger::reader_at_head(via->store_disk()));
+    site.submit(call, via);
+    if (via->up() && via->node()->pool().find(call->hash))
+        script.violate("block-gas", site.name() + ": a pool takes what no block can have");
 }
 
 }  // namespace

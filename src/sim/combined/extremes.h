@@ -2,7 +2,7 @@
 // archived. Rules:
 //
 //   readable    each block's receipts can be read from the store
-//   block-gas   no block uses more gas than a node can execute, whatever was voted
+//   block-gas   no block or pool takes more gas than a node can execute, whatever was voted
 #pragma once
 
 #include "sim/combined/governors.h"

@@ -168,6 +168,7 @@ chain::NamedValue Governors::drawn_value() {
                              : kind == 1 ? "baseFeeMin"
                                          : script_.any_of(all).name;
     const chain::ValueRange range = chain::range_of(name, engine).value();
+    if (kind == 0 && random.chance(1, 3)) return {name, range.least};
     if (random.chance(1, 2)) return {name, random.chance(1, 2) ? range.least : range.most};
     const uint64_t bits = random.between(std::max(range.least.bit_length(), 1U),
                                          std::min(range.most.bit_length(), 63U));
@@ -188,10 +189,13 @@ void Governors::vote_for_parameters() {
     const auto& [name, value] = decision.changes.front();
     script_.note(fmt::format("{} = {}", name, value.to_decimal()));
     vote(decision);
-    constexpr auto slow_sync = 100ms;
-    if ((name == "deltaMs" || name == "electionTimeoutMs") && value < U256(slow_sync.count() / 10))
-        for (const auto& [id, machine] : site_.cluster().machines())
-            machine->set_sync_latency(slow_sync);
+    constexpr auto slow_sync = 200ms;
+    if ((name == "deltaMs" || name == "electionTimeoutMs") && value < U256(slow_sync.count() / 20))
+        slow_down_disks(slow_sync);
+}
+
+void Governors::slow_down_disks(Duration most) {
+    for (const auto& [id, machine] : site_.cluster().machines()) machine->set_sync_latency(most);
 }
 
 // Under older rules, the command of an older program signs any gas limit.
@@ -217,7 +221,10 @@ bool Governors::undo_votes() {
     const auto wanted = chain::values_of(first, engine);
     const chain::Terms newest = ledger::terms_at(first, all, last, engine);
     const auto voted = chain::values_of(newest, engine);
-    if (wanted == voted && head >= last) return true;
+    if (wanted == voted && head >= last) {
+        slow_down_disks({});
+        return true;
+    }
     if (wanted == voted || script_.now() < undo_again_) {
         if (wanted == voted) ask_for_a_block();
         return false;

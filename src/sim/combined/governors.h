@@ -38,6 +38,7 @@ class Governors {
     void note_members(const chain::MemberSet& members);
     void vote(const ledger::Decision& decision);
     void vote_for_parameters();
+    void slow_down_disks(Duration most);
     [[nodiscard]] chain::NamedValue drawn_value();
     void change_members();
     void change_stakes();

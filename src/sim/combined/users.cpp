@@ -101,8 +101,9 @@ void Users::pay_within() {
 
 Users::Offer& Users::offer_exchange(Site& coordinator, Site& other) {
     const uint64_t user = any_user();
-    return begin({own_move(coordinator, other, user, coordinator.id(), U256(1)),
-                  own_move(other, coordinator, user, other.id(), U256(900))});
+    const U256 amount(1'000'000);
+    return begin({own_move(coordinator, other, user, coordinator.id(), amount),
+                  own_move(other, coordinator, user, other.id(), amount)});
 }
 
 void Users::keep_proofs(Offer& offer) {
@@ -179,9 +180,11 @@ void Users::replay_all() {
 void Users::send_again(Site& site, const std::vector<ledger::TransactionPtr>& discarded) {
     std::map<Address, bool> is_sent;
     std::vector<ledger::TransactionPtr> chosen;
-    for (const auto& one : discarded)
-        if (is_sent.try_emplace(one->sender, script_.random().chance(1, 2)).first->second)
-            chosen.push_back(one);
+    for (const auto& one : discarded) {
+        const auto [choice, is_first] =
+            is_sent.try_emplace(one->sender, script_.random().chance(1, 2));
+        if (choice->second && (!is_first || script_.random().chance(1, 2))) chosen.push_back(one);
+    }
     script_.after(script_.a_while(1s, 2s), [&site, chosen] {
         Machine* via = site.any_server();
         for (const auto& one : chosen) site.submit(one, via);

@@ -26,10 +26,10 @@ class Users {
     void calm_down() { is_calm_ = true; }
     /// Sends each call again with which money can arrive. It lets the script wait.
     void replay_all();
-    /// Some senders' transactions, in their order.
+    /// Some senders' transactions, in their order. The first can be left out, so the others wait.
     void send_again(Site& site, const std::vector<ledger::TransactionPtr>& discarded);
 
-    /// An exchange in which `coordinator` pays little, and gets much.
+    /// Of so much that other payments cannot hide its loss.
     Offer& offer_exchange(Site& coordinator, Site& other);
     void keep_proofs(Offer& offer);
     void cancel(const Offer& offer);
