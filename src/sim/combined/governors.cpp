@@ -189,9 +189,10 @@ void Governors::vote_for_parameters() {
     const auto& [name, value] = decision.changes.front();
     script_.note(fmt::format("{} = {}", name, value.to_decimal()));
     vote(decision);
-    constexpr auto slow_sync = 200ms;
-    if ((name == "deltaMs" || name == "electionTimeoutMs") && value < U256(slow_sync.count() / 20))
-        slow_down_disks(slow_sync);
+    // With bft, one lucky view makes all earlier ones final, so its disks must be slower.
+    constexpr uint64_t short_ms = 10;
+    if (name == "deltaMs" && value < U256(short_ms)) slow_down_disks(600ms);
+    if (name == "electionTimeoutMs" && value < U256(short_ms)) slow_down_disks(200ms);
 }
 
 void Governors::slow_down_disks(Duration most) {
