@@ -4,11 +4,11 @@ import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
-import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { describe, it } from "node:test";
 import { privateKeyToAccount } from "viem/accounts";
+import { filter_api, refusal } from "./lib/api_filter.mjs";
 import { find_binary, holdfast, holdfast_ok } from "./lib/binary.mjs";
 import { Cluster, has_stakes } from "./lib/cluster.mjs";
 import { start_dev } from "./lib/dev_network.mjs";
@@ -46,40 +46,34 @@ async function alone(t, ...options) {
 }
 
 describe("commands", () => {
-    it("pay though the account sends something else at this moment", async (t) => {
-        const node = await alone(t, "--engine", "raft");
-        const { run } = commands_of(node);
+    it("pay and vote though the account sends something else at this moment", async (t) => {
+        const node = await alone(t, "--engine", "raft", "--rules", 7);
+        const { run, ok } = commands_of(node);
         const pay = ["transfer", "--value", "1ether", "--key", operator_key(node), "--to"];
         const payees = [1, 2, 3, 4, 5, 6, 7, 8].map((digit) => `0x${"ab".repeat(19)}0${digit}`);
         for (const paid of await Promise.all(payees.map((payee) => run(...pay, payee))))
             assert.equal(paid.code, 0, paid.error_out);
+
+        const raced = await filter_api(t, node, async (method) => {
+            if (method === "eth_sendRawTransaction" && payees.length > 0)
+                await ok(...pay, payees.splice(0)[0]);
+        });
+        await ok("rules", "adopt", "--key", operator_key(node), "--rpc", raced);
+        assert.deepEqual(payees, []);
     });
 
     it("sign no payment again for a node that lies about the nonce", async (t) => {
         const node = await alone(t, "--engine", "raft");
         const kept = new Set();
-        const liar = createServer((request, response) => {
-            const answer = async (body) => {
-                const { id, method, params } = JSON.parse(body);
-                const reply = (rest) =>
-                    response.end(JSON.stringify({ jsonrpc: "2.0", id, ...rest }));
-                if (method === "eth_sendRawTransaction") {
-                    kept.add(params[0]);
-                    const message = "transaction.nonce_too_low: nonce too low";
-                    return reply({ error: { code: -32000, message } });
-                }
-                if (method === "eth_getTransactionCount") return reply({ result: "0x9" });
-                return reply({ result: await node.rpc.call(method, params) });
-            };
-            const parts = [];
-            request.on("data", (part) => parts.push(part));
-            request.on("end", () => answer(Buffer.concat(parts)).catch(() => response.destroy()));
+        const liar = await filter_api(t, node, (method, params) => {
+            if (method === "eth_getTransactionCount") return { result: "0x9" };
+            if (method !== "eth_sendRawTransaction") return null;
+            kept.add(params[0]);
+            return refusal("transaction.nonce_too_low: nonce too low");
         });
-        await new Promise((resolve) => liar.listen(0, "127.0.0.1", resolve));
-        t.after(() => liar.close());
         const paid = await holdfast([
             ...["transfer", "--value", "1ether", "--key", operator_key(node)],
-            ...["--to", `0x${"ab".repeat(20)}`, "--rpc", `127.0.0.1:${liar.address().port}`],
+            ...["--to", `0x${"ab".repeat(20)}`, "--rpc", liar],
         ]);
         assert.match(paid.error_out, /does not show by which.*transfer\.disputed.*ask another/);
         assert.equal(kept.size, 1);

@@ -59,13 +59,43 @@ bool has_rival(RpcClient& client, const Signed& ours) {
     return false;
 }
 
-/// Another transaction of the account has used this nonce.
+/// Another transaction of the account has used this nonce in a final block. Before that, proof of
+/// work can still replace the block by one with this transaction.
 bool is_used_up(RpcClient& client, const Signed& transaction) {
     const auto count = ask_number(client, "eth_getTransactionCount",
-                                  {to_hex0x(transaction.from.view()), "latest"});
+                                  {to_hex0x(transaction.from.view()), "finalized"});
     if (!count || *count <= transaction.nonce) return false;
     const auto receipt = ask_receipt(client, transaction.hash);
     return receipt && !*receipt;
+}
+
+Result<boost::json::object> send_and_wait(RpcClient& client, const Signed& transaction,
+                                          uint64_t wait_ms) {
+    const auto send = [&] {
+        return client.call("eth_sendRawTransaction", {to_hex0x(transaction.raw)});
+    };
+    const auto sent = TRY(send());
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(wait_ms);
+    Retry retry({.first = 50ms, .cap = 1s}, transaction.hash.bytes[0]);
+    int polls = 0;
+    while (std::chrono::steady_clock::now() < deadline) {
+        auto receipt = ask_receipt(client, transaction.hash);
+        if (receipt && *receipt) return std::move(**receipt);
+        if (receipt) {
+            if (++polls % polls_until_count == 0 && is_used_up(client, transaction))
+                return fail(errc::outrun, to_hex0x(transaction.hash.view()));
+            std::this_thread::sleep_for(poll_interval);
+            continue;
+        }
+        // The node is restarting, or unreachable for a moment. It may have lost its pending
+        // transactions, so the same bytes are sent again. They are executed once at most.
+        if (receipt.error().code != errc::rpc_unreachable) return std::unexpected(receipt.error());
+        std::this_thread::sleep_for(retry.next());
+        if (send()) retry.reset();
+    }
+    return fail(errc::no_receipt, fmt::format("{} was accepted, but not acknowledged within {} ms; "
+                                              "`holdfast status` shows whether the ledger works",
+                                              to_hex0x(transaction.hash.view()), wait_ms));
 }
 
 }  // namespace
@@ -128,7 +158,6 @@ Result<chain::Transaction> prepare(RpcClient& client, const Address& from, const
                                    const U256& value, Bytes data, std::optional<uint64_t> gas) {
     const auto chain_id = TRY(ask_number(client, "eth_chainId"));
     const std::string sender = to_hex0x(from.view());
-    const auto nonce = TRY(ask_number(client, "eth_getTransactionCount", {sender, "pending"}));
     const auto price = TRY(ask_quantity(client, "eth_gasPrice"));
     if (!gas) {
         const auto estimated =
@@ -141,42 +170,14 @@ Result<chain::Transaction> prepare(RpcClient& client, const Address& from, const
     }
     chain::Transaction transaction;
     transaction.chain_id = chain_id;
-    transaction.nonce = nonce;
+    // The last question, so that another sender has little time to take the nonce.
+    transaction.nonce = TRY(ask_number(client, "eth_getTransactionCount", {sender, "pending"}));
     offer_for_gas(transaction, price);
     transaction.gas_limit = *gas;
     transaction.to = to;
     transaction.value = value;
     transaction.data = std::move(data);
     return transaction;
-}
-
-Result<boost::json::object> send_and_wait(RpcClient& client, const Signed& transaction,
-                                          uint64_t wait_ms) {
-    const auto send = [&] {
-        return client.call("eth_sendRawTransaction", {to_hex0x(transaction.raw)});
-    };
-    const auto sent = TRY(send());
-    const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(wait_ms);
-    Retry retry({.first = 50ms, .cap = 1s}, transaction.hash.bytes[0]);
-    int polls = 0;
-    while (std::chrono::steady_clock::now() < deadline) {
-        auto receipt = ask_receipt(client, transaction.hash);
-        if (receipt && *receipt) return std::move(**receipt);
-        if (receipt) {
-            if (++polls % polls_until_count == 0 && is_used_up(client, transaction))
-                return fail(errc::outrun, to_hex0x(transaction.hash.view()));
-            std::this_thread::sleep_for(poll_interval);
-            continue;
-        }
-        // The node is restarting, or unreachable for a moment. It may have lost its pending
-        // transactions, so the same bytes are sent again. They are executed once at most.
-        if (receipt.error().code != errc::rpc_unreachable) return std::unexpected(receipt.error());
-        std::this_thread::sleep_for(retry.next());
-        if (send()) retry.reset();
-    }
-    return fail(errc::no_receipt, fmt::format("{} was accepted, but not acknowledged within {} ms; "
-                                              "`holdfast status` shows whether the ledger works",
-                                              to_hex0x(transaction.hash.view()), wait_ms));
 }
 
 bool was_outrun(const Error& refusal) {
@@ -188,7 +189,9 @@ bool was_outrun(const Error& refusal) {
 
 Result<Sent> send_made(RpcClient& client, const crypto::AccountKey& key,
                        const std::function<Result<chain::Transaction>()>& make, uint64_t wait_ms) {
-    constexpr int tries = 5;
+    constexpr int tries = 12;
+    // Without a random pause, senders that have lost one race would all meet in the next.
+    Retry retry({.first = 10ms, .cap = 1s}, random_number());
     client.read_as(key);
     for (int left = tries - 1;; --left) {
         auto made = TRY(make());
@@ -200,6 +203,7 @@ Result<Sent> send_made(RpcClient& client, const crypto::AccountKey& key,
         if (!has_rival(client, transaction))
             return fail(errc::disputed, to_hex0x(transaction.hash.view()));
         if (left == 0) return std::unexpected(receipt.error());
+        std::this_thread::sleep_for(retry.next());
     }
 }
 

@@ -33,10 +33,6 @@ Result<chain::Transaction> prepare(RpcClient& client, const Address& from, const
                                    const U256& value, Bytes data,
                                    std::optional<uint64_t> gas = std::nullopt);
 
-/// Sends and waits for the receipt. Errors: rpc.*, errc::outrun, errc::no_receipt after `wait_ms`.
-Result<boost::json::object> send_and_wait(RpcClient& client, const Signed& transaction,
-                                          uint64_t wait_ms);
-
 /// Another transaction of the same account has used the nonce. This one was not accepted, and can
 /// be created again.
 bool was_outrun(const Error& refusal);
@@ -45,12 +41,12 @@ struct Sent {
     Signed transaction;
     boost::json::object receipt;
 };
-/// Signs and sends the result of `make`. If another transaction has used the nonce, for example of
-/// a node with the same key, calls `make` again. But first the node must show that transaction:
-/// otherwise a dishonest node could get a payment signed again and again, and keep all copies. It
-/// can still show transactions that the account signed earlier and the node kept, each of them
-/// once: only another node helps against that. Errors: those of `make`, of the key and of
-/// send_and_wait.
+/// Signs and sends the result of `make`, and waits for the receipt. If another transaction has used
+/// the nonce, for example of a node with the same key, calls `make` again after a pause. But first
+/// the node must show that transaction: otherwise a dishonest node could get a payment signed again
+/// and again, and keep all copies. It can still show transactions that the account signed earlier
+/// and the node kept, each of them once: only another node helps against that. Errors: those of
+/// `make` and of the key, rpc.*, errc::outrun, errc::disputed, errc::no_receipt after `wait_ms`.
 Result<Sent> send_made(RpcClient& client, const crypto::AccountKey& key,
                        const std::function<Result<chain::Transaction>()>& make, uint64_t wait_ms);
 

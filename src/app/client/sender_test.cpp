@@ -1,10 +1,15 @@
-// Amounts on the command line, and signatures that the ledger accepts.
+// Amounts on the command line, signatures that the ledger accepts, and races for a nonce.
 #include "app/client/sender.h"
+
+#include <mutex>
 
 #include <gtest/gtest.h>
 
+#include "api/rpc.h"
+#include "api/testing/test_backend.h"
 #include "app/folder/development.h"
 #include "crypto/hash.h"
+#include "mempool/mempool.h"
 
 namespace holdfast::app {
 namespace {
@@ -51,6 +56,88 @@ TEST(Sign, GivesWhatTheLedgerRecovers) {
     ASSERT_TRUE(recovered) << describe(recovered.error());
     EXPECT_EQ(recovered->sender, account.address);
     EXPECT_EQ(recovered->hash, done->hash);
+}
+
+/// A server at which another program sends with the same key.
+class NonceRace : public ::testing::Test {
+  protected:
+    using Params = const api::Call&;
+
+    NonceRace() {
+        for (const char* name : {"eth_chainId", "eth_gasPrice", "eth_estimateGas"})
+            offer(name, [](Params) { return quantity(development_chain_id); });
+        offer("eth_getTransactionCount", [this](Params) { return quantity(next_nonce_); });
+        offer("eth_getTransactionReceipt", [](Params) { return std::string("{}"); });
+        offer("ots_getTransactionBySenderAndNonce", [](Params) { return std::string(R"("0x")"); });
+        offer("eth_getRawTransactionByHash",
+              [this](Params) { return '"' + to_hex0x(rival_) + '"'; });
+    }
+    void offer(const char* name, const std::function<api::Answer(Params)>& answer) {
+        const auto run = [this, answer](api::Service&, Params call) {
+            const std::scoped_lock guard(lock_);
+            return answer(call);
+        };
+        methods_.by_name[name] = {.name = name, .params_max = 2, .run = api::OwnMethod(run)};
+    }
+    static std::string quantity(uint64_t number) {
+        return '"' + U256(number).to_hex_quantity() + '"';
+    }
+    void let_rival_use_nonce() {
+        chain::Transaction rival;
+        rival.chain_id = development_chain_id;
+        rival.nonce = next_nonce_++;
+        rival.gas_limit = 21'000;
+        rival.to = payer_.address;
+        rival_ = sign(rival, payer_.key).value().raw;
+    }
+    Result<Sent> pay() {
+        api::testing::TestBackend backend;
+        const auto server =
+            api::Server::start({.listen = "127.0.0.1:0", .own_methods = &methods_}, backend, {})
+                .value();
+        RpcClient client(fmt::format("127.0.0.1:{}", server->port()));
+        const auto make = [&] { return prepare(client, payer_.address, {}, U256(1), {}); };
+        return send_made(client, payer_.key, make, 60'000);
+    }
+
+    const DevelopmentAccount& payer_ = development_accounts()[2];
+    uint64_t next_nonce_ = 0;
+
+  private:
+    std::mutex lock_;
+    api::OwnMethods methods_;
+    Bytes rival_;
+};
+
+TEST_F(NonceRace, IsWonAfterManyLosses) {
+    constexpr uint64_t losses = 6;
+    offer("eth_sendRawTransaction", [this](Params) -> api::Answer {
+        if (next_nonce_ == losses) return std::string(R"("0x")");
+        let_rival_use_nonce();
+        return api::rpc_fail(Error{mempool::errc::replacement_underpriced, {}});
+    });
+    const auto sent = pay();
+    ASSERT_TRUE(sent) << describe(sent.error());
+    EXPECT_EQ(sent->transaction.nonce, losses);
+}
+
+// With proof of work, a block with the accepted payment can replace the block with the rival.
+TEST_F(NonceRace, IsNotLostBeforeTheRivalIsFinal) {
+    int accepted = 0, receipts_after_count = 0;
+    bool has_counted = false;
+    offer("eth_sendRawTransaction", [&](Params) {
+        if (++accepted == 1) let_rival_use_nonce();
+        return std::string(R"("0x")");
+    });
+    offer("eth_getTransactionCount", [&](Params call) {
+        has_counted = accepted > 0;
+        return quantity(*call.params().at(1) == "finalized" ? 0 : next_nonce_);
+    });
+    offer("eth_getTransactionReceipt", [&](Params) {
+        return std::string(has_counted && ++receipts_after_count > 1 ? "{}" : "null");
+    });
+    ASSERT_TRUE(pay());
+    EXPECT_EQ(accepted, 1);
 }
 
 }  // namespace

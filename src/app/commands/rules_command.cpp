@@ -186,10 +186,11 @@ Result<uint64_t> adopt(const RulesArguments& options) {
     TRY(check_rules_known(electorate.nodes, electorate.members, electorate.rules.quorum_rule(),
                           {options.number}, options.without));
     const auto vote = TRY(gather(options, electorate, key));
-    const auto prepared = TRY(prepare(client, account_of(key), ledger::rules_address(), U256(0),
-                                      ledger::encode_rules_vote(vote), gas_of_vote(vote)));
-    const auto transaction = TRY(sign(prepared, key));
-    const auto receipt = TRY(send_and_wait(client, transaction, options.wait_ms));
+    const auto make = [&] {
+        return prepare(client, account_of(key), ledger::rules_address(), U256(0),
+                       ledger::encode_rules_vote(vote), gas_of_vote(vote));
+    };
+    const auto receipt = TRY(send_made(client, key, make, options.wait_ms)).receipt;
     const std::string block(receipt.at("blockNumber").as_string());
     const uint64_t height = U256::parse(block).value_or(U256{}).low64();
     // The members may have changed in the meantime.

@@ -66,7 +66,7 @@ class Refounding {
     Result<std::optional<Address>> claimed_inbox();
     Result<Address> claim();
     Result<Address> usable_inbox();
-    Status create_inbox_with(uint64_t next, uint64_t wanted);
+    Result<bool> create_inbox_with(uint64_t wanted);
     Result<bool> has_first_key_post(const Address& inbox);
     Status post_first_key(const Address& inbox);
     Status post_move(const Address& inbox);
@@ -151,31 +151,32 @@ Result<Address> Refounding::usable_inbox() {
             return fail(errc::private_no_inbox,
                         fmt::format("there is no inbox at {}", crypto::with_checksum(inbox)));
         // Without a move, nodes of older releases still find the posts.
-        if (*nonce >= next) {
-            TRY(create_inbox_with(next, *nonce));
-            return inbox;
-        }
+        if (*nonce >= next && TRY(create_inbox_with(*nonce))) return inbox;
     }
     TRY(check_may_move());
     return create_inbox(shared_, setup_.payer);
 }
 
-/// Uses the nonces before the wanted one for payments of nothing.
-Status Refounding::create_inbox_with(uint64_t next, uint64_t wanted) {
+/// Uses the nonces before the wanted one for payments of nothing. False: another transaction of the
+/// account has used the wanted one.
+Result<bool> Refounding::create_inbox_with(uint64_t wanted) {
+    constexpr uint64_t payment_gas = 21'000, inbox_gas = 150'000;
     const Address account = account_of(setup_.payer);
-    for (uint64_t nonce = next; nonce <= wanted; ++nonce) {
-        constexpr uint64_t payment_gas = 21'000, inbox_gas = 150'000;
-        const bool creates = nonce == wanted;
-        auto transaction =
-            TRY(prepare(shared_, account, account, {}, creates ? inbox_creation() : Bytes{},
-                        creates ? inbox_gas : payment_gas));
-        transaction.nonce = nonce;
-        if (creates) transaction.to.reset();
-        const auto ready = TRY(sign(std::move(transaction), setup_.payer));
-        if (text_at(TRY(send_and_wait(shared_, ready, founding_wait_ms)), "/status") != "0x1")
+    const auto make = [&]() -> Result<chain::Transaction> {
+        auto transaction = TRY(prepare(shared_, account, account, {}, {}, payment_gas));
+        if (transaction.nonce != wanted) return transaction;
+        transaction.to.reset();
+        transaction.data = inbox_creation();
+        transaction.gas_limit = inbox_gas;
+        return transaction;
+    };
+    for (uint64_t count = 0; count <= searched_nonces_max; ++count) {
+        const Sent sent = TRY(send_made(shared_, setup_.payer, make, founding_wait_ms));
+        if (text_at(sent.receipt, "/status") != "0x1")
             return fail(errc::reverted, "the shared ledger did not create the inbox");
+        if (sent.transaction.nonce >= wanted) return sent.transaction.nonce == wanted;
     }
-    return {};
+    return false;
 }
 
 Result<bool> Refounding::has_first_key_post(const Address& inbox) {
