@@ -62,6 +62,7 @@ const elsewhere = {
     "node.diverged": "advice_rules.test.mjs",
     "private.joined": "private_mistakes.test.mjs",
     "private.no_card": "private_mistakes.test.mjs",
+    "private.no_data": "private_restart.test.mjs",
     "private.no_inbox": "private_moved.test.mjs",
     "private.no_member": "private_mistakes.test.mjs",
     "private.no_operator": "private_keys.test.mjs",

@@ -1,16 +1,38 @@
 // The shared ledger restarts from a backup, and the members of a private one follow the manual.
 import assert from "node:assert/strict";
-import { rmSync } from "node:fs";
+import {
+    chownSync, cpSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync,
+} from "node:fs";
 import path from "node:path";
 import { it } from "node:test";
 import { holdfast, holdfast_ok } from "./lib/binary.mjs";
 import { Cluster } from "./lib/cluster.mjs";
 import { carrier, payer } from "./lib/linked.mjs";
+import { NodeProcess } from "./lib/node_process.mjs";
 import { PrivateGroup } from "./lib/private_group.mjs";
 import {
     all_certified, back_up, door, expect_stop, paid, pay, payee, restart_from, start, status,
 } from "./lib/private_restart.mjs";
 import { until, within } from "./lib/wait.mjs";
+
+/** As `holdfast install` does it, but below `folder`. Only root can give files to another user. */
+function install(group, host, folder) {
+    const old = group.node(host.id);
+    const node = new NodeProcess({ id: host.id, folder, port: old.rpc_port });
+    mkdirSync(folder);
+    renameSync(old.data, node.data);
+    cpSync(old.folder, folder, { recursive: true });
+    const settings = readFileSync(node.config, "utf8");
+    for (const name of ["voting_key", "transport_key"]) {
+        const [, file] = new RegExp(`^${name} = "\\.\\./(.*)"`, "m").exec(settings);
+        cpSync(path.join(host.folder, "private", file), path.join(folder, file));
+        if (process.getuid() === 0) chownSync(path.join(folder, file), 65_534, 65_534);
+        node.set_config("", name, file);
+    }
+    node.set_config("shared", "key", path.join(host.folder, "keys/operator.key"));
+    group.nodes.push(node);
+    return node;
+}
 
 it("two members restart their ledger, and keep payments but no discarded deposit", async (t) => {
     const cluster = await Cluster.create(t, { nodes: 2, init: ["--dev"] });
@@ -127,13 +149,26 @@ it("a ledger that the backup lacks is created again, and signs after its restart
     await pay(node);
     await restart_from(third, cluster);
     await within(30_000, "the private node to stop", node.exit);
-    assert.match(await group.command(host, "again", group.name), /\n1 transactions/);
-    await start(node);
-    await group.command(host, "again", group.name, "--send");
-    await node.stop();
-    await holdfast_ok(["verify", "--config", node.config]);
-    await start(node);
-    assert.equal(await paid(node), 5);
+    const service = install(group, host, path.join(cluster.folder, "service"));
+    const run = (...args) => group.command(host, "again", group.name, ...args);
+    const moved = ["--installed", service.config];
+    await assert.rejects(run(), /private\.no_data.*--installed/);
+    await assert.rejects(run("--installed", host.config), /is not .* "deal"/);
+    assert.match(await run(...moved), /\n1 transactions[^]*--send .*--installed/);
+    const about = (file) => statSync(path.join(service.folder, file));
+    const in_data = readdirSync(service.data, { recursive: true }).map((name) => `data/${name}`);
+    for (const file of ["data", ...in_data])
+        assert.equal(about(file).uid, about("keys/voting.key").uid, file);
+    assert.equal(about("lost-blocks").mode & 0o777, 0o644, "the service's user reads it");
+    await start(service);
+    await assert.rejects(run("--send"), /private\.no_data/);
+    const rejoin = group.command(host, "join", group.name, "--id", 1_000_001);
+    await assert.rejects(rejoin, /set id = 1000001 in the settings of the service/);
+    await run("--send", ...moved);
+    await service.stop();
+    await holdfast_ok(["verify", "--config", service.config]);
+    await start(service);
+    assert.equal(await paid(service), 5);
 });
 
 it("a member that has lost its folder too approves", async (t) => {

@@ -204,6 +204,10 @@ constexpr std::array advices{
            "no file was changed. If the inbox is lost, a founder runs `holdfast private again NAME "
            "--inbox new`, or gives the address of a supervisor's inbox; then the others repeat "
            "their command"},
+    Advice{"private.no_data", ExitCode::failed,
+           "the folder of the private ledger has no data, so its lost transactions are not known",
+           "if the node is a service, add --installed /etc/holdfast/NAME/config.toml. If the data "
+           "is lost, move the folder away, and join again"},
     Advice{"shared.pruned", ExitCode::stopped,
            "the node of the shared ledger no longer has the posts that come next",
            "add a node to shared.nodes that keeps all blocks"},

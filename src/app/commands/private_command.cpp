@@ -4,7 +4,9 @@
 
 #include "app/begin/typed.h"
 #include "app/client/connection.h"
+#include "app/client/operators_line.h"
 #include "app/commands/verbs.h"
+#include "app/folder/genesis_file.h"
 #include "app/folder/node_keys.h"
 #include "app/private/again.h"
 #include "app/private/again_files.h"
@@ -22,12 +24,13 @@ struct PrivateArguments {
     uint64_t chain_id = 0, id = 0;
     uint16_t port = 0;
     bool send = false, only_reads = false;
-    std::string again_key;
+    std::string again_key, installed;
     bool is_alone = false;
 };
 
 std::vector<uint64_t> ids_of(const chain::Genesis& genesis) {
     std::vector<uint64_t> ids;
+    ids.reserve(genesis.members.members.size());
     for (const chain::Member& member : genesis.members.members) ids.push_back(member.id.value);
     return ids;
 }
@@ -170,12 +173,30 @@ Status restore_card(const PrivateArguments& options) {
     return fail(errc::private_no_operator, "the shared ledger lacks this member's card");
 }
 
-Result<ExitCode> send_lost(const PrivateArguments& options, const std::filesystem::path& home) {
+/// The settings that the private node runs with. Its data and its lost transactions are found only
+/// through them.
+Result<Config> settings_of_node(const PrivateArguments& options,
+                                const std::filesystem::path& folder) {
+    const std::filesystem::path installed = options.installed;
+    auto config =
+        TRY(read_config(installed.empty() ? folder / options.name / "config.toml" : installed));
+    if (!has_data(config)) return fail(errc::private_no_data, config.path(config.data).string());
+    return config;
+}
+
+Result<bool> is_node_of(const Config& config, std::string_view name) {
+    const auto genesis = TRY(read_genesis(config.path(config.genesis)));
+    return genesis.engine == chain::EngineKind::hosted &&
+           (text_of(genesis.extra_data) == name || name_by_hash(genesis) == name);
+}
+
+Result<ExitCode> send_lost(const PrivateArguments& options, const std::filesystem::path& folder,
+                           const Config& config) {
     if (const Status card = restore_card(options); !card)
         fmt::print(stderr, "holdfast: {}; run `holdfast private on`\n", describe(card.error()));
-    const auto usual_key = home.parent_path() / "keys" / "operator.key";
+    const auto usual_key = folder / "keys" / "operator.key";
     const auto sent = TRY(send_again(
-        {.config = home / "config.toml",
+        {.config = config.path(config.file_name),
          .operator_key = options.again_key.empty() ? usual_key.string() : options.again_key,
          .is_alone = options.is_alone}));
     if (sent.has_restarted)
@@ -196,15 +217,22 @@ Result<ExitCode> send_lost(const PrivateArguments& options, const std::filesyste
 }
 
 Result<ExitCode> start_again(const PrivateArguments& options) {
-    const auto home = TRY(read_config(options.config)).path("private") / options.name;
-    if (options.send) return send_lost(options, home);
-    const auto config = TRY(read_config(home / "config.toml"));
+    const auto folder = TRY(read_config(options.config)).path("private");
+    const auto config = TRY(settings_of_node(options, folder));
+    if (!options.installed.empty() && !TRY(is_node_of(config, options.name)))
+        return refuse_option(
+            fmt::format("--installed {} is not a node of the private ledger \"{}\": give the "
+                        "settings that `holdfast install` wrote for it",
+                        options.installed, options.name));
+    if (options.send) return send_lost(options, folder, config);
     const bool wants_new = options.inbox == "new";
     const auto inbox = typed_inbox(wants_new ? "" : options.inbox);
     if (!inbox) return refuse_option(inbox.error().detail);
     const auto publish = [&options] { return restore_card(options); };
-    const auto again = TRY(begin_again(
-        config, {.inbox = *inbox, .wants_new_inbox = wants_new, .publish_card = publish}));
+    const auto begun = begin_again(
+        config, {.inbox = *inbox, .wants_new_inbox = wants_new, .publish_card = publish});
+    restore_owner(config);
+    const BeganAgain again = TRY(begun);
     if (again.moved_to)
         fmt::print("its inbox is now {}. The other members find it with `private again`\n",
                    crypto::with_checksum(*again.moved_to));
@@ -225,8 +253,9 @@ Result<ExitCode> start_again(const PrivateArguments& options) {
     fmt::print(
         "start the node, which answers no clients until you approve the restart and send what was "
         "lost:\n"
-        "  holdfast private again {} --send --config {}\n",
-        options.name, options.config);
+        "  holdfast private again {} --send --config {}{}\n",
+        options.name, options.config,
+        options.installed.empty() ? "" : " --installed " + options.installed);
     return ExitCode::ok;
 }
 
@@ -243,6 +272,8 @@ Result<ExitCode> join(const PrivateArguments& options, PrivateMember& member) {
 }
 
 void add_loss_options(CLI::App& again, PrivateArguments& options) {
+    again.add_option("--installed", options.installed,
+                     "Settings of the private node, if `holdfast install` has moved it");
     CLI::Option* send = again.add_flag(
         "--send", options.send, "Approve the restart, and send the transactions that were lost");
     again

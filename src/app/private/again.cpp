@@ -48,10 +48,6 @@ Status note_loss(const Config& config, const ledger::Reader& reader, const group
     return write_loss(config, loss);
 }
 
-fs::path next_data(const fs::path& data) {
-    return data.string() + ".next";
-}
-
 Status make_next_data(const ledger::Reader& old, Height kept, const chain::Genesis& genesis,
                       const fs::path& data) {
     const fs::path next = next_data(data);

@@ -18,6 +18,17 @@ fs::path loss_file(const Config& config) {
 
 }  // namespace
 
+fs::path next_data(const fs::path& data) {
+    return data.string() + ".next";
+}
+
+// If this user may not look, the next step reports that.
+bool has_data(const Config& config) {
+    const fs::path data = config.path(config.data);
+    std::error_code error;
+    return fs::exists(data, error) || error || fs::exists(next_data(data), error);
+}
+
 fs::path lost_transactions_file(const Config& config) {
     return config.path("lost-transactions.txt");
 }
@@ -42,8 +53,9 @@ Result<std::optional<group::Loss>> read_loss(const Config& config) {
     return std::move(*loss);
 }
 
+// The node of a service reads it as another user.
 Status write_loss(const Config& config, const group::Loss& loss) {
-    return storage::write_file(loss_file(config), encoded(loss), 0600);
+    return storage::write_file(loss_file(config), encoded(loss), 0644);
 }
 
 void forget_loss(const Config& config) {

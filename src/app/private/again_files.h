@@ -10,6 +10,16 @@
 
 namespace holdfast::app {
 
+namespace errc {
+/// The settings of a private node name a data folder that is not there.
+inline constexpr Errc private_no_data{"private.no_data"};
+}  // namespace errc
+
+/// Where `again` builds the folder that replaces `data`.
+std::filesystem::path next_data(const std::filesystem::path& data);
+/// False for the settings that `holdfast install` leaves behind: no node uses them any more.
+bool has_data(const Config& config);
+
 /// One in hex a line. It may be empty.
 std::filesystem::path lost_transactions_file(const Config& config);
 /// Whether `--send` has yet to run. Until then, clients must not send transactions: these could

@@ -15,6 +15,7 @@
 #include "app/folder/first_store.h"
 #include "app/folder/genesis_file.h"
 #include "app/folder/node_keys.h"
+#include "app/private/again_files.h"
 #include "app/private/cards.h"
 #include "app/private/free_port.h"
 #include "app/private/publish_card.h"
@@ -83,12 +84,21 @@ std::map<std::string, chain::Genesis> joined_in(const fs::path& folder) {
 Result<PrivateMember::Joined> change_id(const fs::path& file, std::optional<NodeId> id) {
     auto config = TRY(read_config(file));
     if (!id || id->value == config.id) return fail(errc::private_joined, file.string());
+    if (!has_data(config))
+        return fail(errc::private_joined,
+                    fmt::format("{} has no data. If `holdfast install` has moved it, set id = {} "
+                                "in the settings of the service",
+                                file.parent_path().string(), *id));
     config.id = id->value;
     TRY(storage::write_file(file, view_of(config_to_toml(config)), 0644));
     return PrivateMember::Joined{.config = file, .api = config.listen.api};
 }
 
 }  // namespace
+
+std::string name_by_hash(const chain::Genesis& genesis) {
+    return to_hex(chain::genesis_hash(genesis).view()).substr(0, 16);
+}
 
 PrivateMember::PrivateMember(Config config)
     : config_(std::move(config)),
@@ -174,7 +184,7 @@ Result<std::vector<PrivateMember::Found>> PrivateMember::list(
             };
             // Another member could give a second ledger the same name.
             std::string name(text_of(genesis.extra_data));
-            const std::string digits = to_hex(hash.view()).substr(0, 16);
+            const std::string digits = name_by_hash(genesis);
             if (!is_here(name) &&
                 (!is_name(name) || is_listed(name) || joined.contains(name) || is_here(digits)))
                 name = digits;

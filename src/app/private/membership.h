@@ -29,6 +29,9 @@ inline constexpr Errc private_no_member{"private.no_member"};  ///< of the share
 inline constexpr Errc private_strange{"private.strange"};  ///< its genesis differs from the cards
 }  // namespace errc
 
+/// The name of a private ledger whose own one is taken.
+std::string name_by_hash(const chain::Genesis& genesis);
+
 /// A member of the shared ledger, on the machine of its node.
 class PrivateMember {
   public:
