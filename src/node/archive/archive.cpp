@@ -68,6 +68,8 @@ std::optional<Instant> Archive::deadline() const {
 }
 
 void Archive::recall(Height height, const Recalled& done) {
+    // After a start or a snapshot, a client can ask before the next look.
+    if (is_on() && map_.find(height) == nullptr) is_followed_ = map_.follow(context_.reader());
     const ArchiveMap::Range* range = map_.find(height);
     if (range == nullptr || range->bytes == 0)
         return done(fail(errc::not_archived, fmt::format("block {}", height)));

@@ -126,6 +126,37 @@ TEST_F(ArchivedBlocks, CannotBeHadWhileTooManyAreAway) {
     EXPECT_EQ(recalled(1, 5).value(), old_);
 }
 
+TEST_F(ArchivedBlocks, AreReadRightAfterAStart) {
+    machine(2).crash();
+    machine(2).start();
+    EXPECT_EQ(recalled(2, 5).value_or(Bytes{}), old_);
+}
+
+// Members that a recovery has given up stay followers. Each request to one would wait in vain.
+TEST_F(ArchivedBlocks, AreRequestedOnlyFromConnectedFollowers) {
+    const ledger::Reader reader(machine(1).store.snapshot());
+    for (const uint8_t id : {uint8_t{1}, uint8_t{2}, uint8_t{3}})
+        EXPECT_TRUE(machine(1).node->submit(make_transaction(
+            id, reader.account(account(id), reader.head())->nonce, ledger::validators_address(), 0,
+            ledger::encode_add_member(member(6)))));
+    settle();
+    ASSERT_EQ(machine(1).followers.size(), 1U);
+    cut_ = {2, 3, 4, 5};
+    pass(10s);
+    size_t requests = 0;
+    tamper_ = [&requests](const Wire::Item& item) {
+        if (item.to == NodeId(6) &&
+            std::holds_alternative<PieceRequest>(decode_message(*item.bytes).value()))
+            ++requests;
+    };
+    EXPECT_EQ(recalled(1, 5).error().code, errc::out_of_reach);
+    EXPECT_EQ(requests, 0U);
+    machine(1).node->on_neighbours({NodeId(6)});
+    machine(1).node->recall(Height(5), [](const Result<Buffer>&) {});
+    settle();
+    EXPECT_GT(requests, 0U);
+}
+
 TEST_F(ArchivedBlocks, ADamagedPieceIsFoundAndMadeAnew) {
     Random random(1);
     ASSERT_TRUE(machine(2).pieces.damage_one(random));

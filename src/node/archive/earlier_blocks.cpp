@@ -69,14 +69,8 @@ NodeId EarlierBlocks::next_source() {
     std::erase_if(passed_over_,
                   [now = context_.now()](const auto& one) { return one.second <= now; });
     std::set<NodeId> peers;
-    const auto consider = [&](NodeId one) {
-        if (one != context_.config.self && !context_.is_unheard(one) && !passed_over_.contains(one))
-            peers.insert(one);
-    };
-    for (const chain::Member& member : context_.members.members) consider(member.id);
-    for (const NodeId former : context_.outsiders.former_members) consider(former);
-    for (const chain::Member& one : context_.outsiders.followers)
-        if (context_.is_follower(one.id)) consider(one.id);
+    for (const NodeId one : peers_with_old_blocks(context_))
+        if (!passed_over_.contains(one)) peers.insert(one);
     if (peers.empty()) return {};
     const auto next = peers.upper_bound(source_);
     return next != peers.end() ? *next : *peers.begin();

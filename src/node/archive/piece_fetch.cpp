@@ -19,6 +19,20 @@ constexpr Duration piece_timeout = 5s;
 
 }  // namespace
 
+std::vector<NodeId> peers_with_old_blocks(const Context& context) {
+    std::vector<NodeId> peers;
+    peers.reserve(context.members.members.size());
+    for (const chain::Member& member : context.members.members) peers.push_back(member.id);
+    // A member that lost its seat keeps its pieces until another one has them.
+    for (const NodeId former : context.outsiders.former_members) peers.push_back(former);
+    // A follower is never unheard, and a member that a recovery has given up may never return.
+    for (const NodeId connected : context.neighbours)
+        if (context.is_follower(connected)) peers.push_back(connected);
+    std::erase_if(
+        peers, [&](NodeId one) { return one == context.config.self || context.is_unheard(one); });
+    return peers;
+}
+
 void PieceFetch::begin(PieceId id, const Hash32& name, std::vector<NodeId> from, Done done) {
     const auto [place, is_new] = fetches_.try_emplace(id);
     place->second.done.push_back(std::move(done));

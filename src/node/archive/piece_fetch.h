@@ -21,6 +21,9 @@ inline Duration rest_after(uint64_t bytes, Duration took) {
     return std::clamp(2 * took, pause, 8 * pause);
 }
 
+/// The peers that may have old blocks or pieces, and are likely to answer.
+std::vector<NodeId> peers_with_old_blocks(const Context& context);
+
 class PieceFetch {
   public:
     /// Called on the node's thread, never from within `begin`; null: no peer has the piece.

@@ -7,20 +7,11 @@
 namespace holdfast::node {
 
 std::vector<NodeId> RangeGather::sources(const PieceId& id) const {
-    std::vector<NodeId> first, rest;
+    std::vector<NodeId> peers = peers_with_old_blocks(context_);
     const auto& keepers = map_.ranges().at(id.range).keepers;
-    const auto consider = [&](NodeId one) {
-        if (one == context_.config.self || context_.is_unheard(one)) return;
-        const bool keeps = id.piece < keepers.size() && keepers[id.piece] == one;
-        (keeps ? first : rest).push_back(one);
-    };
-    for (const chain::Member& member : context_.members.members) consider(member.id);
-    // A member that lost its seat keeps its pieces until another one has them.
-    for (const NodeId former : context_.outsiders.former_members) consider(former);
-    for (const chain::Member& one : context_.outsiders.followers)
-        if (context_.is_follower(one.id)) consider(one.id);
-    first.insert(first.end(), rest.begin(), rest.end());
-    return first;
+    std::ranges::stable_partition(
+        peers, [&](NodeId one) { return id.piece < keepers.size() && keepers[id.piece] == one; });
+    return peers;
 }
 
 void RangeGather::begin(uint64_t range, Done done) {
