@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import path from "node:path";
 import { describe, it } from "node:test";
+import { filter_api, refusal } from "./lib/api_filter.mjs";
 import { holdfast } from "./lib/binary.mjs";
 import { carrier, LinkedLedgers, payer } from "./lib/linked.mjs";
 import { until } from "./lib/wait.mjs";
@@ -51,6 +52,15 @@ describe("a linked ledger that restarts from a backup", () => {
         await until("the node to compare", async () => (await debts()) === 1);
         const doctor = await holdfast(["doctor", "--config", node.config]);
         assert.match(doctor.out, /this ledger owes 5 ether/);
+
+        const without_archive = await filter_api(t, shop.nodes[0], (method, [, only_names]) =>
+            method === "holdfast_openBundles" && !only_names && refusal("archive.out_of_reach"),
+        );
+        const ledgers = `bank=${bank.door},shop=${without_archive}`;
+        const partial = await holdfast(["link", "list", "--ledger", ledgers]);
+        assert.match(partial.out, /^bank .* 0 open[^]*^shop .* 1 open\n {2}0x/m);
+        assert.match(partial.error_out, /debts are not known.*archive\.out_of_reach/);
+        assert.equal(partial.code, 1);
 
         const repay = await advice("repay");
         await linked.ok(...repay);

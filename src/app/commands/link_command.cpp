@@ -1,6 +1,7 @@
 // holdfast link: linked ledgers, and the bundles of payments between them.
 #include <csignal>
 #include <memory>
+#include <set>
 #include <thread>
 
 #include <fmt/format.h>
@@ -15,6 +16,7 @@
 #include "app/links/link_service.h"
 #include "crypto/typed_address.h"
 #include "ledger/contracts/links.h"
+#include "node/shared/config.h"
 
 namespace holdfast::app {
 namespace {
@@ -27,22 +29,37 @@ Result<ExitCode> add(const LinkArguments& options) {
     return ExitCode::ok;
 }
 
-/// Removes bundles that are done on this ledger, and for which it waits for no other. Returns their
-/// number. The ledger keeps them until their deadline.
-Result<size_t> remove_done(LinkedNode& node, std::map<Hash32, chain::Bundle>& open) {
-    std::vector<Hash32> names;
-    for (const auto& [name, bundle] : open) names.push_back(name);
-    const auto parts = TRY(node.reports(names));
+/// The moves of a bundle are in the block in which it began, and only the archive may have that.
+bool lacks_old_block(const Error& error) {
+    return error.detail.contains(node::errc::not_archived.name) ||
+           error.detail.contains(node::errc::out_of_reach.name);
+}
+
+struct OpenBundles {
+    std::set<Hash32> unfinished;
+    /// On this ledger, which waits for no other. It keeps them until their deadline.
     size_t done = 0;
+};
+
+/// A bundle whose moves the node cannot read counts as unfinished.
+Result<OpenBundles> open_bundles_at(LinkedNode& node) {
+    const auto names = TRY(node.open_names());
+    const auto moves = node.open_bundles();
+    if (!moves && !lacks_old_block(moves.error())) return std::unexpected(moves.error());
+    const auto parts = TRY(node.reports(names));
+    OpenBundles open;
     for (size_t i = 0; i < names.size(); ++i) {
         const ledger::FateRecord& record = parts[i].newest.record;
-        const chain::Bundle& bundle = open.at(names[i]);
-        const bool has_heard =
-            bundle.coordinator() != node.ledger() || ledger::has_heard_all(record, bundle);
+        const chain::Bundle* bundle =
+            moves && moves->contains(names[i]) ? &moves->at(names[i]) : nullptr;
+        const bool has_heard = bundle != nullptr && (bundle->coordinator() != node.ledger() ||
+                                                     ledger::has_heard_all(record, *bundle));
         if (ledger::is_over(record.fate) && record.awaited == 0 && has_heard)
-            done += open.erase(names[i]);
+            ++open.done;
+        else
+            open.unfinished.insert(names[i]);
     }
-    return done;
+    return open;
 }
 
 Result<std::vector<links::Difference>> all_differences(const LinkedNodes& nodes) {
@@ -74,11 +91,12 @@ Result<std::vector<std::string>> list_closed_links(const LinkArguments& options,
 
 Result<ExitCode> list(const LinkArguments& options) {
     auto nodes = TRY(connect_some(options));
-    const auto differences = TRY(all_differences(nodes));
+    const auto differences = all_differences(nodes);
+    if (!differences && !lacks_old_block(differences.error()))
+        return std::unexpected(differences.error());
     json::array all;
     for (const auto& node : nodes) {
-        auto open = TRY(node->open_bundles());
-        const auto done = TRY(remove_done(*node, open));
+        const auto [open, done] = TRY(open_bundles_at(*node));
         if (!options.json)
             fmt::print("{}  {}  {} open{}\n", node->name(), to_hex0x(node->ledger().view()),
                        open.size(),
@@ -88,7 +106,8 @@ Result<ExitCode> list(const LinkArguments& options) {
             fmt::print("  {}: its operators should vote for rules {}\n", risk,
                        chain::final_rules.number);
         json::array debts;
-        for (const links::Difference& one : differences) {
+        for (const links::Difference& one :
+             differences.value_or(std::vector<links::Difference>{})) {
             if (one.debtor().ledger != node->ledger()) continue;
             debts.push_back(difference_json(one));
             if (!options.json)
@@ -96,7 +115,7 @@ Result<ExitCode> list(const LinkArguments& options) {
         }
         const auto closed = TRY(list_closed_links(options, *node, nodes));
         json::array names;
-        for (const auto& [name, bundle] : open) {
+        for (const Hash32& name : open) {
             names.push_back(json::string(to_hex0x(name.view())));
             if (!options.json) fmt::print("  {}\n", to_hex0x(name.view()));
         }
@@ -105,11 +124,13 @@ Result<ExitCode> list(const LinkArguments& options) {
                                    {"rules", rules.number},
                                    {"open", std::move(names)},
                                    {"done", done},
-                                   {"debts", std::move(debts)},
+                                   {"debts", differences ? std::move(debts) : json::value()},
                                    {"closed", json::array(closed.begin(), closed.end())}});
     }
     if (options.json) print_json(all);
-    return ExitCode::ok;
+    if (differences) return ExitCode::ok;
+    return fail(differences.error().code,
+                "debts are not known without an old block: " + differences.error().detail);
 }
 
 /// The balance of an account on each ledger, for the money of each ledger.

@@ -39,6 +39,8 @@ class LinkedNode final : public links::LinkedLedger {
     /// Whether another ledger keeps its blocks.
     Result<bool> is_private();
     Result<chain::Continuations> recoveries();
+    /// Of all open bundles. Unlike their moves, these need no old block.
+    Result<std::vector<Hash32>> open_names();
     /// Null: it was not told of that ledger.
     Result<std::optional<ledger::Link>> link(const Hash32& ledger);
     /// Of another ledger's money, or a third one's.
@@ -77,7 +79,6 @@ class LinkedNode final : public links::LinkedLedger {
     explicit LinkedNode(const LedgerPlace& place);
     /// From the members with the hash `known` on.
 
-    Result<std::vector<Hash32>> open_names();
     /// As many as one answer has, from that place on. Returns how many those are, with those that
     /// cannot be read any more.
     Result<size_t> read_bundles(uint64_t from, std::map<Hash32, chain::Bundle>& into);
