@@ -6,7 +6,7 @@ import path from "node:path";
 import { describe, it } from "node:test";
 import { Wallet } from "ethers";
 import { holdfast, holdfast_ok } from "./lib/binary.mjs";
-import { Cluster, few } from "./lib/cluster.mjs";
+import { Cluster, few, is_bft, is_pow } from "./lib/cluster.mjs";
 
 const key_files = ["voting.key", "transport.key", "operator.key"];
 const passphrase = "three in the morning";
@@ -69,5 +69,21 @@ describe("encrypted keys", () => {
                 assert.ok(!bytes.includes(secret), `${name} has a secret key in digits`);
                 assert.ok(!bytes.includes(Buffer.from(secret, "hex")), `${name} has a secret key`);
             }
+    });
+
+    const skip = is_pow && "nobody is appointed";
+    it("need a restart after a rekey, if the node has no passphrase", { skip }, async (t) => {
+        const init = is_bft ? ["--epoch-blocks", 2] : [];
+        const cluster = await Cluster.create(t, { nodes: 1, init });
+        const [node] = cluster.nodes;
+        const env = { HOLDFAST_PASSPHRASE_FILE: path.join(cluster.folder, "passphrase") };
+        writeFileSync(env.HOLDFAST_PASSPHRASE_FILE, passphrase);
+        const key = (name) => path.join(node.folder, "keys", name);
+        await holdfast_ok(["key", "encrypt", key("transport.key")], { env });
+        const rekey = ["member", "rekey", "--config", node.config, "--key", key("operator.key")];
+        const done = await holdfast([...rekey, "--rpc", `127.0.0.1:${node.rpc_port}`], { env });
+        const [line] = await node.logged(/the ledger has other keys for this node.*/);
+        assert.match(line, /start it again.*key\.locked/);
+        assert.match(done.error_out, /started without the passphrase, restart it/);
     });
 });

@@ -87,6 +87,10 @@ Result<ExitCode> make_keys(const OwnArguments& options) {
     const auto next = TRY(next_keys(config, genesis, member));
     fmt::print(stderr, "holdfast: the new keys are in {} and {}. Keep the old ones next to them\n",
                next.voting_file, next.transport_file);
+    if (form_of_node_keys(config) == KeyForm::encrypted)
+        fmt::print(stderr,
+                   "holdfast: they are encrypted. If the node was started without the passphrase, "
+                   "restart it with the passphrase, or it cannot vote\n");
     if (next.was_in_device)
         fmt::print(stderr,
                    "holdfast: the voting key {} was in the device before. If you did not create "

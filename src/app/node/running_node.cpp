@@ -229,12 +229,12 @@ void RunningNode::take_keys(const chain::Member& self) {
 
 void RunningNode::use_keys(const Result<NodeKeys>& keys, const chain::Member& self) {
     if (turn_) return;
-    if (!keys && keys.error().code == pkcs11::errc::device_failed)
+    if (!keys)
         return logger_.error("app",
                              "the ledger has other keys for this node. To use them, start it again "
-                             "when the device works: {}",
+                             "when it can read its keys: {}",
                              describe(keys.error()));
-    if (keys && keys->named_by(&self).fit(self)) {
+    if (keys->named_by(&self).fit(self)) {
         logger_.info("app", "member {} has new keys: the node restarts with them", self.id);
         turn_ = Turn{};
         core_->stop();
