@@ -66,7 +66,7 @@ class Names:
         self.settings: set[str] = set()
         section = ""
         fields = next((f for f in self.files if f.endswith("config_fields.h")), "")
-        for kind, name in re.findall(r'v\.(section|field|list|table)\(\s*"(\w+)"',
+        for kind, name in re.findall(r'v\.(section|field|field_if_set|list|table)\(\s*"(\w+)"',
                                      read(root, fields) if fields else ""):
             if kind == "section":
                 section = name

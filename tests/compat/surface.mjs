@@ -33,7 +33,7 @@ async function settings() {
     const found = [];
     for (const line of (await holdfast_ok(["config"])).split("\n")) {
         const [, head] = line.match(/^\[(.*)\]$/) ?? [];
-        const [, key] = line.match(/^(\w+) *=/) ?? [];
+        const [, key] = line.match(/^(?:# )?(\w+) *=/) ?? [];
         if (head) section = `${head}.`;
         if (key) found.push(`setting ${section}${key}`);
     }

@@ -152,7 +152,7 @@ it("a ledger moves to a supervisor's inbox if each operator names it", async (t)
     await assert.rejects(again(host), /no inbox at 0x/);
     assert.equal(await open(other_host), options[1], "another contract has the address");
     await assert.rejects(again(host), /takes no post of 0x/);
-    assert.equal(inbox_of(one), "");
+    assert.equal(inbox_of(one), undefined);
 
     const inbox = await open(host, other_host);
     await again(host, "--inbox", inbox);

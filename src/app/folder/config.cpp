@@ -72,6 +72,9 @@ class Reading {
         if (!text) return wrong_type(name, *node, "a string");
         value = std::move(*text);
     }
+    void field_if_set(const char* name, std::string& value, const char* words) {
+        field(name, value, words);
+    }
     void field(const char* name, std::vector<std::string>& value, const char*) {
         const toml::node* node = find(name);
         if (node == nullptr) return;
@@ -171,6 +174,10 @@ class Printing {
     void field(const char* name, const std::string& value, const char* words) {
         line(name, in_quotes(value), words);
     }
+    /// A comment while it is empty: older releases refuse a setting that they do not know.
+    void field_if_set(const char* name, const std::string& value, const char* words) {
+        line(fmt::format("{}{}", value.empty() ? "# " : "", name), in_quotes(value), words);
+    }
     void field(const char* name, const std::vector<std::string>& value, const char* words) {
         std::string items;
         for (const std::string& item : value)
@@ -188,7 +195,7 @@ class Printing {
     std::string take() { return std::move(out_); }
 
   private:
-    void line(const char* name, const std::string& value, std::string_view words) {
+    void line(std::string_view name, const std::string& value, std::string_view words) {
         while (!words.empty()) {
             const size_t end = std::min(words.find('\n'), words.size());
             out_ += fmt::format("# {}\n", words.substr(0, end));

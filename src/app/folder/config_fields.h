@@ -169,7 +169,7 @@ void visit_machine(AnyConfig& c, Visitor& v) {
             "and\nperhaps others that you trust like it. The first one that answers is used.");
     v.field("key", c.shared.key,
             "Key of the account there that pays for the posts of this node. Mode 0600.");
-    v.field("inbox", c.shared.inbox, "Set by commands if the ledger has moved. Empty: genesis's.");
+    v.field_if_set("inbox", c.shared.inbox, "Set by commands if the ledger has moved.");
 
     v.section("queues");
     v.field("messages_max", c.queues.messages_max, Bounds{256, 10'000'000},

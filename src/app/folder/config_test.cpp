@@ -51,6 +51,14 @@ TEST(Config, ReadsBackWhatItPrints) {
     EXPECT_EQ(read->api.origins_allowed, config.api.origins_allowed);
 }
 
+// Older releases refuse a setting that they do not know.
+TEST(Config, HasAnInboxOnlyAfterAMove) {
+    Config config = parse_config(minimal()).value();
+    EXPECT_FALSE(config_to_toml(config).contains("\ninbox"));
+    config.shared.inbox = "0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed";
+    EXPECT_EQ(parse_config(config_to_toml(config)).value().shared.inbox, config.shared.inbox);
+}
+
 TEST(Config, NamesEveryKindOfMistake) {
     EXPECT_EQ(name_of_error(minimal()), "none");
     EXPECT_EQ(name_of_error("id = "), "config.syntax");
