@@ -80,7 +80,7 @@ it("a node that deletes blocks gets old posts from another", { skip }, async (t)
         configure: (node) => node.id === 1 && node.set_config("store", "blocks_kept", 32),
     });
     const [pruning, whole] = cluster.nodes;
-    const group = await PrivateGroup.create(t, [pruning, whole]);
+    const group = await PrivateGroup.create(t, [whole, pruning]);
     await group.node(2).start();
     await pay(group.node(2));
     await group.node(2).stop();
@@ -102,13 +102,16 @@ it("a node that deletes blocks gets old posts from another", { skip }, async (t)
     await to_be_paid(group.node(1));
 
     const create = (...args) => attempt(pruning, "new", ...args, "--with", 2);
-    assert.match((await create("x")).error_out, /member 2 since block \d+.*private\.no_card/);
+    for (const rpc of [[], at(pruning)])
+        assert.match((await create("x", ...rpc)).error_out, /private\.pruned.*--rpc/);
+    const invited = await attempt(pruning, "add", "deal", "--id", 2);
+    assert.match(invited.error_out, /member 2 since block \d+.*private\.no_card/);
     const created = await create("second", ...at(whole));
     assert.equal(created.code, 0);
     assert.match(created.error_out, /store\.blocks_kept/);
     assert.match(await group.command(pruning, "on"), /are on the shared ledger/);
     await group.final();
-    assert.equal((await attempt(pruning, "new", "third")).code, 0);
+    assert.match((await attempt(pruning, "new", "third")).error_out, /store\.blocks_kept/);
 });
 
 it("a member joins again when its posts are only in the archive", { skip }, async (t) => {

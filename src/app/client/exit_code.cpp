@@ -223,7 +223,7 @@ constexpr std::array advices{
         "`holdfast private list --config FILE` shows those that it can open; after an invitation "
         "that takes a few seconds"},
     Advice{"private.pruned", ExitCode::failed,
-           "the node of the shared ledger has deleted blocks that this command needs",
+           "the node of the shared ledger deletes blocks that private ledgers need",
            "give --rpc with a node that keeps all blocks"},
     Advice{"private.no_operator", ExitCode::failed,
            "only the member's operator can publish keys for private ledgers",

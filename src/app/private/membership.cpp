@@ -8,6 +8,7 @@
 
 #include "app/client/command_key.h"
 #include "app/client/contract_client.h"
+#include "app/client/json_at.h"
 #include "app/client/member_changes.h"
 #include "app/folder/chain_ids.h"
 #include "app/folder/data_folder.h"
@@ -230,6 +231,21 @@ Status PrivateMember::check_free(const std::string& name) const {
     return fail(errc::private_exists, fmt::format("{} is there already", home.string()));
 }
 
+// Without such a node, the last copy of a post is deleted, and the keys restore nothing. A member
+// that joins is only warned: its copy adds safety, and it may be restoring its own ledger.
+Status PrivateMember::check_posts_stay() {
+    if (config_.store.blocks_kept == 0) return {};
+    if (!history_ || history_->url() == shared_->url())
+        return fail(errc::private_pruned,
+                    "this member's node would delete the posts (store.blocks_kept), and then its "
+                    "keys could not restore the private ledger");
+    const auto oldest = TRY(history_->call("eth_getBlockByNumber", {"earliest", false}));
+    if (const uint64_t first = quantity_at(oldest, "/number"); first > 0)
+        return fail(errc::private_pruned,
+                    fmt::format("--rpc {} has no block before {}", history_->url(), first));
+    return {};
+}
+
 // A founder sees the first post before it is in a block. If it put a move in front of it, this node
 // would read another inbox than the members that join.
 Status PrivateMember::check_first_claim(const chain::Genesis& genesis) {
@@ -248,6 +264,7 @@ Result<PrivateMember::Joined> PrivateMember::create(const Options& options) {
     TRY(self());
     const auto own = TRY(keys_.sealing_keys());
     TRY(check_free(options.name));
+    TRY(check_posts_stay());
     for (const Found& one : TRY(list()))
         if (one.name == options.name)
             return fail(errc::private_exists,

@@ -85,7 +85,8 @@ class PrivateMember {
         std::string api;  ///< "host:port"
     };
     /// Creates a private ledger and takes part in it. Errors: errc::private_no_card,
-    /// errc::private_no_member, errc::private_exists, errc::not_a_member, those of its genesis.
+    /// errc::private_no_member, errc::private_exists, errc::private_pruned, errc::not_a_member,
+    /// those of its genesis.
     Result<Joined> create(const Options& options);
     struct Approval {
         size_t approvals = 0, needed = 0;
@@ -118,6 +119,8 @@ class PrivateMember {
                                             const group::Place& place);
     /// Errors: errc::private_exists.
     [[nodiscard]] Status check_free(const std::string& name) const;
+    /// Whether a node is known that keeps all blocks. Errors: errc::private_pruned, rpc.*.
+    Status check_posts_stay();
     /// Errors: errc::private_strange.
     Status check_first_claim(const chain::Genesis& genesis);
     struct Seat {
