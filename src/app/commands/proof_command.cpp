@@ -9,6 +9,7 @@
 
 #include "app/backup/verify.h"
 #include "app/client/connection.h"
+#include "app/client/recoveries.h"
 #include "app/client/rpc_client.h"
 #include "app/commands/verbs.h"
 #include "app/folder/data_folder.h"
@@ -170,12 +171,8 @@ Result<chain::Proof> from_nodes(const ProofArguments& options, const ProofQuesti
     auto history = ask_history(clients, height.previous());
     if (!history) return std::unexpected(history.error());
     file["history"] = std::move(*history);
-    if (const json::value* all = answer->if_contains("continuations"); all && all->is_string()) {
-        const auto bytes = from_hex(std::string_view(all->as_string()));
-        const auto known = TRY(chain::decode_continuations(bytes.value_or(Bytes{})));
-        if (const auto before = chain::before(known, height); !before.empty())
-            file["continuations"] = to_hex0x(chain::encode_continuations(before));
-    }
+    if (const auto before = chain::before(TRY(recoveries_in(genesis)), height); !before.empty())
+        file["continuations"] = to_hex0x(chain::encode_continuations(before));
     return chain::parse_proof(json::serialize(file), chain::Form::any);
 }
 

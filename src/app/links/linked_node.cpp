@@ -9,6 +9,7 @@
 #include "app/client/contract_client.h"
 #include "app/client/json_at.h"
 #include "app/client/member_changes.h"
+#include "app/client/recoveries.h"
 #include "app/client/sender.h"
 #include "app/folder/keys.h"
 #include "ledger/bundle_logs.h"
@@ -158,17 +159,11 @@ Result<bool> LinkedNode::is_private() {
 }
 
 Result<chain::Continuations> LinkedNode::recoveries() {
-    const auto genesis = TRY(client_.call("holdfast_genesis"));
-    const auto bytes = from_hex(text_at(genesis, "/continuations"));
-    if (!bytes) return malformed(client_, "the list of its recoveries is invalid");
-    return bytes->empty() ? chain::Continuations{} : chain::decode_continuations(*bytes);
+    return ask_recoveries(calls_of(client_));
 }
 
-// A node of an earlier version names them only with its whole genesis.
 Result<bool> LinkedNode::has_gone_back() {
-    const auto all = client_.call("holdfast_recoveries");
-    if (all && all->is_array()) return !all->get_array().empty();
-    return !TRY(recoveries()).empty();
+    return !TRY(ask_recovery_names(calls_of(client_))).all.empty();
 }
 
 // A node of an earlier version returns more than names.

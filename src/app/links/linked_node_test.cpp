@@ -1,6 +1,7 @@
 // A relayer's calls, at a server that notes what it is sent.
 #include "app/links/linked_node.h"
 
+#include <atomic>
 #include <mutex>
 
 #include <gtest/gtest.h>
@@ -14,18 +15,37 @@
 namespace holdfast::app {
 namespace {
 
+class LinkedNodeTest : public ::testing::Test {
+  protected:
+    LinkedNodeTest() {
+        answer("holdfast_rules", fmt::format(R"({{"rules":{}}})", chain::newest_rules.number));
+        answer("holdfast_home", fmt::format(R"({{"ledger":"{}"}})", to_hex0x(Hash32{{7}}.view())));
+        answer("holdfast_bundle", "{}");
+    }
+    void offer(const char* name, api::OwnMethod run) {
+        methods_.by_name[name] = {.name = name, .params_max = 2, .run = std::move(run)};
+    }
+    void answer(const char* name, const api::Answer& always) {
+        offer(name, [always](api::Service&, const api::Call&) { return always; });
+    }
+    std::unique_ptr<LinkedNode> connect() {
+        server_ =
+            api::Server::start({.listen = "127.0.0.1:0", .own_methods = &methods_}, backend_, {})
+                .value();
+        return LinkedNode::connect({.name = "other",
+                                    .endpoint = fmt::format("127.0.0.1:{}", server_->port()),
+                                    .key = new_account_key()})
+            .value();
+    }
+
+  private:
+    api::OwnMethods methods_;
+    api::testing::TestBackend backend_;
+    std::unique_ptr<api::Server> server_;
+};
+
 // After a gap, all later calls would wait in the pool, and the next round would leave the same gap.
-TEST(LinkedNodeSends, ACallThatWouldRevertUsesNoNonce) {
-    api::OwnMethods methods;
-    const auto offer = [&methods](const char* name, api::OwnMethod run) {
-        methods.by_name[name] = {.name = name, .params_max = 2, .run = std::move(run)};
-    };
-    const auto answer = [&offer](const char* name, const std::string& json) {
-        offer(name, [json](api::Service&, const api::Call&) -> api::Answer { return json; });
-    };
-    answer("holdfast_rules", fmt::format(R"({{"rules":{}}})", chain::newest_rules.number));
-    answer("holdfast_home", fmt::format(R"({{"ledger":"{}"}})", to_hex0x(Hash32{{7}}.view())));
-    answer("holdfast_bundle", "{}");
+TEST_F(LinkedNodeTest, ACallThatWouldRevertUsesNoNonce) {
     answer("eth_gasPrice", R"("0x1")");
     answer("eth_chainId", R"("0x9")");
     answer("eth_getTransactionCount", R"("0x5")");
@@ -43,21 +63,35 @@ TEST(LinkedNodeSends, ACallThatWouldRevertUsesNoNonce) {
         sent[transaction.nonce] = transaction.data;
         return std::string(R"("0x")");
     });
-    api::testing::TestBackend backend;
-    const auto server =
-        api::Server::start({.listen = "127.0.0.1:0", .own_methods = &methods}, backend, {});
-    ASSERT_TRUE(server);
-    const auto node =
-        LinkedNode::connect({.name = "other",
-                             .endpoint = fmt::format("127.0.0.1:{}", (*server)->port()),
-                             .key = new_account_key()});
-    ASSERT_TRUE(node) << describe(node.error());
 
-    const auto done = (*node)->send({Bytes{0xff}, Bytes{1}, Bytes{0xff}, Bytes{2}}).value();
+    const auto done = connect()->send({Bytes{0xff}, Bytes{1}, Bytes{0xff}, Bytes{2}}).value();
     ASSERT_EQ(done.size(), 4U);
     EXPECT_TRUE(!done[0] && done[1] && !done[2] && done[3]);
     const std::scoped_lock guard(lock);
     EXPECT_EQ(sent, (std::map<uint64_t, Bytes>{{5, {1}}, {6, {2}}}));
+}
+
+// The genesis can be large, and a busy node would get that question again and again.
+TEST_F(LinkedNodeTest, OnlyAnOlderNodeIsAskedForItsGenesis) {
+    answer("holdfast_genesis", "{}");
+    answer("holdfast_recoveries", api::rpc_fail(Error{api::errc::overloaded, {}}));
+    EXPECT_FALSE(connect()->has_gone_back().has_value());
+}
+
+TEST_F(LinkedNodeTest, AnOlderNodeNamesRecoveriesInItsGenesis) {
+    answer("holdfast_genesis", "{}");
+    answer("holdfast_recoveries", api::rpc_fail(-32601, "no such method"));
+    EXPECT_EQ(connect()->has_gone_back(), false);
+}
+
+TEST_F(LinkedNodeTest, AsksOnceForTheStepsAfterGenesis) {
+    std::atomic<int> asked = 0;
+    offer("holdfast_memberSteps", [&asked](api::Service&, const api::Call&) -> api::Answer {
+        ++asked;
+        return std::string("[]");
+    });
+    EXPECT_TRUE(connect()->member_steps({}));
+    EXPECT_EQ(asked, 1);
 }
 
 }  // namespace

@@ -13,6 +13,7 @@
 #include "app/client/contract_client.h"
 #include "app/client/json_at.h"
 #include "app/client/operators_words.h"
+#include "app/client/recoveries.h"
 #include "app/folder/genesis_file.h"
 #include "app/folder/keys.h"
 #include "app/links/link_arguments.h"
@@ -47,10 +48,6 @@ Status wait_until_ready(RpcClient& node) {
     return fail(errc::rpc_refused, "the node is not ready: " + text_at(status, "/trouble"));
 }
 
-Result<chain::Continuations> ask_restarts(RpcClient& node) {
-    return continuations_in(TRY(node.call("holdfast_genesis")));
-}
-
 /// From a new account: any other one may need its nonces for lost transactions. Gas is free.
 Status send_as_stranger(RpcClient& node, const Address& to, Bytes data) {
     const crypto::AccountKey key(new_account_key());
@@ -66,7 +63,7 @@ Status approve_restart(const Config& config, const std::string& key_source, RpcC
         TRY(send_as_stranger(node, account_of(key), {}));  // a restart needs a block before it
     Hash32 approved;
     for (int i = 0; i < again_tries; ++i, std::this_thread::sleep_for(again_pause)) {
-        const auto restarts = ask_restarts(node);  // no answer while the node starts again
+        const auto restarts = ask_recoveries(calls_of(node));  // fails while the node restarts
         if (restarts && is_done(*restarts)) return wait_until_ready(node);
         const auto plan = read_restart_plan(config);
         if (!restarts || !plan) continue;
@@ -221,7 +218,7 @@ Result<SentAgain> send_again(const SendOptions& options) {
     const auto node = TRY(connect_to(OperatorConnection{.config = options.config.string()}));
     TRY(wait_until_ready(*node));
     const auto loss = TRY(read_loss(config));
-    const auto before = TRY(ask_restarts(*node));
+    const auto before = TRY(ask_recoveries(calls_of(*node)));
     // A member that has lost nothing approves if another one asks for it.
     const auto is_done = [&](const chain::Continuations& all) {
         return loss ? loss->is_settled_by(all) : all.size() > before.size();

@@ -33,12 +33,6 @@ Result<std::optional<FoundPost>> post_in(const json::value& transaction, sealing
 
 }  // namespace
 
-AskNode calls_of(RpcClient& client) {
-    return [&client](std::string_view method, json::array params) {
-        return client.call(method, std::move(params));
-    };
-}
-
 Result<uint64_t> ask_final_block(RpcClient& shared) {
     return quantity_at(TRY(shared.call("eth_getBlockByNumber", {"finalized", false})), "/number");
 }

@@ -32,8 +32,6 @@ struct KeptLogs {
 /// The logs of these posts. Errors: rpc.*.
 Result<KeptLogs> find_kept_logs(const AskNode& ask, sealing::PostKind kind, uint64_t upto);
 
-/// The client must outlive the result.
-AskNode calls_of(RpcClient& client);
 /// The number of the newest final block.
 Result<uint64_t> ask_final_block(RpcClient& shared);
 

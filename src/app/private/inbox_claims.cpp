@@ -8,8 +8,8 @@
 #include <fmt/format.h>
 
 #include "app/client/json_at.h"
+#include "app/client/recoveries.h"
 #include "app/private/inbox.h"
-#include "app/private/shared_node.h"
 #include "base/codec.h"
 #include "crypto/typed_address.h"
 #include "sealing/key_layout.h"
@@ -48,10 +48,7 @@ std::optional<InboxClaim> claim_in(const FoundPost& found, const chain::Genesis&
 
 /// The highest number if the shared ledger had no recovery.
 Result<uint64_t> last_block_before_recovery(const AskNode& ask) {
-    auto answer = ask("holdfast_genesis", {});
-    if (!answer && is_unknown_method(answer.error())) return UINT64_MAX;
-    const boost::json::value shared = TRY(std::move(answer));
-    const auto recoveries = TRY(continuations_in(shared));
+    const auto recoveries = TRY(ask_recoveries(ask));
     return recoveries.empty() ? UINT64_MAX : recoveries.front().height.value;
 }
 

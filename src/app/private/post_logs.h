@@ -1,20 +1,16 @@
 // Finds the logs of posts, in as many requests as the node of the shared ledger wants.
 #pragma once
 
-#include <functional>
 #include <vector>
 
 #include <boost/json.hpp>
 
+#include "app/client/ask_node.h"
 #include "base/bytes.h"
 #include "base/result.h"
 #include "sealing/post.h"
 
 namespace holdfast::app {
-
-/// Asks one node. Errors: rpc.*.
-using AskNode =
-    std::function<Result<boost::json::value>(std::string_view method, boost::json::array params)>;
 
 class PostLogs {
   public:

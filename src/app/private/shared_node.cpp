@@ -8,10 +8,10 @@
 
 #include "app/client/exit_code.h"
 #include "app/client/json_at.h"
+#include "app/client/recoveries.h"
 #include "app/client/sender.h"
 #include "app/folder/keys.h"
 #include "app/private/inbox.h"
-#include "chain/continuation_restart.h"
 #include "group/errors.h"
 #include "ledger/contracts/abi.h"
 #include "ledger/contracts/rights.h"
@@ -43,23 +43,13 @@ Result<group::HostBlock> block_from(const json::value& value) {
 
 }  // namespace
 
-Result<chain::Continuations> continuations_in(const json::value& genesis) {
-    if (!genesis.is_object()) return fail(errc::rpc_malformed, "the answer is no genesis");
-    if (!genesis.get_object().contains("continuations")) return chain::Continuations{};
-    const auto bytes = from_hex(text_at(genesis, "/continuations"));
-    if (!bytes) return fail(errc::rpc_malformed, "its recoveries are not in hex");
-    return chain::decode_continuations(*bytes);
-}
-
 SharedNode::SharedNode(std::vector<std::string> nodes, const Address& inbox,
                        const crypto::AccountKey& payer)
     : nodes_(std::move(nodes)),
       inbox_(inbox),
       key_(payer),
       account_(account_of(payer)),
-      logs_([this](std::string_view method,
-                   json::array params) { return call(method, std::move(params)); },
-            inbox) {}
+      logs_(calls_of(*this), inbox) {}
 
 // If one does not answer, the next one is asked from now on.
 Result<json::value> SharedNode::call(std::string_view method, json::array params) {
@@ -102,38 +92,15 @@ Result<group::HostBlock> SharedNode::newest(bool surely) {
     return block_from(TRY(std::move(answer)));
 }
 
+// An older node sends its whole genesis. So it is asked seldom, and whenever it comes back.
 Result<std::vector<group::HostRecovery>> SharedNode::recoveries() {
-    if (std::chrono::steady_clock::now() < ask_older_node_at_) return recoveries_;
-    auto asked = call("holdfast_recoveries");
-    if (!asked && is_unknown_method(asked.error())) return recoveries_of_older_node();
-    const json::value answer = TRY(std::move(asked));
-    if (!answer.is_array()) return fail(errc::rpc_malformed, "the answer is no list of recoveries");
-    std::vector<group::HostRecovery> all;
-    for (const json::value& one : answer.get_array()) {
-        const auto name = fixed_from_hex<Hash32>(text_at(one, "/name"));
-        if (!name) return fail(errc::rpc_malformed, "a recovery without a name");
-        all.push_back({.name = *name,
-                       .height = quantity_at(one, "/height"),
-                       .is_restart = text_at(one, "/kind") == "restart"});
-    }
-    return all;
-}
-
-// It names them only with its whole genesis. So it is asked seldom, and whenever it comes back.
-// Other clients have no recoveries.
-Result<std::vector<group::HostRecovery>> SharedNode::recoveries_of_older_node() {
     constexpr std::chrono::seconds interval(10);
-    auto answer = call("holdfast_genesis");
-    chain::Continuations all;
-    if (answer || !is_unknown_method(answer.error())) {
-        const json::value genesis = TRY(std::move(answer));
-        all = TRY(continuations_in(genesis));
-    }
-    ask_older_node_at_ = std::chrono::steady_clock::now() + interval;
+    if (std::chrono::steady_clock::now() < ask_older_node_at_) return recoveries_;
+    const auto names = TRY(ask_recovery_names(calls_of(*this)));
+    if (names.is_of_older_node) ask_older_node_at_ = std::chrono::steady_clock::now() + interval;
     recoveries_.clear();
-    for (const chain::Continuation& one : all)
-        recoveries_.push_back(
-            {.name = one.name(), .height = one.height.value, .is_restart = chain::is_restart(one)});
+    for (const auto& [name, height, is_restart] : names.all)
+        recoveries_.push_back({.name = name, .height = height, .is_restart = is_restart});
     return recoveries_;
 }
 

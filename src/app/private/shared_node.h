@@ -7,7 +7,6 @@
 
 #include "app/client/rpc_client.h"
 #include "app/private/post_logs.h"
-#include "chain/continuation.h"
 #include "group/host.h"
 
 namespace holdfast::app {
@@ -17,9 +16,6 @@ namespace errc {
 inline constexpr Errc shared_refused{"shared.refused"};
 inline constexpr Errc shared_unreachable{"shared.unreachable"};
 }  // namespace errc
-
-/// From an answer to `holdfast_genesis`. Errors: errc::rpc_malformed, those of the encoding.
-Result<chain::Continuations> continuations_in(const boost::json::value& genesis);
 
 class SharedNode final : public group::Host {
   public:
@@ -58,7 +54,6 @@ class SharedNode final : public group::Host {
         Bytes data;
     };
 
-    Result<std::vector<group::HostRecovery>> recoveries_of_older_node();
     Result<boost::json::value> header(std::string_view block);
     static Result<std::vector<Log>> read_logs(std::span<const boost::json::value> logs);
     Result<std::vector<group::Post>> read(std::span<const Log> logs);

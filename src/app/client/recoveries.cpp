@@ -1,0 +1,46 @@
+// Only a node that does not know a method is asked in another way: other errors are returned.
+#include "app/client/recoveries.h"
+
+#include "app/client/json_at.h"
+#include "chain/continuation_restart.h"
+
+namespace holdfast::app {
+
+Result<chain::Continuations> recoveries_in(const boost::json::value& genesis) {
+    if (!genesis.is_object()) return fail(errc::rpc_malformed, "the answer is no genesis");
+    const auto bytes = from_hex(text_at(genesis, "/continuations"));
+    TRY(check_json_types());
+    if (!bytes) return fail(errc::rpc_malformed, "its recoveries are not in hex");
+    return bytes->empty() ? chain::Continuations{} : chain::decode_continuations(*bytes);
+}
+
+Result<chain::Continuations> ask_recoveries(const AskNode& ask) {
+    auto answer = ask("holdfast_genesis", {});
+    if (!answer && is_unknown_method(answer.error())) return chain::Continuations{};
+    return recoveries_in(TRY(std::move(answer)));
+}
+
+Result<RecoveryNames> ask_recovery_names(const AskNode& ask) {
+    auto asked = ask("holdfast_recoveries", {});
+    RecoveryNames names{.all = {}, .is_of_older_node = !asked && is_unknown_method(asked.error())};
+    if (names.is_of_older_node) {
+        for (const chain::Continuation& one : TRY(ask_recoveries(ask)))
+            names.all.push_back({.name = one.name(),
+                                 .height = one.height.value,
+                                 .is_restart = chain::is_restart(one)});
+        return names;
+    }
+    const boost::json::value answer = TRY(std::move(asked));
+    if (!answer.is_array()) return fail(errc::rpc_malformed, "the answer is no list of recoveries");
+    for (const boost::json::value& one : answer.get_array()) {
+        const auto name = fixed_from_hex<Hash32>(text_at(one, "/name"));
+        if (!name) return fail(errc::rpc_malformed, "a recovery without a name");
+        names.all.push_back({.name = *name,
+                             .height = quantity_at(one, "/height"),
+                             .is_restart = text_at(one, "/kind") == "restart"});
+    }
+    TRY(check_json_types());
+    return names;
+}
+
+}  // namespace holdfast::app

@@ -1,0 +1,29 @@
+// Asks a node of any release for the recoveries and restarts of its ledger. Nothing is verified but
+// their form.
+#pragma once
+
+#include <vector>
+
+#include "app/client/ask_node.h"
+#include "chain/continuation.h"
+
+namespace holdfast::app {
+
+/// From an answer to `holdfast_genesis`. Errors: errc::rpc_malformed, those of the encoding.
+Result<chain::Continuations> recoveries_in(const boost::json::value& genesis);
+/// Nodes of other clients have none. Errors: rpc.*, those of the encoding.
+Result<chain::Continuations> ask_recoveries(const AskNode& ask);
+
+struct RecoveryNames {
+    struct One {
+        Hash32 name;
+        uint64_t height = 0;
+        bool is_restart = false;
+    };
+    std::vector<One> all;
+    bool is_of_older_node = false;  ///< which had to send its whole genesis for them
+};
+/// A short answer, for callers that ask often. Errors: as ask_recoveries.
+Result<RecoveryNames> ask_recovery_names(const AskNode& ask);
+
+}  // namespace holdfast::app
