@@ -270,8 +270,10 @@ bool CombinedRun::lose_quorum(Party& party) {
 
 // From a backup without a newer block. Under older rules, that can stop the ledger: docs/backup.md.
 void CombinedRun::restart_after_recovery(Party& party, NodeId member) {
-    if (party.site.rules() != chain::newest_rules) return;
-    const Site::Backup backup = env::copy_of(party.site.machine(member).store_disk());
+    const StoreDisk& store = party.site.machine(member).store_disk();
+    const bool is_behind = ledger::reader_at_head(store).head() < party.site.newest().head();
+    if (is_behind || party.site.rules() != chain::newest_rules) return;
+    const Site::Backup backup = env::copy_of(store);
     script_.wait(script_.a_while({}, 2s));
     party.promises.read_certificates();
     party.site.restart_from(backup);
