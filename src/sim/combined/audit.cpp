@@ -112,7 +112,7 @@ void Audit::settle() {
         check_debtors(named);
         if (rests) check_money(named);
         if (rests) check_corrected(named);
-        if (rests && !named.empty()) ++counts_["sums with debts"];
+        if (rests && !named.empty()) script_.count("sums with debts");
         if (rests && named.empty()) return;
         correct_all(std::move(named));
     }
@@ -236,7 +236,7 @@ void Audit::correct_all(std::vector<links::Difference> named) {
 void Audit::correct(const links::Difference& difference, uint64_t number) {
     script_.note("correcting a " + text_of(difference));
     const bool is_debt = difference.kind == links::Difference::Kind::debt;
-    ++counts_[is_debt ? "repayments" : "releases"];
+    script_.count(is_debt ? "repayments" : "releases");
     Site& debtor = site_named(difference.debtor().ledger);
     const ledger::Correction it{.ledger = difference.other().ledger,
                                 .asset = difference.money.ledger,

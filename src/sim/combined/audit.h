@@ -24,8 +24,6 @@ class Audit {
     void check_while_nothing_is_lost();
     /// All ledgers are well, and under the newest rules.
     void run();
-    /// Of corrections, and of sums that were checked with debts.
-    [[nodiscard]] const std::map<std::string, uint64_t>& counts() const { return counts_; }
 
   private:
     [[nodiscard]] Site& site_named(const Hash32& id) const;
@@ -53,7 +51,6 @@ class Audit {
     std::vector<Site*> sites_;
     Users& users_;
     Script& script_;
-    std::map<std::string, uint64_t> counts_;
     std::optional<U256> debts_at_rest_;
 };
 

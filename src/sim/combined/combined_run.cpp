@@ -67,7 +67,6 @@ class CombinedRun {
     uint64_t spreads_ = 0;
     bool is_calm_ = false;
     std::set<std::string> pairs_;
-    std::map<std::string, uint64_t> struck_;
 };
 
 CombinedRun::CombinedRun(uint64_t seed) : script_(seed) {
@@ -203,7 +202,7 @@ void CombinedRun::strike(Party& party) {
     if (!carry_out(event, victim) || script_.is_broken()) return;
     script_.note(fmt::format("{}: {}, now at block {}", victim.site.name(), to_string(event),
                              victim.site.newest().head()));
-    ++struck_[std::string(to_string(event))];
+    script_.count(to_string(event));
     victim.events.set(event);
     met.set(event);
     mark_pairs(met, pairs_);
@@ -371,8 +370,6 @@ Outcome CombinedRun::run() {
     }
     Outcome outcome = script_.outcome();
     outcome.marks.assign(pairs_.begin(), pairs_.end());
-    outcome.faults = struck_;
-    for (const auto& [kind, count] : audit.counts()) outcome.faults[kind] = count;
     for (const Party& party : parties_) {
         outcome.blocks += party.site.newest().head().value;
         outcome.transfers_acknowledged += party.promises.transactions();

@@ -91,6 +91,7 @@ void go_to_extremes(Site& site, Governors& governors, Script& script) {
     };
     if (!script.wait(8s, is_in_force)) return;
     script.note(site.name() + " gets the largest blocks");
+    script.count("largest blocks");
     ask_for_too_much_gas(site, script);
     send_together(site, {.to = gas_burner(), .gas = chain::block_gas_max}, 2);
     script.wait(1s);

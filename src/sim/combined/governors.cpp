@@ -20,6 +20,7 @@ namespace holdfast::sim {
 
 Governors::Governors(Site& site, Script& script) : site_(site), script_(script) {
     script_.every(700ms, [this] { keep_decisions(); });
+    if (site.uses(Aspect::votes)) script_.every(300ms, [this] { slow_down_disks(); });
     site.on_block.emplace_back([this](NodeId, const ledger::Executed& executed) {
         if (executed.members_changed) note_members(executed.members);
     });
@@ -189,14 +190,20 @@ void Governors::vote_for_parameters() {
     const auto& [name, value] = decision.changes.front();
     script_.note(fmt::format("{} = {}", name, value.to_decimal()));
     vote(decision);
-    // With bft, one lucky view makes all earlier ones final, so its disks must be slower.
-    constexpr uint64_t short_ms = 10;
-    if (name == "deltaMs" && value < U256(short_ms)) slow_down_disks(600ms);
-    if (name == "electionTimeoutMs" && value < U256(short_ms)) slow_down_disks(200ms);
 }
 
-void Governors::slow_down_disks(Duration most) {
-    for (const auto& [id, machine] : site_.cluster().machines()) machine->set_sync_latency(most);
+// With bft, one lucky view makes all earlier ones final, so its disks must be slower.
+void Governors::slow_down_disks() {
+    constexpr uint64_t short_ms = 10;
+    const chain::Genesis& genesis = site_.genesis();
+    const chain::Terms now = ledger::terms_at(chain::first_terms(genesis), decisions(),
+                                              site_.newest().head(), genesis.engine);
+    const bool is_bft = genesis.engine == chain::EngineKind::bft;
+    const bool is_short = (is_bft ? now.delta_ms : now.parameters.election_timeout_ms) < short_ms;
+    if (std::exchange(are_disks_slow_, is_short) == is_short) return;
+    if (is_short) script_.count("slow disks");
+    for (const auto& [id, machine] : site_.cluster().machines())
+        machine->set_sync_latency(!is_short ? 0ms : is_bft ? 600ms : 200ms);
 }
 
 // Under older rules, the command of an older program signs any gas limit.
@@ -222,10 +229,7 @@ bool Governors::undo_votes() {
     const auto wanted = chain::values_of(first, engine);
     const chain::Terms newest = ledger::terms_at(first, all, last, engine);
     const auto voted = chain::values_of(newest, engine);
-    if (wanted == voted && head >= last) {
-        slow_down_disks({});
-        return true;
-    }
+    if (wanted == voted && head >= last) return true;
     if (wanted == voted || script_.now() < undo_again_) {
         if (wanted == voted) ask_for_a_block();
         return false;

@@ -38,7 +38,8 @@ class Governors {
     void note_members(const chain::MemberSet& members);
     void vote(const ledger::Decision& decision);
     void vote_for_parameters();
-    void slow_down_disks(Duration most);
+    /// While a very short time-out is in force.
+    void slow_down_disks();
     [[nodiscard]] chain::NamedValue drawn_value();
     void change_members();
     void change_stakes();
@@ -47,7 +48,7 @@ class Governors {
 
     Site& site_;
     Script& script_;
-    bool wants_rules_ = false;
+    bool wants_rules_ = false, are_disks_slow_ = false;
     std::vector<ledger::Spread> spreads_;
     Height busy_until_;
     uint64_t spares_used_ = 0;

@@ -76,6 +76,7 @@ void Script::note(std::string_view text) {
 Outcome Script::outcome() const {
     Outcome sum{.seed = seed_, .violations = violations_, .trace = trace_, .simulated = now()};
     sum.events = events_;
+    sum.faults = counts_;
     for (const auto& [ledger, watch] : watches_) {
         for (Violation violation : watch->violations()) {
             violation.what = fmt::format("{}: {}", ledger, violation.what);

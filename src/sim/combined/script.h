@@ -39,7 +39,9 @@ class Script {
     [[nodiscard]] bool is_broken() const;
     /// For the story that is printed with a violation.
     void note(std::string_view text);
-    /// Without marks and counts.
+    /// For the report: how often something has happened.
+    void count(std::string_view what) { ++counts_[std::string(what)]; }
+    /// Without marks and blocks.
     [[nodiscard]] Outcome outcome() const;
 
   private:
@@ -48,6 +50,7 @@ class Script {
     Schedule schedule_;
     std::vector<std::pair<std::string, const Watch*>> watches_;
     std::vector<Violation> violations_;
+    std::map<std::string, uint64_t> counts_;
     std::deque<std::string> story_;
     uint64_t trace_ = 0, events_ = 0;
 };
