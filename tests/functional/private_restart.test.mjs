@@ -11,7 +11,8 @@ import { carrier, payer } from "./lib/linked.mjs";
 import { NodeProcess } from "./lib/node_process.mjs";
 import { PrivateGroup } from "./lib/private_group.mjs";
 import {
-    all_certified, back_up, door, expect_stop, paid, pay, payee, restart_from, start, status,
+    all_certified, approve_and_send, back_up, door, expect_stop, paid, pay, payee, restart_from,
+    start, status,
 } from "./lib/private_restart.mjs";
 import { until, within } from "./lib/wait.mjs";
 
@@ -204,4 +205,35 @@ it("a member that has lost its folder too approves", async (t) => {
     await pay(two);
     await all_certified(two);
     assert.equal(await paid(two), 3);
+});
+
+it("a node that has deleted lost blocks says so, and gets them from another member", async (t) => {
+    const cluster = await Cluster.create(t, { nodes: 2, init: ["--dev"] });
+    const [host, other_host] = cluster.nodes;
+    const group = await PrivateGroup.create(t, cluster.nodes);
+    const [one, pruning] = group.nodes;
+    pruning.set_config("store", "blocks_kept", 8);
+    await Promise.all([start(one), start(pruning)]);
+    await pay(one);
+    const backup = await back_up(cluster);
+    await pay(one);
+    const first_lost = await one.height();
+    await until("a lost block to be deleted", async () => {
+        await pay(one);
+        const oldest = await pruning.rpc.call("eth_getHeaderByNumber", ["earliest"]);
+        return Number(oldest.number) > first_lost;
+    });
+    const payments = await paid(one);
+    await Promise.all([one.kill(), pruning.kill()]);
+    await restart_from(backup, cluster);
+
+    const again = (each) => group.command(each, "again", group.name);
+    await assert.rejects(again(other_host), /private\.loss_unknown[^]*private join/);
+    renameSync(pruning.folder, path.join(cluster.folder, "moved-away"));
+    const two = await group.join(other_host);
+    await again(other_host);
+    await again(host);
+    await approve_and_send(group, [two, one]);
+    await pay(two);
+    assert.equal(await paid(two), payments + 1);
 });
