@@ -112,11 +112,12 @@ bool ThisNode::learn(const Members& members) {
     return true;
 }
 
-EngineStatus ThisNode::status(bool has_seat) const {
+EngineStatus ThisNode::status(bool has_seat, bool is_seat_in_force) const {
     static constexpr std::array<std::string_view, 4> names{"follower", "candidate", "candidate",
                                                            "leader"};
     EngineStatus status;
     status.role = names.at(static_cast<size_t>(role));
+    if (role == Role::follower && !is_seat_in_force) status.role = "learner";
     if (!leads() && !has_seat) status.role = speaker.rejoined ? "abstaining" : "learner";
     if (leader != NodeId{}) status.leader = leader;
     if (status.role == "abstaining") status.note = note;

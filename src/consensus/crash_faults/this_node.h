@@ -70,8 +70,9 @@ struct ThisNode {
     /// False unless the ledger has decided on newer members.
     bool learn(const Members& members);
 
-    /// Its role, its leader, and why it abstains.
-    [[nodiscard]] EngineStatus status(bool has_seat) const;
+    /// Its role, its leader, and why it abstains. `is_seat_in_force`: no quorum without this seat
+    /// is needed any more. Until then it is no follower: operators would stop the next member.
+    [[nodiscard]] EngineStatus status(bool has_seat, bool is_seat_in_force) const;
 
     /// As consensus/digest.h describes.
     void digest(Writer& out) const;

@@ -168,7 +168,8 @@ void Core::flush_record(consensus::Effects& out) {
 }
 
 consensus::EngineStatus Core::status() const {
-    consensus::EngineStatus status = self_.status(seated());
+    consensus::EngineStatus status =
+        self_.status(seated(), now_in_force().seats(self_.id, self_.speaker));
     status.view = hard_state_.ballot.round;
     status.final = std::max(slots_.chosen_position(), out_.delivered);
     status.last = status.final;

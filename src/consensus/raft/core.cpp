@@ -191,7 +191,11 @@ void Core::flush(consensus::Effects& out) {
 
 consensus::EngineStatus Core::status() const {
     const Configuration& configuration = log_.configuration();
-    consensus::EngineStatus status = self_.status(configuration.seats(self_.id, self_.speaker));
+    const bool has_seat = configuration.seats(self_.id, self_.speaker);
+    const Seat* outgoing = configuration.find_outgoing(self_.id);
+    consensus::EngineStatus status =
+        self_.status(has_seat, !configuration.joint() ||
+                                   (outgoing != nullptr && may_sit(*outgoing, self_.speaker)));
     status.view = hard_state_.term.value;
     status.final = std::max(log_.position_at(commit_), out_.delivered);
     status.last = std::max(log_.last_position(), out_.delivered);

@@ -21,7 +21,7 @@ bool can_vote(const Machine& machine) {
     if (machine.engine() == nullptr) return false;  // it has yet to reach a recovery
     const std::string role = machine.engine()->status().role;
     const auto probe = machine.engine()->probe();
-    return role != "abstaining" && role != "learner" &&
+    return role != "abstaining" && role != "learner" && role != "candidate" &&
            std::ranges::none_of(probe, [](const auto& one) {
                return (one.first == "forgetful" || one.first == "missing") && one.second != 0;
            });
