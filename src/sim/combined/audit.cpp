@@ -163,13 +163,17 @@ void Audit::check_debtors(const std::vector<links::Difference>& named) {
                                                   one.debtor().name, text_of(one)));
 }
 
-// Without totals, a debt and missing money cancel each other until that money arrives.
+// Without totals, or if both ledgers have gone back, a debt and missing money cancel each other
+// until that money arrives.
 void Audit::check_corrected(const std::vector<links::Difference>& named) {
     for (const Site* site : sites_)
         if (!site->genesis().rules.counts_link_totals()) return;
     U256 debts;
-    for (const links::Difference& one : named)
-        if (one.kind == links::Difference::Kind::debt) debts += one.amount;
+    for (const links::Difference& one : named) {
+        const bool may_cancel = site_named(one.payer.ledger).has_gone_back() &&
+                                site_named(one.receiver.ledger).has_gone_back();
+        if (one.kind == links::Difference::Kind::debt && !may_cancel) debts += one.amount;
+    }
     if (const U256 before = std::exchange(debts_at_rest_, debts).value_or(debts); debts > before)
         script_.violate("corrected", fmt::format("debts rise from {} to {}", before.to_decimal(),
                                                  debts.to_decimal()));
