@@ -77,8 +77,10 @@ void MemoryDevice::Mark::tear(Random& random) {
     const auto any = [&]() -> const Bytes& { return older[random.below(older.size())]; };
     Bytes torn = any();
     if (random.chance(1, 2))
-        for (size_t at = 0; at < torn.size(); at += sector_bytes)
-            tear_sector(torn, any(), any(), at, std::min(at + sector_bytes, torn.size()), random);
+        for (size_t at = 0; at < torn.size(); at += sector_bytes) {
+            const Bytes& other = any();  // compilers evaluate arguments in different orders
+            tear_sector(torn, any(), other, at, std::min(at + sector_bytes, torn.size()), random);
+        }
     written = std::move(torn);
     older.clear();
 }

@@ -152,7 +152,8 @@ void Drill::send_something() {
     for (const NodeId id : all_)
         if (machine(id).up()) up.push_back(id);
     if (!up.empty()) send_to(machine(up[dice_.below(up.size())]));
-    schedule_.at(schedule_.now() + std::chrono::milliseconds(dice_.between(20, 200)), dice_.next(),
+    const uint64_t order = dice_.next();
+    schedule_.at(schedule_.now() + std::chrono::milliseconds(dice_.between(20, 200)), order,
                  [this] { send_something(); });
 }
 

@@ -248,8 +248,8 @@ Duration Machine::lane_time(env::Lane lane) {
     uint64_t us = 0;
     switch (lane) {
         case env::Lane::journal:
-            us = exponential(dice, around_.plan.sync_us) +
-                 dice.between(0, static_cast<uint64_t>(sync_latency_.count()));
+            us = exponential(dice, around_.plan.sync_us);
+            us += dice.between(0, static_cast<uint64_t>(sync_latency_.count()));
             break;
         case env::Lane::execute:
             us = exponential(dice, around_.plan.execute_us);
