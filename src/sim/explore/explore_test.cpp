@@ -74,6 +74,18 @@ TEST(Explore, EnginesAgreeAndMakeProgressInOneView) {
     }
 }
 
+TEST(Explore, LeadershipThatACrashErasesIsNoPromise) {
+    const auto result = explore_engine({.engine = "paxos",
+                                        .views = 2,
+                                        .proposals = 0,
+                                        .has_crashes = true,
+                                        .slow_writes = 1,
+                                        .is_safety_only = true});
+    ASSERT_TRUE(result);
+    EXPECT_FALSE(result->violation) << result->violation->what;
+    EXPECT_EQ(result->incomplete, "");
+}
+
 TEST(Explore, ForgottenVoteIsFoundWithAShortSchedule) {
     const auto result =
         explored(Faulty(Faulty::Fault::forgets_journal),

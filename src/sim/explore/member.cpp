@@ -205,11 +205,15 @@ void Member::notice(Visible& out) {
     for (Fact& one : protocol_->decisions(*engine_, decided_)) out.facts.push_back(std::move(one));
     const bool leads = status.role == "leader";
     if (std::exchange(leads_, leads) || !leads) return;
-    if (bounds_->is_safety_only)
-        out.promises.push_back({Promise::Kind::lead, view_, "its leadership", encoded(id_)});
-    else
-        out.facts.push_back(claim("one-leader", fmt::format("the leader of view {}", view_),
-                                  fmt::format("member {}", id_)));
+    if (!bounds_->is_safety_only)
+        return out.facts.push_back(claim("one-leader", fmt::format("the leader of view {}", view_),
+                                         fmt::format("member {}", id_)));
+    // With slow writes, it can get votes that answer another of its states while its own record
+    // still waits. Until that is written or announced, a crash leaves no trace of the leadership.
+    const bool waits =
+        bounds_->slow_writes > 0 && !writing_.empty() && !writing_.back().is_announced;
+    (waits ? writing_.back().promises : out.promises)
+        .push_back({Promise::Kind::lead, view_, "its leadership", encoded(id_)});
 }
 
 // Others may now know of what the waiting records hold.
@@ -219,7 +223,7 @@ void Member::announce(Visible& out) {
         if (std::exchange(waiting.is_announced, true)) continue;
         for (Promise promise : waiting.promises) {
             if (promise.kind == Promise::Kind::entry) promise.kind = Promise::Kind::sent_entry;
-            promise.subject += ", as sent";
+            if (promise.kind != Promise::Kind::lead) promise.subject += ", as sent";
             out.promises.push_back(std::move(promise));
         }
     }
