@@ -17,6 +17,9 @@ production code ([list](../mutants/README.md)). Judges were asked in turn, until
 passes without the bug: this kills the bug. The score does not show how many unknown bugs the code
 has. `tests/mutants/run` writes this page.
 """
+# A second run cannot measure this again.
+BLIND_BUGS = ("Of 24 bugs that were written without a look at the tests, **the tests of that time "
+              "killed 19**. Tests for the others came later.")
 SCORE_COLUMNS = """
 ## All bugs
 
@@ -79,7 +82,7 @@ def score(mutants: list[Mutant], results: dict[str, Result], code: str, settings
     rows = rows_of(mutants, results)
     lines = [SCORE, *totals(mutants, rows, code)]
     if blind := [row for row in rows if row[0].checker == ANY_CHECKER]:
-        lines += item(f"Of the bugs that were written without a look at the tests: {share(blind)}")
+        lines += item(f"{BLIND_BUGS} Now: {share(blind)}")
     for kind, word in KINDS.items():
         lines += item(f"{word.capitalize()}: {share([row for row in rows if row[0].kind == kind])}")
     judges = [result.judge for _, result in rows]
