@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "crypto/known_keys.h"
+
 namespace holdfast::crypto {
 namespace {
 
@@ -10,7 +12,7 @@ struct Vector {
     std::string_view seed, key, message, signature;
 };
 
-// [RFC 8032 §7.1], tests 1 to 3.
+// [RFC 8032 §7.1], tests 1 to 3, and SHA(abc).
 constexpr Vector vectors[] = {
     {"9d61b19deffd5a60ba844af492ec2cc44449c5697b326919703bac031cae7f60",
      "d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a", "",
@@ -27,6 +29,12 @@ constexpr Vector vectors[] = {
      "6291d657deec24024827e69c3abe01a30ce548a284743a445e3680d7db5ac3ac18ff9b538d16f290ae67f760984dc"
      "6"
      "594a7c15e9716ed28dc027beceea1ec40a"},
+    {"833fe62409237b9d62ec77587520911e9a759cec1d19755b7da901b96dca3d42",
+     "ec172b93ad5e563bf4932c70e1245034c35467ef2efd4d64ebf819683467e2bf",
+     "ddaf35a193617abacc417349ae20413112e6fa4e89a97ea20a9eeee64b55d39a"
+     "2192992a274fc1a836ba3c23a3feebbd454d4423643ce80e2a9ac94fa54ca49f",
+     "dc2a4459e7369633a52b1bf277839a00201009a3efbf3ecb69bea2186c26b589"
+     "09351fc9ac90b3ecfdfbc7c66431e0303dca179c138ac17ad9bef1177331a704"},
 };
 
 TEST(Ed25519, SignsAsTheRfcDoes) {
@@ -38,6 +46,8 @@ TEST(Ed25519, SignsAsTheRfcDoes) {
         const NodeSignature signature = key.sign(message);
         EXPECT_EQ(to_hex(signature.view()), vector.signature);
         EXPECT_TRUE(verify(key.public_key(), message, signature));
+        EXPECT_TRUE(
+            KnownKeys({key.public_key()}, {}).confirms(key.public_key(), message, signature));
     }
 }
 

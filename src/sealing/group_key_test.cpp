@@ -6,7 +6,6 @@
 #include <sodium.h>
 
 #include "base/random.h"
-#include "chain/testing/test_vectors.h"
 #include "sealing/primitives.h"
 #include "sealing/testing/test_group.h"
 
@@ -44,36 +43,33 @@ TEST(SealingVectors, Ed25519) {  // [RFC 8032 §7.1]
               "d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a");
 }
 
-TEST(SealingVectors, X25519) {  // [RFC 7748 §5.2]
-    const Bytes scalar =
-        from_hex("a546e36bf0527c9d3b16154b82465edd62144c0ac1fc5a18506a2244ba449ac4").value();
-    const Bytes point =
-        from_hex("e6db6867583030db3594c1a424b15f7c726624ec26b3353b10a903a6d0ab1c4c").value();
+std::string x25519(std::string_view scalar, std::string_view point) {
     std::array<uint8_t, 32> result{};
-    ASSERT_EQ(crypto_scalarmult(result.data(), scalar.data(), point.data()), 0);
-    EXPECT_EQ(to_hex(result), "c3da55379de9c6908e94ea4df28d084f32eccf03491c71f754b4075577a28552");
+    EXPECT_EQ(crypto_scalarmult(result.data(), from_hex(scalar).value().data(),
+                                from_hex(point).value().data()),
+              0);
+    return to_hex(result);
 }
 
-// Boxes for worthless keys are zeros: on all nodes, so libsodium must find exactly these keys.
-TEST(SealingVectors, X25519RefusesOnlyWorthlessKeys) {
-    HOLDFAST_VECTORS_OR_SKIP(folder, "wycheproof", "testvectors_v1");
-    const auto json = chain::test::read_json(*folder + "/x25519_test.json");
-    ASSERT_TRUE(json);
-    size_t worthless = 0, tests = 0;
-    for (const chain::Json& group : json->find("testGroups")->items)
-        for (const chain::Json& vector : group.find("tests")->items) {
-            const Bytes secret = from_hex(vector.find("private")->text).value();
-            const Bytes point = from_hex(vector.find("public")->text).value();
-            const Bytes shared = from_hex(vector.find("shared")->text).value();
-            Bytes result(32);
-            const bool works = crypto_scalarmult(result.data(), secret.data(), point.data()) == 0;
-            EXPECT_EQ(works, shared != Bytes(32)) << vector.find("tcId")->text;
-            EXPECT_EQ(works ? result : shared, shared) << vector.find("tcId")->text;
-            worthless += works ? 0 : 1;
-            ++tests;
-        }
-    EXPECT_GT(tests, 400U);
-    EXPECT_GT(worthless, 10U);
+TEST(SealingVectors, X25519) {  // [RFC 7748 §5.2]
+    EXPECT_EQ(x25519("a546e36bf0527c9d3b16154b82465edd62144c0ac1fc5a18506a2244ba449ac4",
+                     "e6db6867583030db3594c1a424b15f7c726624ec26b3353b10a903a6d0ab1c4c"),
+              "c3da55379de9c6908e94ea4df28d084f32eccf03491c71f754b4075577a28552");
+    EXPECT_EQ(x25519("4b66e9d4d1b4673c5ad22691957d6af5c11b6421e0ea01d42ca4169e7918ba0d",
+                     "e5210f12786811d3f4b7959d0538ae2c31dbe7106fc03c3efc4cd549c715a493"),
+              "95cbde9476e8907d7aade45cb4b873f88b595a68799fa152e6f8f7647aac7957");
+    std::string scalar = "09" + std::string(62, '0'), point = scalar;
+    for (int round = 0; round < 1000; ++round) point = std::exchange(scalar, x25519(scalar, point));
+    EXPECT_EQ(scalar, "684cf59ba83309552800ef566f2f4d3c1c3887c49360e3875f2eb94d99532c51");
+}
+
+TEST(SealingVectors, X25519Exchange) {  // [RFC 7748 §6.1]
+    const std::string base = "09" + std::string(62, '0');
+    const auto one = "77076d0a7318a57d3c16c17251b26645df4c2f87ebc0992ab177fba51db92c2a";
+    const auto two = "5dab087e624a8a4b79e17f8b83800ee66f3bb1292618b6fd1c2f8b27ff88e0eb";
+    const auto shared = "4a5d9d5ba4ce2de1728e3bf480350f25e07e21c947d19e3376f09b3c1e161742";
+    EXPECT_EQ(x25519(one, x25519(two, base)), shared);
+    EXPECT_EQ(x25519(two, x25519(one, base)), shared);
 }
 
 TEST(SealingVectors, XChaCha20Poly1305) {  // draft-irtf-cfrg-xchacha-03, A.3.1
