@@ -67,6 +67,7 @@ std::optional<json::value> without_names(const json::value& value) {
 // NOLINTNEXTLINE(misc-no-recursion)
 void learn(Forms& forms, const std::string& where, const json::value& value) {
     if (const auto all = without_names(value)) return learn(forms, where, *all);
+    if (where.starts_with("txpool_") && value == json::object{}) return;  // a list without items
     const std::string place = place_of(value, where);
     Seen& seen = forms[place];
     if (value.is_null()) {

@@ -81,7 +81,7 @@ std::string read_log_filter(const json::object& object, LogFilter& filter) {
     problem = read_field(object, "blockHash", &scalar::fixed<Hash32>, filter.block_hash);
     if (!problem.empty()) return problem;
     if (filter.block_hash && has_range)
-        return "cannot specify both blockHash and fromBlock/toBlock, choose one or the other";
+        return "cannot specify both BlockHash and FromBlock/ToBlock, choose one or the other";
     problem = read_bound(object, "fromBlock", filter.from);
     if (problem.empty()) problem = read_bound(object, "toBlock", filter.to);
     if (problem.empty())

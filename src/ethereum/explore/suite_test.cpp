@@ -1,7 +1,5 @@
 // Every request of the public suite of execution-apis, on the chain that it was made for, with the
 // answers compared.
-#include <map>
-
 #include "api/testing/test_suite.h"
 #include "ethereum/explore/testing/test_public_chain.h"
 
@@ -9,12 +7,6 @@ namespace holdfast::ethereum {
 namespace {
 
 using api::testing::Exchange;
-
-/// Requests that have another answer here, and why.
-const std::map<std::string_view, std::string_view> exceptions{
-    {"eth_sendRawTransaction/send-access-list-transaction.io",
-     "no block will come, so nothing is taken for one"},
-};
 
 /// The first difference; empty if they are the same.
 // NOLINTNEXTLINE(misc-no-recursion)
@@ -66,19 +58,16 @@ TEST_F(PublicChain, IsAnsweredAsByOthers) {
     HOLDFAST_VECTORS_OR_SKIP(folder, "execution-apis-tests", "rpc-tests");
     ASSERT_NO_FATAL_FAILURE(begin(*folder));
     size_t held = 0;
-    std::map<std::string_view, bool> met;
     for (const Exchange& exchange : api::testing::read_suite(*folder)) {
         const std::string problem = problem_of(ask(exchange.request), exchange);
-        const auto known = exceptions.find(exchange.name);
-        if (known != exceptions.end()) {
-            met[known->first] |= !problem.empty();
+        if (exchange.request.at("method") == "eth_sendRawTransaction") {
+            EXPECT_TRUE(problem.starts_with("is refused")) << "no block comes: " << exchange.name;
         } else {
             EXPECT_EQ(problem, "") << exchange.name;
             held += problem.empty() ? 1U : 0U;
         }
     }
     EXPECT_GE(held, 150U);
-    for (const auto& [name, why] : exceptions) EXPECT_TRUE(met[name]) << name << " is none";
 }
 
 uint64_t number_in(const json::value& object, std::string_view name) {

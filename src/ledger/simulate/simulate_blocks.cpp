@@ -218,7 +218,7 @@ Result<U256> Simulation::check(JournaledState& state, const SimulatedTransaction
     if (how_.validates && shape.nonce != nonce)
         return refuse(shape.nonce < nonce ? errc::nonce_too_low : errc::nonce_too_high,
                       fmt::format("{}, tx: {} state: {}", who, shape.nonce, nonce));
-    if (forks_ && how_.validates && shape.nonce == UINT64_MAX)  // [EIP-2681]
+    if (how_.validates && shape.nonce == UINT64_MAX)  // [EIP-2681]
         return refuse(chain::errc::tx_nonce_max, fmt::format("{}, nonce: {}", who, shape.nonce));
     const U256& cap = shape.max_fee_per_gas;
     const bool is_priced = how_.validates || !cap.is_zero();
