@@ -8,13 +8,17 @@ import sys
 
 RUNS = (["--nodes", "3", "--seeds", "8"], ["--nodes", "5", "--seeds", "4"],
         ["--nodes", "7", "--seeds", "2"], ["--engine", "bft", "--nodes", "4", "--seeds", "4"],
-        ["--engine", "pow", "--nodes", "4", "--seeds", "2"])
+        ["--engine", "pow", "--nodes", "4", "--seeds", "2"], ["--ledgers", "3", "--seeds", "2"],
+        ["--engine", "bft", "--nodes", "4", "--private", "2", "--seeds", "2"],
+        ["--drill", "--engine", "bft", "--jobs", "1", "--seeds", "6"])
 
 
 def traces(binary, options):
     ran = subprocess.run([binary, "sim", "--trace", "--quiet", "--minutes", "0.5", *options],
                          capture_output=True, text=True, check=False)
-    lines = [line for line in ran.stdout.splitlines() if line.startswith("trace:")]
+    # A drill has no trace, but its totals depend on every draw.
+    lines = [line for line in ran.stdout.splitlines()
+             if line.startswith("trace:") or "--drill" in options]
     if ran.returncode != 0 or not lines:
         sys.exit(f"{binary} sim {' '.join(options)}: exit {ran.returncode}\n"
                  f"{ran.stdout}{ran.stderr}")
