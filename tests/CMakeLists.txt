@@ -7,6 +7,8 @@ foreach(script check_text check_layers check_names)
     add_test(NAME scripts.${script}_can_fail
              COMMAND ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/scripts/${script}.py --self-test)
 endforeach()
+add_test(NAME scripts.runner
+         COMMAND ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/scripts/runner_test.py)
 # The planted bugs still apply, and their list is complete. Planting them is tests/mutants/run.
 add_test(NAME mutants.check
          COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/mutants/check.py)
@@ -21,6 +23,11 @@ add_subdirectory(device)
 add_subdirectory(evm)
 add_subdirectory(fuzz)
 add_subdirectory(power)
+# What functional tests start, load or install.
+add_custom_target(for_functional_tests)
+add_dependencies(for_functional_tests holdfast holdfast_malicious holdfast_proof
+                 holdfast_wrong_clock holdfast_test_device holdfast_run_programs
+                 holdfast_journal_writer)
 if(HOLDFAST_BENCH)
     add_subdirectory(bench)
 endif()

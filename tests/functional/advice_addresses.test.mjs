@@ -1,5 +1,6 @@
 // All machines have new addresses, and their disks are whole: the four steps of docs/operations.md,
 // done as they are written, bring the ledger back with every payment that was acknowledged.
+// @run none
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";

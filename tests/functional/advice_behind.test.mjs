@@ -1,5 +1,7 @@
 // Where work decides, nodes were away for so long that nobody keeps the blocks that they lack. They
 // say so, and how they get on: with a newer backup.
+// @run none
+// @engines pow
 import assert from "node:assert/strict";
 import path from "node:path";
 import { after, before, describe, it } from "node:test";

@@ -1,5 +1,7 @@
 // A test follows each repair that names a command: those of src/app/client/refusals.cpp, and those
 // of docs/operations.md. The list below has the exceptions.
+// @engines none
+// @covers src/app/client/refusals
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { it } from "node:test";

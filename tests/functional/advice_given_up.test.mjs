@@ -1,5 +1,6 @@
 // A member that was given up when the ledger went on without it comes back after all, and takes a
 // new seat by the command that its status names.
+// @run none
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { check_everything } from "./lib/check.mjs";

@@ -1,5 +1,7 @@
 // By stake a member that was away has to wait, and is told for how long; one that lied too often
 // never returns, and is told what its operator can do.
+// @run none
+// @engines bft
 import "./advice/seats_by_stake.mjs";
 import { it } from "node:test";
 import { jail } from "./advice/jail.mjs";

@@ -1,4 +1,5 @@
 // What ledgers refuse that accounts are spread over, and what they advise, done as it is printed.
+// @engines none
 import assert from "node:assert/strict";
 import path from "node:path";
 import { after, before, describe, it } from "node:test";

@@ -1,4 +1,6 @@
 // What ledgers refuse to relayers, and what they advise, done as it is printed.
+// @run none
+// @engines bft
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
 import { parseEther } from "viem";

@@ -1,5 +1,7 @@
 // A ledger under old rules: the doctor asks for a vote, and a member whose program is too old for
 // its outcome stops. What is printed for both, and the chapter on upgrades, is followed.
+// @run none
+// @engines bft
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { describe, it } from "node:test";

@@ -1,5 +1,7 @@
 // Where work decides, a network that was cut in two for too long has two sides, and each keeps what
 // is final for it. The lighter one says so, and gives itself up by the command that it names.
+// @run none
+// @engines pow
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { type } from "./lib/binary.mjs";

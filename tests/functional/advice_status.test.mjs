@@ -1,6 +1,8 @@
 // What a node says of itself leads out of each situation that the table of docs/operations.md has:
 // the command is the one that the node, the doctor or the row names, typed as it stands there. The
 // ledger is healthy afterwards, and every payment that was acknowledged is there.
+// @engines voting pow
+// @covers src/app/commands/status src/app/commands/ask_commands
 import assert from "node:assert/strict";
 import { cpSync, existsSync, rmSync } from "node:fs";
 import path from "node:path";

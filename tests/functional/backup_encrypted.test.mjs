@@ -1,5 +1,6 @@
 // A marker in the ledger is in every kind of unencrypted copy, and in no encrypted one. The `age`
 // program opens these copies, and a node is restored from one of them.
+// @covers src/age
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";

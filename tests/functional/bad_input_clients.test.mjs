@@ -1,5 +1,7 @@
 // Bad input from clients: transactions, JSON-RPC, HTTP and WebSocket. Every refusal has a name,
 // takes a bounded time and memory, and the node serves on. The tables stand in bad_input/.
+// @engines voting pow
+// @covers src/api/
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
 import { body_cases, call_cases } from "./bad_input/json_rpc.mjs";
@@ -120,7 +122,7 @@ describe("bad input from clients", () => {
             http_case,
         ));
     // The node gives a minute for a header, half of one for a body: too long for every run.
-    const skip = process.env.HOLDFAST_SLOW ? false : "HOLDFAST_SLOW=1 runs it";
+    const skip = process.env.HOLDFAST_SLOW ? false : "./test --engines runs it";
     it("HTTP that never comes to an end", { skip }, (t) =>
         run_table(t, node, http_cases.filter(is_slow), http_case),
     );

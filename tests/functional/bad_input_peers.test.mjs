@@ -1,6 +1,8 @@
 // Bad input at the port for peers, from strangers and from a member that has gone wrong. The node
 // closes the connection with a named reason or drops the message, and goes on agreeing with the
 // others; at no time does it take much memory. The tables stand in bad_input/peers.mjs.
+// @engines voting pow
+// @covers src/net src/session
 import assert from "node:assert/strict";
 import path from "node:path";
 import { after, before, describe, it } from "node:test";

@@ -1,4 +1,7 @@
 // ethers, unmodified: the same everyday uses as with viem, and its own error codes.
+// @run bft hosted
+// @engines voting pow
+// @covers src/api/ src/mempool
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
 import { id, JsonRpcProvider, parseEther, Wallet, WebSocketProvider } from "ethers";

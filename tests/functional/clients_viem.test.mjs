@@ -1,5 +1,7 @@
 // viem, unmodified, as a developer uses it: transfers, confirmations, balances, blocks, fees,
 // proofs and the typed errors that its users catch.
+// @run bft raft paxos pow hosted
+// @covers src/
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
 import {

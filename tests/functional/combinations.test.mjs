@@ -1,6 +1,8 @@
 // Features and failures together, on a shared ledger with a linked private one: no money is
 // created, lost or stranded. HOLDFAST_COMBINATION_SEEDS=N runs seeds 1 to N, and writes
 // tests/reports/combinations-real.md. HOLDFAST_COMBINATION_SEED=N repeats one seed.
+// @engines none
+// @slow
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { missed_pairs, write_page } from "./combinations/page.mjs";

@@ -1,5 +1,8 @@
 // The same as compare.test.mjs with the real anvil and Hardhat. They are large, so this is skipped
 // unless `npm ci` was run in tests/functional/compare/others, as `./test --engines` does.
+// @run none
+// @engines bft
+// @npm tests/functional/compare/others
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { collect, find_differences, report } from "./compare/compare.mjs";

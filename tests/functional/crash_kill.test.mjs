@@ -1,5 +1,8 @@
 // kill -9 under load, twelve rounds of as few nodes as can spare one (lib/kills.mjs); and what a
 // node does that is left without a quorum.
+// @engines voting pow
+// @covers src/journal src/storage src/app/node
+// @slow
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { check_everything } from "./lib/check.mjs";

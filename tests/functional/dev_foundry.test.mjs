@@ -1,5 +1,8 @@
 // A script of Foundry that creates a contract with a salt: forge sends it to the deployer that
 // every network has. Skipped without Foundry: see foundry.test.mjs.
+// @run none
+// @engines bft
+// @npm tests/functional/foundry
 import assert from "node:assert/strict";
 import { cpSync, existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

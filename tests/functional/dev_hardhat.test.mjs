@@ -1,5 +1,6 @@
 // A Hardhat project passes on `holdfast dev` as it stands: what its tests ask of Hardhat's own
 // network, they find here.
+// @engines none
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
 import { fileURLToPath } from "node:url";

@@ -1,4 +1,5 @@
 // The plugin for Hardhat starts `holdfast dev` for the tests, and stops it with them.
+// @engines none
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";

@@ -1,4 +1,6 @@
 // The options of `holdfast dev`: accounts, and who may call.
+// @engines none
+// @covers src/dev src/app/dev src/app/commands/dev_command
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

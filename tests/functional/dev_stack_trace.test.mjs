@@ -1,5 +1,6 @@
 // The terminal of `holdfast dev` names the lines where a contract failed, once a client has sent
 // what the compiler wrote.
+// @engines none
 import assert from "node:assert/strict";
 import { after, before, it } from "node:test";
 import { createWalletClient, http, publicActions } from "viem";

@@ -1,4 +1,5 @@
 // Blocks by the thousand, and a state that moves from one `holdfast dev` to another.
+// @engines none
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
 import { createTestClient, http, publicActions, toHex, walletActions } from "viem";

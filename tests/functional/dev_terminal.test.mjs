@@ -1,4 +1,5 @@
 // What the terminal of `holdfast dev` shows of a contract that is being tried out.
+// @engines none
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
 import { createWalletClient, http, publicActions } from "viem";

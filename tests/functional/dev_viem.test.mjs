@@ -1,5 +1,6 @@
 // viem's test client, in the modes of anvil and of Hardhat, does on `holdfast dev` what it does on
 // theirs.
+// @engines none
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,6 +1,8 @@
 // A disk that is gone. A node without its journal cannot know what it promised: it refuses to
 // start, names the repair, does not vote as a newborn after it, and is a full voter again in the
 // end.
+// @engines voting pow
+// @slow
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import path from "node:path";

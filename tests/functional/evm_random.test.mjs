@@ -2,6 +2,7 @@
 // they did to accounts and storage.
 //   HOLDFAST_EVM_PROGRAMS=1000000 node --test evm_random.test.mjs    more than the usual number
 //   HOLDFAST_EVM_SEED=17                                              from this seed on
+// @engines raft
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";

@@ -1,5 +1,7 @@
 // A ledger leaves: @ethereumjs reads the exported state, and the history is checked without
 // Holdfast. HOLDFAST_EVERY_STEP=1 exports every stored ledger of tests/compat.
+// @engines none
+// @covers src/app/commands/export
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";

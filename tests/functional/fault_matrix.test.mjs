@@ -1,6 +1,8 @@
 // Real faults on real nodes, each on a machine of its own, under load: each fault once, spread over
 // engines and victims. The others notice and go on, the victims come back, and nothing acknowledged
 // is lost. `./test --long faults` takes all together (tests/reports/fault-matrix.md).
+// @engines none
+// @slow
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { lacking, run_cell } from "./faults/run_cell.mjs";

@@ -1,4 +1,5 @@
 // The ledger itself knows who is silent: by a quorum's word, as a transaction.
+// @covers src/health
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { holdfast_ok } from "./lib/binary.mjs";

@@ -1,6 +1,9 @@
 // forge and cast as people use them, against a node: contracts are created, a script sends its
 // transactions, and tests go on from what the ledger holds. They are large, so this is skipped
 // unless `npm ci` was run in tests/functional/foundry, as `./test --engines` does.
+// @run none
+// @engines bft
+// @npm tests/functional/foundry
 import assert from "node:assert/strict";
 import { cpSync, existsSync } from "node:fs";
 import path from "node:path";

@@ -1,6 +1,9 @@
 // hardhat-deploy and Ignition as people use them, on `holdfast dev` from its first block: they get
 // the addresses that CREATE2 gives everywhere. They are large, so this is skipped unless `npm ci`
 // was run in tests/functional/hardhat_deploy, as `./test --engines` does.
+// @run none
+// @engines bft
+// @npm tests/functional/hardhat_deploy
 import assert from "node:assert/strict";
 import { cpSync, existsSync, mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";

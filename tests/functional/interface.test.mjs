@@ -1,5 +1,7 @@
 // Whatever a release offered goes on being offered: each thing on its list is still in the program
 // under test. [tests/compat/README.md]
+// @engines none
+// @covers src/app/commands/
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { before, describe, it } from "node:test";

@@ -1,5 +1,6 @@
 // Members whose voting keys are in signing devices: they commit payments, also while one device
 // hangs or is unplugged, and no secret key is in anything that they write.
+// @covers src/pkcs11
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";

@@ -1,4 +1,6 @@
 // The lab of `holdfast local`, by HTTP alone: its guards. Its faults and lessons are in console/.
+// @engines none
+// @covers src/app/lab
 import assert from "node:assert/strict";
 import http from "node:http";
 import net from "node:net";

@@ -1,5 +1,6 @@
 // The checker of histories is itself checked: against textbook cases, against trying every order,
 // and against published histories, if HOLDFAST_VECTORS names a folder with `porcupine` in it.
+// @engines none
 import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,5 +1,7 @@
 // Payments between ledgers whose members sign and one where work decides, on real nodes: they
 // happen on both or on none, by the same commands.
+// @run none
+// @engines bft
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { holdfast } from "./lib/binary.mjs";

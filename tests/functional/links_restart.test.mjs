@@ -1,5 +1,6 @@
 // A linked ledger restarts from a backup. Its operator finds what the ledger owes, and corrects it
 // with the commands that `link list` prints.
+// @engines none
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import path from "node:path";

@@ -2,6 +2,7 @@
 // different things, keeps things to itself and repeats what is old (tests/malicious). The others go
 // on, agree, and lose nothing; they prove its lies to the ledger, which punishes each lie once, and
 // nobody else.
+// @engines bft-pos bft-dpos
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { createPublicClient, http } from "viem";

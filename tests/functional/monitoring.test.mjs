@@ -1,5 +1,6 @@
 // The alerts and dashboards of the package are well-formed, and use only names that exist.
 // console/alerts.test.mjs runs them in Prometheus, with real faults.
+// @engines none
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

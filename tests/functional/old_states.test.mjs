@@ -1,5 +1,6 @@
 // A node that keeps all states answers as an explorer or an auditor wants it to: what somebody had
 // then, what a call gave then, and what ran in a transaction, however many blocks ago.
+// @engines none
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { id, Interface, parseEther, toQuantity, Wallet } from "ethers";

@@ -7,7 +7,7 @@ import { holdfast, holdfast_ok } from "./lib/binary.mjs";
 import { Cluster, is_hosted, is_pow } from "./lib/cluster.mjs";
 import { until } from "./lib/wait.mjs";
 
-const skip = is_pow || is_hosted;
+const skip = (is_pow || is_hosted) && "this ledger has other parameters";
 
 function change(node, ...words) {
     const key = path.join(node.folder, "keys/operator.key");

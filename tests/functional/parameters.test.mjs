@@ -1,5 +1,6 @@
 // The operators change gas limit, fees and time-outs while payments go on. With proof of work,
 // there are none.
+// @covers src/app/commands/parameters
 import assert from "node:assert/strict";
 import path from "node:path";
 import { it } from "node:test";
@@ -15,7 +16,8 @@ const keys_of = (nodes) =>
     nodes.flatMap((node) => ["--key", path.join(node.folder, "keys/operator.key")]);
 const newest_block = (node) => node.rpc.call("eth_getBlockByNumber", ["latest", false]);
 
-it("parameters change under load", { skip: is_pow }, async (t) => {
+const skip = is_pow && "no operators";
+it("parameters change under load", { skip }, async (t) => {
     const cluster = await Cluster.create(t, { alloc: load_alloc(senders) });
     cluster.also_watch(all_recipients);
     const nodes = () => cluster.nodes.filter((node) => node.is_running);
@@ -62,7 +64,7 @@ it("parameters change under load", { skip: is_pow }, async (t) => {
     await check_everything(cluster, [load]);
 });
 
-it("wrong values are refused before operators sign them", { skip: is_pow }, async (t) => {
+it("wrong values are refused before operators sign them", { skip }, async (t) => {
     const cluster = await Cluster.create(t, { nodes: 1 });
     const [node] = cluster.nodes;
     const refusal = async (...changes) => {
@@ -78,7 +80,7 @@ it("wrong values are refused before operators sign them", { skip: is_pow }, asyn
     assert.equal(await refusal("GASLIMIT=0x3938700", "--from", "9999999"), effect);
 });
 
-it("with proof of work, nothing can change", { skip: !is_pow }, async (t) => {
+it("with proof of work, nothing can change", { skip: !is_pow && "operators vote" }, async (t) => {
     const cluster = await Cluster.create(t, { nodes: 1 });
     const [node] = cluster.nodes;
     const refused = await holdfast([

@@ -1,6 +1,8 @@
 // Two nodes that work against each other: one joins with the genesis and one address, both are cut
 // off from each other and go on, and when they meet again there is one chain. Nothing final is
 // lost, and what the lighter side had executed comes again.
+// @run pow
+// @engines none
 import assert from "node:assert/strict";
 import { connect, createServer } from "node:net";
 import path from "node:path";

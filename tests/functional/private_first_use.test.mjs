@@ -1,5 +1,6 @@
 // What two members of a running ledger do for a private one: three commands each. Then Ethereum's
 // tools work there with nothing changed but the URL.
+// @engines none
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import path from "node:path";

@@ -1,4 +1,5 @@
 // Private ledgers as operators use them: created with the commands of the manual, on real nodes.
+// @covers src/group src/sealing src/app/private src/app/commands/private
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { cpSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";

@@ -1,5 +1,6 @@
 // Payments between a shared ledger and a private one on it, both ways, also if a node is killed in
 // between.
+// @engines none
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { holdfast_ok } from "./lib/binary.mjs";

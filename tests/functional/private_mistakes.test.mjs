@@ -1,5 +1,6 @@
 // Mistakes with private ledgers that people make, and what the program says then: quickly, by name,
 // and with what to do.
+// @engines none
 import assert from "node:assert/strict";
 import { cpSync, renameSync, rmSync } from "node:fs";
 import path from "node:path";

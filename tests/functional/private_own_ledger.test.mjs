@@ -1,5 +1,6 @@
 // docs/private.md, followed word by word: members of a shared ledger create a separate one. It pays
 // and proves, outsiders do not get its data, and it works while the shared ledger is down.
+// @engines none
 import assert from "node:assert/strict";
 import { cpSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";

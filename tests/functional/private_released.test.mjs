@@ -1,5 +1,6 @@
 // The second release as the shared ledger, under rules 5: it carries the posts of a private ledger
 // of today's program without a vote. Payments between the two need newer rules there.
+// @engines none
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { holdfast, holdfast_ok } from "./lib/binary.mjs";

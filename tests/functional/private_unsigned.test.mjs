@@ -1,5 +1,6 @@
 // The members of a private ledger cannot sign a change of members. Its operators restart it, and a
 // deposit can leave again.
+// @engines none
 import assert from "node:assert/strict";
 import path from "node:path";
 import { it } from "node:test";

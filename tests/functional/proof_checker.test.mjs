@@ -1,5 +1,6 @@
 // The console's checker accepts the same proofs as `holdfast verify-proof`, and proves the same
 // values. HOLDFAST_PROOF_ROUNDS=2000 compares more.
+// @engines none
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";

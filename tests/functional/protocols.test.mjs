@@ -2,6 +2,9 @@
 // Uniswap v3, Safe and ERC-4337, an indexer that reads what was done, and a bundler. They are
 // large, so this is skipped unless `npm ci` was run in tests/functional/protocols, as
 // `./test --engines` does.
+// @run none
+// @engines bft raft
+// @npm tests/functional/protocols
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, writeFileSync } from "node:fs";

@@ -1,5 +1,8 @@
 // Every command of README.md works as it stands there: each line of its shell blocks is either run
 // here, with other ports and another folder, or known as one that cannot be run inside a test.
+// @engines none
+// @covers README
+// @slow
 import assert from "node:assert/strict";
 import { accessSync, constants, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

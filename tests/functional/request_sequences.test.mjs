@@ -1,6 +1,7 @@
 // What a wallet and two explorers ask a node, in their order and their forms: MetaMask one by one,
 // Blockscout and Otterscan in batches. Everything is answered, or refused in words and codes that
 // they know.
+// @engines none
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
 import { id, Interface, JsonRpcProvider, toQuantity, Wallet } from "ethers";

@@ -1,6 +1,8 @@
 // Members come back from what is left of their stores and journals, by the commands that
 // docs/backup.md names. `./test --long restore` takes every state of both, and writes
 // tests/reports/restore-matrix.md.
+// @run none
+// @engines bft
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { name_of } from "./restore/cells.mjs";

@@ -156,7 +156,7 @@ describe("rights", () => {
         await assert.rejects(send(user, { nonce: next, gasLimit: payment_gas }), is_used_up);
     });
 
-    it("lets operators appoint an administrator", { skip: is_pow }, async () => {
+    it("lets operators appoint an administrator", { skip: is_pow && "no operators" }, async () => {
         const keys = cluster.nodes.map(({ folder }) => path.join(folder, "keys/operator.key"));
         // None of them has any role: an operator asks his own node, at his own door.
         await by_administrator("demand", "deployer", "sender", "reader");

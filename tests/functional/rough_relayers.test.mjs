@@ -1,5 +1,6 @@
 // A relayer on a real node reaches the other ledger through a proxy that loses, repeats and
 // swallows requests of every method. No node restarts to help it. See also rough/movers.test.mjs.
+// @engines none
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { concat, encodeFunctionData, parseAbi, toHex } from "viem";

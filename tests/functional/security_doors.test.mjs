@@ -1,5 +1,6 @@
 // Who may do what: browsers of other pages, callers of the operator's methods, readers of key
 // files, strangers and doubles among the peers.
+// @engines voting pow
 import assert from "node:assert/strict";
 import { chmodSync, cpSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";

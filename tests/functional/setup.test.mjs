@@ -1,4 +1,6 @@
 // scripts/setup on a machine that has no package: stand-ins for apt and dpkg note their calls.
+// @engines none
+// @covers scripts/setup
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,5 +1,7 @@
 // holdfast sim as an operator uses it: exit codes, the table, hashes that repeat, scenarios, the
 // page, and a name for whatever cannot be simulated.
+// @engines none
+// @covers src/app/commands/sim_
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

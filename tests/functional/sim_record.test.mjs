@@ -1,4 +1,5 @@
 // holdfast sim --record: the page's own reader takes the file, and finds in it what happened.
+// @engines none
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";

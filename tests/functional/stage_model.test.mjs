@@ -1,5 +1,6 @@
 // The page "Break it" without a browser: what it concludes from events, which files it reads, what
 // a lesson waits for, and that both languages have all words.
+// @engines none
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, it } from "node:test";

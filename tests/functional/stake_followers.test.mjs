@@ -1,5 +1,7 @@
 // Who has no seat is not cut off, where seats are by stake: a validator in jail and a standby go on
 // following, serve and relay for their clients, and take part again as soon as they have a seat.
+// @run none
+// @engines bft-pos bft-dpos
 import assert from "node:assert/strict";
 import { describe, it } from "node:test";
 import { createPublicClient, http } from "viem";

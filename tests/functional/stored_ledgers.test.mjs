@@ -1,6 +1,8 @@
 // What users have stored is theirs: ledgers of each release, as they lie on disk, open whole and go
 // on, beside the program that wrote them too; proofs and plans of the simulator still hold.
 // [tests/compat/README.md]
+// @engines none
+// @covers tests/compat src/ledger
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";

@@ -1,5 +1,6 @@
 // A node that has lost everything is given the blocks of the others, or, when they have pruned, a
 // state that is proved. It takes long and runs with `./test --engines`.
+// @run none
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { check_everything, wait_for_height } from "./lib/check.mjs";

@@ -1,4 +1,6 @@
 // The narrated demonstration, with the engine under test: it checks itself what it says.
+// @run none
+// @engines voting pow
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import { holdfast_ok } from "./lib/binary.mjs";

@@ -1,6 +1,8 @@
 // The chapter on upgrades of docs/operations.md, followed as it is written on four members with
 // stakes, under load: nobody loses a seat, and transfers keep being acknowledged. Epochs are so
 // short that each restart takes several of them.
+// @run none
+// @engines bft-pos bft-dpos
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { describe, it } from "node:test";

@@ -1,6 +1,8 @@
 // @ts-check
 // The quick checks: some runs of the simulator are allowed, edited ones are not, and each guard
 // refuses the step that it is there for. long.mjs has the rest.
+// @engines none
+// @covers src/consensus/bft/simplex.qnt src/links/bundles.qnt tests/spec/
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";

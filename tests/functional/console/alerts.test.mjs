@@ -1,6 +1,7 @@
 // Each alert of the package fires in the real fault that it is for, no other one does, and it ends
 // with the repair. Prometheus runs the rules with durations that are thirty times shorter. The disk
 // that fills takes eleven minutes, because the node watches it for ten.
+// @run bft pow
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { copyFileSync, cpSync, rmSync, writeFileSync } from "node:fs";

@@ -1,5 +1,6 @@
 // Proofs in the console on bad days: a node that lies or is silent, a block without a certificate,
 // passes, and real histories with changes of members and a recovery. Runs with each engine.
+// @run bft pow
 import assert from "node:assert/strict";
 import path from "node:path";
 import { describe, it } from "node:test";

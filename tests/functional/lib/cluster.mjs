@@ -14,7 +14,7 @@ import { until } from "./wait.mjs";
  * How the nodes agree, and with bft who of them, unless a test asks for something else: the suite
  * runs with each engine and each policy.
  */
-export const engine = process.env.HOLDFAST_ENGINE ?? "raft";
+export const engine = process.env.HOLDFAST_ENGINE ?? "bft";
 export const policy = process.env.HOLDFAST_POLICY || "poa";
 export const is_bft = engine === "bft";
 export const has_stakes = is_bft && policy !== "poa";

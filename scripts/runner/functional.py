@@ -1,0 +1,102 @@
+"""Runs files of functional tests side by side, and counts from the TAP that node prints."""
+import contextlib
+import dataclasses
+import os
+import re
+import shutil
+import time
+from collections.abc import Iterable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from runner import BUILD, PROGRAM, ROOT
+from runner.steps import CORES, install_packages, read_log, run_into, tail
+from runner.tags import TestFile
+from runner.tally import Skip, Tally
+
+LOGS = BUILD / "functional"
+MEMORY = Path("/dev/shm")
+MEMORY_BYTES_MIN = 8 << 30
+SKIPPED = re.compile(r"^ *ok \d+ - (.*?) # SKIP ?(.*)$", re.M)
+FAILURE = re.compile(r"^ *not ok .*(?:\n.*){0,25}", re.M)
+
+
+@dataclasses.dataclass(frozen=True)
+class Run:
+    file: TestFile
+    engine: str
+
+    @property
+    def name(self) -> str:
+        return f"{self.engine}.{self.file.name}"
+
+
+@dataclasses.dataclass(frozen=True)
+class Settings:
+    program: Path = PROGRAM
+    at_once: int = CORES * 5 // 2  # real nodes wait for half of their time
+    minutes_max: int = 15  # for one file
+    variables: dict[str, str] = dataclasses.field(default_factory=dict)
+
+
+def count_tap(name: str, tap: str, exit_code: int) -> Tally:
+    """A skipped group counts once: node does not know its tests, and its totals leave it out."""
+    totals = {key: int(number)
+              for key, number in re.findall(r"^# (pass|fail|cancelled) (\d+)$", tap, re.M)}
+    failed = totals.get("fail", 0) + totals.get("cancelled", 0)
+    if exit_code != 0 or "pass" not in totals:
+        failed = max(failed, 1)
+    return Tally(totals.get("pass", 0), [name] * failed,
+                 [Skip(reason, f"{name}: {test}") for test, reason in SKIPPED.findall(tap)])
+
+
+@contextlib.contextmanager
+def temporary_folder() -> Iterator[dict[str, str]]:
+    """In memory, if there is enough. Tests end processes, so data need not reach a disk."""
+    if not os.access(MEMORY, os.W_OK) or shutil.disk_usage(MEMORY).free < MEMORY_BYTES_MIN:
+        yield {}
+        return
+    folder = MEMORY / f"holdfast-test.{os.getpid()}"
+    folder.mkdir()
+    try:
+        yield {"TMPDIR": str(folder)}
+    finally:
+        shutil.rmtree(folder, ignore_errors=True)
+
+
+def run_one(run: Run, settings: Settings, variables: dict[str, str]) -> Tally:
+    engine, _, policy = run.engine.partition("-")
+    log, start = LOGS / f"{run.name}.log", time.monotonic()
+    code = run_into(
+        log, ["node", "--test", "--test-reporter=tap", "--test-force-exit",
+              f"--test-timeout={settings.minutes_max * 60_000}", run.file.path],
+        {"HOLDFAST": str(settings.program), "HOLDFAST_ENGINE": engine, "HOLDFAST_POLICY": policy,
+         **settings.variables, **variables})
+    tap = read_log(log)
+    tally = count_tap(run.name, tap, code)
+    if tally.failed:
+        shown = "\n".join(FAILURE.findall(tap)[:5]) or tail(tap, 20)
+        print(f"FAILED  {run.name} ({time.monotonic() - start:.0f} s): "
+              f"{log.relative_to(ROOT)}\n{shown}")
+    return tally
+
+
+def functional(tally: Tally, chosen: Iterable[Run], settings: Settings = Settings()) -> None:
+    # Slow ones begin first, so that none of them is left for the end.
+    runs = sorted(chosen, key=lambda run: not run.file.is_slow)
+    if not runs:
+        return
+    install_packages(tally, sorted({folder for run in runs for folder in run.file.packages}))
+    shutil.rmtree(LOGS, ignore_errors=True)
+    LOGS.mkdir()
+    by_engine = {engine: Tally() for engine in sorted({run.engine for run in runs})}
+    with temporary_folder() as variables, ThreadPoolExecutor(settings.at_once) as pool:
+        for run, found in zip(runs, pool.map(lambda one: run_one(one, settings, variables), runs)):
+            by_engine[run.engine].add(found)
+    for engine, found in by_engine.items():
+        print(f"functional ({engine}): {found.line()}")
+        tally.add(found)
+
+
+def every_run(files: Iterable[TestFile]) -> list[Run]:
+    return [Run(file, engine) for file in files for engine in file.every_run]

@@ -1,0 +1,136 @@
+"""The tests of ./test --long. Each function's text is its line in the help."""
+import os
+import re
+from collections.abc import Callable
+from pathlib import Path
+
+from runner import PROGRAM, ROOT, tags
+from runner.functional import Run, Settings, every_run, functional
+from runner.steps import build, install_packages, live_step, step
+from runner.tally import Tally
+from runner.unit import unit
+
+BOUNDS = re.compile(r"^\| `(--(?:engine|ledgers) [^`]+)`", re.M)
+
+
+def program(tally: Tally) -> Path:
+    """With HOLDFAST set, nothing is built."""
+    named = os.environ.get("HOLDFAST")
+    if not named:
+        build(tally, "release")
+    install_packages(tally)
+    return Path(named).resolve() if named else PROGRAM
+
+
+def by_node(tally: Tally, file: str, arguments: list[str]) -> None:
+    program(tally)
+    live_step(tally, file, ["nice", "node", file, *arguments])
+
+
+def faults(tally: Tally, arguments: list[str]) -> None:
+    """every real fault on real nodes, in an hour. It continues where it stopped; with `anew` it
+    begins again, and with a NAME such as raft/kill it repeats those cells"""
+    by_node(tally, "tests/functional/faults/matrix.mjs", arguments)
+
+
+def restore(tally: Tally, arguments: list[str]) -> None:
+    """members return from what is left of their stores and journals; continues like faults"""
+    by_node(tally, "tests/functional/restore/matrix.mjs", arguments)
+
+
+def links(tally: Tally, arguments: list[str]) -> None:
+    """kills either ledger at every step of a payment between them; continues like faults"""
+    by_node(tally, "tests/functional/links/matrix.mjs", arguments)
+
+
+def history(tally: Tally, arguments: list[str]) -> None:
+    """what clients see under each fault is linearizable; continues like faults"""
+    by_node(tally, "tests/functional/history/matrix.mjs", arguments)
+
+
+def endure(tally: Tally, arguments: list[str]) -> None:
+    """random faults on one ledger under load, for 60 or for MINUTES: nothing is lost, and memory
+    and disks do not grow"""
+    program(tally)
+    live_step(tally, "endure", ["node", "tests/functional/faults/endure.mjs", *arguments])
+
+
+def console(tally: Tally, arguments: list[str]) -> None:
+    """the console on eight screens, its lessons, and each alert; with a NAME only those files"""
+    files = tags.read_files("tests/functional/console*.test.mjs",
+                            "tests/functional/console/*.test.mjs")
+    runs = [run for run in every_run(files)
+            if all(name in f"{run.engine} {run.file.path}" for name in arguments)]
+    functional(tally, runs, Settings(program(tally), at_once=2, minutes_max=60,
+                                     variables={"CONSOLE_SCREENS": "all"}))
+
+
+def spec(tally: Tally, arguments: list[str]) -> None:
+    """explores the specifications, and checks simulated runs and planted bugs against them;
+    tests/spec/README.md names its parts"""
+    by_node(tally, "tests/spec/long.mjs", arguments)
+
+
+def explore(tally: Tally, _: list[str]) -> None:
+    """every schedule up to the bounds in docs/evidence.md; takes an hour, and 5 GB of memory"""
+    holdfast = program(tally)
+    for bounds in BOUNDS.findall((ROOT / "docs" / "evidence.md").read_text(encoding="utf-8")):
+        step(tally, f"explore{bounds.replace(' ', '')}",
+             [holdfast, "sim", "--exhaustive", *bounds.split()])
+
+
+def combinations(tally: Tally, _: list[str]) -> None:
+    """1,000 simulated runs with features and disasters drawn together, and 12 real ones"""
+    holdfast = program(tally)
+    step(tally, "combinations", ["scripts/combinations", holdfast])
+    functional(tally, every_run(tags.read_files("tests/functional/combinations.test.mjs")),
+               Settings(holdfast, minutes_max=60, variables={"HOLDFAST_COMBINATION_SEEDS": "12"}))
+
+
+def drills(tally: Tally, _: list[str]) -> None:
+    """1,000 simulated recoveries from a lost quorum with each engine"""
+    holdfast = program(tally)
+    for engine in ("raft", "paxos", "bft"):
+        step(tally, f"drills-{engine}",
+             [holdfast, "sim", "--drill", "--engine", engine, "--seeds", "1000", "--quiet"])
+
+
+def restarts(tally: Tally, _: list[str]) -> None:
+    """1,000 runs in which linked ledgers restart from backups at any step"""
+    build(tally, "release", "links_test")
+    step(tally, "restarts",
+         ["build/release/src/links/links_test", "--gtest_filter=RandomRestarts.*"],
+         {"HOLDFAST_RESTART_SEEDS": "1000"})
+
+
+def rough(tally: Tally, _: list[str]) -> None:
+    """real nodes that are old, untidy, killed or badly connected; and all steps of the unit tests
+    that otherwise interrupt a sample"""
+    holdfast = program(tally)
+    unit(tally, "release", "-R", r"^(app\.Interrupted|links\.Lost)",
+         variables={"HOLDFAST_EVERY_STEP": "1"})
+    files = tags.read_files("tests/functional/rough_*.test.mjs",
+                            "tests/functional/rough/*.test.mjs")
+    functional(tally, every_run(files), Settings(holdfast))
+
+
+def arm64(tally: Tally, _: list[str]) -> None:
+    """builds for ARM64, and runs some tests under qemu"""
+    step(tally, "setup-arm64", ["scripts/setup_arm64"])
+    build(tally, "arm64", "holdfast", "crypto_test", "ledger_test")
+    unit(tally, "arm64", "-R", r"^(crypto|ledger)\.", "-E", "_NOT_BUILT$")
+    [export] = tags.read_files("tests/functional/export.test.mjs")
+    functional(tally, [Run(export, export.first_engine)],
+               Settings(ROOT / "tests" / "package" / "under_qemu", minutes_max=60,
+                        variables={"HOLDFAST_EVERY_STEP": "1"}))
+
+
+def reproducible(tally: Tally, _: list[str]) -> None:
+    """builds the packages of the last commit twice, and compares them"""
+    live_step(tally, "reproducible", ["tests/package/build_twice"])
+
+
+TESTS: dict[str, Callable[[Tally, list[str]], None]] = {
+    test.__name__: test for test in (faults, restore, links, history, endure, console, spec,
+                                     explore, combinations, drills, restarts, rough, arm64,
+                                     reproducible)}

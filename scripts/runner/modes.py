@@ -1,0 +1,132 @@
+"""What ./test does with each of its options, except --long."""
+import os
+import re
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+
+from runner import BUILD, PROGRAM, ROOT, changes, tags, vectors
+from runner.functional import Run, Settings, every_run, functional
+from runner.lint import lint_all, lint_changed
+from runner.steps import build, install_packages, step
+from runner.tally import Tally
+from runner.unit import unit
+
+PROGRAMS = ("all", "holdfast_malicious")
+CHECKED_BY_LINT = r"^scripts\.check_(text|layers|names)$"
+
+
+def beside(tally: Tally, background: Callable[[], Tally], work: Callable[[], object]) -> None:
+    with ThreadPoolExecutor(1) as pool:
+        other = pool.submit(background)
+        try:
+            work()
+        finally:
+            tally.add(other.result())
+
+
+def check_vectors(tally: Tally) -> None:
+    vectors.check(tally, vectors.read_sources(), vectors.home(), bool(os.environ.get("CI")))
+
+
+def usual(tally: Tally, is_tidy_for_all: bool = False) -> None:
+    def packages() -> Tally:
+        installed = Tally()
+        install_packages(installed)
+        return installed
+
+    def tests() -> None:
+        unit(tally, "release", "-E", CHECKED_BY_LINT)
+        functional(tally, runs)
+    runs = every_run(tags.usual_files())
+    check_vectors(tally)
+    beside(tally, packages, lambda: build(tally, "release", *PROGRAMS))
+    beside(tally, lambda: lint_all(changes.Tree(ROOT), is_tidy_for_all), tests)
+
+
+def by_name(tally: Tally, pattern: str) -> None:
+    files = [file for file in tags.usual_files() if re.search(pattern, file.path)]
+    engine = os.environ.get("HOLDFAST_ENGINE")
+    if engine and (policy := os.environ.get("HOLDFAST_POLICY")):
+        engine += f"-{policy}"
+    build(tally, "release", *PROGRAMS)
+    if unit(tally, "release", "-R", pattern) == 0 and not files:
+        tally.failed.append(f"no test has '{pattern}' in its name")
+    functional(tally, [Run(file, engine or file.first_engine) for file in files])
+
+
+def changed(tally: Tally, commit: str) -> None:
+    tree = changes.Tree(ROOT)
+    paths = tree.changed_since(commit)
+    if not paths:
+        print(f"Nothing has changed since {commit}.")
+        return
+    if any(map(changes.changes_everything, paths)):
+        usual(tally)
+        return
+    choice = changes.choose(tree, paths, tags.usual_files())
+    # Large packages are left to ./test --engines.
+    files = [file for file in choice.functional if file.every_run or file.path in paths]
+    names = [*(rf"{module}\." for module in sorted(choice.modules)),
+             *(rf"fuzz\.{fuzzer}$" for fuzzer in sorted(choice.fuzzers)), r"mutants\.check$"]
+    if not all(path.startswith(("src/", "docs/", "tests/functional/")) for path in paths):
+        names += [r"mutants\.", r"scripts\."]
+    targets = [*(f"{module}_test" for module in sorted(choice.modules)),
+               *(f"{fuzzer}_fuzz" for fuzzer in sorted(choice.fuzzers))]
+    print(f"{len(paths)} changed files choose:", *targets, *(file.name for file in files))
+
+    def tests() -> None:
+        build(tally, "release", "holdfast", *targets, *(["for_functional_tests"] if files else []))
+        beside(tally, lambda: functional_tally(files),
+               lambda: unit(tally, "release", "-R", f"^({'|'.join(names)})", "-E", CHECKED_BY_LINT))
+    install_packages(tally)
+    beside(tally, lambda: lint_changed(tree, paths), tests)
+
+
+def functional_tally(files: list[tags.TestFile]) -> Tally:
+    tally = Tally()
+    functional(tally, [Run(file, file.first_engine) for file in files])
+    return tally
+
+
+def engines(tally: Tally) -> None:
+    runs = [Run(file, engine) for file in tags.usual_files() for engine in file.only_with_engines]
+    build(tally, "release", *PROGRAMS)
+    functional(tally, runs,
+               Settings(variables={"HOLDFAST_EVM_PROGRAMS": "30000", "HOLDFAST_SLOW": "1"}))
+
+
+def package(tally: Tally) -> None:
+    build(tally, "release", "package")
+    functional(tally, every_run(tags.read_files("tests/package/*.test.mjs")))
+
+
+def asan(tally: Tally) -> None:
+    check_vectors(tally)
+    build(tally, "asan")
+    build(tally, "release")
+    unit(tally, "asan", "-E", r"^scripts\.")
+    step(tally, "same-traces", ["scripts/same_traces.py", PROGRAM, BUILD / "asan" / "holdfast"])
+
+
+def tsan(tally: Tally) -> None:
+    """Below the I/O line there are no threads."""
+    apps = ("folder", "client", "gateway", "node", "backup", "begin", "commands")
+    modules = ["node", "storage", "net", "api", *(f"app_{name}" for name in apps)]
+    os.environ["TSAN_OPTIONS"] = f"suppressions={ROOT / 'tests' / 'tsan.txt'}"
+    build(tally, "tsan", *(f"{module}_test" for module in modules))
+    unit(tally, "tsan", "-R", rf"^({'|'.join(modules)})\.")
+
+
+def fuzz(tally: Tally, seconds: int) -> None:
+    build(tally, "fuzz")
+    for fuzzer in sorted((BUILD / "fuzz" / "tests" / "fuzz").glob("*_fuzz")):
+        name = fuzzer.name.removesuffix("_fuzz")
+        corpus = BUILD / "corpus" / name
+        corpus.mkdir(parents=True, exist_ok=True)
+        step(tally, f"fuzz-{name}", [fuzzer, f"-max_total_time={seconds}", "-rss_limit_mb=4096",
+                                     corpus, f"tests/fuzz/corpus/{name}"])
+
+
+def rewrite(tally: Tally, pattern: str) -> None:
+    build(tally, "release")
+    unit(tally, "release", "-R", pattern, variables={"HOLDFAST_REWRITE": "1"})

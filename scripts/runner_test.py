@@ -1,0 +1,219 @@
+#!/usr/bin/env python3
+"""./test counts what really happened, and chooses and fetches what it should. These tests use the
+real ctest, node and git on small projects of their own."""
+import contextlib
+import hashlib
+import io
+import re
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+sys.dont_write_bytecode = True
+from runner import ROOT, changes, functional, lint, long, tags, unit, vectors  # noqa: E402
+from runner.tally import Skip, Tally  # noqa: E402
+
+
+class InFolder(unittest.TestCase):
+    def setUp(self):
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
+        self.printed = self.enterContext(contextlib.redirect_stdout(io.StringIO()))
+
+    def write(self, files):
+        for path, text in files.items():
+            (self.folder / path).parent.mkdir(parents=True, exist_ok=True)
+            (self.folder / path).write_text(text)
+
+    def git(self, *arguments):
+        who = ["-c", "user.name=test", "-c", "user.email=test@example.org"]
+        return subprocess.run(["git", *who, *arguments], cwd=self.folder, check=True,
+                              capture_output=True, text=True).stdout.strip()
+
+    def commit(self, files):
+        self.write(files)
+        self.git("init", "-q")
+        self.git("add", "-A")
+        self.git("commit", "-q", "--no-gpg-sign", "-m", "files")
+        return self.git("rev-parse", "HEAD")
+
+
+class Counting(InFolder):
+    def test_ctest(self):
+        self.write({"CTestTestfile.cmake": r"""
+            add_test(good true)
+            add_test(bad false)
+            add_test(not_built ./no-such-program)
+            add_test(off true)
+            set_tests_properties(off PROPERTIES DISABLED ON)
+            add_test(skips printf "a.cpp:3: Skipped\nneeds root\n[  SKIPPED ] skips")
+            set_tests_properties(skips PROPERTIES SKIP_REGULAR_EXPRESSION "\\[  SKIPPED \\]")"""})
+        tally, _ = unit.run_ctest(self.folder, (), self.folder / "log")
+        self.assertEqual(tally.line(), "1 passed, 2 failed, 2 skipped")
+        self.assertCountEqual(tally.failed, ["bad", "not_built"])
+        self.assertIn(Skip("needs root", "skips"), tally.skipped)
+
+    def test_ctest_that_cannot_start_has_failed(self):
+        tally, _ = unit.run_ctest(self.folder / "absent", (), self.folder / "log")
+        self.assertEqual(tally.failed, ["ctest"])
+
+    def count_node(self, text):
+        self.write({"a.test.mjs": 'import { describe, it } from "node:test";\n' + text})
+        done = subprocess.run(["node", "--test", "--test-reporter=tap", "a.test.mjs"],
+                              cwd=self.folder, capture_output=True, text=True, check=False)
+        return functional.count_tap("a", done.stdout, done.returncode)
+
+    def test_node(self):
+        tally = self.count_node("""
+            it("good", () => {});
+            it("bad", () => { throw new Error(); });
+            it("one", { skip: "needs root" }, () => {});
+            describe("outer", () => { it("late", (t) => t.skip("no device")); });
+            describe("group", { skip: true }, () => { it("inner", () => {}); });""")
+        self.assertEqual(tally.summary(), "\n".join([
+            "skipped: no reason was given", "    a: group", "skipped: needs root", "    a: one",
+            "skipped: no device", "    a: late", "failed: a", "1 passed, 1 failed, 3 skipped"]))
+
+    def test_node_that_fails_outside_a_test(self):
+        for text in ("syntax error here", 'describe("group", () => { throw new Error(); });'):
+            self.assertEqual(self.count_node(text).failed, ["a"], text)
+        self.assertEqual(functional.count_tap("a", "", 0).failed, ["a"])
+
+
+class Tags(unittest.TestCase):
+    def test_without_tags_a_file_runs_with_bft(self):
+        file = tags.parse("a.test.mjs", "// @ts-check\n")
+        self.assertEqual(file.every_run, ("bft",))
+        self.assertEqual(file.only_with_engines, ("bft-pos", "bft-dpos", "raft", "paxos"))
+
+    def test_engines_repeat_nothing(self):
+        file = tags.parse("a.test.mjs", "// @run bft raft\n// @engines raft pow\n")
+        self.assertEqual(file.only_with_engines, ("pow",))
+
+    def test_mistakes_are_refused(self):
+        for text in ("// @rnu bft", "// @run btf", "// @run", "// @run none\n// @engines none"):
+            with self.assertRaisesRegex(tags.BadTag, "a.test.mjs"):
+                tags.parse("a.test.mjs", text)
+
+    def test_paths_in_the_tags_of_this_project_exist(self):
+        for file in tags.usual_files():
+            for prefix in file.covers + file.packages:
+                self.assertTrue(any(ROOT.glob(f"{prefix}*")), f"{file.path}: {prefix}")
+
+
+class Workflows(unittest.TestCase):
+    def test_each_long_test_runs_weekly(self):
+        text = (ROOT / ".github/workflows/weekly.yml").read_text()
+        names = re.search(r"name: \[([^]]*)", text)[1]
+        self.assertCountEqual(re.findall(r"\w+", names), long.TESTS)
+
+
+class Changes(InFolder):
+    def setUp(self):
+        super().setUp()
+        self.commit({
+            "src/low/CMakeLists.txt": "holdfast_module(low)", "src/low/a.h": "",
+            "src/low/a.cpp": '#include "low/a.h"', "src/low/a_test.cpp": "", "src/low/types.h": "",
+            "src/low/testing/fake.h": "", "src/low/testdata/one.txt": "", "src/low/README.md": "",
+            "src/high/CMakeLists.txt": "holdfast_module(high DEPS low)",
+            "src/high/b.h": '#include "low/types.h"', "src/high/b.cpp": '#include "high/b.h"',
+            "src/high/b_test.cpp": '#include "low/testing/fake.h"',
+            "tests/fuzz/a_fuzz.cpp": '#include "low/a.h"', "docs/page.md": "",
+            "tests/functional/covering.test.mjs": "// @covers src/low/\n// See docs/page.md.",
+            "tests/functional/importing.test.mjs": 'import "./lib/outer.mjs";',
+            "tests/functional/lib/outer.mjs": 'import "./inner.mjs"; read("docs/page.md");',
+            "tests/functional/lib/inner.mjs": ""})
+
+    def chosen(self, path):
+        tree = changes.Tree(self.folder)
+        tests = [tags.parse(one, tree.text(one)) for one in tree.files if ".test." in one]
+        choice = changes.choose(tree, [path], tests)
+        return " ".join([*sorted(choice.modules), *(f"fuzz.{one}" for one in choice.fuzzers),
+                         *(one.name for one in choice.functional)])
+
+    def test_each_kind_of_file(self):
+        for path, expected in {
+                "src/low/a.cpp": "low fuzz.a covering", "src/low/deleted.cpp": "low covering",
+                "src/high/b.cpp": "high", "src/low/a_test.cpp": "low", "src/low/README.md": "",
+                "src/low/testdata/one.txt": "low", "src/low/testing/fake.h": "high low",
+                "tests/fuzz/corpus/a/input": "fuzz.a", "docs/page.md": "importing",
+                "tests/functional/lib/inner.mjs": "importing",
+                "tests/functional/covering.test.mjs": "covering"}.items():
+            self.assertEqual(self.chosen(path), expected, path)
+
+    def test_edited_new_and_deleted_files_have_changed(self):
+        self.write({"src/low/a.h": "edited", "src/low/new ü.h": ""})
+        (self.folder / "src/high/b.h").unlink()
+        self.assertEqual(changes.Tree(self.folder).changed_since("HEAD"),
+                         ["src/high/b.h", "src/low/a.h", "src/low/new ü.h"])
+        with self.assertRaisesRegex(changes.GitError, "nowhere"):
+            changes.Tree(self.folder).changed_since("nowhere")
+
+    def test_clang_gets_what_is_not_pushed_or_else_the_last_commit(self):
+        self.git("branch", "pushed")
+        self.commit({"src/low/types.h": "edited"})
+        self.commit({"src/low/a.h": "edited"})
+        tree = changes.Tree(self.folder)
+        self.assertEqual(tree.not_pushed(), ["src/low/a.h"])
+        self.git("branch", "--set-upstream-to=pushed")
+        self.assertEqual(lint.sources_for(tree, tree.not_pushed(), set(tree.files)),
+                         ["src/high/b.cpp", "src/low/a.cpp"])
+
+
+class Vectors(InFolder):
+    def setUp(self):
+        super().setUp()
+        self.pinned = self.commit({"deep/tests/a.json": "pinned", "other/b.json": ""})
+        self.commit({"deep/tests/a.json": "later"})
+        self.home = self.folder / "vectors"
+
+    def source(self, **changed):
+        return vectors.Source(**{"name": "suite", "url": self.folder.as_uri(),
+                                 "folders": {"part": "deep/tests"}, "commit": self.pinned,
+                                 **changed})
+
+    def fetch(self, source):
+        tally = Tally()
+        vectors.fetch(tally, [source], self.home)
+        files = {str(file.relative_to(self.home)): file.read_text()
+                 for file in self.home.rglob("*") if file.is_file()}
+        return tally.failed, files
+
+    def test_a_repository_gives_the_pinned_commit_once(self):
+        wanted = ([], {"suite/part/a.json": "pinned"})
+        self.assertEqual(self.fetch(self.source()), wanted)
+        self.assertEqual(self.fetch(self.source(url=(self.folder / "gone").as_uri())), wanted)
+
+    def test_a_release_needs_its_checksum(self):
+        file = self.folder / "release.tar.gz"
+        self.git("archive", "-o", file, self.pinned)
+        release = {"url": file.as_uri(), "commit": ""}
+        self.assertEqual(self.fetch(self.source(**release, sha256="00")), (["vectors suite"], {}))
+        self.assertIn("SHA-256", self.printed.getvalue())
+        digest = hashlib.sha256(file.read_bytes()).hexdigest()
+        self.assertEqual(self.fetch(self.source(**release, sha256=digest)),
+                         ([], {"suite/part/a.json": "pinned"}))
+
+    def test_a_failure_leaves_nothing(self):
+        gone = (self.folder / "gone").as_uri()
+        for wrong in ({"commit": "1" * 40}, {"url": gone}, {"url": gone, "commit": ""},
+                      {"folders": {"part": "deep/tests", "more": "absent"}}):
+            self.assertEqual(self.fetch(self.source(**wrong)), (["vectors suite"], {}), wrong)
+
+    def test_missing_vectors_fail_only_if_they_are_required(self):
+        for are_required, failed in ((False, []), (True, ["vectors suite"])):
+            tally = Tally()
+            vectors.check(tally, [self.source()], self.home, are_required)
+            self.assertEqual(tally.failed, failed)
+        self.write({"vectors/suite.tar.zst": ""})
+        self.assertTrue(vectors.is_here(self.source(), self.home))
+
+    def test_each_source_of_this_project_is_pinned(self):
+        for source in vectors.read_sources():
+            self.assertRegex(source.commit + source.sha256, r"^([0-9a-f]{40}|[0-9a-f]{64})$")
+            self.assertRegex(source.url, r"^https://\S+$")
+
+
+if __name__ == "__main__":
+    unittest.main()
