@@ -1,0 +1,37 @@
+# One call of ./test on Debian 12. The other workflows choose its options.
+name: test
+on:
+  workflow_call:
+    inputs:
+      options:
+        type: string
+        default: ""
+permissions:
+  contents: read
+jobs:
+  test:
+    runs-on: ubuntu-latest
+    timeout-minutes: 360
+    container:
+      image: node:20-bookworm
+      # Tests mount file systems, create network namespaces, and need their ended processes reaped.
+      options: --privileged --init
+    env:
+      CCACHE_DIR: /var/cache/ccache
+      HOLDFAST_VECTORS: /var/cache/vectors
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - uses: actions/cache@v4
+        with:
+          path: |
+            /var/cache/ccache
+            /var/cache/vectors
+          key: ${{ hashFiles('tests/vectors.toml') }} ${{ inputs.options }} ${{ github.sha }}
+          restore-keys: |
+            ${{ hashFiles('tests/vectors.toml') }} ${{ inputs.options }}
+            ${{ hashFiles('tests/vectors.toml') }}
+      - run: git config --global --add safe.directory "$PWD"
+      - run: ./test --fetch-vectors
+      - run: ./test ${{ inputs.options }}
