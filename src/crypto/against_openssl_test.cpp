@@ -159,7 +159,7 @@ TEST(AgainstOpenssl, X25519RefusesOnlyPointsOfSmallOrder) {
         small.push_back(little_endian(u));
     Random random(3);
     std::vector<Bytes32> points = small;
-    for (uint64_t step = 2; step < 19; ++step)
+    for (unsigned step = 2; step < 19; ++step)
         for (const U256& u : {U256(step), prime_25519 - U256(step), prime_25519 + U256(step),
                               any_number(random) >> 1, U256(1) << (step * 14)})
             points.push_back(little_endian(u));
