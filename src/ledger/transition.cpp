@@ -10,6 +10,7 @@
 #include "evm/transaction.h"
 #include "ledger/contracts/block_hashes.h"
 #include "ledger/contracts/homes.h"
+#include "ledger/contracts/links_standstill.h"
 #include "ledger/contracts/parameters.h"
 #include "ledger/contracts/seat_continuation.h"
 #include "ledger/contracts/validators.h"
@@ -188,6 +189,7 @@ void begin_block(JournaledState& state, const chain::Header& header, const Rules
         keep_parent_hash(state, header.parent_hash);
         if (rules.has_links()) put_native_code(state, links_address());
         if (rules.set.changes_parameters()) put_native_code(state, parameters_address());
+        count_standstill(state, rules);
         state.end_transaction();
     }
     const chain::Continuation* last = chain::last_before(recoveries, header.number);

@@ -79,8 +79,8 @@ Result<std::optional<Bytes>> WorkRelayer::next_call(LinkedLedger& at, LinkedLedg
         if (place == trail.final)
             return found
                        ? fail(errc::other_work,
-                              fmt::format("{} holds another chain of {} for final, above block "
-                                          "{}: is this node on the right one?",
+                              fmt::format("{} holds another chain of {} for final, above block {}: "
+                                          "is this node on the right one? See `holdfast link list`",
                                           at.name(), other.name(), trail.milestones[place].height))
                        : std::unexpected(found.error());
     } while (true);

@@ -3,6 +3,8 @@
 // @run none
 // @engines bft
 import assert from "node:assert/strict";
+import { rmSync } from "node:fs";
+import path from "node:path";
 import { describe, it } from "node:test";
 import { holdfast } from "./lib/binary.mjs";
 import { carrier, LinkedLedgers, payer, stranger } from "./lib/linked.mjs";
@@ -48,6 +50,37 @@ describe("a ledger in which work decides", () => {
         });
         await linked.start(shop);
         assert.equal((await linked.balances(nobody))["shop/mine"], before);
+    });
+
+    it("is followed again after it was restored from a backup", async (t) => {
+        const linked = await LinkedLedgers.create(t, { bank: ["raft", 1], mine: ["pow", 1] });
+        const [bank, mine] = linked.ledgers;
+        const [node] = mine.nodes;
+        const pay = (from, to, ...more) =>
+            linked.json(
+                ...["transfer", "--rpc", from.door, "--to", `${to.name}:${shopkeeper}`],
+                ...["--value", "5ether", "--wait-ms", 60_000, ...more],
+            );
+        await pay(bank, mine, "--key", payer);
+        const paid = await node.height();
+        await until("the deposit to be final", async () => (await node.final_height()) >= paid);
+        const backup = path.join(linked.folder, "backup");
+        await linked.ok("backup", backup, "--config", node.config);
+        await pay(mine, bank, "--key", payer);
+        await node.stop();
+        rmSync(node.data, { recursive: true });
+        await linked.ok("restore", backup, "--config", node.config);
+        await linked.start(mine);
+
+        const [advice] = await until("the link to be shown as closed", async () =>
+            /link reopen .*/.exec(await linked.ok("link", "list")),
+        );
+        await linked.ok(...advice.split(" "), "--key", carrier);
+        const back = await pay(mine, bank, "--key", stranger, "--money-of", "bank");
+        assert.equal(back.there, "committed");
+        const list = await linked.ok("link", "list");
+        assert.match(list, /mine owes 5 ether of mine's money to bank/);
+        assert.doesNotMatch(list, /reopen/);
     });
 
     it("is not taken at the word of whoever shows his own chain first", async (t) => {

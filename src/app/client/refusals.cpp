@@ -135,8 +135,6 @@ constexpr std::array repairs{
     Repair{"another correction came first", "list the debts again: less may be owed now"},
     Repair{"that restart is followed already", "nothing to do"},
     Repair{"proof of work has no operators", "no account can decide that on this ledger"},
-    Repair{"no members of that ledger are known here",
-           "name a linked ledger whose members sign its blocks"},
     // accounts on several ledgers
     Repair{"another decision came before", "run the command again, with new approvals"},
     Repair{

@@ -63,16 +63,41 @@ Result<std::vector<links::Difference>> differences_between(LinkedNode& one, Link
     return links::differences_between(one, other, ledgers, UINT64_MAX);
 }
 
+namespace {
+
+/// Proof of work names no restarts. It has had one if it has another final block where `followed`
+/// has its newest final one. That block's mark then names the restart.
+Result<std::optional<ClosedLink>> closed_work_link(const links::Followed& followed,
+                                                   LinkedNode& other) {
+    const ledger::Link& known = followed.link;
+    if (known.height == Height{}) return std::nullopt;
+    const auto there = other.work_on_top(known.height, 0);
+    if (!there && there.error().code == errc::rpc_unreachable)
+        return std::unexpected(there.error());
+    // The node may be behind, or may have deleted that block.
+    if (!there || there->mark == known.members ||
+        there->head < known.height + followed.trail->pow.final_depth)
+        return std::nullopt;
+    ClosedLink link{.known = known, .reopened = known};
+    link.reopened.members = link.reopened.instance = there->mark;
+    return link;
+}
+
+}  // namespace
+
 Result<std::optional<ClosedLink>> closed_link(LinkedNode& at, LinkedNode& other) {
-    const auto known = TRY(at.link(other.ledger()));
-    if (!known) return std::nullopt;
-    const auto recoveries = TRY(other.recoveries());
-    ClosedLink link{.known = *known, .reopened = {}};
+    auto all = TRY(at.followed());
+    const auto found = all.find(other.ledger());
+    if (found == all.end()) return std::nullopt;
+    ledger::Link& known = found->second.link;
     const U256 instance = TRY(at.slot(ledger::link_instance_slot(other.ledger())));
-    link.known.instance = {instance.to_big_endian()};
+    known.instance = {instance.to_big_endian()};
+    if (found->second.trail) return closed_work_link(found->second, other);
+    const auto recoveries = TRY(other.recoveries());
+    ClosedLink link{.known = known, .reopened = {}};
     if (recoveries.empty() || recoveries.back().name() == link.known.instance) return std::nullopt;
     // A backup can end below that block.
-    const auto steps = other.steps_after(ledger::ask_steps_after(known->height));
+    const auto steps = other.steps_after(ledger::ask_steps_after(known.height));
     const auto reopened = ledger::reopened_link(link.known, recoveries,
                                                 steps.value_or(std::vector<chain::MemberStep>{}));
     if (!reopened) return std::nullopt;

@@ -8,6 +8,7 @@
 #include "chain/operators_word.h"
 #include "ledger/contracts/approvals.h"
 #include "ledger/contracts/links_contract.h"
+#include "ledger/contracts/links_work.h"
 
 namespace holdfast::ledger {
 namespace {
@@ -172,13 +173,14 @@ Reason Links::on_reopen(abi::Decoder& in) {
     in.expect(5 * abi::word_bytes);
     const ByteView approvals = in.bytes(links::argument_bytes_max);
     if (!in.done()) return links::malformed;
-    if (!known || known->engine == chain::EngineKind::pow)
-        return "no members of that ledger are known here";
+    if (!known) return "this ledger is not known here";
     if (next.instance == known->instance) return "that restart is followed already";
     if (const Reason why =
             refuse_correction(store_, rules_, approvals, reopen_text(here_, ledger, *known, next)))
         return why;
     store_.put_link(ledger, next);
+    if (next.engine == chain::EngineKind::pow)
+        restart_work(store_, ledger, next.height, next.members);
     store_.storage().emit(reopened_event, ledger, next.instance, {});
     return std::nullopt;
 }

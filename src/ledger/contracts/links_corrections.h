@@ -25,6 +25,9 @@
 //   reopen(bytes32 ledger, uint64 height, bytes32 members, bytes32 instance, bytes approvals)
 //                           follows `ledger` from that restart on. Needs signatures of reopen_text
 //   event Reopened(bytes32 indexed ledger, bytes32 indexed instance)
+//
+// A ledger with proof of work has neither members nor named restarts. For it, `members` and
+// `instance` are the name of the mark at `height`, and only chains through that block count.
 #pragma once
 
 #include <string>

@@ -2,7 +2,7 @@
 //
 // Slots by area; of a hash, a key contains the first 29 bytes:
 //   1 globals  field 0 family, 1 steward: both from genesis, 2 owed: see links_accounts.h,
-//              3 count of links, 4 count of open bundles, 6 time of the last `release`
+//              3 count of links, 4 of open bundles, 6 time of the last `release`, 7 standstills
 //   2 link     by ledger: field 0 {part, engine + 1, height followed}, 1 hash of its members,
 //              2 instance, 3 is 1 once a proof has shown it under rules 8
 //   3 list     index i < count: the i-th ledger

@@ -5,6 +5,7 @@
 
 #include "crypto/hash.h"
 #include "ledger/contracts/links_calls.h"
+#include "ledger/contracts/links_standstill.h"
 
 namespace holdfast::ledger {
 namespace {
@@ -24,7 +25,16 @@ uint16_t milestone_field(size_t place) {
     return static_cast<uint16_t>(milestones_field + 2 * place);
 }
 
+/// The time of standstill costs no gas, as under the rules that did not read it.
+ReadSlot work_slots(LinksStore& store) {
+    return [&store](const Hash32& key) {
+        return key == standstill_slot() ? store.host().storage(links_address(), key)
+                                        : store.storage().read(key);
+    };
+}
+
 void put_trail(LinksStore& store, const Hash32& ledger, const Trail& trail) {
+    const uint64_t stood_s = standstill_s(work_slots(store));
     const auto put = [&](uint16_t field, const U256& value) {
         store.storage().write(work_slot(ledger, field), value);
     };
@@ -33,7 +43,7 @@ void put_trail(LinksStore& store, const Hash32& ledger, const Trail& trail) {
     put(total_field, trail.work);
     for (size_t i = 0; i < trail.milestones.size(); ++i) {
         const Milestone& one = trail.milestones[i];
-        put(milestone_field(i), {0, 0, one.height.value, one.since});
+        put(milestone_field(i), {0, stood_s, one.height.value, one.since});
         put(field_after(milestone_field(i), 1),
             U256::from_big_endian(one.mark.view()).value_or(U256{}));
     }
@@ -45,8 +55,7 @@ void put_trail(LinksStore& store, const Hash32& ledger, const Trail& trail) {
 }
 
 std::optional<Trail> trail_of(LinksStore& store, const Hash32& ledger) {
-    auto trail =
-        read_trail([&store](const Hash32& key) { return store.storage().read(key); }, ledger);
+    auto trail = read_trail(work_slots(store), ledger);
     if (trail) trail->settle(store.host().block().timestamp);
     return trail;
 }
@@ -108,11 +117,12 @@ std::optional<Trail> read_trail(const ReadSlot& read, const Hash32& ledger) {
                 .milestones = {},
                 .final = second.limbs[0],
                 .work = read(work_slot(ledger, total_field))};
+    const uint64_t stood_s = standstill_s(read);
     for (size_t i = 0; i < second.limbs[1]; ++i) {
         const U256 place = read(work_slot(ledger, milestone_field(i)));
         const U256 mark = read(work_slot(ledger, field_after(milestone_field(i), 1)));
         trail.milestones.push_back({.height = Height(place.limbs[1]),
-                                    .since = place.limbs[0],
+                                    .since = place.limbs[0] + (stood_s - place.limbs[2]),
                                     .mark = {mark.to_big_endian()}});
     }
     return trail;
@@ -133,6 +143,15 @@ Reason admit_work(LinksStore& store, const Hash32& ledger, const chain::Founding
                .final = 0,
                .work = {}});
     return std::nullopt;
+}
+
+void restart_work(LinksStore& store, const Hash32& ledger, Height height, const Hash32& mark) {
+    auto trail = trail_of(store, ledger);
+    if (!trail) return;  // the gas has run out
+    trail->milestones = {{.height = height, .since = 0, .mark = mark}};
+    trail->final = 0;
+    trail->work = {};
+    put_trail(store, ledger, *trail);
 }
 
 Reason follow_work(LinksStore& store, const Hash32& ledger, ByteView run) {

@@ -5,14 +5,15 @@
 // chain has been known here for as long as those take. So an attacker who mines in secret, or far
 // behind the schedule where it is easy, must wait that long. Meanwhile any relayer can submit the
 // true chain, which replaces the false one. With a relayer that is always running, the second
-// condition delays nothing, because it submits blocks early. A block that has counted is never
-// taken back.
+// condition delays nothing, because it submits blocks early. Only this ledger's operators can take
+// back a block that has counted: see links_corrections.h.
 //
 // The ledger stores some milestones of a chain. The part that is not final is never too long for
 // one step to replace. In storage, by ledger:
 //   13 work    field 0 {timestamp, hashes, hashesMin, intervalMs} and 1 {halfLifeMs, finalDepth,
 //              count of milestones, place of the newest that is final}: from its genesis; 2 the
-//              work up to the last one; from 3 on for each {height, since} and SHA-256 of its mark
+//              work up to the last one; from 3 on for each {seconds of standstill at its last
+//              write, height, since} and SHA-256 of its mark
 #pragma once
 
 #include "chain/genesis_encoding.h"
@@ -28,7 +29,7 @@ inline constexpr size_t milestones_max = 10;
 
 struct Milestone {
     Height height;
-    uint64_t since = 0;  ///< when it became known here, in seconds
+    uint64_t since = 0;  ///< when it became known here, in seconds, plus each standstill since
     Hash32 mark;         ///< its SHA-256; for genesis the ledger's name
     bool operator==(const Milestone&) const = default;
 };
@@ -56,6 +57,8 @@ std::optional<Trail> read_trail(const ReadSlot& read, const Hash32& ledger);
 Bytes encode_follow_work(const Hash32& ledger, ByteView run);
 
 Reason admit_work(LinksStore& store, const Hash32& ledger, const chain::Founding& founding);
+/// Forgets all milestones. From now on, only chains through this block count.
+void restart_work(LinksStore& store, const Hash32& ledger, Height height, const Hash32& mark);
 Reason follow_work(LinksStore& store, const Hash32& ledger, ByteView run);
 /// Whether the proven block counts.
 Reason check_work(LinksStore& store, const Hash32& ledger, const chain::SlotWord& word);

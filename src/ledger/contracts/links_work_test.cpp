@@ -3,7 +3,10 @@
 
 #include <gtest/gtest.h>
 
+#include "chain/operators_word.h"
+#include "ledger/contracts/links_corrections.h"
 #include "ledger/testing/mined_ledger.h"
+#include "ledger/validators_slots.h"
 
 namespace holdfast::ledger {
 namespace {
@@ -113,6 +116,74 @@ TEST_F(LinksWorkTest, AHeavierChainReplacesALighterOneThatDoesNotCountYet) {
     EXPECT_EQ(follow(mined.run()), "as much work is known already");
     wait();
     EXPECT_EQ(final(), mined.chain.ledger().head() - depth);
+}
+
+// No relayer could replace the false chain while the ledger made no blocks.
+TEST(LinksWorkStandstill, IsNoPartOfTheWait) {
+    for (const uint64_t rules : {7U, 8U}) {
+        chain::Genesis slow = make_mined(), genesis = make_home();
+        slow.pow.interval_ms = 20'000;
+        slow.pow.half_life_ms = 400'000;
+        genesis.rules = {rules};
+        LinkedLedger home{genesis};
+        MinedLedger mined{slow}, rival{slow};
+        const auto follow = [&](MinedLedger& one) {
+            return home.call(0, encode_follow_work(mined.id, encode(one.run())));
+        };
+        const auto final = [&] {
+            auto trail = read_trail(links_slots(home.chain.reader()), mined.id).value();
+            trail.settle(home.chain.ledger().head_block().header.timestamp);
+            return trail.milestones[trail.final].height;
+        };
+        ASSERT_EQ(home.call(0, encode_admit(chain::encode_genesis(mined.chain.genesis()), {})), "");
+        rival.mine_many(6, 900);
+        mined.mine_many(8);
+        ASSERT_EQ(follow(rival), "");
+        home.pass(86'400);
+        ASSERT_EQ(follow(mined).empty(), rules == 8);
+        if (rules == 7) continue;
+
+        // The wait is 60 seconds. A pause counts for at most 21.
+        for (const uint64_t pause : {86'400U, 20U, 14U}) home.pass(pause);
+        EXPECT_EQ(final(), Height{});
+        home.pass(6);
+        const Height buried = mined.chain.ledger().head() - depth;
+        EXPECT_EQ(final(), buried);
+        home.pass(86'400);
+        EXPECT_EQ(final(), buried) << "what has counted stays";
+        home.chain.certify_all();
+        home.chain.expect_sound();
+    }
+}
+
+// The other ledger was restored from a backup, and has mined other blocks since.
+TEST_F(LinksWorkTest, OperatorsReopenALinkToAChainThatWentBack) {
+    rival.mine_many(12);
+    ASSERT_EQ(follow(rival.run()), "");
+    wait();
+    const Height height = final();
+    mined.mine_many(height - mined.chain.ledger().head(), 1100);
+    ASSERT_TRUE(mined.call(payer, encode_begin(bundle)));
+    mined.mine_many(1 + depth, 1100);
+    ASSERT_NE(follow(mined.run(height)), "");
+
+    const Link known = read_link(links_slots(home.chain.reader()), mined.id).value();
+    Link next = known;
+    next.height = height;
+    next.members = next.instance = name_of_mark(mined.run(height).from.value());
+    const Hash32 digest = chain::digest_of_text(reopen_text(home.id, mined.id, known, next));
+    std::vector<crypto::RecoverableSignature> approvals;
+    EXPECT_NE(home.call(0, encode_reopen(mined.id, next, approvals)), "");
+    for (const uint64_t key : {1U, 2U, 3U})
+        approvals.push_back(crypto::sign(digest, secret_key(key)).value());
+    ASSERT_EQ(home.call(0, encode_reopen(mined.id, next, approvals)), "");
+
+    rival.mine_many(12);
+    EXPECT_NE(follow(rival.run(height)), "") << "the discarded chain is heavier, but void";
+    ASSERT_EQ(follow(mined.run(height)), "");
+    wait();
+    EXPECT_EQ(prepare(mined.word(bundle.name(), height.next())), "");
+    EXPECT_NE(home.call(0, encode_reopen(mined.id, next, approvals)), "");
 }
 
 TEST_F(LinksWorkTest, WhatCountsStays) {
