@@ -191,7 +191,7 @@ Overview overview_of(const node::NodeStatus& status, chain::EngineKind engine,
     const std::string& role = status.agreement.role;
     const bool has_voice = status.state == node::NodeState::running &&
                            status.phase != node::Phase::starting && role != "abstaining" &&
-                           role != "reader";
+                           role != "learner" && role != "reader";
     if (!has_voice) gone.insert(status.self);
     all.may_lose = more_losses(status.members, engine, gone);
     all.wanted = needed_back(status.members, engine, gone);
