@@ -14,7 +14,5 @@ inline constexpr Errc went_back{"shared.went_back"};
 inline constexpr Errc nonce_used{"shared.nonce_used"};
 /// Its node no longer has the blocks that come next.
 inline constexpr Errc pruned{"shared.pruned"};
-/// Blocks that the private node has deleted may be among the lost ones.
-inline constexpr Errc loss_unknown{"private.loss_unknown"};
 
 }  // namespace holdfast::group::errc

@@ -3,18 +3,15 @@
 
 #include <algorithm>
 
-#include <fmt/format.h>
-
 #include "group/approvals.h"
-#include "group/errors.h"
 #include "ledger/certificates.h"
 #include "ledger/continuations.h"
 
 namespace holdfast::group {
 namespace {
 
-/// If a block is gone, so are all later ones.
-Result<Height> newest_kept(const ledger::Reader& reader, Host& shared) {
+/// If a block is gone, so are all later ones. Null: all that this node still has are gone.
+Result<std::optional<Height>> newest_kept(const ledger::Reader& reader, Host& shared) {
     const Height deleted = std::max(reader.lowest_block(), Height(1)).previous();
     Height kept = deleted, lost = reader.head().next();
     while (kept.next() < lost) {
@@ -23,11 +20,7 @@ Result<Height> newest_kept(const ledger::Reader& reader, Host& shared) {
         const auto there = TRY(shared.block(mark.place.block));
         (there && there->hash == mark.block_hash ? kept : lost) = middle;
     }
-    if (kept == deleted && deleted != Height{})
-        return fail(errc::loss_unknown,
-                    fmt::format("all blocks from {} on are lost, and this node has deleted the "
-                                "earlier ones",
-                                deleted.next()));
+    if (kept == deleted && deleted != Height{}) return std::nullopt;
     return kept;
 }
 
@@ -67,7 +60,9 @@ bool Loss::is_settled_by(const chain::Continuations& restarts) const {
 Result<Damage> find_damage(const ledger::Reader& reader, NodeId self, const Records& records,
                            Host& shared, std::span<const HostRecovery> recoveries) {
     Damage damage;
-    damage.kept = TRY(newest_kept(reader, shared));
+    const auto kept = TRY(newest_kept(reader, shared));
+    damage.kept = kept.value_or(Height{});
+    damage.may_lack_transactions = !kept;
     const bool has_lost = damage.kept < reader.head();
     const auto members = reader.members(reader.head());
     const chain::Member* member = members ? members->find(self) : nullptr;
@@ -82,7 +77,8 @@ Result<Damage> find_damage(const ledger::Reader& reader, NodeId self, const Reco
     // If the approvals of a restart without a block are still there, it counts again.
     for (const chain::Continuation& one : restarts)
         if (one.height < reader.head()) damage.loss->earlier.push_back(one.name());
-    for (Height height = damage.kept.next(); height <= reader.head(); ++height)
+    const Height first = std::max(damage.kept.next(), reader.lowest_block());
+    for (Height height = first; height <= reader.head(); ++height)
         if (auto block = reader.block(height))
             std::ranges::move(block->transactions, std::back_inserter(damage.transactions));
     return damage;

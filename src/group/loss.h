@@ -39,10 +39,11 @@ struct Damage {
     /// Null: no member can have lost a block, or this one is an auditor. Without `was_linked`.
     std::optional<Loss> loss;
     std::vector<ledger::TransactionPtr> transactions;  ///< of the lost blocks, if there is a loss
-    bool needs_new_store = false;                      ///< see copy_kept_blocks
+    /// The node has deleted blocks that may be lost. `kept` is then 0: it reads all posts again.
+    bool may_lack_transactions = false;
+    bool needs_new_store = false;  ///< see copy_kept_blocks
 };
-/// For a node that has stopped. `recoveries`: all of the shared ledger. Errors: those of `shared`,
-/// and errc::loss_unknown.
+/// For a node that has stopped. `recoveries`: all of the shared ledger. Errors: those of `shared`.
 Result<Damage> find_damage(const ledger::Reader& reader, NodeId self, const Records& records,
                            Host& shared, std::span<const HostRecovery> recoveries);
 

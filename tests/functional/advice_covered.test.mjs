@@ -63,7 +63,6 @@ const elsewhere = {
     "member.too_few_sign": "private_ledger.test.mjs",
     "node.diverged": "advice_rules.test.mjs",
     "private.joined": "private_mistakes.test.mjs",
-    "private.loss_unknown": "private_restart.test.mjs",
     "private.no_card": "private_mistakes.test.mjs",
     "private.no_data": "private_restart.test.mjs",
     "private.no_inbox": "private_moved.test.mjs",

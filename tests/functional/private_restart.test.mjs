@@ -209,7 +209,18 @@ it("a member that has lost its folder too approves", async (t) => {
     assert.equal(await paid(two), 3);
 });
 
-it("a node that has deleted lost blocks says so, and gets them from another member", async (t) => {
+/** Pays until the node has deleted the block of the first of these payments. */
+async function pay_until_pruned(node) {
+    await pay(node);
+    const first = await node.height();
+    await until("that block to be deleted", async () => {
+        await pay(node);
+        const oldest = await node.rpc.call("eth_getHeaderByNumber", ["earliest"]);
+        return Number(oldest.number) > first;
+    });
+}
+
+it("a node that has deleted lost blocks sends the later ones after another member", async (t) => {
     const cluster = await Cluster.create(t, { nodes: 2, init: ["--dev"] });
     const [host, other_host] = cluster.nodes;
     const group = await PrivateGroup.create(t, cluster.nodes);
@@ -218,24 +229,43 @@ it("a node that has deleted lost blocks says so, and gets them from another memb
     await Promise.all([start(one), start(pruning)]);
     await pay(one);
     const backup = await back_up(cluster);
-    await pay(one);
-    const first_lost = await one.height();
-    await until("a lost block to be deleted", async () => {
-        await pay(one);
-        const oldest = await pruning.rpc.call("eth_getHeaderByNumber", ["earliest"]);
-        return Number(oldest.number) > first_lost;
-    });
-    const payments = await paid(one);
-    await Promise.all([one.kill(), pruning.kill()]);
+    await pay_until_pruned(pruning);
+    const seen = await paid(pruning);
+    await until("the other node to have all", async () => (await paid(one)) === seen);
+    await one.kill();
+    await pay(pruning);
+    await pruning.kill();
     await restart_from(backup, cluster);
 
-    const again = (each) => group.command(each, "again", group.name);
-    await assert.rejects(again(other_host), /private\.loss_unknown[^]*private join/);
-    renameSync(pruning.folder, path.join(cluster.folder, "moved-away"));
-    const two = await group.join(other_host);
-    await again(other_host);
+    const again = (each, ...args) => group.command(each, "again", group.name, ...args);
+    assert.match(await again(other_host), /deleted blocks that may be lost/);
     await again(host);
-    await approve_and_send(group, [two, one]);
-    await pay(two);
-    assert.equal(await paid(two), payments + 1);
+    await Promise.all([start(one), start(pruning)]);
+    await assert.rejects(again(host, "--send"), /private\.unapproved/);
+    assert.match(await again(other_host, "--send"), /^0 transactions[^]*some are left/m);
+    await again(host, "--send");
+    assert.doesNotMatch(await again(other_host, "--send"), /some are left/);
+    await Promise.all([one.stop(), pruning.stop()]);
+    await start(one);
+    await pay(one);
+    assert.equal(await paid(one), seen + 2);
+});
+
+it("a founder that has deleted blocks creates the ledger again", async (t) => {
+    const cluster = await Cluster.create(t, { nodes: 1, init: ["--dev"] });
+    const [host] = cluster.nodes;
+    const backup = await back_up(cluster);
+    const group = await PrivateGroup.create(t, [host]);
+    const [node] = group.nodes;
+    node.set_config("store", "blocks_kept", 8);
+    await start(node);
+    await pay_until_pruned(node);
+    await node.kill();
+    await restart_from(backup, cluster);
+
+    const again = await group.command(host, "again", group.name);
+    assert.match(again, /created again\n.*deleted blocks that may be lost/);
+    await approve_and_send(group, [node]);
+    await pay(node);
+    await all_certified(node);
 });

@@ -190,11 +190,6 @@ constexpr std::array advices{
     Advice{"shared.went_back", ExitCode::stopped,
            "the shared ledger has lost blocks that this private ledger is made from",
            "see \"If the shared ledger has lost blocks\" in docs/private.md"},
-    Advice{
-        "private.loss_unknown", ExitCode::failed,
-        "this node cannot list the lost transactions, because it deletes old blocks",
-        "nothing was changed. Members that keep all blocks send the lost transactions. Move this "
-        "private ledger's folder away, then run `holdfast private join`, and this command again"},
     Advice{"private.unapproved", ExitCode::failed,
            "more than half of the operators must approve the restart of the private ledger",
            "the others run the same command; then repeat it. To continue without proofs and "

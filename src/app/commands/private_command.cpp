@@ -203,16 +203,21 @@ Result<ExitCode> send_lost(const PrivateArguments& options, const std::filesyste
         fmt::print(
             "the private ledger has restarted. Linked ledgers accept only its new blocks after:  "
             "holdfast link carry --once\n");
-    if (!sent.were_clients_waiting) {
+    if (!sent.were_clients_waiting && sent.executed == 0 && !sent.are_some_left) {
         fmt::print("no transaction waits to be sent\n");
         return ExitCode::ok;
     }
     fmt::print("{} transactions were executed again\n", sent.executed);
     for (const std::string& one : sent.reverted) fmt::print("reverted: {}\n", one);
     for (const std::string& one : sent.refused) fmt::print("refused: {}\n", one);
+    if (sent.are_some_left)
+        fmt::print(
+            "some are left in {}. Repeat this command after the other members have sent theirs, "
+            "or delete that file to give them up\n",
+            left_transactions_file(config).string());
     if (options.is_alone)
         fmt::print("the node signs no block until the operators run this without --alone\n");
-    fmt::print("restart the node: then it answers clients again\n");
+    if (sent.were_clients_waiting) fmt::print("restart the node: then it answers clients again\n");
     return sent.refused.empty() ? ExitCode::ok : ExitCode::failed;
 }
 
@@ -238,14 +243,19 @@ Result<ExitCode> start_again(const PrivateArguments& options) {
                    crypto::with_checksum(*again.moved_to));
     if (again.is_founded)
         fmt::print("the shared ledger had lost the private one, which is now created again\n");
-    else
+    else if (!again.may_lack_transactions)
         fmt::print("blocks up to {} are still on the shared ledger\n", again.kept);
     if (!has_lost_transactions(config)) {
         fmt::print("{}: start the node\n", again.is_auditor ? "the other members send what was lost"
                                                             : "no transaction was lost");
         return ExitCode::ok;
     }
-    if (TRY(read_lost_transactions(config)).empty())
+    if (again.may_lack_transactions)
+        fmt::print(
+            "this node has deleted blocks that may be lost: only other members can send their "
+            "transactions. The {} of its later blocks are in {}\n",
+            again.lost, left_transactions_file(config).string());
+    else if (TRY(read_transactions(lost_transactions_file(config))).empty())
         fmt::print("this node has lost no transaction, but other members may have\n");
     else
         fmt::print("{} transactions of later ones are in {}\n", again.lost,

@@ -33,8 +33,6 @@ Status note_loss(const Config& config, const ledger::Reader& reader, const group
                  SharedNode& shared) {
     std::string lines;
     for (const auto& transaction : damage.transactions) lines += to_hex0x(transaction->raw) + "\n";
-    // Those of an earlier run that are not sent yet came from later blocks.
-    if (has_lost_transactions(config)) lines += TRY(read_lost_transactions(config));
     const auto before = TRY(read_loss(config));
     const auto name = shared.call("holdfast_genesisHash");
     if (!name && !is_unknown_method(name.error())) return std::unexpected(name.error());
@@ -44,7 +42,11 @@ Status note_loss(const Config& config, const ledger::Reader& reader, const group
     group::Loss loss = *damage.loss;
     loss.was_linked =
         (before && before->was_linked) || (hash && knows_shared_ledger(reader, *hash));
-    TRY(storage::write_file(lost_transactions_file(config), view_of(lines), 0600));
+    // The deleted blocks may have had the removal of a member, which must be sent before these.
+    if (damage.may_lack_transactions)
+        TRY(prepend_transactions(left_transactions_file(config), std::exchange(lines, {})));
+    // Those of an earlier run that are not sent yet came from later blocks.
+    TRY(prepend_transactions(lost_transactions_file(config), lines));
     return write_loss(config, loss);
 }
 
@@ -109,7 +111,8 @@ Result<BeganAgain> begin_again(const Config& config, const AgainOptions& options
             group::find_damage(reader, NodeId(config.id), records_in(data), shared, recoveries));
         result = {.kept = damage.kept,
                   .lost = damage.transactions.size(),
-                  .is_auditor = damage.is_auditor};
+                  .is_auditor = damage.is_auditor,
+                  .may_lack_transactions = damage.may_lack_transactions};
         if (result.kept == Height{}) {
             const auto found =
                 TRY(found_again(config, genesis, shared.address(), recoveries, options));

@@ -30,6 +30,7 @@ struct BeganAgain {
     size_t lost = 0;          ///< transactions in later blocks
     bool is_founded = false;  ///< the shared ledger had lost all of it
     bool is_auditor = false;  ///< which signs and sends nothing
+    bool may_lack_transactions = false;    ///< see group::Damage
     std::optional<Address> moved_to = {};  ///< the inbox, if it is another one than before
 };
 /// `config`: of a private ledger whose node has stopped. Data with lost blocks is set aside.
@@ -47,6 +48,7 @@ struct SentAgain {
     size_t executed = 0;
     std::vector<std::string> reverted;  ///< hashes of those among them that failed
     std::vector<std::string> refused;   ///< hash and reason of each other one
+    bool are_some_left = false;         ///< for a later call: see left_transactions_file
 };
 /// With the running node. After its next start, clients are let in again. Errors:
 /// errc::private_unapproved, with nothing sent.

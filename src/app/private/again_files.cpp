@@ -38,10 +38,21 @@ bool has_lost_transactions(const Config& config) {
     return fs::exists(lost_transactions_file(config), error);
 }
 
-Result<std::string> read_lost_transactions(const Config& config) {
-    constexpr size_t lost_bytes_max = size_t{1} << 30;
-    const auto bytes = TRY(storage::read_file(lost_transactions_file(config), lost_bytes_max));
+fs::path left_transactions_file(const Config& config) {
+    return config.path("left-transactions.txt");
+}
+
+Result<std::string> read_transactions(const fs::path& file) {
+    constexpr size_t bytes_max = size_t{1} << 30;
+    std::error_code error;
+    if (!fs::exists(file, error) && !error) return "";
+    const auto bytes = TRY(storage::read_file(file, bytes_max));
     return std::string(text_of(bytes));
+}
+
+Status prepend_transactions(const fs::path& file, const std::string& lines) {
+    const std::string all = lines + TRY(read_transactions(file));
+    return storage::write_file(file, view_of(all), 0600);
 }
 
 Result<std::optional<group::Loss>> read_loss(const Config& config) {

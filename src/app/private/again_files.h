@@ -26,7 +26,13 @@ std::filesystem::path lost_transactions_file(const Config& config);
 /// have the nonces of lost ones, be posted for a member that a lost one removed, or have proofs
 /// from blocks that the shared ledger has discarded.
 bool has_lost_transactions(const Config& config);
-Result<std::string> read_lost_transactions(const Config& config);
+/// In the same form: those that were refused, or that must wait for those of other members. Clients
+/// do not wait for them, and only a repeated `--send` sends them.
+std::filesystem::path left_transactions_file(const Config& config);
+/// Empty if there is no such file.
+Result<std::string> read_transactions(const std::filesystem::path& file);
+/// Also creates the file.
+Status prepend_transactions(const std::filesystem::path& file, const std::string& lines);
 
 /// What `again` has found. Null: nothing. Errors: those of storage, storage::errc::damaged.
 Result<std::optional<group::Loss>> read_loss(const Config& config);

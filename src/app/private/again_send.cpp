@@ -131,28 +131,23 @@ Status follow_shared_ledger(const Config& config, const chain::Genesis& genesis,
                 "the command when it has a new certified block");
 }
 
-/// First those of accounts that changed the members. Otherwise a member that was removed could read
-/// the others.
-Result<std::vector<chain::RecoveredTransaction>> lost_in_order(const Config& config,
-                                                               const chain::Genesis& genesis) {
-    const std::string text = TRY(read_lost_transactions(config));
+/// In their first order. So each has the money that it spends, and a member that was removed reads
+/// only what it could read before.
+Result<std::vector<chain::RecoveredTransaction>> transactions_in(const fs::path& file,
+                                                                 const chain::Genesis& genesis) {
+    const std::string text = TRY(read_transactions(file));
     std::vector<chain::RecoveredTransaction> all;
-    std::set<Address> operators;
     std::set<Hash32> seen;
     std::string_view rest = text;
     while (!rest.empty()) {
         const size_t end = rest.find('\n');
         const auto raw = from_hex(rest.substr(0, end));
         rest.remove_prefix(end == std::string_view::npos ? rest.size() : end + 1);
-        if (!raw) return fail(codec_errc::bad_value, lost_transactions_file(config).string());
+        if (!raw) return fail(codec_errc::bad_value, file.string());
         auto transaction = chain::recover_transaction(*raw, genesis.tx_rules());
-        if (!transaction || !seen.insert(transaction->hash).second) continue;
-        if (transaction->transaction.to == ledger::validators_address())
-            operators.insert(transaction->sender);
-        all.push_back(std::move(*transaction));
+        if (transaction && seen.insert(transaction->hash).second)
+            all.push_back(std::move(*transaction));
     }
-    std::ranges::stable_partition(all,
-                                  [&](const auto& one) { return operators.contains(one.sender); });
     return all;
 }
 
@@ -179,9 +174,11 @@ Result<bool> waits_for_its_post(RpcClient& node, const chain::RecoveredTransacti
     return executed <= one.transaction.nonce && one.transaction.nonce < pooled;
 }
 
-Status send_lost_transactions(const Config& config, const chain::Genesis& genesis, RpcClient& node,
-                              SentAgain& sent) {
-    for (const chain::RecoveredTransaction& one : TRY(lost_in_order(config, genesis))) {
+/// Returns the lines of those that the node has refused.
+Result<std::string> send_transactions(const fs::path& file, const chain::Genesis& genesis,
+                                      RpcClient& node, SentAgain& sent) {
+    std::string refused;
+    for (const chain::RecoveredTransaction& one : TRY(transactions_in(file, genesis))) {
         TRY(wait_for_signing_time(node, one));
         auto done = node.call("eth_sendRawTransactionSync", {to_hex0x(one.raw)});
         if (!done && done.error().code == errc::rpc_unreachable)
@@ -191,18 +188,27 @@ Status send_lost_transactions(const Config& config, const chain::Genesis& genesi
                 errc::rpc_refused,
                 fmt::format("the shared ledger takes no post now, after {} transactions. The "
                             "others stay in {}: repeat the command later",
-                            sent.executed, lost_transactions_file(config).string()));
+                            sent.executed, file.string()));
         // Another member may have sent it.
         if (const auto receipt = done ? std::nullopt : TRY(ask_receipt(node, one.hash)))
             done = *receipt;
         const std::string hash = to_hex0x(one.hash.view());
         if (!done) {
             sent.refused.push_back(fmt::format("{}: {}", hash, done.error().detail));
+            refused += to_hex0x(one.raw) + "\n";
             continue;
         }
         ++sent.executed;
         if (text_at(*done, "/status") == "0x0") sent.reverted.push_back(hash);
     }
+    return refused;
+}
+
+Status send_lost_transactions(const Config& config, const chain::Genesis& genesis, RpcClient& node,
+                              SentAgain& sent) {
+    const std::string refused =
+        TRY(send_transactions(lost_transactions_file(config), genesis, node, sent));
+    if (!refused.empty()) TRY(prepend_transactions(left_transactions_file(config), refused));
     const fs::path sent_file = lost_transactions_file(config).string() + ".sent";
     std::error_code error;
     fs::rename(lost_transactions_file(config), sent_file, error);
@@ -228,11 +234,17 @@ Result<SentAgain> send_again(const SendOptions& options) {
         if (!is_done(before)) TRY(approve_restart(config, options.operator_key, *node, is_done));
         sent.has_restarted = true;
     }
+    const fs::path left = left_transactions_file(config);
     sent.were_clients_waiting = has_lost_transactions(config);
     if (sent.were_clients_waiting) {
         TRY(follow_shared_ledger(config, genesis, *node, loss && loss->was_linked));
         TRY(send_lost_transactions(config, genesis, *node, sent));
+    } else if (!TRY(read_transactions(left)).empty()) {
+        TRY(follow_shared_ledger(config, genesis, *node, false));
+        const std::string refused = TRY(send_transactions(left, genesis, *node, sent));
+        TRY(storage::write_file(left, view_of(refused), 0600));
     }
+    sent.are_some_left = !TRY(read_transactions(left)).empty();
     if (sent.has_restarted) forget_loss(config);
     return sent;
 }
