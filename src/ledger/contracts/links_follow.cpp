@@ -5,7 +5,6 @@
 #include "chain/continuation_restart.h"
 #include "chain/genesis_encoding.h"
 #include "crypto/hash.h"
-#include "ledger/contracts/links_standstill.h"
 #include "ledger/contracts/links_work.h"
 
 namespace holdfast::ledger {
@@ -64,10 +63,7 @@ Reason admit_ledger(LinksStore& store, const Rules& rules, ByteView genesis, Has
 Reason follow_ledger(LinksStore& store, const Rules& rules, const Hash32& ledger, ByteView step) {
     const auto link = store.link(ledger);
     if (!link) return unknown_ledger;
-    if (link->engine == chain::EngineKind::pow) {
-        start_counting_standstills(store.host(), rules);
-        return follow_work(store, ledger, step);
-    }
+    if (link->engine == chain::EngineKind::pow) return follow_work(store, ledger, step);
     const auto decoded = chain::decode_member_step(step);
     if (!decoded || !is_known_form(*decoded, rules)) return "malformed step";
     if (decoded->members.hash() != link->members) return other_members;

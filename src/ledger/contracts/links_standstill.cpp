@@ -13,21 +13,15 @@ uint64_t standstill_s(const ReadSlot& read) {
     return read(standstill_slot()).limbs[1];
 }
 
-void start_counting_standstills(Host& host, const Rules& rules) {
-    if (rules.set.counts_link_totals() &&
-        host.storage(links_address(), standstill_slot()).is_zero())
-        host.set_storage(links_address(), standstill_slot(), U256(host.block().timestamp));
-}
-
 void count_standstill(Host& host, const Rules& rules) {
     /// Beyond the pause of an idle ledger: enough to replace a leader.
     constexpr uint64_t grace_s = 20;
     if (!rules.set.counts_link_totals()) return;
     const U256 slot = host.storage(links_address(), standstill_slot());
     const uint64_t before = slot.limbs[0], now = host.block().timestamp;
-    if (slot.is_zero() || now <= before) return;
+    if (now <= before) return;
     const uint64_t usual = grace_s + rules.parameters.empty_interval_ms / 1000;
-    const uint64_t stood = now - before > usual ? now - before - usual : 0;
+    const uint64_t stood = before != 0 && now - before > usual ? now - before - usual : 0;
     host.set_storage(links_address(), standstill_slot(), {0, 0, slot.limbs[1] + stood, now});
 }
 

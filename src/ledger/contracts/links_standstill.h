@@ -2,7 +2,7 @@
 //
 // A chain with proof of work must wait before it counts, so that relayers can replace a false one
 // (links_work.h). They cannot do that during an outage, or in blocks that a restart has discarded.
-// So that time is no part of the wait. A ledger counts it from the first headers that it follows.
+// So that time is no part of the wait.
 #pragma once
 
 #include "ledger/contracts/contract.h"
@@ -13,9 +13,7 @@ namespace holdfast::ledger {
 Hash32 standstill_slot();
 uint64_t standstill_s(const ReadSlot& read);
 
-/// Neither costs gas.
-void start_counting_standstills(Host& host, const Rules& rules);
-/// Before the first transaction of each block.
+/// Before the first transaction of each block. It costs no gas.
 void count_standstill(Host& host, const Rules& rules);
 
 }  // namespace holdfast::ledger

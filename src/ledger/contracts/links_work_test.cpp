@@ -5,6 +5,7 @@
 
 #include "chain/operators_word.h"
 #include "ledger/contracts/links_corrections.h"
+#include "ledger/contracts/links_standstill.h"
 #include "ledger/testing/mined_ledger.h"
 #include "ledger/validators_slots.h"
 
@@ -135,6 +136,9 @@ TEST(LinksWorkStandstill, IsNoPartOfTheWait) {
             trail.settle(home.chain.ledger().head_block().header.timestamp);
             return trail.milestones[trail.final].height;
         };
+        home.pass(121);
+        EXPECT_EQ(standstill_s(links_slots(home.chain.reader())) > 0, rules == 8)
+            << "also before any headers, since older rules may have left milestones";
         ASSERT_EQ(home.call(0, encode_admit(chain::encode_genesis(mined.chain.genesis()), {})), "");
         rival.mine_many(6, 900);
         mined.mine_many(8);
