@@ -116,7 +116,8 @@ Result<std::optional<Address>> Refounding::claimed_inbox() {
                         fmt::format("the ledger may have moved before block {}: put a node that "
                                     "keeps all blocks first in shared.nodes",
                                     posts.from));
-    if (!claims_.empty() && claims_.front().inbox == present_inbox() && !setup_.options.inbox)
+    if (!setup_.options.inbox &&
+        TRY(stays_in(calls_of(shared_), claims_, setup_.genesis, present_inbox())))
         return present_inbox();
     // This search fails if the post is not lost, but in a deleted block.
     if (posts.from > 0) TRY(has_first_key_post(present_inbox()));

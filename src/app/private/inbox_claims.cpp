@@ -113,6 +113,15 @@ Result<std::optional<Address>> choose_inbox(const AskNode& ask, std::span<const 
     return std::nullopt;
 }
 
+Result<bool> stays_in(const AskNode& ask, std::span<const InboxClaim> claims,
+                      const chain::Genesis& genesis, const Address& present) {
+    if (claims.empty()) return false;
+    if (present == genesis.hosted.inbox) return claims.front().inbox == present;
+    const auto chosen = choose_inbox(ask, claims, genesis, present);
+    if (!chosen && chosen.error().code == errc::private_no_inbox) return false;
+    return TRY(chosen) == present;
+}
+
 Result<Bytes> ask_code_at(const AskNode& ask, const Address& address) {
     const auto answer = TRY(ask("eth_getCode", {to_hex0x(address.view()), "latest"}));
     auto code = from_hex(text_at(answer, ""));

@@ -49,6 +49,11 @@ Result<std::optional<Address>> choose_inbox(const AskNode& ask, std::span<const 
                                             const chain::Genesis& genesis,
                                             const std::optional<Address>& wanted);
 
+/// Whether a node that uses `present` keeps it. If it has moved there, the claims that the members
+/// passed over then do not count now either. Errors: rpc.*.
+Result<bool> stays_in(const AskNode& ask, std::span<const InboxClaim> claims,
+                      const chain::Genesis& genesis, const Address& present);
+
 /// Empty: there is no contract, or an empty one. Errors: rpc.*.
 Result<Bytes> ask_code_at(const AskNode& ask, const Address& address);
 

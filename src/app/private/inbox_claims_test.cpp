@@ -54,20 +54,24 @@ class InboxClaimsTest : public ::testing::Test {
         posts.push_back(
             {.post = {.block = {.number = block}, .data = std::move(data)}, .to = at(inbox)});
     }
+    const AskNode ask = [this](std::string_view method,
+                               const boost::json::array& params) -> Result<boost::json::value> {
+        if (method == "holdfast_genesis") {
+            boost::json::object answer;
+            if (!recoveries.empty())
+                answer["continuations"] = to_hex0x(chain::encode_continuations(recoveries));
+            return answer;
+        }
+        const std::string_view address = params.at(0).as_string();
+        const bool is_plain =
+            address == to_hex0x(at(plain).view()) || address == to_hex0x(at(other_plain).view());
+        return boost::json::value(to_hex0x(is_plain ? inbox_code() : Bytes{1}));
+    };
+    bool stays(uint8_t present) {
+        return stays_in(ask, find_claims(ask, posts, genesis).value(), genesis, at(present))
+            .value();
+    }
     int chosen(std::optional<Address> wanted = {}) {
-        const auto ask = [this](std::string_view method,
-                                const boost::json::array& params) -> Result<boost::json::value> {
-            if (method == "holdfast_genesis") {
-                boost::json::object answer;
-                if (!recoveries.empty())
-                    answer["continuations"] = to_hex0x(chain::encode_continuations(recoveries));
-                return answer;
-            }
-            const std::string_view address = params.at(0).as_string();
-            const bool is_plain = address == to_hex0x(at(plain).view()) ||
-                                  address == to_hex0x(at(other_plain).view());
-            return boost::json::value(to_hex0x(is_plain ? inbox_code() : Bytes{1}));
-        };
         const auto claims = find_claims(ask, posts, genesis).value();
         const auto inbox = choose_inbox(ask, claims, genesis, wanted);
         if (inbox) return *inbox ? (*inbox)->bytes[0] : none;
@@ -110,6 +114,15 @@ TEST_F(InboxClaimsTest, a_ledger_that_has_its_first_post_does_not_move) {
     send(plain, move_to(plain));
     EXPECT_EQ(chosen(), original);
     EXPECT_EQ(chosen(at(plain)), refused);
+}
+
+TEST_F(InboxClaimsTest, a_node_does_not_return_to_a_contract_that_it_has_passed_over) {
+    send(original, first_key());
+    EXPECT_FALSE(stays(plain)) << "its move is lost";
+    send(plain, move_to(plain, 2));
+    send(other_plain, move_to(other_plain));
+    EXPECT_TRUE(stays(plain));
+    EXPECT_FALSE(stays(other_plain)) << "another move was first";
 }
 
 TEST_F(InboxClaimsTest, members_can_pass_over_a_new_contract_at_the_old_address) {
