@@ -241,10 +241,12 @@ it("a node that has deleted lost blocks sends the later ones after another membe
     assert.match(await again(other_host), /deleted blocks that may be lost/);
     await again(host);
     await Promise.all([start(one), start(pruning)]);
+    const held_back = /^0 transactions[^]*some are left(?![^]*answers clients)/m;
+    assert.match(await again(other_host, "--send", "--alone"), held_back);
     await assert.rejects(again(host, "--send"), /private\.unapproved/);
-    assert.match(await again(other_host, "--send"), /^0 transactions[^]*some are left/m);
+    assert.match(await again(other_host, "--send"), held_back, "an approval sends nothing");
     await again(host, "--send");
-    assert.doesNotMatch(await again(other_host, "--send"), /some are left/);
+    assert.match(await again(other_host, "--send"), /executed again\nrestart the node/);
     await Promise.all([one.stop(), pruning.stop()]);
     await start(one);
     await pay(one);

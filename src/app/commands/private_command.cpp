@@ -213,11 +213,12 @@ Result<ExitCode> send_lost(const PrivateArguments& options, const std::filesyste
     if (sent.are_some_left)
         fmt::print(
             "some are left in {}. Repeat this command after the other members have sent theirs, "
-            "or delete that file to give them up\n",
+            "or delete that file to give them up. Do not restart the node before: clients could "
+            "take their nonces\n",
             left_transactions_file(config).string());
     if (options.is_alone)
         fmt::print("the node signs no block until the operators run this without --alone\n");
-    if (sent.were_clients_waiting) fmt::print("restart the node: then it answers clients again\n");
+    if (!sent.are_some_left) fmt::print("restart the node: then it answers clients again\n");
     return sent.refused.empty() ? ExitCode::ok : ExitCode::failed;
 }
 

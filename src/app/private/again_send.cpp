@@ -239,7 +239,8 @@ Result<SentAgain> send_again(const SendOptions& options) {
     if (sent.were_clients_waiting) {
         TRY(follow_shared_ledger(config, genesis, *node, loss && loss->was_linked));
         TRY(send_lost_transactions(config, genesis, *node, sent));
-    } else if (!TRY(read_transactions(left)).empty()) {
+    } else if (!sent.has_restarted && !TRY(read_transactions(left)).empty()) {
+        // Not in the call that approves: the other members can send theirs only after it.
         TRY(follow_shared_ledger(config, genesis, *node, false));
         const std::string refused = TRY(send_transactions(left, genesis, *node, sent));
         TRY(storage::write_file(left, view_of(refused), 0600));
