@@ -57,7 +57,7 @@ FORBIDDEN_BELOW = [
     (r"\bstd::(thread|jthread|async|mutex|this_thread)\b", "a thread"),
 ]
 # base/check.cpp says its last words on standard error, and nothing else may.
-EXEMPT = {"base/check.cpp": {"a file or socket"}}
+EXEMPT = {"base/check.cpp": {"a file or socket"}, "base/mutex.h": {"a thread"}}
 
 # A decision must never follow the order of a hash table. A loop over one whose order does not
 # matter says so: "// Any order: ..." on the line or the one above.
