@@ -53,7 +53,7 @@ void BlockCache::forget_newest() {
 
 void BlockCache::add(BlockPtr block) {
     const Height height = block->block.header.number;
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     // A snapshot may skip blocks.
     if (!recent_.empty() && recent_.back()->block.header.number.next() != height)
         while (!recent_.empty()) forget_newest();
@@ -69,13 +69,13 @@ void BlockCache::add(BlockPtr block) {
 }
 
 void BlockCache::roll_back(Height from) {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     while (!recent_.empty() && recent_.back()->block.header.number >= from) forget_newest();
     older_.roll_back(from);
 }
 
 BlockPtr BlockCache::recent(Height height) const {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     if (recent_.empty()) return nullptr;
     const Height first = recent_.front()->block.header.number;
     if (height < first || height - first >= recent_.size()) return nullptr;
@@ -83,7 +83,7 @@ BlockPtr BlockCache::recent(Height height) const {
 }
 
 std::vector<BlockPtr> BlockCache::recent(Height from, Height to) const {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     if (recent_.empty()) return {};
     const Height first = recent_.front()->block.header.number;
     const uint64_t begin = from > first ? from - first : 0;
@@ -94,12 +94,12 @@ std::vector<BlockPtr> BlockCache::recent(Height from, Height to) const {
 }
 
 BlockPtr BlockCache::newest() const {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     return recent_.empty() ? nullptr : recent_.back();
 }
 
 std::optional<PlacedTransaction> BlockCache::recent_transaction(const Hash32& hash) const {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     const auto found = index_.find(hash);
     if (found == index_.end()) return std::nullopt;
     const auto [height, index] = found->second;
@@ -109,7 +109,7 @@ std::optional<PlacedTransaction> BlockCache::recent_transaction(const Hash32& ha
 BlockPtr BlockCache::load(const ledger::Reader& reader, Height height) {
     if (BlockPtr block = recent(height)) return block;
     {
-        const std::scoped_lock lock(mutex_);
+        const MutexLock lock(mutex_);
         if (BlockPtr block = older_.find(height)) return block;
     }
     auto block = reader.block(height);
@@ -120,7 +120,7 @@ BlockPtr BlockCache::load(const ledger::Reader& reader, Height height) {
     auto loaded = std::make_shared<ledger::Executed>();
     loaded->block = std::move(*block);
     if (receipts) loaded->receipts = std::move(*receipts);
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     older_.add(loaded);
     return loaded;
 }

@@ -5,13 +5,13 @@
 #include <deque>
 #include <list>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <unordered_map>
 #include <vector>
 
 #include <boost/unordered/unordered_flat_map.hpp>
 
+#include "base/mutex.h"
 #include "ledger/ledger.h"
 
 namespace holdfast::api {
@@ -65,14 +65,15 @@ class BlockCache {
                                                       const Hash32& hash);
 
   private:
-    void forget_oldest();
-    void forget_newest();
+    void forget_oldest() REQUIRES(mutex_);
+    void forget_newest() REQUIRES(mutex_);
 
-    mutable std::mutex mutex_;
-    std::deque<BlockPtr> recent_;  ///< consecutive heights
-    size_t recent_transactions_ = 0;
-    boost::unordered_flat_map<Hash32, std::pair<Height, uint32_t>, std::hash<Hash32>> index_;
-    OlderBlocks older_;
+    mutable Mutex mutex_;
+    std::deque<BlockPtr> recent_ GUARDED_BY(mutex_);  ///< consecutive heights
+    size_t recent_transactions_ GUARDED_BY(mutex_) = 0;
+    boost::unordered_flat_map<Hash32, std::pair<Height, uint32_t>, std::hash<Hash32>> index_
+        GUARDED_BY(mutex_);
+    OlderBlocks older_ GUARDED_BY(mutex_);
 };
 
 }  // namespace holdfast::api

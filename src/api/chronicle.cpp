@@ -5,33 +5,35 @@ namespace holdfast::api {
 
 void Chronicle::add(const console::Sample& sample) {
     {
-        const std::scoped_lock lock(mutex_);
+        const MutexLock lock(mutex_);
         fresh_.push_back(sample);
     }
-    // Otherwise the next reader, or the next sample, takes it along.
-    if (const std::unique_lock lock(samples_mutex_, std::try_to_lock); lock) take_fresh();
+    // If a reader has the lock, the next reader or the next sample takes this one along.
+    if (!samples_mutex_.try_lock()) return;
+    const MutexLock lock(samples_mutex_, std::adopt_lock);
+    take_fresh();
 }
 
 void Chronicle::take_fresh() const {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     samples_.insert(samples_.end(), fresh_.begin(), fresh_.end());
     fresh_.clear();
     while (samples_.size() > console::samples_max) samples_.pop_front();
 }
 
 void Chronicle::close(WallMillis until_ms) {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     until_ms_ = until_ms;
     steps_.clear();
 }
 
 WallMillis Chronicle::closed_until() const {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     return until_ms_;
 }
 
 console::Event Chronicle::add(console::Event event) {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     if (event.number == 0) event.number = events_.empty() ? 1 : events_.back().number + 1;
     if (events_.size() == console::events_max) events_.pop_front();
     events_.push_back(event);
@@ -39,34 +41,34 @@ console::Event Chronicle::add(console::Event event) {
 }
 
 void Chronicle::hear(NodeId from, node::Vitals vitals, WallMillis now_ms) {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     if (heard_.size() < peers_max || heard_.contains(from))
         heard_[from] = {.id = from, .vitals = std::move(vitals), .heard_ms = now_ms};
 }
 
 void Chronicle::forget_peers(const std::function<bool(NodeId)>& is_gone) {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     std::erase_if(heard_, [&](const auto& one) { return is_gone(one.first); });
 }
 
 void Chronicle::set_lies(std::map<NodeId, uint64_t> lies) {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     lies_ = std::move(lies);
 }
 
 std::vector<console::Sample> Chronicle::history(const console::Steps& steps) const {
-    const std::scoped_lock lock(samples_mutex_);
+    const MutexLock lock(samples_mutex_);
     take_fresh();
     return console::in_steps(samples_, steps);
 }
 
 std::vector<console::Event> Chronicle::events_after(uint64_t number) const {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     return {std::ranges::upper_bound(events_, number, {}, &console::Event::number), events_.end()};
 }
 
 std::vector<console::Contact> Chronicle::contacts() const {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     std::vector<console::Contact> all;
     all.reserve(heard_.size());
     for (const auto& [id, contact] : heard_) all.push_back(contact);
@@ -74,12 +76,12 @@ std::vector<console::Contact> Chronicle::contacts() const {
 }
 
 std::map<NodeId, uint64_t> Chronicle::lies() const {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     return lies_;
 }
 
 console::Past Chronicle::past(const console::PlotRange& range) {
-    std::unique_lock lock(mutex_);
+    UniqueLock lock(mutex_);
     const WallMillis until_ms = until_ms_;
     std::vector<console::Sample> steps = steps_[range.name];
     if (steps.empty()) {

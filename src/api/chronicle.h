@@ -2,10 +2,10 @@
 #pragma once
 
 #include <functional>
-#include <mutex>
 
 #include "api/receipt_times.h"
 #include "api/recent.h"
+#include "base/mutex.h"
 #include "console/page.h"
 #include "console/plots.h"
 
@@ -41,22 +41,23 @@ class Chronicle {
     [[nodiscard]] console::Past past(const console::PlotRange& range);
 
   private:
-    /// Moves the fresh samples to the others. The caller holds `samples_mutex_`.
-    void take_fresh() const;
+    /// Moves the fresh samples to the others.
+    void take_fresh() const REQUIRES(samples_mutex_);
 
     ReceiptTimes receipts_;
     Recent<console::HealthPage> pages_;
     Recent<std::string> overviews_;
     /// Clients hold it while they read a week, so the node's own threads never wait for it.
-    mutable std::mutex samples_mutex_;
-    mutable std::deque<console::Sample> samples_;
-    mutable std::mutex mutex_;  ///< guards the fields below
-    mutable std::vector<console::Sample> fresh_;
-    WallMillis until_ms_ = 0;
-    std::map<std::string_view, std::vector<console::Sample>> steps_;  ///< by range, until `close`
-    std::deque<console::Event> events_;
-    std::map<NodeId, console::Contact> heard_;
-    std::map<NodeId, uint64_t> lies_;
+    mutable Mutex samples_mutex_;
+    mutable std::deque<console::Sample> samples_ GUARDED_BY(samples_mutex_);
+    mutable Mutex mutex_;
+    mutable std::vector<console::Sample> fresh_ GUARDED_BY(mutex_);
+    WallMillis until_ms_ GUARDED_BY(mutex_) = 0;
+    std::map<std::string_view, std::vector<console::Sample>> steps_
+        GUARDED_BY(mutex_);  ///< by range, until `close`
+    std::deque<console::Event> events_ GUARDED_BY(mutex_);
+    std::map<NodeId, console::Contact> heard_ GUARDED_BY(mutex_);
+    std::map<NodeId, uint64_t> lies_ GUARDED_BY(mutex_);
 };
 
 }  // namespace holdfast::api

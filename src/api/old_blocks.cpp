@@ -12,14 +12,14 @@ using ledger::keys::BlockPart;
 bool OldBlocks::add(const Bytes& range) {
     auto blocks = archive::decode_range(range);
     if (!blocks || blocks->empty()) return false;
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     ranges_.push_front(std::move(*blocks));
     if (ranges_.size() > ranges_max) ranges_.pop_back();
     return true;
 }
 
 std::optional<Bytes> OldBlocks::find(BlockPart part, Height height) const {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     for (const Blocks& range : ranges_) {
         const auto place = range.find(height);
         if (place == range.end()) continue;

@@ -3,9 +3,9 @@
 #pragma once
 
 #include <list>
-#include <mutex>
 
 #include "archive/range.h"
+#include "base/mutex.h"
 #include "ledger/reader.h"
 #include "ledger/state/store_layout.h"
 
@@ -24,8 +24,8 @@ class OldBlocks {
 
   private:
     using Blocks = std::map<Height, ledger::BlockRecords>;
-    mutable std::mutex mutex_;
-    std::list<Blocks> ranges_;  ///< the newest first
+    mutable Mutex mutex_;
+    std::list<Blocks> ranges_ GUARDED_BY(mutex_);  ///< the newest first
 };
 
 /// The ledger, as if the store also had all archived blocks.

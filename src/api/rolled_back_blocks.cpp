@@ -4,7 +4,7 @@
 namespace holdfast::api {
 
 void RolledBackBlocks::add(const ledger::RolledBack& taken) {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     for (const chain::Block& block : taken.blocks) {
         for (const auto& transaction : block.transactions)
             entries_.emplace_front(transaction->hash, block.header.number);
@@ -14,13 +14,13 @@ void RolledBackBlocks::add(const ledger::RolledBack& taken) {
 }
 
 std::optional<Height> RolledBackBlocks::find(const Hash32& hash) const {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     const auto found = std::ranges::find(entries_, hash, &Entry::first);
     return found == entries_.end() ? std::nullopt : std::optional(found->second);
 }
 
 bool RolledBackBlocks::has(Height height) const {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     return std::ranges::find(entries_, height, &Entry::second) != entries_.end();
 }
 

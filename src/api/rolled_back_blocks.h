@@ -3,8 +3,8 @@
 #pragma once
 
 #include <deque>
-#include <mutex>
 
+#include "base/mutex.h"
 #include "ledger/ledger.h"
 
 namespace holdfast::api {
@@ -22,8 +22,8 @@ class RolledBackBlocks {
 
   private:
     using Entry = std::pair<Hash32, Height>;
-    mutable std::mutex mutex_;
-    std::deque<Entry> entries_;  ///< the newest first
+    mutable Mutex mutex_;
+    std::deque<Entry> entries_ GUARDED_BY(mutex_);  ///< the newest first
 };
 
 }  // namespace holdfast::api

@@ -24,7 +24,7 @@ void SenderRecovery::recover(Bytes raw, Done done) {
 void SenderRecovery::recover(std::vector<Item> items) {
     size_t taken = 0, calls = 0;
     {
-        const std::scoped_lock lock(mutex_);
+        const MutexLock lock(mutex_);
         for (; taken < items.size() && waiting_.size() < worker_queue_max; ++taken)
             waiting_.push_back(std::move(items[taken]));
         const size_t batches = (taken + batch_size_max_ - 1) / batch_size_max_;
@@ -43,7 +43,7 @@ void SenderRecovery::call_worker() {
     // No worker may come any more, so no item may be left waiting.
     std::deque<Item> refused;
     {
-        const std::scoped_lock lock(mutex_);
+        const MutexLock lock(mutex_);
         --called_;
         refused.swap(waiting_);
     }
@@ -51,7 +51,7 @@ void SenderRecovery::call_worker() {
 }
 
 std::vector<SenderRecovery::Item> SenderRecovery::take() {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     --called_;
     ++busy_;
     // If there is a worker for each item, single items are faster than a batch.
@@ -79,7 +79,7 @@ void SenderRecovery::work() {
     });
     bool call = false;
     {
-        const std::scoped_lock lock(mutex_);
+        const MutexLock lock(mutex_);
         --busy_;
         call = !waiting_.empty() && called_ == 0;
         if (call) ++called_;
@@ -91,12 +91,12 @@ void SenderRecovery::work() {
 void SenderRecovery::abandon() {
     // Moved out first: the destructors may use this object.
     std::deque<Item> abandoned;
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     abandoned.swap(waiting_);
 }
 
 size_t SenderRecovery::waiting() const {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     return waiting_.size();
 }
 

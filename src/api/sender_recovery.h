@@ -5,10 +5,10 @@
 #include <deque>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <vector>
 
 #include "api/loop.h"
+#include "base/mutex.h"
 #include "ledger/ledger.h"
 
 namespace holdfast::api {
@@ -56,11 +56,11 @@ class SenderRecovery : public std::enable_shared_from_this<SenderRecovery> {
     std::function<chain::TxRules()> rules_;
     size_t batch_size_max_;
     Tell tell_;
-    mutable std::mutex mutex_;  // guards the members below; never held during work or callbacks
-    std::deque<Item> waiting_;
+    mutable Mutex mutex_;  // never held during work or callbacks
+    std::deque<Item> waiting_ GUARDED_BY(mutex_);
     // While items wait, a worker is called or all are busy. Each checks again at its end.
-    size_t called_ = 0;
-    size_t busy_ = 0;
+    size_t called_ GUARDED_BY(mutex_) = 0;
+    size_t busy_ GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace holdfast::api

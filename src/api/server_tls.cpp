@@ -49,23 +49,23 @@ ClientProof ServerTls::proof_of(const SSL* ssl) const {
 }
 
 std::shared_ptr<const TlsCertificate> ServerTls::certificate() const {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     return certificate_;
 }
 
 void ServerTls::replace(std::shared_ptr<const TlsCertificate> next) {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     certificate_ = std::move(next);
     trouble_.clear();
 }
 
 std::string ServerTls::trouble() const {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     return trouble_;
 }
 
 void ServerTls::set_trouble(std::string trouble) {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     trouble_ = std::move(trouble);
 }
 

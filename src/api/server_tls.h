@@ -4,11 +4,11 @@
 
 #include <atomic>
 #include <deque>
-#include <mutex>
 #include <optional>
 
 #include "api/tls_certificate.h"
 #include "base/bytes.h"
+#include "base/mutex.h"
 
 namespace holdfast::api {
 
@@ -65,9 +65,9 @@ class ServerTls {
 
   private:
     Rules rules_;
-    mutable std::mutex mutex_;
-    std::shared_ptr<const TlsCertificate> certificate_;
-    std::string trouble_;
+    mutable Mutex mutex_;
+    std::shared_ptr<const TlsCertificate> certificate_ GUARDED_BY(mutex_);
+    std::string trouble_ GUARDED_BY(mutex_);
 };
 
 }  // namespace holdfast::api

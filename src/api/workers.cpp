@@ -31,7 +31,7 @@ Workers::~Workers() {
 bool Workers::run(Work kind, std::function<void()> work) {
     bool wake = false;
     {
-        const std::scoped_lock lock(mutex_);
+        const MutexLock lock(mutex_);
         if (stopping_ || queue(kind).size() >= worker_queue_max) return false;
         queue(kind).push_back(std::move(work));
         // Busy workers check again before they sleep; not waking them saves a system call each.
@@ -58,13 +58,13 @@ Workers::Queue* Workers::next() {
 }
 
 void Workers::loop() {
-    std::unique_lock lock(mutex_);
+    UniqueLock lock(mutex_);
     while (true) {
         Queue* from = next();
         if (stopping_) return;
         if (from == nullptr) {
             ++idle_;
-            wake_.wait(lock);
+            wake_.wait(lock.native());
             --idle_;
             continue;
         }
@@ -85,19 +85,19 @@ void Workers::loop() {
 
 void Workers::stop() {
     {
-        const std::scoped_lock lock(mutex_);
+        const MutexLock lock(mutex_);
         stopping_ = true;
     }
     wake_.notify_all();
     for (std::thread& thread : threads_)
         if (thread.joinable()) thread.join();
     std::array<Queue, 3> forgotten;
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     forgotten.swap(queues_);
 }
 
 size_t Workers::queued(Work kind) const {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     return queues_[static_cast<size_t>(kind)].size();
 }
 

@@ -4,11 +4,11 @@
 #include <array>
 #include <condition_variable>
 #include <deque>
-#include <mutex>
 #include <thread>
 #include <vector>
 
 #include "api/loop.h"
+#include "base/mutex.h"
 
 namespace holdfast::api {
 
@@ -32,16 +32,18 @@ class Workers {
   private:
     using Queue = std::deque<std::function<void()>>;
     void loop();
-    [[nodiscard]] Queue* next();
-    [[nodiscard]] Queue& queue(Work kind) { return queues_[static_cast<size_t>(kind)]; }
+    [[nodiscard]] Queue* next() REQUIRES(mutex_);
+    [[nodiscard]] Queue& queue(Work kind) REQUIRES(mutex_) {
+        return queues_[static_cast<size_t>(kind)];
+    }
 
-    mutable std::mutex mutex_;
+    mutable Mutex mutex_;
     std::condition_variable wake_;
-    std::array<Queue, 3> queues_;
-    size_t reading_ = 0;       ///< long and short reads
-    size_t reading_long_ = 0;  ///< only the long ones
-    size_t idle_ = 0;
-    bool stopping_ = false;
+    std::array<Queue, 3> queues_ GUARDED_BY(mutex_);
+    size_t reading_ GUARDED_BY(mutex_) = 0;       ///< long and short reads
+    size_t reading_long_ GUARDED_BY(mutex_) = 0;  ///< only the long ones
+    size_t idle_ GUARDED_BY(mutex_) = 0;
+    bool stopping_ GUARDED_BY(mutex_) = false;
     std::vector<std::thread> threads_;
 };
 

@@ -3,8 +3,8 @@
 #pragma once
 
 #include <memory>
-#include <mutex>
 
+#include "base/mutex.h"
 #include "dev/empty_blocks.h"
 #include "env/memory_store.h"
 
@@ -30,9 +30,9 @@ class LockedStore final : public env::StateStore {
   private:
     using Rows = std::vector<std::shared_ptr<const EmptyBlocks>>;
     struct Shared {
-        std::mutex mutex;
-        env::MemoryStore store;
-        std::shared_ptr<const Rows> rows = std::make_shared<const Rows>();
+        Mutex mutex;
+        env::MemoryStore store GUARDED_BY(mutex);
+        std::shared_ptr<const Rows> rows GUARDED_BY(mutex) = std::make_shared<const Rows>();
     };
     class View;
     static std::optional<Bytes> find_in(const Rows& rows, env::Column column, ByteView key);

@@ -6,13 +6,13 @@
 namespace holdfast::dev {
 
 void LogBlocks::add(const chain::Header& header) {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     newest_ = header.number;
     if (header.logs_bloom != decltype(header.logs_bloom){}) blocks_.push_back(header.number);
 }
 
 void LogBlocks::roll_back(Height newest) {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     newest_ = newest;
     std::erase_if(blocks_, [newest](Height height) { return height > newest; });
 }
@@ -21,7 +21,7 @@ void LogBlocks::roll_back(Height newest) {
 std::optional<api::LogPlaces::Found> LogBlocks::find(const api::LogFilter& /*filter*/,
                                                      Height from) const {
     constexpr size_t at_once_max = 1024;
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     if (from > newest_) return std::nullopt;
     Found found{.upto = newest_, .blocks = {}};
     auto next = std::ranges::lower_bound(blocks_, from);

@@ -2,9 +2,8 @@
 // are empty ones that only move its time.
 #pragma once
 
-#include <mutex>
-
 #include "api/log_places.h"
+#include "base/mutex.h"
 
 namespace holdfast::dev {
 
@@ -23,9 +22,9 @@ class LogBlocks final : public api::LogPlaces {
     }
 
   private:
-    mutable std::mutex mutex_;
-    Height newest_;
-    std::vector<Height> blocks_;  ///< ascending
+    mutable Mutex mutex_;
+    Height newest_ GUARDED_BY(mutex_);
+    std::vector<Height> blocks_ GUARDED_BY(mutex_);  ///< ascending
 };
 
 }  // namespace holdfast::dev

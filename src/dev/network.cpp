@@ -23,16 +23,19 @@ Result<std::unique_ptr<Network>> Network::start(env::StateStore& store,
         store, genesis, clock,
         {.on_block =
              [network = network.get()](const auto& executed) {
+                 network->mutex_.assume_held();
                  network->tell_of(*executed);
                  for (const auto& listener : network->listeners_) listener(executed);
              },
          .on_rolled_back =
              [network = network.get()](const auto& taken) {
+                 network->mutex_.assume_held();
                  const Height first = taken->blocks.front().header.number;
                  network->log_blocks_.roll_back(Height(std::max<uint64_t>(first.value, 1) - 1));
                  for (const auto& listener : network->rolled_back_listeners_) listener(taken);
              }});
     if (!chain) return std::unexpected(chain.error());
+    const MutexLock lock(network->mutex_);
     network->chain_ = std::move(*chain);
     const ledger::Reader reader = network->chain_->reader();
     for (Height height = reader.lowest_block(); height <= reader.head(); ++height)
@@ -44,7 +47,7 @@ Result<std::unique_ptr<Network>> Network::start(env::StateStore& store,
 
 Network::~Network() {
     {
-        const std::scoped_lock lock(mutex_);
+        const MutexLock lock(mutex_);
         is_stopping_ = true;
     }
     wake_.notify_all();
@@ -52,18 +55,20 @@ Network::~Network() {
 }
 
 void Network::mine_at_intervals() {
-    std::unique_lock lock(mutex_);
+    UniqueLock lock(mutex_);
     while (!is_stopping_) {
-        const auto is_told = [this] { return is_stopping_ || std::exchange(is_changed_, false); };
+        const auto is_told = [this]() REQUIRES(mutex_) {
+            return is_stopping_ || std::exchange(is_changed_, false);
+        };
         if (interval_ == Duration{})
-            wake_.wait(lock, is_told);
-        else if (!wake_.wait_for(lock, interval_, is_told) && chain_->mine() == nullptr)
+            wake_.wait(lock.native(), is_told);
+        else if (!wake_.wait_for(lock.native(), interval_, is_told) && chain_->mine() == nullptr)
             fmt::print(stderr, "No block: {}\n", describe(*fork::take_failure()));
     }
 }
 
 Duration Network::interval() const {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     return interval_;
 }
 
@@ -85,7 +90,7 @@ void Network::tell_of_gap(const chain::RecoveredTransaction& transaction) {
 
 void Network::mine_each(Duration interval) {
     {
-        const std::scoped_lock lock(mutex_);
+        const MutexLock lock(mutex_);
         interval_ = interval;
         is_changed_ = true;
     }
@@ -94,7 +99,7 @@ void Network::mine_each(Duration interval) {
 
 Result<std::shared_ptr<const ledger::Executed>> Network::send(
     const ledger::TransactionPtr& transaction, mempool::Admit admit) {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     // The pool remembers what it has read of a sender, so nothing may be missing.
     static_cast<void>(chain_->reader().account_at_head(transaction->sender));
     if (auto failure = fork::take_failure()) return std::unexpected(*failure);
@@ -121,19 +126,19 @@ Result<std::shared_ptr<const ledger::Executed>> Network::send(
 }
 
 void Network::restart(const std::function<void()>& create) {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     chain_->restart(create);
 }
 
 // ------------------------------------------------------------------------------------- backend
 
 ledger::Reader Network::reader() const {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     return chain_->reader();
 }
 
 ledger::BlockOverride Network::next_block() const {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     return chain_->next_block();
 }
 
@@ -191,12 +196,12 @@ void Network::status(std::function<void(node::NodeStatus)> done) {
 }
 
 void Network::subscribe(api::BlockListener listener) {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     listeners_.push_back(std::move(listener));
 }
 
 void Network::subscribe_rolled_back(api::RolledBackListener listener) {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     rolled_back_listeners_.push_back(std::move(listener));
 }
 

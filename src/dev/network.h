@@ -3,11 +3,11 @@
 #pragma once
 
 #include <condition_variable>
-#include <mutex>
 #include <set>
 #include <thread>
 
 #include "api/backend.h"
+#include "base/mutex.h"
 #include "dev/chain.h"
 #include "dev/fork/failure.h"
 #include "dev/log_blocks.h"
@@ -29,7 +29,7 @@ class Network final : public api::Backend {
     /// Runs `work` with exclusive access to the chain.
     template <class Work>
     auto with_chain(Work work) {
-        const std::scoped_lock lock(mutex_);
+        const MutexLock lock(mutex_);
         return work(*chain_);
     }
     /// See Chain::restart. Clients stay connected.
@@ -71,21 +71,21 @@ class Network final : public api::Backend {
   private:
     Network(const chain::Genesis& genesis, Report::Write write);
     void mine_at_intervals();
-    void tell_of(const ledger::Executed& executed);
-    void tell_of_gap(const chain::RecoveredTransaction& transaction);
+    void tell_of(const ledger::Executed& executed) REQUIRES(mutex_);
+    void tell_of_gap(const chain::RecoveredTransaction& transaction) REQUIRES(mutex_);
 
     chain::Genesis genesis_;
     Hash32 genesis_hash_;
     Report report_;
     LogBlocks log_blocks_;
-    mutable std::mutex mutex_;
-    std::unique_ptr<Chain> chain_;
-    std::vector<api::BlockListener> listeners_;
-    std::vector<api::RolledBackListener> rolled_back_listeners_;
+    mutable Mutex mutex_;
+    std::unique_ptr<Chain> chain_ GUARDED_BY(mutex_);
+    std::vector<api::BlockListener> listeners_ GUARDED_BY(mutex_);
+    std::vector<api::RolledBackListener> rolled_back_listeners_ GUARDED_BY(mutex_);
 
     std::condition_variable wake_;
-    Duration interval_{};
-    bool is_changed_ = false, is_stopping_ = false;
+    Duration interval_ GUARDED_BY(mutex_){};
+    bool is_changed_ GUARDED_BY(mutex_) = false, is_stopping_ GUARDED_BY(mutex_) = false;
     std::thread clock_thread_;
 };
 

@@ -124,7 +124,7 @@ void Report::write(std::string_view text) {
 }
 
 void Report::request(std::string_view method) {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     if (!is_read() || has_only_logs || last_method_ == method) return;
     last_method_ = method;
     write(method);
@@ -151,7 +151,7 @@ void Report::block(const ledger::Reader& reader, const chain::Genesis& genesis,
                               : titled_logs(again.logged) + indented(failure_text(again), 2);
     }
     if (text.empty()) return;
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     last_method_.clear();
     write(text);
 }
@@ -165,13 +165,13 @@ void Report::call(const std::vector<std::string>& logged, std::string_view failu
     const std::string text =
         has_only_logs ? logged_text(logged, 0) : titled_logs(logged) + indented(failure, 2);
     if (text.empty()) return;
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     last_method_.clear();
     write(text);
 }
 
 void Report::notice(std::string_view text) {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     last_method_.clear();
     write(text);
 }

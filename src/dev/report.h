@@ -4,8 +4,8 @@
 
 #include <atomic>
 #include <functional>
-#include <mutex>
 
+#include "base/mutex.h"
 #include "dev/console.h"
 #include "ledger/ledger.h"
 
@@ -50,8 +50,8 @@ class Report {
 
     Write write_;
     std::atomic<bool> may_log_ = false;
-    std::mutex mutex_;
-    std::string last_method_;  ///< empty if something else was written after it
+    Mutex mutex_;
+    std::string last_method_ GUARDED_BY(mutex_);  ///< empty if something else was written after it
 };
 
 /// `text` with everything that would control a terminal written as \x1b. Lines stay lines.

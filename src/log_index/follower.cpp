@@ -34,8 +34,8 @@ Status Follower::follow(const std::stop_token& stop) {
         const auto went_on = index_.go_on(read_());
         if (!went_on) return std::unexpected(went_on.error());
         if (*went_on) continue;
-        std::unique_lock lock(mutex_);
-        waiting_.wait_for(lock, stop, between_looks, [] { return false; });
+        UniqueLock lock(mutex_);
+        waiting_.wait_for(lock.native(), stop, between_looks, [] { return false; });
     }
     return {};
 }

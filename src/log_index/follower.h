@@ -3,10 +3,10 @@
 
 #include <condition_variable>
 #include <functional>
-#include <mutex>
 #include <thread>
 
 #include "base/log.h"
+#include "base/mutex.h"
 #include "log_index/log_index.h"
 
 namespace holdfast::log_index {
@@ -23,7 +23,7 @@ class Follower {
     LogIndex& index_;
     std::function<ledger::Reader()> read_;
     Logger logger_;
-    std::mutex mutex_;
+    Mutex mutex_;  ///< guards nothing: a wait needs one
     std::condition_variable_any waiting_;
     std::jthread thread_;  ///< ends before the rest of this
 };

@@ -86,7 +86,7 @@ Status LogIndex::open(const ledger::Reader& reader) {
             std::filesystem::remove(file, error);
             continue;
         }
-        const std::lock_guard lock(mutex_);
+        const MutexLock lock(mutex_);
         sections_.emplace((*section)->from(), *section);
     }
     return {};
@@ -113,18 +113,18 @@ Status LogIndex::put(const IndexedRange& stretch) {
     if (auto written = Section::write(file, stretch); !written) return written;
     auto section = Section::open(file);
     if (!section) return std::unexpected(section.error());
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     sections_.insert_or_assign(stretch.from, std::move(*section));
     return {};
 }
 
 LogIndex::SectionPtr LogIndex::newest() const {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return sections_.empty() ? nullptr : sections_.rbegin()->second;
 }
 
 LogIndex::SectionPtr LogIndex::section_with(Height height) const {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     const auto after = sections_.upper_bound(height);
     if (after == sections_.begin()) return nullptr;
     const SectionPtr& section = std::prev(after)->second;
@@ -160,7 +160,7 @@ std::optional<ledger::AccountIndex::Found> LogIndex::blocks_of(const Address& ac
 std::vector<Height> LogIndex::blocks_with(const Prefix& prefix, size_t count_max) const {
     std::vector<SectionPtr> sections;
     {
-        const std::lock_guard lock(mutex_);
+        const MutexLock lock(mutex_);
         for (const auto& [first, section] : sections_)
             if (section->has_accounts()) sections.push_back(section);
     }
@@ -187,7 +187,7 @@ std::vector<Height> LogIndex::blocks_with(const Prefix& prefix, size_t count_max
 
 uint64_t LogIndex::count_unknown(Height from, Height to) const {
     uint64_t unknown = to - from + 1;
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     for (const auto& [first, section] : sections_) {
         const Height begin = std::max(from, first), end = std::min(to, section->upto());
         if (begin <= end) unknown -= end - begin + 1;

@@ -2,9 +2,9 @@
 #pragma once
 
 #include <map>
-#include <mutex>
 
 #include "api/log_places.h"
+#include "base/mutex.h"
 #include "ledger/queries/account_history.h"
 #include "ledger/reader.h"
 #include "log_index/section.h"
@@ -48,8 +48,8 @@ class LogIndex final : public api::LogPlaces, public ledger::AccountIndex {
 
     const std::filesystem::path folder_;
     const Limits limits_;
-    mutable std::mutex mutex_;
-    std::map<Height, SectionPtr> sections_;  ///< by their first block
+    mutable Mutex mutex_;
+    std::map<Height, SectionPtr> sections_ GUARDED_BY(mutex_);  ///< by their first block
 };
 
 }  // namespace holdfast::log_index

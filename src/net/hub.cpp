@@ -63,7 +63,7 @@ Status Hub::open(std::vector<Peer> peers) {
 void Hub::stop() {
     CHECK(std::this_thread::get_id() != thread_.get_id(), "a callback cannot stop the network");
     {
-        const std::lock_guard lock(stop_mutex_);
+        const MutexLock lock(stop_mutex_);
         if (stopped_) return;
         stopped_ = true;
     }
@@ -101,7 +101,7 @@ void Hub::send(NodeId to, env::Priority priority, Buffer message) {
                              message ? message->size() : 0, to, session::message_bytes_max);
         return;
     }
-    const std::lock_guard lock(inbox_mutex_);
+    const MutexLock lock(inbox_mutex_);
     const size_t cost = message->size() + session::message_cost_bytes;
     if (inbox_bytes_ + cost > inbox_bytes_max) {
         ++inbox_dropped_[to];
@@ -114,7 +114,7 @@ void Hub::send(NodeId to, env::Priority priority, Buffer message) {
 // Optimization: waking the network's thread costs more than a small write, and the peer waits for
 // both.
 void Hub::flush() {
-    std::unique_lock lock(inbox_mutex_);
+    UniqueLock lock(inbox_mutex_);
     if (inbox_.empty()) return;
     const bool is_small = inbox_bytes_ <= written_at_once_max && !peers_wanted_;
     if (is_small && !drain_posted_ && std::this_thread::get_id() != thread_.get_id()) {
@@ -122,20 +122,22 @@ void Hub::flush() {
         if (const auto turn = shared_.tls->try_turn()) return drain();
         lock.lock();
     }
-    post_drain(lock);
+    if (std::exchange(drain_posted_, true)) return;
+    lock.unlock();  // or the woken thread would have to wait for it at once
+    post_drain();
 }
 
 void Hub::set_peers(std::vector<Peer> peers) {
-    std::unique_lock lock(inbox_mutex_);
+    UniqueLock lock(inbox_mutex_);
     peers_wanted_ = std::move(peers);
-    post_drain(lock);
+    if (std::exchange(drain_posted_, true)) return;
+    lock.unlock();  // or the woken thread would have to wait for it at once
+    post_drain();
 }
 
 /// One pending drain serves all messages that are sent before it runs. So a burst of small messages
 /// becomes one write.
-void Hub::post_drain(std::unique_lock<std::mutex>& lock) {
-    if (std::exchange(drain_posted_, true)) return;
-    lock.unlock();  // or the woken thread would have to wait for it at once
+void Hub::post_drain() {
     boost::asio::post(shared_.io, [this] {
         const auto turn = shared_.take_turn();
         drain();
@@ -146,7 +148,7 @@ void Hub::drain() {
     std::vector<Outgoing> batch;
     std::optional<std::vector<Peer>> peers;
     {
-        const std::lock_guard lock(inbox_mutex_);
+        const MutexLock lock(inbox_mutex_);
         batch.swap(inbox_);
         peers.swap(peers_wanted_);
         inbox_bytes_ = 0;
@@ -263,7 +265,7 @@ void Hub::own_key_seen(Connection& connection, const Peer* called) {
 
 std::vector<PeerInfo> Hub::collect() const {
     std::vector<PeerInfo> infos;
-    const std::lock_guard lock(inbox_mutex_);
+    const MutexLock lock(inbox_mutex_);
     for (const auto& [id, link] : links_) {
         infos.push_back(link->info());
         const auto dropped = inbox_dropped_.find(id);
@@ -279,7 +281,7 @@ std::vector<PeerInfo> Hub::peers() const {
     auto answer = promise->get_future();
     {
         // Tasks posted before the last task of `stop` always run. Later ones may not.
-        std::unique_lock lock(stop_mutex_);
+        UniqueLock lock(stop_mutex_);
         if (stopped_) {
             lock.unlock();  // or `stop` could not return to a second caller
             return last_answer_.get();

@@ -5,11 +5,11 @@
 #include <deque>
 #include <future>
 #include <map>
-#include <mutex>
 #include <thread>
 
 #include <boost/asio/posix/stream_descriptor.hpp>
 
+#include "base/mutex.h"
 #include "net/listener.h"
 
 namespace holdfast::net {
@@ -47,8 +47,7 @@ class Hub final : public Network {
     };
     using Work = boost::asio::executor_work_guard<boost::asio::io_context::executor_type>;
 
-    /// Releases `inbox_mutex_`.
-    void post_drain(std::unique_lock<std::mutex>& lock);
+    void post_drain();
     void drain();
     void apply_peers(std::vector<Peer> peers);
     void admit(const std::shared_ptr<Connection>& connection);
@@ -77,15 +76,15 @@ class Hub final : public Network {
     std::string detour_text_;
     bool is_closed_ = false;
 
-    mutable std::mutex inbox_mutex_;
-    std::vector<Outgoing> inbox_;
-    size_t inbox_bytes_ = 0;
-    std::map<NodeId, uint64_t> inbox_dropped_;
-    std::optional<std::vector<Peer>> peers_wanted_;
-    bool drain_posted_ = false;
+    mutable Mutex inbox_mutex_;
+    std::vector<Outgoing> inbox_ GUARDED_BY(inbox_mutex_);
+    size_t inbox_bytes_ GUARDED_BY(inbox_mutex_) = 0;
+    std::map<NodeId, uint64_t> inbox_dropped_ GUARDED_BY(inbox_mutex_);
+    std::optional<std::vector<Peer>> peers_wanted_ GUARDED_BY(inbox_mutex_);
+    bool drain_posted_ GUARDED_BY(inbox_mutex_) = false;
 
-    mutable std::mutex stop_mutex_;
-    bool stopped_ = false;
+    mutable Mutex stop_mutex_;
+    bool stopped_ GUARDED_BY(stop_mutex_) = false;
     /// The result of `peers` once `stop` has begun; set by `close_all`.
     std::promise<std::vector<PeerInfo>> last_infos_;
     std::shared_future<std::vector<PeerInfo>> last_answer_{last_infos_.get_future()};

@@ -14,6 +14,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "base/log_gate.h"
+#include "base/mutex.h"
 #include "base/retry.h"
 #include "net/connection.h"
 #include "net/detours.h"
@@ -49,7 +50,7 @@ struct Shared {
     /// The link that dials this node's own registered endpoint, to check which node answers there.
     [[nodiscard]] bool is_own(const Peer& peer) const { return peer.id == config.identity.self; }
 
-    [[nodiscard]] std::unique_lock<std::mutex> take_turn() const { return tls->take_turn(); }
+    [[nodiscard]] std::unique_lock<Mutex> take_turn() const { return tls->take_turn(); }
     [[nodiscard]] static Instant now();
 };
 

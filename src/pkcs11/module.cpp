@@ -3,15 +3,16 @@
 
 #include <map>
 #include <memory>
-#include <mutex>
 
 #include <fmt/format.h>
+
+#include "base/mutex.h"
 
 namespace holdfast::pkcs11 {
 
 void Module::start_again() {
-    const std::unique_lock lock(mutex_, std::try_to_lock);
-    if (!lock.owns_lock()) return;
+    if (!mutex_.try_lock()) return;
+    const WriteLock lock(mutex_, std::adopt_lock);
     p11_kit_module_finalize(functions_);
     p11_kit_module_initialize(functions_);
     ++starts_;
@@ -23,10 +24,11 @@ Error failure(std::string_view what, CK_RV code) {
 }
 
 Result<std::vector<Module*>> modules_at(const std::string& path) {
+    static Mutex mutex;
     // Never destroyed: see the header.
-    static auto& all = *new std::map<std::string, std::vector<Module*>, std::less<>>;
-    static std::mutex mutex;
-    const std::scoped_lock lock(mutex);
+    static auto& all GUARDED_BY(mutex) =
+        *new std::map<std::string, std::vector<Module*>, std::less<>>;
+    const MutexLock lock(mutex);
     if (const auto known = all.find(path); known != all.end()) return known->second;
     std::vector<Module*> modules;
     if (path.empty()) {

@@ -3,12 +3,12 @@
 #pragma once
 
 #include <atomic>
-#include <shared_mutex>
 #include <string>
 #include <vector>
 
 #include <p11-kit/p11-kit.h>
 
+#include "base/mutex.h"
 #include "pkcs11/errors.h"
 
 namespace holdfast::pkcs11 {
@@ -20,7 +20,7 @@ class Module {
     /// Calls one of its functions: `call(&CK_FUNCTION_LIST::C_Sign, ...)`.
     template <class Function, class... Arguments>
     CK_RV call(Function CK_FUNCTION_LIST::* function, Arguments... arguments) {
-        const std::shared_lock lock(mutex_);
+        const ReadLock lock(mutex_);
         return (functions_->*function)(arguments...);
     }
     /// For a library that has lost its device or service. All its sessions end. Does nothing if a
@@ -30,8 +30,8 @@ class Module {
     [[nodiscard]] uint64_t starts() const { return starts_; }
 
   private:
-    CK_FUNCTION_LIST* functions_;
-    std::shared_mutex mutex_;
+    CK_FUNCTION_LIST* functions_ GUARDED_BY(mutex_);
+    SharedMutex mutex_;
     std::atomic<uint64_t> starts_{0};
 };
 

@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <p11-kit/uri.h>
 
+#include "base/mutex.h"
 #include "crypto/ed25519.h"
 
 namespace holdfast::pkcs11 {
@@ -65,17 +66,17 @@ std::string name_of_curve(ByteView parameters) {
 class RefusedPins {
   public:
     void add(const std::string& token, const std::string& pin) {
-        const std::scoped_lock lock(mutex_);
+        const MutexLock lock(mutex_);
         all_.emplace(token, pin);
     }
     bool contain(const std::string& token, const std::string& pin) {
-        const std::scoped_lock lock(mutex_);
+        const MutexLock lock(mutex_);
         return all_.contains({token, pin});
     }
 
   private:
-    std::mutex mutex_;
-    std::set<std::pair<std::string, std::string>> all_;
+    Mutex mutex_;
+    std::set<std::pair<std::string, std::string>> all_ GUARDED_BY(mutex_);
 };
 
 RefusedPins& refused_pins() {
@@ -86,7 +87,7 @@ RefusedPins& refused_pins() {
 }  // namespace
 
 void Session::give_up() {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     close();
 }
 
@@ -209,7 +210,7 @@ Result<Bytes> Session::read(CK_OBJECT_HANDLE object, CK_ATTRIBUTE_TYPE type) {
 
 // Most devices wrap the point into an octet string of DER, as the standard demands, but not all.
 Result<Bytes> Session::public_key() {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     TRY(open());
     const Bytes id = TRY(read(key_, CKA_ID));
     const auto half = TRY(find(CKO_PUBLIC_KEY, std::string(text_of(id))));
@@ -245,7 +246,7 @@ Result<Bytes> Session::sign_now(ByteView message) {
 }
 
 Result<Bytes> Session::sign(ByteView message) {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     const bool was_open = module_ != nullptr;
     auto signature = sign_now(message);
     // The session may have been lost long ago: another one shows whether the device works.
@@ -253,7 +254,7 @@ Result<Bytes> Session::sign(ByteView message) {
 }
 
 Status Session::create_key() {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     TRY(open(false));
     const auto found = find(CKO_PRIVATE_KEY, uri_.id());
     if (found) return fail(errc::is_there, uri_.name());

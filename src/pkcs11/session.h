@@ -2,10 +2,10 @@
 // device may be unplugged and return.
 #pragma once
 
-#include <mutex>
 #include <string_view>
 
 #include "base/bytes.h"
+#include "base/mutex.h"
 #include "pkcs11/device_keys.h"
 #include "pkcs11/module.h"
 
@@ -44,24 +44,26 @@ class Session {
 
   private:
     /// In a token of the URI. Without `create_key`, one that has the key.
-    Status open(bool with_key = true);
-    Status open_in(Module& module, CK_SLOT_ID slot, const CK_TOKEN_INFO& token, bool with_key);
-    Status log_in(const CK_TOKEN_INFO& token);
-    void close();
-    Result<Bytes> sign_now(ByteView message);
+    Status open(bool with_key = true) REQUIRES(mutex_);
+    Status open_in(Module& module, CK_SLOT_ID slot, const CK_TOKEN_INFO& token, bool with_key)
+        REQUIRES(mutex_);
+    Status log_in(const CK_TOKEN_INFO& token) REQUIRES(mutex_);
+    void close() REQUIRES(mutex_);
+    Result<Bytes> sign_now(ByteView message) REQUIRES(mutex_);
     /// Errors: errc::not_in_device, errc::bad_uri if there are several.
-    Result<CK_OBJECT_HANDLE> find(CK_OBJECT_CLASS of, const std::string& id);
-    Result<Bytes> read(CK_OBJECT_HANDLE object, CK_ATTRIBUTE_TYPE type);
+    Result<CK_OBJECT_HANDLE> find(CK_OBJECT_CLASS of, const std::string& id) REQUIRES(mutex_);
+    Result<Bytes> read(CK_OBJECT_HANDLE object, CK_ATTRIBUTE_TYPE type) REQUIRES(mutex_);
 
     KeyUri uri_;
     const KeyKind& kind_;
     AskPin ask_pin_;
-    std::mutex mutex_;
-    Module* module_ = nullptr;  ///< null: no session is open
-    CK_SESSION_HANDLE handle_ = 0;
-    CK_OBJECT_HANDLE key_ = 0;
-    uint64_t module_starts_ = 0;   ///< when the session was opened
-    std::string pin_, pin_token_;  ///< and the serial number of the token that accepted it
+    Mutex mutex_;
+    Module* module_ GUARDED_BY(mutex_) = nullptr;  ///< null: no session is open
+    CK_SESSION_HANDLE handle_ GUARDED_BY(mutex_) = 0;
+    CK_OBJECT_HANDLE key_ GUARDED_BY(mutex_) = 0;
+    uint64_t module_starts_ GUARDED_BY(mutex_) = 0;  ///< when the session was opened
+    std::string pin_ GUARDED_BY(mutex_), pin_token_
+        GUARDED_BY(mutex_);  ///< and the serial number of the token that accepted it
 };
 
 }  // namespace holdfast::pkcs11

@@ -2,12 +2,12 @@
 #include "storage/buffered_store.h"
 
 #include <condition_variable>
-#include <mutex>
 #include <random>
 #include <thread>
 
 #include <pthread.h>
 
+#include "base/mutex.h"
 #include "storage/remembering_view.h"
 #include "storage/write_layer.h"
 
@@ -72,7 +72,7 @@ class BufferedStore final : public env::StateStore {
     ~BufferedStore() override {
         hand_over();
         {
-            std::unique_lock lock(mutex_);
+            UniqueLock lock(mutex_);
             wait_until_written(lock);
             stopping_ = true;
         }
@@ -93,25 +93,25 @@ class BufferedStore final : public env::StateStore {
     }
 
     void write(Batch batch) override {
-        const std::lock_guard writer(write_mutex_);
-        growing_->put(now_.at + 1, std::move(batch));
-        std::unique_lock lock(mutex_);
-        ++now_.at;
+        const MutexLock writer(write_mutex_);
+        growing_->put(writes_ + 1, std::move(batch));
+        UniqueLock lock(mutex_);
+        now_.at = ++writes_;
         if (growing_->bytes() >= bytes_max_) hand_over(lock);
     }
 
     void flush() override {
         hand_over();
         {
-            std::unique_lock lock(mutex_);
+            UniqueLock lock(mutex_);
             wait_until_written(lock);
         }
         below_->flush();
     }
 
     void erase_range(Column column, ByteView from, ByteView to) override {
-        const std::lock_guard writer(write_mutex_);
-        std::unique_lock lock(mutex_);
+        const MutexLock writer(write_mutex_);
+        UniqueLock lock(mutex_);
         hand_over(lock);
         wait_until_written(lock);
         lock.unlock();
@@ -121,36 +121,36 @@ class BufferedStore final : public env::StateStore {
     }
 
   private:
-    using Lock = std::unique_lock<std::mutex>;
-
     [[nodiscard]] std::shared_ptr<const Moment> moment() const {
-        const std::lock_guard lock(mutex_);
+        const MutexLock lock(mutex_);
         return std::make_shared<const Moment>(now_);
     }
 
     void hand_over() {
-        const std::lock_guard writer(write_mutex_);
-        Lock lock(mutex_);
+        const MutexLock writer(write_mutex_);
+        UniqueLock lock(mutex_);
         hand_over(lock);
     }
-    /// Gives the full layer to the other thread, and starts a new one. Requires `write_mutex_`.
-    void hand_over(Lock& lock) {
+    /// Gives the full layer to the other thread, and starts a new one.
+    void hand_over(UniqueLock& lock) REQUIRES(write_mutex_, mutex_) {
         wait_until_written(lock);
         if (growing_->bytes() == 0) return;
         now_.leaving = std::move(now_.growing);
         now_.growing = growing_ = growing_->make_next();
-        lock.unlock();
+        lock.unlock(mutex_);
         changed_.notify_all();
-        lock.lock();
+        lock.lock(mutex_);
     }
-    void wait_until_written(Lock& lock) {
-        changed_.wait(lock, [this] { return now_.leaving == nullptr; });
+    void wait_until_written(UniqueLock& lock) REQUIRES(mutex_) {
+        changed_.wait(lock.native(), [this]() REQUIRES(mutex_) { return now_.leaving == nullptr; });
     }
 
     void write_through() {
-        Lock lock(mutex_);
+        UniqueLock lock(mutex_);
         for (;;) {
-            changed_.wait(lock, [this] { return stopping_ || now_.leaving != nullptr; });
+            changed_.wait(lock.native(), [this]() REQUIRES(mutex_) {
+                return stopping_ || now_.leaving != nullptr;
+            });
             if (now_.leaving == nullptr) return;
             const auto layer = now_.leaving;
             lock.unlock();
@@ -165,12 +165,14 @@ class BufferedStore final : public env::StateStore {
 
     const std::unique_ptr<env::StateStore> below_;
     const size_t bytes_max_;
-    std::mutex write_mutex_;               ///< one writer at a time; locked before `mutex_`
-    std::shared_ptr<WriteLayer> growing_;  ///< the writer's own pointer to it
-    mutable std::mutex mutex_;             ///< guards the members below
+    Mutex write_mutex_;  ///< one writer at a time; locked before `mutex_`
+    std::shared_ptr<WriteLayer> growing_
+        GUARDED_BY(write_mutex_);                   ///< the writer's own pointer to it
+    uint64_t writes_ GUARDED_BY(write_mutex_) = 0;  ///< the writer's own copy of `now_.at`
+    mutable Mutex mutex_;
     std::condition_variable changed_;
-    Moment now_;
-    bool stopping_ = false;
+    Moment now_ GUARDED_BY(mutex_);
+    bool stopping_ GUARDED_BY(mutex_) = false;
     std::thread thread_;
 };
 

@@ -2,7 +2,8 @@
 #include "storage/remembering_view.h"
 
 #include <array>
-#include <mutex>
+
+#include "base/mutex.h"
 
 namespace holdfast::storage {
 namespace {
@@ -15,15 +16,16 @@ class RememberingView final : public env::StateView {
 
     [[nodiscard]] std::optional<Bytes> get(Column column, ByteView key) const override {
         if (column != Column::meta && column != Column::slots) return view_->get(column, key);
-        auto& place = reads_[std::hash<std::string_view>()(text_of(key)) % reads_.size()];
+        const size_t index = std::hash<std::string_view>()(text_of(key)) % reads_max;
         {
-            const std::lock_guard lock(mutex_);
+            const MutexLock lock(mutex_);
+            const auto& place = reads_[index];
             if (place && place->column == column && equal(place->key, key)) return place->value;
         }
         std::optional<Bytes> value = view_->get(column, key);
         if (value && value->size() > value_bytes_max) return value;
-        const std::lock_guard lock(mutex_);
-        place = {column, to_bytes(key), value};
+        const MutexLock lock(mutex_);
+        reads_[index] = {column, to_bytes(key), value};
         return value;
     }
     void scan(Column column, ByteView from,
@@ -35,8 +37,8 @@ class RememberingView final : public env::StateView {
     static constexpr size_t reads_max = 512, value_bytes_max = 128;
 
     std::shared_ptr<const env::StateView> view_;
-    mutable std::mutex mutex_;  ///< guards `reads_`; never held while the view is read
-    mutable std::array<std::optional<env::BatchItem>, reads_max> reads_;
+    mutable Mutex mutex_;  ///< never held while the view is read
+    mutable std::array<std::optional<env::BatchItem>, reads_max> reads_ GUARDED_BY(mutex_);
 };
 
 }  // namespace

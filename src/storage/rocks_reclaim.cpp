@@ -23,7 +23,7 @@ Reclaimer::~Reclaimer() {
 
 void Reclaimer::erased(rocksdb::ColumnFamilyHandle* column, const rocksdb::Slice& from,
                        const rocksdb::Slice& to) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (new_.size() == ranges_max) new_.erase(new_.begin());
     new_.push_back({.column = column,
                     .from = from.ToString(),
@@ -38,12 +38,12 @@ void Reclaimer::erased(rocksdb::ColumnFamilyHandle* column, const rocksdb::Slice
 }
 
 void Reclaimer::run(const std::stop_token& stop) {
-    std::unique_lock lock(mutex_);
+    UniqueLock lock(mutex_);
     while (!stop.stop_requested()) {
         if (waiting_.empty() && !logs_hold_erased_)
-            changed_.wait(lock, stop, [this] { return !new_.empty(); });
+            changed_.wait(lock.native(), stop, [this]() REQUIRES(mutex_) { return !new_.empty(); });
         // Ranges that are erased together are handled together.
-        changed_.wait_for(lock, stop, pace_.check_every, [] { return false; });
+        changed_.wait_for(lock.native(), stop, pace_.check_every, [] { return false; });
         if (stop.stop_requested()) return;
         const auto taken = std::exchange(new_, {});
         lock.unlock();

@@ -5,7 +5,6 @@
 #include <atomic>
 #include <chrono>
 #include <condition_variable>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <thread>
@@ -13,6 +12,7 @@
 
 #include <rocksdb/db.h>
 
+#include "base/mutex.h"
 #include "storage/rocks_store.h"
 
 namespace holdfast::storage {
@@ -52,9 +52,9 @@ class Reclaimer {
     const std::vector<rocksdb::ColumnFamilyHandle*>& columns_;
     const ReclaimPace pace_;
 
-    std::mutex mutex_;  ///< guards `new_`
+    Mutex mutex_;
     std::condition_variable_any changed_;
-    std::vector<Range> new_;
+    std::vector<Range> new_ GUARDED_BY(mutex_);
 
     std::vector<Range> waiting_;  ///< this and the next two: used only by the thread
     bool logs_hold_erased_ = false;

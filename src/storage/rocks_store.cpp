@@ -14,7 +14,6 @@
 
 #include <array>
 #include <atomic>
-#include <mutex>
 
 #include <fmt/format.h>
 #include <rocksdb/convenience.h>
@@ -23,6 +22,7 @@
 
 #include "base/check.h"
 #include "base/codec.h"
+#include "base/mutex.h"
 #include "storage/log_continuity.h"
 #include "storage/rocks_reclaim.h"
 #include "storage/room.h"
@@ -144,8 +144,8 @@ class Database {
     }
 
     /// Guards the number of snapshots, and with it the choice in erase_range.
-    std::mutex mutex;
-    size_t snapshots = 0;
+    Mutex mutex;
+    size_t snapshots GUARDED_BY(mutex) = 0;
 
   private:
     using Cursor = std::unique_ptr<rocksdb::Iterator>;
@@ -186,12 +186,12 @@ class Database {
 class RocksSnapshot final : public env::StateView {
   public:
     explicit RocksSnapshot(std::shared_ptr<Database> database) : database_(std::move(database)) {
-        const std::lock_guard lock(database_->mutex);
+        const MutexLock lock(database_->mutex);
         snapshot_ = database_->db().GetSnapshot();
         ++database_->snapshots;
     }
     ~RocksSnapshot() override {
-        const std::lock_guard lock(database_->mutex);
+        const MutexLock lock(database_->mutex);
         database_->db().ReleaseSnapshot(snapshot_);
         --database_->snapshots;
     }
@@ -263,7 +263,7 @@ class RocksStore final : public env::StateStore {
     void flush() override {
         const uint64_t sequence = database_->db().GetLatestSequenceNumber();
         sync_log();
-        const std::lock_guard lock(flushed_mutex_);
+        const MutexLock lock(flushed_mutex_);
         if (sequence <= flushed_) return;
         if (auto noted = note_flushed(folder_, sequence); !noted)
             fatal(
@@ -288,7 +288,7 @@ class RocksStore final : public env::StateStore {
         sync_log();
         {
             // This deletes whole files even if a snapshot needs them, so not while one exists.
-            const std::lock_guard lock(database_->mutex);
+            const MutexLock lock(database_->mutex);
             if (database_->snapshots == 0) {
                 const auto status =
                     rocksdb::DeleteFilesInRange(&database_->db(), family, &begin, &end, false);
@@ -314,8 +314,8 @@ class RocksStore final : public env::StateStore {
 
     std::filesystem::path folder_;
     std::shared_ptr<Database> database_;
-    std::mutex flushed_mutex_;
-    uint64_t flushed_ = 0;
+    Mutex flushed_mutex_;
+    uint64_t flushed_ GUARDED_BY(flushed_mutex_) = 0;
     Reclaimer reclaimer_;  ///< stops before the database is closed
 };
 

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <cstring>
-#include <mutex>
 
 namespace holdfast::storage {
 namespace {
@@ -35,7 +34,8 @@ WriteLayer::WriteLayer(uint64_t seed) {
         table.by_key = decltype(table.by_key)(0, Hasher{.seed = seed}, Equal{});
 }
 
-std::shared_ptr<WriteLayer> WriteLayer::make_next() const {
+// Needs no lock: only the writer calls this and changes `by_key`, and no other thread has `next`.
+std::shared_ptr<WriteLayer> WriteLayer::make_next() const NO_THREAD_SAFETY_ANALYSIS {
     auto next = std::make_shared<WriteLayer>(tables_[0].by_key.hash_function().seed);
     for (size_t column = 0; column < tables_.size(); ++column)
         next->tables_[column].by_key.reserve(tables_[column].by_key.size());
@@ -43,7 +43,7 @@ std::shared_ptr<WriteLayer> WriteLayer::make_next() const {
 }
 
 void WriteLayer::put(uint64_t sequence, Batch batch) {
-    const std::unique_lock lock(mutex_);
+    const WriteLock lock(mutex_);
     for (env::BatchItem& item : batch) {
         Table& table = tables_[static_cast<size_t>(item.column)];
         bytes_ += entry_cost_bytes + item.key.size() + (item.value ? item.value->size() : 0);
@@ -61,7 +61,7 @@ void WriteLayer::put(uint64_t sequence, Batch batch) {
 
 std::optional<std::optional<Bytes>> WriteLayer::find(Column column, ByteView key,
                                                      uint64_t at) const {
-    const std::shared_lock lock(mutex_);
+    const ReadLock lock(mutex_);
     const auto& by_key = table(column).by_key;
     const auto place = by_key.find(key);
     const Version* version = place == by_key.end() ? nullptr : upto(place->second->newest, at);
@@ -71,8 +71,9 @@ std::optional<std::optional<Bytes>> WriteLayer::find(Column column, ByteView key
 
 std::optional<WriteLayer::Found> WriteLayer::next(Column column, ByteView key, bool after,
                                                   uint64_t at) const {
+    ReadLock lock(mutex_);
     Table& entries = table(column);
-    const auto lock = lock_in_order(entries);
+    put_in_order(entries, lock);
     const auto key_of = [](const Place& place) { return ByteView(place.entry->key); };
     auto place = after ? std::ranges::upper_bound(entries.in_order, key, ByteOrder(), key_of)
                        : std::ranges::lower_bound(entries.in_order, key, ByteOrder(), key_of);
@@ -84,8 +85,9 @@ std::optional<WriteLayer::Found> WriteLayer::next(Column column, ByteView key, b
 
 Batch WriteLayer::newest() const {
     Batch batch;
-    for (size_t column = 0; column < tables_.size(); ++column) {
-        const auto lock = lock_in_order(tables_[column]);
+    for (size_t column = 0; column < env::column_count; ++column) {
+        ReadLock lock(mutex_);
+        put_in_order(tables_[column], lock);
         batch.reserve(batch.size() + tables_[column].in_order.size());
         for (const auto& [first_bytes, entry] : tables_[column].in_order)
             batch.push_back({static_cast<Column>(column), entry->key, entry->newest.value});
@@ -104,17 +106,15 @@ bool WriteLayer::Place::operator<(const Place& other) const {
     return ByteOrder()(entry->key, other.entry->key);
 }
 
-std::shared_lock<std::shared_mutex> WriteLayer::lock_in_order(Table& table) const {
-    std::shared_lock lock(mutex_);
+void WriteLayer::put_in_order(Table& table, ReadLock& lock) const {
     while (table.in_order.size() < table.entries.size()) {
-        lock.unlock();
+        lock.unlock(mutex_);
         {
-            const std::unique_lock alone(mutex_);
+            const WriteLock alone(mutex_);
             sort(table);
         }
-        lock.lock();
+        lock.lock(mutex_);
     }
-    return lock;
 }
 
 void WriteLayer::sort(Table& table) {

@@ -6,12 +6,12 @@
 #include <deque>
 #include <memory>
 #include <optional>
-#include <shared_mutex>
 #include <vector>
 
 #include <boost/container_hash/hash.hpp>
 #include <boost/unordered/unordered_flat_map.hpp>
 
+#include "base/mutex.h"
 #include "env/state_store.h"
 
 namespace holdfast::storage {
@@ -81,14 +81,14 @@ class WriteLayer {
 
     static const Version* upto(const Version& newest, uint64_t at);
     static void sort(Table& table);
-    /// While this lock is held, the table is sorted and does not change.
-    [[nodiscard]] std::shared_lock<std::shared_mutex> lock_in_order(Table& table) const;
-    [[nodiscard]] Table& table(env::Column column) const {
+    /// May release the lock meanwhile. Afterwards the table is sorted while the lock is held.
+    void put_in_order(Table& table, ReadLock& lock) const REQUIRES_SHARED(mutex_);
+    [[nodiscard]] Table& table(env::Column column) const REQUIRES_SHARED(mutex_) {
         return tables_[static_cast<size_t>(column)];
     }
 
-    mutable std::shared_mutex mutex_;
-    mutable std::array<Table, env::column_count> tables_;
+    mutable SharedMutex mutex_;
+    mutable std::array<Table, env::column_count> tables_ GUARDED_BY(mutex_);
     size_t bytes_ = 0;  ///< used only by the writer
 };
 

@@ -3,7 +3,6 @@
 
 #include <csignal>
 #include <memory>
-#include <mutex>
 #include <thread>
 
 #include <CLI/CLI.hpp>
@@ -17,6 +16,7 @@
 #include "app/folder/data_folder.h"
 #include "app/node/logging.h"
 #include "app/node/service_manager.h"
+#include "base/mutex.h"
 
 namespace holdfast::app {
 namespace {
@@ -99,20 +99,20 @@ class Running {
   public:
     /// False if the node must stop at once.
     bool set(RunningNode* node) {
-        const std::lock_guard lock(mutex_);
+        const MutexLock lock(mutex_);
         node_ = node;
         return !is_ending_;
     }
     void stop() {
-        const std::lock_guard lock(mutex_);
+        const MutexLock lock(mutex_);
         is_ending_ = true;
         if (node_ != nullptr) node_->stop();
     }
 
   private:
-    std::mutex mutex_;
-    RunningNode* node_ = nullptr;
-    bool is_ending_ = false;
+    Mutex mutex_;
+    RunningNode* node_ GUARDED_BY(mutex_) = nullptr;
+    bool is_ending_ GUARDED_BY(mutex_) = false;
 };
 
 /// Applies the recovery before the node starts again.

@@ -3,7 +3,6 @@
 
 #include <cstdlib>
 #include <map>
-#include <mutex>
 
 #include <boost/json.hpp>
 #include <fmt/format.h>
@@ -12,6 +11,7 @@
 #include <unistd.h>
 
 #include "app/folder/keys.h"
+#include "base/mutex.h"
 #include "base/saved_text.h"
 #include "crypto/passphrase.h"
 #include "storage/files.h"
@@ -114,10 +114,12 @@ Result<std::string> first_line_of(const std::filesystem::path& file) {
 /// A node reads its keys again while it runs, and to open one takes a third of a second. Other keys
 /// often have the same passphrase.
 struct Known {
-    std::mutex mutex;
-    std::map<std::string, Bytes, std::less<>> keys;  ///< by the text of their files
-    std::vector<std::string> typed;
-    std::map<std::filesystem::path, std::string> typed_of;  ///< for files of other kinds
+    Mutex mutex;
+    std::map<std::string, Bytes, std::less<>> keys
+        GUARDED_BY(mutex);  ///< by the text of their files
+    std::vector<std::string> typed GUARDED_BY(mutex);
+    std::map<std::filesystem::path, std::string> typed_of
+        GUARDED_BY(mutex);  ///< for files of other kinds
 };
 Known& known() {
     static Known all;
@@ -196,7 +198,7 @@ std::string encrypt_key(ByteView key, std::string_view passphrase) {
 
 Result<Bytes> open_key(const std::filesystem::path& file, std::string_view text) {
     Known& all = known();
-    const std::scoped_lock lock(all.mutex);
+    const MutexLock lock(all.mutex);
     if (const auto found = all.keys.find(text); found != all.keys.end()) return found->second;
     Result<Bytes> key = fail(errc::key_locked);
     if (const auto passphrase = passphrase_in_file()) {
@@ -215,7 +217,7 @@ Result<Bytes> open_key(const std::filesystem::path& file, std::string_view text)
 Result<std::string> passphrase_of(const std::filesystem::path& file) {
     if (const auto passphrase = passphrase_in_file()) return *passphrase;
     Known& all = known();
-    const std::scoped_lock lock(all.mutex);
+    const MutexLock lock(all.mutex);
     if (const auto found = all.typed_of.find(file); found != all.typed_of.end())
         return found->second;
     std::string passphrase = TRY(typed_secret("Passphrase of " + file.string()));
@@ -228,7 +230,7 @@ Result<std::string> new_passphrase() {
         passphrase = TRY(*found);
     } else {
         Known& all = known();
-        const std::scoped_lock lock(all.mutex);
+        const MutexLock lock(all.mutex);
         static std::string typed_twice;  // for all files of one command
         if (typed_twice.empty()) {
             const std::string once = TRY(typed_secret("New passphrase"));

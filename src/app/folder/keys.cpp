@@ -4,7 +4,6 @@
 
 #include <charconv>
 #include <map>
-#include <mutex>
 
 #include <fmt/format.h>
 #include <sys/stat.h>
@@ -14,6 +13,7 @@
 #include "app/folder/development.h"
 #include "app/folder/encrypted_key.h"
 #include "base/check.h"
+#include "base/mutex.h"
 #include "base/saved_text.h"
 #include "pkcs11/device_keys.h"
 #include "storage/files.h"
@@ -72,9 +72,9 @@ Result<Bytes> read_key_file(const std::filesystem::path& file) {
 Result<std::string> pin_of(const pkcs11::KeyUri& uri, const std::string& token) {
     if (const std::string file = uri.pin_file(); !file.empty())
         return std::string(without_blanks_around(TRY(read_secret_text(file))));
-    static std::mutex mutex;
-    static std::map<std::string, std::string, std::less<>> typed;
-    const std::scoped_lock lock(mutex);
+    static Mutex mutex;
+    static std::map<std::string, std::string, std::less<>> typed GUARDED_BY(mutex);
+    const MutexLock lock(mutex);
     if (const auto known = typed.find(token); known != typed.end()) return known->second;
     auto pin = typed_secret("PIN of the token " + token);
     if (!pin)

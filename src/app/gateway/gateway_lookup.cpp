@@ -1,7 +1,6 @@
 // The thread shares only `Pending` with the rest. It outlives the gateway if the system takes long.
 #include "app/gateway/gateway_lookup.h"
 
-#include <mutex>
 #include <system_error>
 #include <thread>
 
@@ -9,13 +8,15 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
+#include "base/mutex.h"
+
 namespace holdfast::app {
 
 namespace asio = boost::asio;
 
 struct GatewayLookup::Pending {
-    std::mutex mutex;
-    GatewayLookup* owner = nullptr;  ///< null: it is gone; guarded by the mutex
+    Mutex mutex;
+    GatewayLookup* owner GUARDED_BY(mutex) = nullptr;  ///< null: it is gone
     // Only on the gateway's thread:
     bool is_over = false;
     TcpEndpoints found;
@@ -36,7 +37,7 @@ GatewayLookup::GatewayLookup(asio::io_context& io, Resolve resolve)
 
 GatewayLookup::~GatewayLookup() {
     if (!pending_) return;
-    const std::scoped_lock lock(pending_->mutex);
+    const MutexLock lock(pending_->mutex);
     pending_->owner = nullptr;
 }
 
@@ -46,14 +47,18 @@ void GatewayLookup::cancel() {
 
 void GatewayLookup::start(const std::string& host, uint16_t port) {
     pending_ = std::make_shared<Pending>();
-    pending_->owner = this;
+    {
+        const MutexLock lock(pending_->mutex);
+        pending_->owner = this;
+    }
     const auto look_up = [pending = pending_, resolve = resolve_, host, port] {
         TcpEndpoints found = resolve(host, port);
-        const std::scoped_lock lock(pending->mutex);
+        const MutexLock lock(pending->mutex);
         if (pending->owner == nullptr) return;
         asio::post(pending->owner->io_, [pending, found = std::move(found)]() mutable {
             pending->found = std::move(found);
             pending->is_over = true;
+            const MutexLock held(pending->mutex);
             if (pending->owner != nullptr) pending->owner->cancel();
         });
     };

@@ -12,7 +12,7 @@ Audit::Audit(const std::vector<uint64_t>& members, size_t remembered)
 }
 
 void Audit::acknowledge(const Hash32& hash, uint64_t height, uint64_t now_ms, uint64_t waking) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (std::exchange(last_waking_, waking) == waking && now_ms > last_ms_)
         totals_.pause_max_ms = std::max(totals_.pause_max_ms, now_ms - last_ms_);
     last_ms_ = std::max(last_ms_, now_ms);
@@ -24,7 +24,7 @@ void Audit::acknowledge(const Hash32& hash, uint64_t height, uint64_t now_ms, ui
 }
 
 Audit::Questions Audit::questions(uint64_t member, uint64_t height) const {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     Questions asked{.first = std::max(progress_.at(member).next, first_), .transfers = {}};
     for (size_t i = asked.first - first_; i < remembered_.size(); ++i) {
         const Transfer& transfer = remembered_[i].transfer;
@@ -39,7 +39,7 @@ bool Audit::is_checked(const Remembered& one) const {
 }
 
 void Audit::answer(uint64_t member, uint64_t first, const std::vector<Finding>& findings) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     Progress& progress = progress_.at(member);
     if (first > std::max(progress.next, first_)) return;
     progress.next = first + findings.size();
@@ -55,12 +55,12 @@ void Audit::answer(uint64_t member, uint64_t first, const std::vector<Finding>& 
 }
 
 void Audit::ask_again(uint64_t member) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     progress_.at(member).next = 0;
 }
 
 Audit::Totals Audit::totals() const {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     Totals totals = totals_;
     totals.everywhere = totals.acknowledged;
     for (const auto& [member, progress] : progress_)

@@ -4,11 +4,11 @@
 
 #include <deque>
 #include <map>
-#include <mutex>
 #include <optional>
 #include <vector>
 
 #include "base/bytes.h"
+#include "base/mutex.h"
 
 namespace holdfast::app {
 
@@ -58,16 +58,16 @@ class Audit {
         uint64_t next = 0;
         uint64_t counted = 0;  ///< earlier transfers have this member in `found` already
     };
-    [[nodiscard]] bool is_checked(const Remembered& one) const;
+    [[nodiscard]] bool is_checked(const Remembered& one) const REQUIRES(mutex_);
 
     size_t remembered_max_;
-    mutable std::mutex mutex_;  ///< guards the fields below
-    std::deque<Remembered> remembered_;
-    uint64_t first_ = 0;  ///< number of the first of them
-    std::map<uint64_t, Progress> progress_;
-    Totals totals_;
-    uint64_t last_ms_ = 0;
-    std::optional<uint64_t> last_waking_;
+    mutable Mutex mutex_;
+    std::deque<Remembered> remembered_ GUARDED_BY(mutex_);
+    uint64_t first_ GUARDED_BY(mutex_) = 0;  ///< number of the first of them
+    std::map<uint64_t, Progress> progress_ GUARDED_BY(mutex_);
+    Totals totals_ GUARDED_BY(mutex_);
+    uint64_t last_ms_ GUARDED_BY(mutex_) = 0;
+    std::optional<uint64_t> last_waking_ GUARDED_BY(mutex_);
 };
 
 }  // namespace holdfast::app

@@ -10,6 +10,7 @@
 #include "app/lab/errors.h"
 #include "app/lab/lesson.h"
 #include "app/lab/server.h"
+#include "base/mutex.h"
 #include "console/resources.h"
 #include "storage/files.h"
 
@@ -99,7 +100,10 @@ class ServedLab final : public Lab {
 
     void serve() override {
         local_.emplace(ledgers_, true);
-        logs_.emplace(local_world, local_->log());
+        {
+            const MutexLock lock(mutex_);
+            logs_.emplace(local_world, local_->log());
+        }
         server_->serve([this](const LabRequest& request, const LabReply& reply) {
             if (const Status routed = route(request, reply); !routed)
                 reply(std::unexpected(routed.error()));
@@ -111,7 +115,7 @@ class ServedLab final : public Lab {
         local_->look();
         if (lesson_) lesson_->world().look();
         if (lesson_ && lesson_->world().log()->unread_for() > lesson_unread_max) end_lesson();
-        std::unique_lock lock(mutex_);
+        UniqueLock lock(mutex_);
         if (jobs_.empty()) return;
         const auto job = std::move(jobs_.front());
         jobs_.pop_front();
@@ -154,14 +158,14 @@ class ServedLab final : public Lab {
     }
 
     Result<std::shared_ptr<RunLog>> log_of(const std::string& world) {
-        const std::lock_guard lock(mutex_);
+        const MutexLock lock(mutex_);
         const auto found = logs_.find(world);
         if (found == logs_.end()) return fail(errc::lab_no_world, "this lesson does not run");
         return found->second;
     }
 
     Status queue(std::function<void()> job) {
-        const std::lock_guard lock(mutex_);
+        const MutexLock lock(mutex_);
         if (jobs_.size() == lab_jobs_max)
             return fail(errc::lab_busy, "earlier commands are not done: try again");
         jobs_.push_back(std::move(job));
@@ -190,14 +194,14 @@ class ServedLab final : public Lab {
         end_lesson();
         lesson_ = TRY(Lesson::start(name));
         lesson_name_ = name;
-        const std::lock_guard lock(mutex_);
+        const MutexLock lock(mutex_);
         logs_[name] = lesson_->world().log();
         return {};
     }
 
     void end_lesson() {
         {
-            const std::lock_guard lock(mutex_);
+            const MutexLock lock(mutex_);
             logs_.erase(std::exchange(lesson_name_, {}));
         }
         lesson_.reset();
@@ -210,9 +214,9 @@ class ServedLab final : public Lab {
     std::unique_ptr<Lesson> lesson_;
     std::string lesson_name_;
 
-    std::mutex mutex_;  ///< guards the fields below
-    std::map<std::string, std::shared_ptr<RunLog>> logs_;
-    std::deque<std::function<void()>> jobs_;
+    Mutex mutex_;
+    std::map<std::string, std::shared_ptr<RunLog>> logs_ GUARDED_BY(mutex_);
+    std::deque<std::function<void()>> jobs_ GUARDED_BY(mutex_);
 };
 
 }  // namespace

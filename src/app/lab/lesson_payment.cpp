@@ -8,6 +8,7 @@
 #include "app/lab/errors.h"
 #include "app/lab/lesson.h"
 #include "app/links/link_service.h"
+#include "base/mutex.h"
 #include "ledger/contracts/links.h"
 
 namespace holdfast::app {
@@ -135,13 +136,13 @@ class PaymentPlot final : public Plot {
     }
 
     void tell_balances(size_t ledger) {
-        const std::lock_guard lock(telling_);
+        const MutexLock lock(telling_);
         for (const ClusterNode& node : nodes_.at(ledger))
             if (tell_balances_at(ledger, node)) return;
     }
 
     /// The links contract has what is held, and only one account on each ledger pays.
-    Status tell_balances_at(size_t ledger, const ClusterNode& node) {
+    Status tell_balances_at(size_t ledger, const ClusterNode& node) REQUIRES(telling_) {
         RpcClient client(node.api, payment_timeout_ms);
         const uint64_t height = TRY(ask_number(client, "eth_blockNumber"));
         if (height < heights_.at(ledger)) return fail(errc::lab_failed, "this member is behind");
@@ -171,8 +172,9 @@ class PaymentPlot final : public Plot {
     crypto::AccountKey alice_{lab_key("alice")}, bob_{lab_key("bob")};
     crypto::AccountKey carrier_{development_accounts().back().key};
     bool is_begun_ = false;
-    std::mutex telling_;                 ///< guards `heights_`, and the order of the events
-    std::array<uint64_t, 2> heights_{};  ///< of the balances that were told last
+    Mutex telling_;  ///< also guards the order of the events
+    std::array<uint64_t, 2> heights_
+        GUARDED_BY(telling_){};  ///< of the balances that were told last
     std::jthread observer_, relayer_;
 };
 

@@ -55,7 +55,7 @@ class Load::Worker {
                 std::this_thread::sleep_for(pause_after_error);
             }
         }
-        const std::lock_guard lock(load_.mutex_);
+        const MutexLock lock(load_.mutex_);
         load_.report_.sent += sent_;
         load_.report_.unacknowledged += flying_.size();
         load_.report_.switches += switches_;
@@ -210,21 +210,24 @@ Load::~Load() {
 }
 
 void Load::start() {
-    started_ = last_ = Clock::now();
+    {
+        const MutexLock lock(mutex_);
+        started_ = last_ = Clock::now();
+    }
     for (size_t i = 0; i < options_.keys.size(); ++i)
         threads_.emplace_back([this, i] { Worker(*this, i).run(); });
 }
 
 LoadReport Load::finish() {
     {
-        const std::lock_guard lock(mutex_);
+        const MutexLock lock(mutex_);
         ended_ = Clock::now();
         note_gap(ended_);  // later receipts are of transfers in flight, and do not count
         stopping_ = true;
     }
     for (std::thread& thread : threads_) thread.join();
     threads_.clear();
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     report_.acknowledged = acknowledged_;
     report_.seconds = static_cast<double>(in_ms(ended_ - started_)) / 1000.0;
     report_.silence_max_ms = in_ms(silence_max_);
@@ -243,7 +246,7 @@ void Load::note_gap(Clock::time_point now) {
 
 void Load::note_acknowledged(const Hash32& hash, uint64_t height, Clock::duration latency) {
     if (options_.on_acknowledged) return options_.on_acknowledged(hash, height);
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (!stopping_) note_gap(Clock::now());
     latencies_ms_.push_back(static_cast<uint32_t>(in_ms(latency)));
     report_.hashes.push_back(hash);
@@ -251,17 +254,17 @@ void Load::note_acknowledged(const Hash32& hash, uint64_t height, Clock::duratio
 }
 
 uint64_t Load::silence_ms() {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return in_ms(Clock::now() - last_);
 }
 
 void Load::reset_silence() {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     silence_max_ = {};
 }
 
 uint64_t Load::silence_max_ms() {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return in_ms(std::max(silence_max_, Clock::now() - last_));
 }
 

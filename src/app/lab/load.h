@@ -8,11 +8,11 @@
 #include <atomic>
 #include <chrono>
 #include <functional>
-#include <mutex>
 #include <thread>
 #include <vector>
 
 #include "app/client/sender.h"
+#include "base/mutex.h"
 
 namespace holdfast::app {
 
@@ -62,7 +62,7 @@ class Load {
     using Clock = std::chrono::steady_clock;
     class Worker;
     void note_acknowledged(const Hash32& hash, uint64_t height, Clock::duration latency);
-    void note_gap(Clock::time_point now);
+    void note_gap(Clock::time_point now) REQUIRES(mutex_);
 
     LoadOptions options_;
     std::vector<std::thread> threads_;
@@ -70,11 +70,11 @@ class Load {
     std::atomic<uint64_t> acknowledged_ = 0;
     Clock::time_point started_, ended_;
 
-    std::mutex mutex_;  ///< guards the fields below
-    Clock::time_point last_;
-    Clock::duration silence_max_{};
-    std::vector<uint32_t> latencies_ms_;
-    LoadReport report_;
+    Mutex mutex_;
+    Clock::time_point last_ GUARDED_BY(mutex_);
+    Clock::duration silence_max_ GUARDED_BY(mutex_){};
+    std::vector<uint32_t> latencies_ms_ GUARDED_BY(mutex_);
+    LoadReport report_ GUARDED_BY(mutex_);
 };
 
 }  // namespace holdfast::app

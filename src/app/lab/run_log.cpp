@@ -20,7 +20,7 @@ RunLog::RunLog(boost::json::object header, RunLimits limits)
 }
 
 void RunLog::add(boost::json::object event, const std::string& subject) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (!subject.empty() && std::exchange(states_[subject], event) == event) return;
     append(std::move(event), subject);
 }
@@ -36,7 +36,7 @@ void RunLog::append(boost::json::object event, const std::string& subject) {
 }
 
 std::string RunLog::read(uint64_t after) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (is_resting()) {
         ++wakings_;
         if (std::exchange(has_rested_, false)) append({{"type", "rest"}, {"on", false}}, "rest");
@@ -71,12 +71,12 @@ uint64_t RunLog::time_of(uint64_t wall_ms) const {
 }
 
 RunLog::Clock::duration RunLog::unread_for() const {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return Clock::now() - read_at_;
 }
 
 uint64_t RunLog::wakings() const {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return wakings_;
 }
 
@@ -85,16 +85,16 @@ bool RunLog::is_resting() const {
 }
 
 bool RunLog::wait_turn(std::chrono::milliseconds pause) {
-    std::unique_lock lock(mutex_);
-    changed_.wait_for(lock, pause, [this] { return is_closed_; });
+    UniqueLock lock(mutex_);
+    changed_.wait_for(lock.native(), pause, [this]() REQUIRES(mutex_) { return is_closed_; });
     if (wakings_ != 0 && is_resting() && !std::exchange(has_rested_, true))
         append({{"type", "rest"}, {"on", true}}, "rest");
-    changed_.wait(lock, [this] { return is_closed_ || !is_resting(); });
+    changed_.wait(lock.native(), [this]() REQUIRES(mutex_) { return is_closed_ || !is_resting(); });
     return !is_closed_;
 }
 
 void RunLog::close() {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     is_closed_ = true;
     changed_.notify_all();
 }

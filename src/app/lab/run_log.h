@@ -6,9 +6,10 @@
 #include <condition_variable>
 #include <deque>
 #include <map>
-#include <mutex>
 
 #include <boost/json.hpp>
+
+#include "base/mutex.h"
 
 namespace holdfast::app {
 
@@ -48,24 +49,24 @@ class RunLog {
     struct Entry {
         std::string text, subject;
     };
-    void append(boost::json::object event, const std::string& subject);
-    [[nodiscard]] bool is_resting() const;
+    void append(boost::json::object event, const std::string& subject) REQUIRES(mutex_);
+    [[nodiscard]] bool is_resting() const REQUIRES(mutex_);
 
     RunLimits limits_;
     boost::json::object header_;
     Clock::time_point started_ = Clock::now();
     uint64_t started_wall_ms_;
 
-    mutable std::mutex mutex_;  ///< guards the fields below
+    mutable Mutex mutex_;
     std::condition_variable changed_;
-    std::deque<Entry> entries_;
-    uint64_t first_ = 0;  ///< number of the first of `entries_`
+    std::deque<Entry> entries_ GUARDED_BY(mutex_);
+    uint64_t first_ GUARDED_BY(mutex_) = 0;  ///< number of the first of `entries_`
     /// By subject: number and text of the newest event that has left `entries_`.
-    std::map<std::string, std::pair<uint64_t, std::string>> earlier_;
-    std::map<std::string, boost::json::object> states_;
-    Clock::time_point read_at_ = started_;
-    uint64_t wakings_ = 0;
-    bool has_rested_ = false, is_closed_ = false;
+    std::map<std::string, std::pair<uint64_t, std::string>> earlier_ GUARDED_BY(mutex_);
+    std::map<std::string, boost::json::object> states_ GUARDED_BY(mutex_);
+    Clock::time_point read_at_ GUARDED_BY(mutex_) = started_;
+    uint64_t wakings_ GUARDED_BY(mutex_) = 0;
+    bool has_rested_ GUARDED_BY(mutex_) = false, is_closed_ GUARDED_BY(mutex_) = false;
 };
 
 }  // namespace holdfast::app

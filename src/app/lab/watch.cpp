@@ -63,18 +63,18 @@ void Watch::add(boost::json::object event, const std::string& subject) {
 }
 
 void Watch::set(uint64_t member, MemberState state, std::string_view why) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     ++members_.at(member).generation;
     put_state(member, state, why);
 }
 
 void Watch::set_damaged(uint64_t member) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     members_.at(member).is_damaged = true;
 }
 
 Watch::Known Watch::known(uint64_t member) const {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     const Member& one = members_.at(member);
     return {.state = one.state, .is_damaged = one.is_damaged, .is_split = one.is_split};
 }
@@ -95,7 +95,7 @@ void Watch::put_state(uint64_t id, MemberState state, std::string_view why) {
 void Watch::follow(const ClusterNode& node) {
     const auto config = read_config(node.config_file);
     const auto journal = config ? journal_folder(config->path(config->data)) : node.folder;
-    std::unique_lock lock(mutex_);
+    UniqueLock lock(mutex_);
     Member& member = members_.at(node.id);
     member.quarantines = count_quarantines(journal);
     lock.unlock();
@@ -109,7 +109,7 @@ void Watch::follow(const ClusterNode& node) {
         const auto status = client.call("holdfast_status");
         const size_t quarantines = count_quarantines(journal);
         {
-            const std::lock_guard held(mutex_);
+            const MutexLock held(mutex_);
             if (member.generation != before.generation) continue;
             const bool was_there =
                 member.state == MemberState::up || member.state == MemberState::repairing;
@@ -177,12 +177,12 @@ void Watch::take_facts(uint64_t id, const boost::json::value& status) {
 }
 
 bool Watch::knows(const std::string& hash) const {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     return hashes_.contains(hash);
 }
 
 Status Watch::fetch_blocks(RpcClient& client, uint64_t head, const std::string& hash) {
-    std::unique_lock lock(mutex_);
+    UniqueLock lock(mutex_);
     const uint64_t highest = highest_;
     if (hashes_.contains(hash) || (head <= highest && !is_pow_)) return {};
     lock.unlock();
@@ -215,7 +215,7 @@ void Watch::add_block(const boost::json::value& block) {
     const uint64_t height = quantity_at(block, "/number"), proposer = extra.origin.proposer.value;
     const std::string hash = short_hash(block, "/hash");
 
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (!hashes_.insert(hash).second) return;
     hash_order_.push_back(hash);
     if (hash_order_.size() > hashes_max) {

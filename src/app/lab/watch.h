@@ -9,6 +9,7 @@
 #include "app/folder/cluster_folder.h"
 #include "app/lab/audit.h"
 #include "app/lab/run_log.h"
+#include "base/mutex.h"
 
 namespace holdfast::app {
 
@@ -43,11 +44,11 @@ class Watch {
         std::optional<uint64_t> taken_back;
     };
     void follow(const ClusterNode& node);
-    // These need `mutex_`.
-    void put_state(uint64_t id, MemberState state, std::string_view why = {});
-    void take_status(uint64_t id, const boost::json::value& status, size_t quarantines);
-    void take_leader(uint64_t id, bool leads, uint64_t view);
-    void take_facts(uint64_t id, const boost::json::value& status);
+    void put_state(uint64_t id, MemberState state, std::string_view why = {}) REQUIRES(mutex_);
+    void take_status(uint64_t id, const boost::json::value& status, size_t quarantines)
+        REQUIRES(mutex_);
+    void take_leader(uint64_t id, bool leads, uint64_t view) REQUIRES(mutex_);
+    void take_facts(uint64_t id, const boost::json::value& status) REQUIRES(mutex_);
 
     [[nodiscard]] bool knows(const std::string& hash) const;
     Status fetch_blocks(RpcClient& client, uint64_t head, const std::string& hash);
@@ -59,12 +60,12 @@ class Watch {
     bool is_pow_;
     Audit* audit_;
 
-    mutable std::mutex mutex_;  ///< guards the fields below
-    std::map<uint64_t, Member> members_;
-    uint64_t leader_ = 0, leader_view_ = 0;
-    std::set<std::string> hashes_;  ///< of the newest blocks that were told
-    std::deque<std::string> hash_order_;
-    uint64_t highest_ = 0;
+    mutable Mutex mutex_;
+    std::map<uint64_t, Member> members_ GUARDED_BY(mutex_);
+    uint64_t leader_ GUARDED_BY(mutex_) = 0, leader_view_ GUARDED_BY(mutex_) = 0;
+    std::set<std::string> hashes_ GUARDED_BY(mutex_);  ///< of the newest blocks that were told
+    std::deque<std::string> hash_order_ GUARDED_BY(mutex_);
+    uint64_t highest_ GUARDED_BY(mutex_) = 0;
 
     std::vector<std::jthread> threads_;
 };

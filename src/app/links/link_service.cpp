@@ -9,15 +9,16 @@
 #include "app/client/exit_code.h"
 #include "app/folder/keys.h"
 #include "app/links/difference_text.h"
+#include "base/mutex.h"
 
 namespace holdfast::app {
 
 /// What the thread has in common with others, which may outlive the service.
 struct LinkService::Shared {
-    std::mutex mutex;
+    Mutex mutex;
     std::condition_variable wake;
-    bool is_ending = false;
-    std::set<Address> asked;
+    bool is_ending GUARDED_BY(mutex) = false;
+    std::set<Address> asked GUARDED_BY(mutex);
 
     /// The answer to `ask`, which comes on another thread. Null: the service ends.
     template <class T>
@@ -26,13 +27,15 @@ struct LinkService::Shared {
         const auto answer = std::make_shared<std::optional<T>>();
         ask([shared, answer](T value) {
             {
-                const std::lock_guard lock(shared->mutex);
+                const MutexLock lock(shared->mutex);
                 *answer = std::move(value);
             }
             shared->wake.notify_all();
         });
-        std::unique_lock lock(shared->mutex);
-        shared->wake.wait(lock, [&] { return shared->is_ending || answer->has_value(); });
+        UniqueLock lock(shared->mutex);
+        shared->wake.wait(lock.native(), [&]() REQUIRES(shared->mutex) {
+            return shared->is_ending || answer->has_value();
+        });
         return std::move(*answer);
     }
 };
@@ -144,7 +147,7 @@ LinkService::LinkService(const Setup& setup, Logger logger)
 
 LinkService::~LinkService() {
     {
-        const std::lock_guard lock(shared_->mutex);
+        const MutexLock lock(shared_->mutex);
         shared_->is_ending = true;
     }
     shared_->wake.notify_all();
@@ -152,7 +155,7 @@ LinkService::~LinkService() {
 }
 
 void LinkService::look_at(const Address& account) {
-    const std::lock_guard lock(shared_->mutex);
+    const MutexLock lock(shared_->mutex);
     if (shared_->asked.size() < asked_max) shared_->asked.insert(account);
 }
 
@@ -177,8 +180,9 @@ void LinkService::compare_totals() {
 void LinkService::work() {
     Duration pause = links::relay_interval;
     std::set<std::string> told;
-    std::unique_lock lock(shared_->mutex);
-    while (!shared_->wake.wait_for(lock, pause, [this] { return shared_->is_ending; })) {
+    UniqueLock lock(shared_->mutex);
+    const auto is_ending = [this]() REQUIRES(shared_->mutex) { return shared_->is_ending; };
+    while (!shared_->wake.wait_for(lock.native(), pause, is_ending)) {
         for (const Address& account : std::exchange(shared_->asked, {})) mover_.look_at(account);
         lock.unlock();
         const links::AccountMover::Round moves = mover_.move(time_now());

@@ -105,13 +105,13 @@ CertificateWatch::CertificateWatch(const Config& config, Logger logger, api::Tls
 }
 
 void CertificateWatch::watch(const std::stop_token& stop) {
-    std::unique_lock lock(mutex_);
+    UniqueLock lock(mutex_);
     while (!stop.stop_requested()) {
         look();
         if (tls_->expires_soon() && late_gate_.pass(SystemClock().now()))
             logger_.warn("api", "the API's certificate expires in {:.1f} days: renew it",
                          static_cast<double>(tls_->seconds_left()) / (24 * 3600));
-        wake_.wait_for(lock, stop, std::chrono::seconds(1), [] { return false; });
+        wake_.wait_for(lock.native(), stop, std::chrono::seconds(1), [] { return false; });
     }
 }
 

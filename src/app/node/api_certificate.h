@@ -2,13 +2,13 @@
 #pragma once
 
 #include <condition_variable>
-#include <mutex>
 #include <thread>
 
 #include "api/server_tls.h"
 #include "app/folder/config.h"
 #include "base/log.h"
 #include "base/log_gate.h"
+#include "base/mutex.h"
 
 namespace holdfast::app {
 
@@ -41,7 +41,7 @@ class CertificateWatch {
     api::TlsFiles seen_;  ///< at the last look, if they could not be used
     LogGate late_gate_{24h};
     std::shared_ptr<api::ServerTls> tls_;
-    std::mutex mutex_;
+    Mutex mutex_;  ///< guards nothing: a wait needs one
     std::condition_variable_any wake_;
     std::jthread thread_;  ///< last: it ends before what it uses
 };

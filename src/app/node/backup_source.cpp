@@ -21,7 +21,7 @@ constexpr uint64_t log_bytes_max = 32 << 20;
 }  // namespace
 
 Result<std::shared_ptr<const env::StateView>> BackupSource::begin(uint64_t& copy) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     std::erase_if(moments_,
                   [this](const auto& one) { return one.second.used + idle_max < clock_.now(); });
     if (moments_.size() >= copies_max)
@@ -35,7 +35,7 @@ Result<std::shared_ptr<const env::StateView>> BackupSource::begin(uint64_t& copy
 }
 
 Result<std::shared_ptr<const env::StateView>> BackupSource::go_on(uint64_t copy) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     const auto place = moments_.find(copy);
     if (place == moments_.end())
         return fail(api::errc::copy_ended,
@@ -45,7 +45,7 @@ Result<std::shared_ptr<const env::StateView>> BackupSource::go_on(uint64_t copy)
 }
 
 void BackupSource::end(uint64_t copy) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     moments_.erase(copy);
 }
 
@@ -66,7 +66,7 @@ void BackupSource::piece(uint64_t copy, Bytes cursor, Done done) {
 }
 
 std::optional<BackupSource::Range> BackupSource::find_range(Height height) {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     const auto place = std::ranges::find_if(ranges_, [height](const auto& one) {
         return one.second.from <= height && height <= one.second.upto;
     });
@@ -83,7 +83,7 @@ Result<BackupSource::Range> BackupSource::keep_range(const Buffer& whole) {
                 .upto = blocks->rbegin()->first,
                 .whole = whole,
                 .used = clock_.now()};
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     if (ranges_.size() >= copies_max)
         ranges_.erase(
             std::ranges::min_element(ranges_, {}, [](const auto& one) { return one.second.used; }));
@@ -96,7 +96,7 @@ api::RangePart BackupSource::part_of(const Range& range, uint64_t at) {
     const ByteView rest = whole.subspan(std::min<uint64_t>(at, whole.size()));
     const ByteView part = rest.first(std::min(rest.size(), part_bytes_max));
     if (part.size() == rest.size()) {
-        const std::lock_guard lock(mutex_);
+        const MutexLock lock(mutex_);
         ranges_.erase(range.from);
     }
     return {.from = range.from, .upto = range.upto, .bytes = whole.size(), .part = to_bytes(part)};
@@ -123,7 +123,7 @@ void BackupSource::old_blocks(Height height, uint64_t at, PartDone done) {
 void BackupSource::on_block() {
     std::vector<Moment> old;
     {
-        const std::lock_guard lock(mutex_);
+        const MutexLock lock(mutex_);
         std::erase_if(ranges_,
                       [&](const auto& one) { return one.second.used + idle_max < clock_.now(); });
         std::erase_if(moments_, [&](auto& one) {

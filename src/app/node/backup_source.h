@@ -6,9 +6,9 @@
 #include <filesystem>
 #include <map>
 #include <memory>
-#include <mutex>
 
 #include "api/backend.h"
+#include "base/mutex.h"
 #include "env/clock.h"
 #include "env/lanes.h"
 #include "env/state_store.h"
@@ -62,9 +62,9 @@ class BackupSource {
     const env::Clock& clock_;
     Recall recall_;
     std::filesystem::path folder_;
-    std::mutex mutex_;  ///< guards what follows
-    std::map<uint64_t, Moment> moments_;
-    std::map<Height, Range> ranges_;  ///< by their first block
+    Mutex mutex_;
+    std::map<uint64_t, Moment> moments_ GUARDED_BY(mutex_);
+    std::map<Height, Range> ranges_ GUARDED_BY(mutex_);  ///< by their first block
 };
 
 }  // namespace holdfast::app

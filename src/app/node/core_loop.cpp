@@ -55,7 +55,7 @@ LaneThreads::LaneThreads(const char* name, size_t threads, Post post, Urgency ur
 
 void LaneThreads::run(std::function<void()> work, std::function<void()> done) {
     {
-        const std::lock_guard lock(mutex_);
+        const MutexLock lock(mutex_);
         jobs_.push_back({.work = std::move(work), .done = std::move(done)});
         depth_.fetch_add(1, std::memory_order_relaxed);
     }
@@ -70,8 +70,9 @@ void LaneThreads::work() {
     for (;;) {
         Job job;
         {
-            std::unique_lock lock(mutex_);
-            wake_.wait(lock, [this] { return stopping_ || !jobs_.empty(); });
+            UniqueLock lock(mutex_);
+            wake_.wait(lock.native(),
+                       [this]() REQUIRES(mutex_) { return stopping_ || !jobs_.empty(); });
             if (jobs_.empty()) return;
             job = std::move(jobs_.front());
             jobs_.pop_front();
@@ -85,7 +86,7 @@ void LaneThreads::work() {
 
 void LaneThreads::stop() {
     {
-        const std::lock_guard lock(mutex_);
+        const MutexLock lock(mutex_);
         stopping_ = true;
         wake_.notify_all();
     }
@@ -109,7 +110,7 @@ CoreLoop::CoreLoop(const env::Clock& clock, const Limits& limits)
 
 bool CoreLoop::post(Source source, std::function<void()> event, Worth worth) {
     const auto index = static_cast<size_t>(source);
-    Lock lock(mutex_);
+    UniqueLock lock(mutex_);
     const size_t limit = worth == Worth::less ? limits_[index] / 2 : limits_[index];
     if (stopping_ || waiting_[index].load(std::memory_order_relaxed) >= limit) {
         dropped_[index].fetch_add(1, std::memory_order_relaxed);
@@ -145,54 +146,55 @@ void CoreLoop::run(env::Lane lane, std::function<void()> work, std::function<voi
     CHECK(false, "a lane that does not exist");
 }
 
-void CoreLoop::finish_round() const {
-    const auto deadline = driven_->deadline();
-    if (deadline && *deadline <= clock_.now()) driven_->on_tick();
-    driven_->flush();
+void CoreLoop::finish_round(const Driven& driven) const {
+    const auto deadline = driven.deadline();
+    if (deadline && *deadline <= clock_.now()) driven.on_tick();
+    driven.flush();
 }
 
-void CoreLoop::handle(Lock& lock, size_t events_max) {
+void CoreLoop::handle(UniqueLock& lock, size_t events_max) {
+    const Driven& driven = *driven_;
     handling_ = true;
     for (size_t handled = 0; !stopping_ && handled < events_max;) {
         batch_.swap(events_);
-        lock.unlock();
+        lock.unlock(mutex_);
         for (Event& event : batch_) {
             waiting_[static_cast<size_t>(event.source)].fetch_sub(1, std::memory_order_relaxed);
             event.run();
             event.run = nullptr;
-            if (++handled % events_between_ticks == 0) finish_round();
+            if (++handled % events_between_ticks == 0) finish_round(driven);
         }
         batch_.clear();
-        finish_round();
-        lock.lock();
+        finish_round(driven);
+        lock.lock(mutex_);
         if (stopping_ || !events_.empty()) continue;
-        lock.unlock();
-        driven_->on_idle();
-        driven_->flush();
-        const auto deadline = driven_->deadline();
-        lock.lock();
+        lock.unlock(mutex_);
+        driven.on_idle();
+        driven.flush();
+        const auto deadline = driven.deadline();
+        lock.lock(mutex_);
         deadline_ = deadline;
         if (events_.empty()) break;
     }
     handling_ = false;
 }
 
-void CoreLoop::wait(Lock& lock) {
+void CoreLoop::wait(UniqueLock& lock) {
     while (handling_ || !stopping_) {
         // The thread that handles events now checks afterwards how long this one means to sleep.
         const Instant until = handling_ ? never : deadline_.value_or(never);
         if (!handling_ && (!events_.empty() || until <= clock_.now())) return;
         asleep_until_ = until;
         if (until == never)
-            wake_.wait(lock);
+            wake_.wait(lock.native());
         else
-            wake_.wait_for(lock, until - clock_.now());
+            wake_.wait_for(lock.native(), until - clock_.now());
         asleep_until_.reset();
     }
 }
 
 void CoreLoop::loop(const Driven& driven) {
-    Lock lock(mutex_);
+    UniqueLock lock(mutex_);
     driven_ = &driven;
     deadline_ = clock_.now();
     while (!stopping_ || handling_) {
@@ -203,7 +205,7 @@ void CoreLoop::loop(const Driven& driven) {
 }
 
 void CoreLoop::stop() {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     stopping_ = true;
     wake_.notify_all();
 }
@@ -212,7 +214,7 @@ void CoreLoop::stop_lanes() {
     stop();
     sign_.stop();
     for (LaneThreads* lane : {&verify_, &bulk_, &execute_, &journal_}) lane->stop();
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     events_.clear();
 }
 

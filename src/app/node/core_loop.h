@@ -10,12 +10,12 @@
 #include <condition_variable>
 #include <deque>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <thread>
 #include <vector>
 
 #include "app/node/device_lane.h"
+#include "base/mutex.h"
 #include "env/clock.h"
 #include "env/lanes.h"
 
@@ -70,11 +70,11 @@ class LaneThreads {
 
     Post post_;
     Urgency urgency_;
-    std::mutex mutex_;
+    Mutex mutex_;
     std::condition_variable wake_;
-    std::deque<Job> jobs_;
+    std::deque<Job> jobs_ GUARDED_BY(mutex_);
     std::atomic<size_t> depth_ = 0;
-    bool stopping_ = false;
+    bool stopping_ GUARDED_BY(mutex_) = false;
     std::vector<std::thread> threads_;
 };
 
@@ -123,29 +123,28 @@ class CoreLoop final : public env::Lanes {
         Source source;
         std::function<void()> run;
     };
-    using Lock = std::unique_lock<std::mutex>;
-
     /// Handles queued events, and releases the lock meanwhile. Returns if there are no more, or
     /// after about `events_max`.
-    void handle(Lock& lock, size_t events_max);
+    void handle(UniqueLock& lock, size_t events_max) REQUIRES(mutex_);
     /// Waits for work that no other thread is doing.
-    void wait(Lock& lock);
-    void finish_round() const;
+    void wait(UniqueLock& lock) REQUIRES(mutex_);
+    void finish_round(const Driven& driven) const;
 
     const env::Clock& clock_;
     std::array<size_t, source_count> limits_;
-    std::mutex mutex_;
+    Mutex mutex_;
     std::condition_variable wake_;  ///< of the loop's thread
-    std::vector<Event> events_;
-    std::vector<Event> batch_;        ///< being handled
-    const Driven* driven_ = nullptr;  ///< while the loop runs
-    bool handling_ = false;           ///< a thread is handling events, and owns the state
-    std::optional<Instant> deadline_;
-    std::optional<Instant> asleep_until_;  ///< until when the loop's thread sleeps
+    std::vector<Event> events_ GUARDED_BY(mutex_);
+    std::vector<Event> batch_;  ///< being handled; owned by the thread that set `handling_`
+    const Driven* driven_ GUARDED_BY(mutex_) = nullptr;  ///< while the loop runs
+    bool handling_ GUARDED_BY(mutex_) = false;  ///< a thread is handling events, and owns the state
+    std::optional<Instant> deadline_ GUARDED_BY(mutex_);
+    std::optional<Instant> asleep_until_
+        GUARDED_BY(mutex_);  ///< until when the loop's thread sleeps
     std::array<std::atomic<size_t>, source_count> waiting_{};
     std::array<std::atomic<uint64_t>, source_count> dropped_{};
     std::array<std::atomic<Instant>, 2 * source_count> shed_at_{};  ///< by source and worth
-    bool stopping_ = false;
+    bool stopping_ GUARDED_BY(mutex_) = false;
     LaneThreads journal_, execute_, verify_, bulk_;
     DeviceLane sign_;
 };

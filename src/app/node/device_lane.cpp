@@ -3,10 +3,11 @@
 
 #include <condition_variable>
 #include <deque>
-#include <mutex>
 #include <thread>
 
 #include <pthread.h>
+
+#include "base/mutex.h"
 
 namespace holdfast::app {
 
@@ -15,10 +16,11 @@ struct DeviceLane::Shared {
         std::function<void()> work, done;
     };
     Post post;
-    std::mutex mutex;
+    Mutex mutex;
     std::condition_variable changed;
-    std::deque<Job> jobs;
-    bool has_thread = false, is_posting = false, is_stopping = false;
+    std::deque<Job> jobs GUARDED_BY(mutex);
+    bool has_thread GUARDED_BY(mutex) = false, is_posting GUARDED_BY(mutex) = false,
+                    is_stopping GUARDED_BY(mutex) = false;
 };
 
 DeviceLane::DeviceLane(Post post) : shared_(std::make_shared<Shared>()) {
@@ -26,7 +28,7 @@ DeviceLane::DeviceLane(Post post) : shared_(std::make_shared<Shared>()) {
 }
 
 void DeviceLane::run(std::function<void()> work, std::function<void()> done) {
-    const std::lock_guard lock(shared_->mutex);
+    const MutexLock lock(shared_->mutex);
     if (shared_->is_stopping) return;
     shared_->jobs.push_back({.work = std::move(work), .done = std::move(done)});
     shared_->changed.notify_all();
@@ -37,9 +39,11 @@ void DeviceLane::run(std::function<void()> work, std::function<void()> done) {
 }
 
 void DeviceLane::work(const std::shared_ptr<Shared>& shared) {
-    std::unique_lock lock(shared->mutex);
+    UniqueLock lock(shared->mutex);
     for (;;) {
-        shared->changed.wait(lock, [&] { return shared->is_stopping || !shared->jobs.empty(); });
+        shared->changed.wait(lock.native(), [&]() REQUIRES(shared->mutex) {
+            return shared->is_stopping || !shared->jobs.empty();
+        });
         if (shared->is_stopping) return;
         Shared::Job job = std::move(shared->jobs.front());
         shared->jobs.pop_front();
@@ -58,11 +62,12 @@ void DeviceLane::work(const std::shared_ptr<Shared>& shared) {
 }
 
 void DeviceLane::stop() {
-    std::unique_lock lock(shared_->mutex);
+    UniqueLock lock(shared_->mutex);
     shared_->is_stopping = true;
     shared_->jobs.clear();
     shared_->changed.notify_all();
-    shared_->changed.wait(lock, [this] { return !shared_->is_posting; });
+    shared_->changed.wait(lock.native(),
+                          [this]() REQUIRES(shared_->mutex) { return !shared_->is_posting; });
 }
 
 }  // namespace holdfast::app

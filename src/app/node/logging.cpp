@@ -57,6 +57,7 @@ bool write_whole(int fd, std::string_view text) {
 }
 
 /// Appends to a file. Lines that cannot be written, as on a full disk, go to standard error.
+/// spdlog takes the lock, and its library has this base class only for the standard mutex.
 class FileSink final : public spdlog::sinks::base_sink<std::mutex> {
   public:
     explicit FileSink(std::filesystem::path file) : file_(std::move(file)) {}

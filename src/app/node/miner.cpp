@@ -23,7 +23,7 @@ ThreadMiner::ThreadMiner(const Limits& limits, Post post)
 
 ThreadMiner::~ThreadMiner() {
     {
-        const std::lock_guard lock(mutex_);
+        const MutexLock lock(mutex_);
         ending_ = true;
     }
     replace(nullptr);
@@ -41,7 +41,7 @@ void ThreadMiner::stop() {
 
 void ThreadMiner::replace(std::shared_ptr<const Job> job) {
     {
-        const std::lock_guard lock(mutex_);
+        const MutexLock lock(mutex_);
         job_ = std::move(job);
         ++number_;
     }
@@ -56,8 +56,10 @@ void ThreadMiner::work(uint64_t thread) {
         ::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), priority_lowest);
     uint64_t done = 0;
     while (true) {
-        std::unique_lock lock(mutex_);
-        wake_.wait(lock, [&] { return ending_ || (job_ != nullptr && number_ != done); });
+        UniqueLock lock(mutex_);
+        wake_.wait(lock.native(), [&]() REQUIRES(mutex_) {
+            return ending_ || (job_ != nullptr && number_ != done);
+        });
         if (ending_) return;
         const std::shared_ptr<const Job> job = job_;
         done = number_;
@@ -77,7 +79,7 @@ void ThreadMiner::search(const Job& job, uint64_t number, uint64_t thread) {
         const auto nonce = consensus::find_nonce_above(header, job.target, low++);
         hashes_.fetch_add(consensus::nonces_together, std::memory_order_relaxed);
         if (nonce) {
-            const std::lock_guard lock(mutex_);
+            const MutexLock lock(mutex_);
             if (!is_current(number)) return;
             // If several threads find a nonce, the first one counts.
             job_ = nullptr;
@@ -97,8 +99,8 @@ void ThreadMiner::search(const Job& job, uint64_t number, uint64_t thread) {
 }
 
 void ThreadMiner::rest_until(Clock::time_point until, uint64_t number) {
-    std::unique_lock lock(mutex_);
-    wake_.wait_until(lock, until, [&] { return !is_current(number); });
+    UniqueLock lock(mutex_);
+    wake_.wait_until(lock.native(), until, [&] { return !is_current(number); });
 }
 
 }  // namespace holdfast::app

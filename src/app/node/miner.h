@@ -5,10 +5,10 @@
 #include <atomic>
 #include <condition_variable>
 #include <memory>
-#include <mutex>
 #include <thread>
 #include <vector>
 
+#include "base/mutex.h"
 #include "env/miner.h"
 
 namespace holdfast::app {
@@ -52,12 +52,12 @@ class ThreadMiner final : public env::Miner {
 
     Limits limits_;
     Post post_;
-    std::mutex mutex_;
+    Mutex mutex_;
     std::condition_variable wake_;
-    std::shared_ptr<const Job> job_;   ///< null: nothing to do
-    std::atomic<uint64_t> number_{0};  ///< number of the job, which only grows
+    std::shared_ptr<const Job> job_ GUARDED_BY(mutex_);  ///< null: nothing to do
+    std::atomic<uint64_t> number_{0};                    ///< number of the job, which only grows
     std::atomic<uint64_t> hashes_{0};
-    bool ending_ = false;
+    bool ending_ GUARDED_BY(mutex_) = false;
     std::vector<std::thread> threads_;
 };
 

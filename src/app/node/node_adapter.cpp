@@ -142,7 +142,7 @@ void NodeAdapter::pooled(std::function<void(Result<mempool::BySender>)> done) {
 }
 
 std::optional<std::vector<links::Difference>> NodeAdapter::link_differences() const {
-    const std::lock_guard lock(differences_mutex_);
+    const MutexLock lock(differences_mutex_);
     return differences_;
 }
 
@@ -181,7 +181,7 @@ OwnLedger NodeAdapter::own_ledger() {
             },
         .show =
             [this](std::vector<links::Difference> differences) {
-                const std::lock_guard lock(differences_mutex_);
+                const MutexLock lock(differences_mutex_);
                 differences_ = std::move(differences);
             }};
 }
@@ -201,7 +201,7 @@ node::NodeStatus NodeAdapter::status_now() {
     node::NodeStatus status = node_->status();
     status.work = work_status(status);
     {
-        const std::scoped_lock lock(room_mutex_);
+        const MutexLock lock(room_mutex_);
         status.room = room_;
     }
     status.sheds = core_.sheds();
@@ -224,7 +224,7 @@ void NodeAdapter::status(std::function<void(node::NodeStatus)> done) {
 }
 
 void NodeAdapter::set_room(const node::DiskRoom& room) {
-    const std::scoped_lock lock(room_mutex_);
+    const MutexLock lock(room_mutex_);
     room_ = room;
 }
 
@@ -270,12 +270,12 @@ std::vector<api::PeerStatus> NodeAdapter::peers() const {
 }
 
 void NodeAdapter::subscribe(api::BlockListener listener) {
-    const std::lock_guard lock(listeners_mutex_);
+    const MutexLock lock(listeners_mutex_);
     listeners_.push_back(std::move(listener));
 }
 
 void NodeAdapter::subscribe_rolled_back(api::RolledBackListener listener) {
-    const std::lock_guard lock(listeners_mutex_);
+    const MutexLock lock(listeners_mutex_);
     rolled_back_listeners_.push_back(std::move(listener));
 }
 
@@ -295,12 +295,12 @@ void NodeAdapter::on_block(const std::shared_ptr<const ledger::Executed>& execut
     const Instant now = clock_.now();
     for (const auto& transaction : executed->block.transactions)
         receipts_.on_executed(transaction->hash, now);
-    const std::lock_guard lock(listeners_mutex_);
+    const MutexLock lock(listeners_mutex_);
     for (const api::BlockListener& listener : listeners_) listener(executed);
 }
 
 void NodeAdapter::on_rolled_back(const std::shared_ptr<const ledger::RolledBack>& taken) {
-    const std::lock_guard lock(listeners_mutex_);
+    const MutexLock lock(listeners_mutex_);
     for (const api::RolledBackListener& listener : rolled_back_listeners_) listener(taken);
 }
 

@@ -3,7 +3,6 @@
 #pragma once
 
 #include <atomic>
-#include <mutex>
 
 #include "api/backend.h"
 #include "api/receipt_times.h"
@@ -12,6 +11,7 @@
 #include "app/node/backup_source.h"
 #include "app/node/core_loop.h"
 #include "app/node/miner.h"
+#include "base/mutex.h"
 #include "node/node.h"
 
 namespace holdfast::app {
@@ -106,18 +106,18 @@ class NodeAdapter final : public api::Backend, public node::Events {
     Logger logger_;
     node::Node* node_ = nullptr;
     net::Network* network_ = nullptr;
-    std::mutex listeners_mutex_;
-    std::vector<api::BlockListener> listeners_;
-    std::vector<api::RolledBackListener> rolled_back_listeners_;
+    Mutex listeners_mutex_;
+    std::vector<api::BlockListener> listeners_ GUARDED_BY(listeners_mutex_);
+    std::vector<api::RolledBackListener> rolled_back_listeners_ GUARDED_BY(listeners_mutex_);
     SystemClock clock_;
     const ThreadMiner* miner_ = nullptr;
     BackupSource backups_;
     OnTurn on_turn_;
     std::function<void(const chain::Member& self)> on_own_keys_;
-    std::mutex room_mutex_;
-    std::optional<node::DiskRoom> room_;
-    mutable std::mutex differences_mutex_;
-    std::optional<std::vector<links::Difference>> differences_;
+    Mutex room_mutex_;
+    std::optional<node::DiskRoom> room_ GUARDED_BY(room_mutex_);
+    mutable Mutex differences_mutex_;
+    std::optional<std::vector<links::Difference>> differences_ GUARDED_BY(differences_mutex_);
     /// Between two readings of the miner's counter, on the core thread.
     struct Pace {
         Instant at;

@@ -55,10 +55,10 @@ Status RoomWatch::look() {
 }
 
 void RoomWatch::watch(const std::stop_token& stop) {
-    std::unique_lock lock(mutex_);
+    UniqueLock lock(mutex_);
     while (!stop.stop_requested()) {
         if (const Status room = look(); !room) return hooks_.full(room.error());
-        wake_.wait_for(lock, stop, std::chrono::seconds(1), [] { return false; });
+        wake_.wait_for(lock.native(), stop, std::chrono::seconds(1), [] { return false; });
     }
 }
 

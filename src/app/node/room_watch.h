@@ -5,11 +5,11 @@
 #include <condition_variable>
 #include <filesystem>
 #include <functional>
-#include <mutex>
 #include <thread>
 
 #include "app/node/core_loop.h"
 #include "app/node/room_trend.h"
+#include "base/mutex.h"
 #include "base/result.h"
 #include "node/shared/status.h"
 
@@ -43,7 +43,7 @@ class RoomWatch {
     SystemClock clock_;
     RoomTrend trend_;
     bool is_low_ = false;
-    std::mutex mutex_;
+    Mutex mutex_;  ///< guards nothing: a wait needs one
     std::condition_variable_any wake_;
     std::jthread thread_;  ///< last: it ends before what it uses
 };

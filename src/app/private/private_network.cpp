@@ -50,7 +50,7 @@ PrivateNetwork::~PrivateNetwork() {
 
 void PrivateNetwork::stop() {
     {
-        const std::lock_guard lock(mutex_);
+        const MutexLock lock(mutex_);
         is_ending_ = true;
     }
     wake_.notify_all();
@@ -61,7 +61,7 @@ void PrivateNetwork::stop() {
 void PrivateNetwork::send(NodeId to, env::Priority /*priority*/, Buffer message) {
     if (to != hosted::host_ledger) {
         if (!node::is_worth_a_post(*message)) return;
-        const std::lock_guard lock(mutex_);
+        const MutexLock lock(mutex_);
         waiting_.words.push_back(std::move(message));
         return;
     }
@@ -71,7 +71,7 @@ void PrivateNetwork::send(NodeId to, env::Priority /*priority*/, Buffer message)
         engine == nullptr ? fail(codec_errc::bad_value) : hosted::decode_to_host(engine->bytes);
     if (!said) return;
     {
-        const std::lock_guard lock(mutex_);
+        const MutexLock lock(mutex_);
         waiting_.from_engine.push_back(std::move(*said));
     }
     wake_.notify_all();
@@ -79,9 +79,11 @@ void PrivateNetwork::send(NodeId to, env::Priority /*priority*/, Buffer message)
 
 void PrivateNetwork::work() {
     Duration pause{};
-    std::unique_lock lock(mutex_);
+    UniqueLock lock(mutex_);
     while (!is_ending_) {
-        wake_.wait_for(lock, pause, [this] { return is_ending_ || !waiting_.from_engine.empty(); });
+        wake_.wait_for(lock.native(), pause, [this]() REQUIRES(mutex_) {
+            return is_ending_ || !waiting_.from_engine.empty();
+        });
         if (is_ending_) return;
         Waiting waiting = std::exchange(waiting_, {});
         lock.unlock();

@@ -3,12 +3,12 @@
 #pragma once
 
 #include <condition_variable>
-#include <mutex>
 #include <thread>
 
 #include "app/folder/config.h"
 #include "app/folder/node_keys.h"
 #include "app/private/shared_node.h"
+#include "base/mutex.h"
 #include "group/room.h"
 #include "ledger/reader.h"
 #include "net/network.h"
@@ -62,10 +62,10 @@ class PrivateNetwork final : public net::Network {
     std::optional<chain::Continuation> plan_;  ///< in the file
     Instant plan_again_at_;
 
-    std::mutex mutex_;
+    Mutex mutex_;
     std::condition_variable wake_;
-    Waiting waiting_;
-    bool is_ending_ = false;
+    Waiting waiting_ GUARDED_BY(mutex_);
+    bool is_ending_ GUARDED_BY(mutex_) = false;
     std::thread thread_;
 };
 

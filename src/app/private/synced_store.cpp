@@ -1,8 +1,7 @@
 // Clients read only from snapshots, and none is taken between a write and its sync.
 #include "app/private/synced_store.h"
 
-#include <mutex>
-
+#include "base/mutex.h"
 #include "group/loss.h"
 
 namespace holdfast::app {
@@ -20,12 +19,12 @@ class SyncedStore final : public env::StateStore {
         below_->scan(column, from, visit);
     }
     [[nodiscard]] std::shared_ptr<const env::StateView> snapshot() const override {
-        const std::lock_guard lock(mutex_);
+        const MutexLock lock(mutex_);
         return below_->snapshot();
     }
     void write(env::Batch batch) override {
         if (!group::needs_sync(batch)) return below_->write(std::move(batch));
-        const std::lock_guard lock(mutex_);
+        const MutexLock lock(mutex_);
         below_->write(std::move(batch));
         below_->flush();
     }
@@ -36,7 +35,7 @@ class SyncedStore final : public env::StateStore {
 
   private:
     std::unique_ptr<env::StateStore> below_;
-    mutable std::mutex mutex_;
+    mutable Mutex mutex_;  ///< no snapshot is taken between a write and its flush
 };
 
 }  // namespace

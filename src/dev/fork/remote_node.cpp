@@ -51,7 +51,7 @@ RemoteNode::RemoteNode(const std::string& url, const RetryRules& rules, Post pos
     : url_(url), rules_(rules), post_(std::move(post)), wait_(std::move(wait)) {}
 
 Result<RemoteNode::Answers> RemoteNode::ask(const std::vector<RemoteCall>& calls) {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     Answers answers;
     while (answers.size() < calls.size()) {
         const Calls rest = Calls(calls).subspan(answers.size());

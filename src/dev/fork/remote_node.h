@@ -4,13 +4,13 @@
 
 #include <expected>
 #include <functional>
-#include <mutex>
 #include <span>
 #include <string>
 #include <vector>
 
 #include <boost/json.hpp>
 
+#include "base/mutex.h"
 #include "base/result.h"
 #include "base/time.h"
 #include "dev/fork/public_url.h"
@@ -90,8 +90,8 @@ class RemoteNode {
     RetryRules rules_;
     Post post_;
     Wait wait_;
-    std::mutex mutex_;
-    size_t batch_max_ = 100;
+    Mutex mutex_;
+    size_t batch_max_ GUARDED_BY(mutex_) = 100;
 };
 
 }  // namespace holdfast::dev::fork

@@ -55,24 +55,25 @@ RemoteState::RemoteState(std::shared_ptr<RemoteNode> node, ledger::ForkPoint poi
     : node_(std::move(node)), point_(std::move(point)) {}
 
 void RemoteState::keep_in(const std::filesystem::path& file, CacheFile::Report report) {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     file_ = CacheFile::open(
         file,
         [this](std::string key, std::optional<Bytes> value) {
+            mutex_.assume_held();  // only `open` calls this
             known_[std::move(key)] = std::move(value);
         },
         std::move(report));
 }
 
 RemoteState::Found RemoteState::find(const std::string& key) const {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     const auto found = known_.find(key);
     if (found == known_.end()) return std::nullopt;
     return Found(std::in_place, found->second);
 }
 
 void RemoteState::keep(std::string key, std::optional<Bytes> value) {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     if (file_ != nullptr) file_->add(key, value);
     known_[std::move(key)] = std::move(value);
 }

@@ -2,10 +2,10 @@
 // read, and then kept, in memory and in a file. That includes those that do not exist.
 #pragma once
 
-#include <mutex>
 #include <span>
 #include <unordered_map>
 
+#include "base/mutex.h"
 #include "dev/fork/cache_file.h"
 #include "dev/fork/remote_node.h"
 #include "env/state_store.h"
@@ -48,9 +48,9 @@ class RemoteState {
 
     std::shared_ptr<RemoteNode> node_;
     ledger::ForkPoint point_;
-    mutable std::mutex mutex_;
-    Known known_;
-    std::unique_ptr<CacheFile> file_;
+    mutable Mutex mutex_;
+    Known known_ GUARDED_BY(mutex_);
+    std::unique_ptr<CacheFile> file_ GUARDED_BY(mutex_);
 };
 
 using RemotePtr = std::shared_ptr<RemoteState>;

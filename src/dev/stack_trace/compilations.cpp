@@ -13,7 +13,7 @@ Status Compilations::add(const boost::json::value& input, const boost::json::val
         return fail(errc::compilation_too_large,
                     fmt::format("{} bytes would be kept, the limit is {}", made->size_bytes(),
                                 kept_bytes_max));
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     std::erase_if(kept_, [&](const auto& other) { return *other == *made; });
     kept_.push_front(made);
     size_t bytes = 0;
@@ -27,7 +27,7 @@ Status Compilations::add(const boost::json::value& input, const boost::json::val
 }
 
 std::optional<Compiled> Compilations::find(ByteView code, bool creates) const {
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     for (const auto& compilation : kept_)
         for (const Contract& contract : compilation->contracts) {
             const CompiledCode& compiled = creates ? contract.creation : contract.runtime;
@@ -40,7 +40,7 @@ std::optional<CustomError> Compilations::find_error(ByteView output) const {
     constexpr size_t selector_bytes = 4;
     if (output.size() < selector_bytes) return std::nullopt;
     const std::string selector = to_hex(output.first(selector_bytes));
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     for (const auto& compilation : kept_)
         if (const auto found = compilation->errors.find(selector);
             found != compilation->errors.end())

@@ -4,8 +4,8 @@
 #include <atomic>
 #include <deque>
 #include <memory>
-#include <mutex>
 
+#include "base/mutex.h"
 #include "dev/stack_trace/compilation.h"
 
 namespace holdfast::dev::stack_trace {
@@ -35,8 +35,8 @@ class Compilations {
     [[nodiscard]] bool empty() const { return is_empty_; }
 
   private:
-    mutable std::mutex mutex_;
-    std::deque<std::shared_ptr<const Compilation>> kept_;  ///< the newest first
+    mutable Mutex mutex_;
+    std::deque<std::shared_ptr<const Compilation>> kept_ GUARDED_BY(mutex_);  ///< the newest first
     std::atomic<bool> is_empty_ = true;
 };
 

@@ -13,7 +13,7 @@ std::filesystem::path SourceFolder::file_of(const Hash32& code_hash) const {
 
 std::shared_ptr<const Verified> SourceFolder::find(const Hash32& code_hash) const {
     const auto is_it = [&](const Cached& one) { return one.record->code_hash == code_hash; };
-    std::unique_lock lock(mutex_);
+    UniqueLock lock(mutex_);
     if (const auto known = std::ranges::find_if(cached_, is_it); known != cached_.end()) {
         cached_.splice(cached_.begin(), cached_, known);
         return known->record;
@@ -41,12 +41,12 @@ Status SourceFolder::keep(const Verified& verified) {
     const std::string text = to_json(verified);
     if (text.size() > record_bytes_max)
         return fail(errc::bad_record, fmt::format("more than {} bytes", record_bytes_max));
-    const std::scoped_lock one_writer(writing_);
+    const MutexLock one_writer(writing_);
     std::error_code error;
     std::filesystem::create_directories(folder_, error);
     if (error) return fail(storage::errc::cannot_write, folder_.string() + ": " + error.message());
     Status written = storage::write_file(file_of(verified.code_hash), view_of(text), 0600);
-    const std::scoped_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     ++kept_;
     cached_.remove_if(
         [&](const Cached& one) { return one.record->code_hash == verified.code_hash; });

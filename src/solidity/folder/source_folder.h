@@ -3,8 +3,8 @@
 
 #include <filesystem>
 #include <list>
-#include <mutex>
 
+#include "base/mutex.h"
 #include "solidity/verified.h"
 
 namespace holdfast::solidity {
@@ -30,10 +30,10 @@ class SourceFolder final : public Sources {
     [[nodiscard]] std::filesystem::path file_of(const Hash32& code_hash) const;
 
     const std::filesystem::path folder_;
-    std::mutex writing_;
-    mutable std::mutex mutex_;  ///< of the rest; never held while a file is read or written
-    uint64_t kept_ = 0;
-    mutable std::list<Cached> cached_;  ///< the most recently used first
+    Mutex writing_;        ///< one thread at a time writes files
+    mutable Mutex mutex_;  ///< never held while a file is read or written
+    uint64_t kept_ GUARDED_BY(mutex_) = 0;
+    mutable std::list<Cached> cached_ GUARDED_BY(mutex_);  ///< the most recently used first
 };
 
 }  // namespace holdfast::solidity
