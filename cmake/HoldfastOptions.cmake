@@ -41,6 +41,7 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
         list(APPEND HOLDFAST_WARNINGS -Wno-subobject-linkage)
     endif()
 else()
+    list(APPEND HOLDFAST_WARNINGS -Wthread-safety)
     # std::stable_sort of libstdc++ 12 calls what it deprecates itself, which gcc keeps quiet about.
     list(APPEND HOLDFAST_WARNINGS -Wno-deprecated-declarations)
     # clang 19 does not see that a generic lambda uses `this` when it calls a method.

@@ -55,9 +55,13 @@ FORBIDDEN_BELOW = [
     (r"\bstd::random_device\b|\bs?rand\(\)|\bstd::mt19937|\bstd::uniform_\w+_distribution",
      "randomness that is not seeded by the caller"),
     (r"\bstd::(thread|jthread|async|mutex|this_thread)\b", "a thread"),
+    (r'#include "base/mutex\.h"', "a thread"),
 ]
 # base/check.cpp says its last words on standard error, and nothing else may.
 EXEMPT = {"base/check.cpp": {"a file or socket"}, "base/mutex.h": {"a thread"}}
+
+# clang cannot check what a standard mutex guards. spdlog's sinks are compiled for that one only.
+BARE_MUTEX = re.compile(r"(?<!base_sink<)\bstd::(\w+_)?mutex\b")
 
 # A decision must never follow the order of a hash table. A loop over one whose order does not
 # matter says so: "// Any order: ..." on the line or the one above.
@@ -139,6 +143,8 @@ def check_file(path, text, modules, unordered):
             if target not in allowed:
                 problems.append(f"{where}: {name} includes {include.group(1)} without declaring "
                                 f"'{target}' in DEPS")
+        if not is_test and path != "base/mutex.h" and BARE_MUTEX.search(line.split("//")[0]):
+            problems.append(f"{where}: a mutex that clang cannot check; use base/mutex.h")
         if LEVELS.get(name, 9) < IO_LEVEL and not is_test:
             code = line if line.startswith("#include") else line.split("//")[0]
             for pattern, what in FORBIDDEN_BELOW:
@@ -181,6 +187,8 @@ def self_test():
         "consensus/raft/raft.cpp": '// R.\n#include "consensus/engine.h"\n#include "base/a.h"\n',
         "net/CMakeLists.txt": "holdfast_module(net DEPS base EXCEPTIONS)",
         "net/net.cpp": "// N.\n#include <thread>\n",
+        "net/net_test.cpp": "// T.\nstd::mutex mutex;\n",
+        "base/mutex.h": "// M.\n#include <mutex>\nstd::mutex mutex;\n",
     }
     bad = {
         "upward": {"base/CMakeLists.txt": "holdfast_module(base DEPS consensus)"},
@@ -190,6 +198,9 @@ def self_test():
         "fixture": {"net/net.cpp": '// N.\n#include "net/testing/proxy.h"\n'},
         "homeless": {"attic/x.h": "// X.\n"},
         "thread": {"base/a.h": "// A.\n#include <mutex>\n"},
+        "lock": {"base/a.h": '// A.\n#include "base/mutex.h"\n'},
+        "bare mutex": {"net/net.cpp": "// N.\nstd::mutex mutex;\n"},
+        "bare shared mutex": {"net/net.cpp": "// N.\nstd::shared_mutex mutex;\n"},
         "clock": {"base/a.h": "// A.\nauto t = std::chrono::steady_clock::now();\n"},
         "file": {"base/a.h": "// A.\n#include <fstream>\n"},
         "random": {"base/a.h": "// A.\nstd::random_device d;\n"},
