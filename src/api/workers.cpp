@@ -15,7 +15,7 @@ size_t worker_count() {
     return std::clamp(cores, readers_min, readers_max) + 1;
 }
 
-Workers::Workers(size_t count) {
+Workers::Workers(size_t count) : readers_max_(count - 1) {
     CHECK(count >= 2, "reads must leave a worker to transactions");
     threads_.reserve(count);
     for (size_t i = 0; i < count; ++i) {
@@ -45,10 +45,9 @@ Workers::Queue* Workers::next() {
     Queue& recover = queue(Work::recover);
     Queue& read = queue(Work::read);
     Queue& long_read = queue(Work::long_read);
-    const size_t readers_max = threads_.size() - 1;
-    const size_t long_max = std::max<size_t>(1, readers_max / 2);
+    const size_t long_max = std::max<size_t>(1, readers_max_ / 2);
     const bool may_read_long = !long_read.empty() && reading_long_ < long_max;
-    const bool may_read = reading_ < readers_max && (may_read_long || !read.empty());
+    const bool may_read = reading_ < readers_max_ && (may_read_long || !read.empty());
     // If no read runs, one goes first, or a flood of transactions would block them all.
     if (may_read && (recover.empty() || reading_ == 0)) {
         const bool is_long_due = reading_long_ < reading_ - reading_long_;

@@ -37,6 +37,7 @@ class Workers {
         return queues_[static_cast<size_t>(kind)];
     }
 
+    const size_t readers_max_;  ///< not from `threads_`, which still grows when the first one runs
     mutable Mutex mutex_;
     std::condition_variable wake_;
     std::array<Queue, 3> queues_ GUARDED_BY(mutex_);
