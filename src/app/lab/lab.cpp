@@ -12,7 +12,6 @@
 #include "app/lab/server.h"
 #include "base/mutex.h"
 #include "console/resources.h"
-#include "storage/files.h"
 
 namespace holdfast::app {
 namespace {
@@ -20,9 +19,6 @@ namespace {
 constexpr std::string_view local_world = "local", recorded_world = "liar";
 constexpr size_t lab_jobs_max = 16;
 constexpr std::chrono::minutes lesson_unread_max{5};
-constexpr std::chrono::seconds recording_patience{120};
-constexpr std::chrono::milliseconds recording_poll{20};
-constexpr size_t recording_bytes_max = 16 << 20;
 
 Result<LabAnswer> lab_file(std::string_view name) {
     constexpr std::array<std::pair<std::string_view, std::string_view>, 5> types{
@@ -47,27 +43,6 @@ Result<uint64_t> number_in(std::string_view query, std::string_view name) {
         if (error == std::errc{} && end == query.end()) return number;
     }
     return fail(errc::lab_bad_command, fmt::format("the query is {}NUMBER", name));
-}
-
-/// No real node can be told to lie, so the simulator plays one that does.
-Result<LabAnswer> record_dishonest_run(uint64_t seed) {
-    const auto folder = TRY(TemporaryFolder::create("holdfast-lesson"));
-    const auto file = folder->path() / "run.json";
-    const std::string number = std::to_string(seed);
-    const std::vector<std::string> arguments{
-        "sim",      "--engine", "bft",          "--nodes", "4",        "--liars",    "1",
-        "--policy", "poa",      "--weight-max", "1",       "--faults", "none",       "--minutes",
-        "0.05",     "--seed",   number,         "--quiet", "--record", file.string()};
-    auto process = TRY(Process::start(arguments, folder->path() / "log", {.is_disposable = true}));
-    const auto end = RunLog::Clock::now() + recording_patience;
-    while (!process.ended() && RunLog::Clock::now() < end)
-        std::this_thread::sleep_for(recording_poll);
-    const auto status = process.ended();
-    if (status != 0)
-        return fail(errc::lab_failed, status ? "the simulator ended with " + describe_end(*status)
-                                             : "the simulator takes too long");
-    const auto bytes = TRY(storage::read_file(file, recording_bytes_max));
-    return LabAnswer{.body = std::string(bytes.begin(), bytes.end())};
 }
 
 /// The last of the ports that `init` sets aside for the first node; 0 if the folder has others.
@@ -139,8 +114,9 @@ class ServedLab final : public Lab {
         const std::string world(rest.substr(0, rest.find('/')));
         const std::string_view action = rest.substr(world.size());
         if (is_get && action == "/run" && world == recorded_world) {
-            const uint64_t seed = TRY(number_in(request.query, "seed="));
-            return queue([seed, reply] { reply(record_dishonest_run(seed)); });
+            // No real node can be told to lie, so this is a recording of the simulator.
+            reply(lab_file("stage/liar-run.json"));
+            return {};
         }
         if (is_get && action == "/run") {
             const uint64_t after = TRY(number_in(request.query, "after="));

@@ -7,7 +7,7 @@ import { plain, Problem } from "./words.js";
 const poll_every_ms = 250;
 const retry_every_ms = 1_000;
 const poll_patience_ms = 10_000;
-const command_patience_ms = 120_000; // a world starts, or the simulator runs
+const command_patience_ms = 120_000; // a world starts
 const gone_after = 2; // polls without an answer
 
 const refusals = new Map([
@@ -47,12 +47,9 @@ export const command = (world, order) =>
         body: JSON.stringify(order),
     });
 
-/**
- * @param {string} world
- * @param {number} seed
- */
-export const recorded_run = async (world, seed) =>
-    new Run(await ask(`/lab/${world}/run?seed=${seed}`, command_patience_ms));
+/** @param {string} world */
+export const recorded_run = async (world) =>
+    new Run(await ask(`/lab/${world}/run`, poll_patience_ms));
 
 /** Follows the run of a world, and asks nothing while the tab is hidden. */
 export class Feed {

@@ -5,7 +5,7 @@ import { lessons } from "./lessons.js";
 import { Player } from "./player.js";
 import { read_file } from "./read_file.js";
 import { command, Feed, recorded_run } from "./server.js";
-import { fitting_run, Teacher } from "./teacher.js";
+import { Teacher } from "./teacher.js";
 import { plain, Problem } from "./words.js";
 
 export class Session {
@@ -107,9 +107,8 @@ export class Session {
                 return;
             }
             if (before && !before.is_recorded) this.#in_order(before.world, "end").catch(() => {});
-            const run = await fitting_run(lesson, (seed) =>
-                turn === this.#turn ? recorded_run(world, seed) : undefined);
-            if (run && turn === this.#turn) this.player = new Player(run, false);
+            const run = await recorded_run(world);
+            if (turn === this.#turn) this.player = new Player(run, false);
         });
     }
 

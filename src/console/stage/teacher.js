@@ -2,7 +2,6 @@
 // Leads through one lesson. It knows no document and no server: it is given the run, and a way to
 // send commands.
 import { conditions } from "./evidence.js";
-import { Problem } from "./words.js";
 
 /**
  * @typedef {import("./lessons.js").Lesson} Lesson
@@ -12,7 +11,6 @@ import { Problem } from "./words.js";
 
 /** After so long in the time of the run, the page offers to start the lesson again. */
 const patience_ms = 45_000;
-const seeds_max = 200;
 
 export class Teacher {
     /** The step that is shown; -1 while the world starts. */
@@ -96,19 +94,4 @@ export class Teacher {
         ++this.index;
         return true;
     }
-}
-
-/**
- * The first run of the simulator that shows what the lesson explains. About one in six does.
- * @param {Lesson} lesson
- * @param {(seed: number) => Promise<Run> | undefined} record nothing: the reader has left
- */
-export async function fitting_run(lesson, record) {
-    for (let seed = 1; seed <= seeds_max; ++seed) {
-        const run = await record(seed);
-        if (!run) return undefined;
-        const question = { run, since: 0, now: run.end };
-        if (lesson.until.every(([name]) => conditions[name](question))) return run;
-    }
-    throw new Problem("refused.no_run");
 }

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { test } from "node:test";
+import { conditions } from "../../../src/console/stage/evidence.js";
 import { lessons } from "../../../src/console/stage/lessons.js";
 import { Run } from "../../../src/console/stage/run.js";
-import { fitting_run } from "../../../src/console/stage/teacher.js";
 import { processes_in, start_local } from "../lib/lab.mjs";
 
 async function quorum(world) {
@@ -87,9 +87,9 @@ test("lessons", async (t) => {
             await play(world);
         });
     await t.test("the recorded run has a dishonest member", async () => {
-        const record = async (seed) =>
-            new Run(await (await fetch(`${local.lab}/lab/liar/run?seed=${seed}`)).json());
-        const run = await fitting_run(lessons.find(({ world }) => world === "liar"), record);
+        const run = new Run(await (await fetch(`${local.lab}/lab/liar/run`)).json());
+        for (const [name] of lessons.find(({ world }) => world === "liar").until)
+            assert.ok(conditions[name]({ run, since: 0, now: run.end }), name);
         assert.equal(run.head.source, "sim");
         assert.ok(run.track("story").length > 0);
     });
