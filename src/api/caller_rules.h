@@ -4,6 +4,7 @@
 
 #include "api/http_request.h"
 #include "api/service.h"
+#include "api/tls_stream.h"
 
 namespace holdfast::api {
 

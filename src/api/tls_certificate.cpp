@@ -1,6 +1,8 @@
 // Reads PEM with OpenSSL, and sets up its server side.
 #include "api/tls_certificate.h"
 
+#include <algorithm>
+
 #include <fmt/format.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>

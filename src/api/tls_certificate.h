@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "api/tls_stream.h"
+#include "api/tls_session.h"
 #include "base/result.h"
 
 namespace holdfast::api {

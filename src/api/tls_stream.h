@@ -15,15 +15,10 @@
 #include <boost/beast/core/rate_policy.hpp>
 #include <boost/beast/core/role.hpp>
 #include <boost/beast/websocket/teardown.hpp>
-#include <openssl/ssl.h>
+
+#include "api/tls_session.h"
 
 namespace holdfast::api {
-
-struct TlsSessionFreer {
-    void operator()(SSL* ssl) const { SSL_free(ssl); }
-};
-/// The TLS state of one connection. It already knows whether it calls or answers.
-using TlsSession = std::unique_ptr<SSL, TlsSessionFreer>;
 
 /// Counts the bytes of a connection without a limit: a slow connection is alive if bytes move.
 class Meter {

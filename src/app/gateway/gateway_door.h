@@ -13,6 +13,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "api/rpc_error.h"
+#include "api/tls_stream.h"
 #include "app/client/https_caller.h"
 #include "app/folder/node_address.h"
 #include "app/gateway/gateway_lookup.h"
