@@ -1,12 +1,16 @@
-# holdfast_module(NAME DEPS ... [TEST_DEPS ...] [LIBRARIES ...] [EXCEPTIONS])
+# holdfast_module(NAME DEPS ... [TEST_DEPS ...] [LIBRARIES ...] [APART ...] [EXCEPTIONS] [COLD])
 #
 # Makes the static library holdfast_NAME of every *.cpp in the calling folder, and the test program
 # NAME_test of every *_test.cpp beside it. DEPS are the only modules whose headers it may include
 # (scripts/check_layers.py holds it to that), TEST_DEPS those that its tests may include besides.
 # LIBRARIES are from outside, private to the module.
 # Only modules that do I/O say EXCEPTIONS: everywhere else an exception is a crash, by intent.
+# APART are the sources that include Beast or Asio: they form one unit, so that the others do
+# not pay for those headers. A COLD module never limits the speed of a node, and is optimised less.
+include(HoldfastUnits)
+
 function(holdfast_module name)
-    cmake_parse_arguments(ARG "EXCEPTIONS" "" "DEPS;TEST_DEPS;LIBRARIES" ${ARGN})
+    cmake_parse_arguments(ARG "EXCEPTIONS;COLD" "" "DEPS;TEST_DEPS;LIBRARIES;APART" ${ARGN})
     file(GLOB sources CONFIGURE_DEPENDS *.cpp)
     set(tests ${sources})
     list(FILTER sources EXCLUDE REGEX "_test\\.cpp$")
@@ -17,8 +21,13 @@ function(holdfast_module name)
         add_library(${target} STATIC ${sources})
         set(scope PUBLIC)
         target_compile_options(${target} PRIVATE ${HOLDFAST_WARNINGS})
+        holdfast_units(${target} "${sources}" "${ARG_APART}")
         if(NOT ARG_EXCEPTIONS)
-            target_compile_options(${target} PRIVATE -fno-exceptions)
+            holdfast_kind(${target} core)
+        elseif(ARG_COLD)
+            holdfast_kind(${target} cold)
+        else()
+            holdfast_kind(${target} io)
         endif()
         target_link_libraries(${target} PRIVATE ${ARG_LIBRARIES})
     else()
@@ -34,7 +43,8 @@ function(holdfast_module name)
     if(HOLDFAST_TESTS AND tests)
         include(GoogleTest)
         add_executable(${name}_test ${tests})
-        target_compile_options(${name}_test PRIVATE ${HOLDFAST_WARNINGS} ${HOLDFAST_TEST_OPTIONS})
+        target_compile_options(${name}_test PRIVATE ${HOLDFAST_WARNINGS})
+        holdfast_kind(${name}_test test)
         if(CMAKE_UNITY_BUILD)  # a file's own helpers are then global to the next
             target_compile_options(${name}_test PRIVATE -Wno-shadow)
         endif()

@@ -19,7 +19,7 @@ if(PROJECT_IS_TOP_LEVEL)
     if(CCACHE)
         # What was compiled in one clone counts in another: paths in the project are relative.
         set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR}
-            CCACHE_NOHASHDIR=true ${CCACHE})
+            CCACHE_NOHASHDIR=true CCACHE_SLOPPINESS=pch_defines,time_macros ${CCACHE})
     endif()
     find_program(MOLD mold)
     if(MOLD AND NOT HOLDFAST_SANITIZE AND NOT CMAKE_CROSSCOMPILING AND
@@ -77,11 +77,11 @@ endif()
 # An index out of bounds ends the process, for users too: a node that is down is repaired by its
 # peers, one that goes on with what it read beyond the end is not.
 add_compile_definitions(_GLIBCXX_ASSERTIONS)
-set(HOLDFAST_TEST_OPTIONS "")
+set(HOLDFAST_COLD_OPTIONS "")
 if(CMAKE_BUILD_TYPE STREQUAL "Debug")
     add_compile_options(-Og -g1)
 elseif(CMAKE_BUILD_TYPE STREQUAL "Release")
-    set(HOLDFAST_TEST_OPTIONS -O1)  # compiled a fifth faster; what they test is not theirs
+    set(HOLDFAST_COLD_OPTIONS -O1)  # for commands and tests: compiled a quarter faster
 endif()
 
 add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)

@@ -32,12 +32,13 @@ LEVELS = {
     "dev_stack_trace": 5.05, "dev": 5.1, "log_index": 5.1,
     "ethereum_explore": 5.1,
     # Whole clusters, a storey of their own. A model must not see the world that it judges.
+    "sim_options": 5.05,
     "sim_plan": 5.1, "sim_world": 5.2, "sim_model": 5.2, "sim_check": 5.3, "sim_run": 5.4,
     "sim_explore": 5.1, "sim_payments": 5.2, "sim_private": 5.45, "sim_steps": 5.6,
     "sim_combined": 5.48, "sim_campaign": 5.5, "sim_report": 5.6,
     # The program around a node, room above room.
     "app_folder": 6, "app_dev": 6.1, "app_client": 6.1, "app_links": 6.2, "app_private": 6.25,
-    "app_gateway": 6.3,
+    "app_cli": 6.2, "app_sim": 6.3, "app_gateway": 6.3,
     "app_node": 6.4, "app_backup": 6.5, "app_begin": 6.5, "app_lab": 6.55, "app_commands": 6.6,
     "app": 6.7,
 }
@@ -83,7 +84,7 @@ def modules_of(root):
             words = body.split()
             deps, into = [], None
             for word in words:
-                if word in ("DEPS", "TEST_DEPS", "LIBRARIES", "EXCEPTIONS"):
+                if word in ("DEPS", "TEST_DEPS", "LIBRARIES", "APART", "EXCEPTIONS", "COLD"):
                     into = word
                 elif into == "DEPS":
                     deps.append(word)

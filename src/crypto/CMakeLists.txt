@@ -8,7 +8,7 @@ holdfast_module(crypto DEPS base
 # One source, compiled three times: each alone, or a unity build would apply its flags to others.
 # Always optimised, since otherwise a list of signatures takes seconds.
 set_source_files_properties(lanes_plain.cpp lanes_ifma.cpp lanes_fma.cpp PROPERTIES
-    SKIP_UNITY_BUILD_INCLUSION ON COMPILE_OPTIONS "-O3;-Wno-psabi")
+    SKIP_UNITY_BUILD_INCLUSION ON SKIP_PRECOMPILE_HEADERS ON COMPILE_OPTIONS "-O3;-Wno-psabi")
 if(CMAKE_SYSTEM_PROCESSOR MATCHES "^(x86_64|AMD64|amd64)$")
     set_property(SOURCE lanes_ifma.cpp APPEND PROPERTY COMPILE_OPTIONS
                  -mavx512f -mavx512dq -mavx512vl -mavx512ifma)

@@ -4,4 +4,4 @@ holdfast_module(evm DEPS base crypto pairing chain ledger_state
                 LIBRARIES OpenSSL::Crypto PkgConfig::HOLDFAST_GMP)
 # Words are written limb by limb, so a larger read from the stack would have to wait for them.
 set_source_files_properties(interpreter.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON
-                            COMPILE_OPTIONS -fno-tree-slp-vectorize)
+                            SKIP_PRECOMPILE_HEADERS ON COMPILE_OPTIONS -fno-tree-slp-vectorize)

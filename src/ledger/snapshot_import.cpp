@@ -21,7 +21,7 @@ namespace {
 using env::Column;
 using keys::BlockPart;
 
-constexpr size_t batch_items_max = 8192;
+constexpr size_t imported_items_max = 8192;
 
 void erase_staged(env::StateStore& store) {
     store.erase_range(Column::meta, keys::import_piece_at(0), keys::import_piece_at(UINT64_MAX));
@@ -55,7 +55,7 @@ class Installer {
     explicit Installer(env::StateStore& store) : store_(store) {}
     void put(Column column, Bytes key, Bytes value) {
         batch_.push_back({column, std::move(key), std::move(value)});
-        if (batch_.size() >= portion(batch_items_max, 4)) write();
+        if (batch_.size() >= portion(imported_items_max, 4)) write();
     }
     void write() {
         if (!batch_.empty()) store_.write(std::exchange(batch_, {}));

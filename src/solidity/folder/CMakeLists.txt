@@ -1,1 +1,2 @@
-holdfast_module(solidity_folder DEPS base solidity storage LIBRARIES Threads::Threads EXCEPTIONS)
+holdfast_module(solidity_folder DEPS base solidity storage LIBRARIES Threads::Threads EXCEPTIONS
+                COLD)
