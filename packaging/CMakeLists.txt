@@ -1,5 +1,6 @@
 # `cmake --install` and the packages that the target `package` makes: docs/install.md.
 install(TARGETS holdfast RUNTIME DESTINATION bin)
+install(TARGETS holdfast-sim RUNTIME DESTINATION bin OPTIONAL)  # a node does not need it
 set(made "${CMAKE_CURRENT_BINARY_DIR}/made")
 configure_file(logrotate "${made}/logrotate/holdfast" COPYONLY)
 install(CODE "
@@ -38,4 +39,4 @@ set(CPACK_OUTPUT_CONFIG_FILE "${CMAKE_CURRENT_BINARY_DIR}/packages.cmake")
 set(CPACK_SOURCE_OUTPUT_CONFIG_FILE "${CMAKE_CURRENT_BINARY_DIR}/sources.cmake")
 include(CPack)
 add_custom_target(package COMMAND ${CMAKE_CPACK_COMMAND} --config "${CPACK_OUTPUT_CONFIG_FILE}"
-                  DEPENDS holdfast VERBATIM USES_TERMINAL)
+                  DEPENDS holdfast holdfast-sim VERBATIM USES_TERMINAL)

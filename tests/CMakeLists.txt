@@ -25,7 +25,7 @@ add_subdirectory(fuzz)
 add_subdirectory(power)
 # What functional tests start, load or install.
 add_custom_target(for_functional_tests)
-add_dependencies(for_functional_tests holdfast holdfast_malicious holdfast_proof
+add_dependencies(for_functional_tests holdfast holdfast-sim holdfast_malicious holdfast_proof
                  holdfast_wrong_clock holdfast_test_device holdfast_run_programs
                  holdfast_journal_writer)
 if(HOLDFAST_BENCH)

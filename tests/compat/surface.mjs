@@ -2,7 +2,7 @@
 // settings, JSON-RPC methods, routes, metrics, keys of answers, codes of exits, names of errors,
 // functions and events of the ledger's own contracts. README.md beside this says what for.
 //   HOLDFAST=PROGRAM node tests/compat/surface.mjs > tests/compat/RELEASE/surface.txt
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
@@ -147,7 +147,11 @@ async function with_ledger(use) {
 
 /** All of it, sorted. */
 export async function surface() {
-    const text = readFileSync(find_binary(), "latin1");
+    const simulator = path.join(path.dirname(find_binary()), "holdfast-sim");
+    const text = [find_binary(), simulator]
+        .filter(existsSync) // older releases are one program
+        .map((program) => readFileSync(program, "latin1"))
+        .join("\0");
     const found = [...(await commands()), ...(await settings()), ...exits(), ...words(text)];
     found.push(...(await with_ledger((port) => answers(port, text))));
     return [...new Set(found)].sort();

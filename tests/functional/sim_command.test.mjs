@@ -1,15 +1,16 @@
 // holdfast sim as an operator uses it: exit codes, the table, hashes that repeat, scenarios, the
 // page, and a name for whatever cannot be simulated.
 // @engines none
-// @covers src/app/commands/sim_
+// @covers src/app/commands/sim_ src/app/sim/ src/app/cli/
 import assert from "node:assert/strict";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, symlinkSync,
+         writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, describe, it } from "node:test";
 import { fileURLToPath } from "node:url";
 import { Script } from "node:vm";
-import { holdfast, holdfast_ok } from "./lib/binary.mjs";
+import { find_binary, holdfast, holdfast_ok } from "./lib/binary.mjs";
 
 const usage_exit = 64;
 const no_progress_exit = 3;
@@ -121,6 +122,18 @@ describe("holdfast sim", () => {
         const stopped = await holdfast(["sim", "--exhaustive", "--states-max", "100"]);
         assert.equal(stopped.code, 1);
         assert.match(stopped.out, /^no verdict: .*--states-max/m);
+    });
+
+    it("takes the simulator from the program's own folder, and never from the PATH", async () => {
+        const args = ["sim", "--quiet", ...short];
+        symlinkSync(find_binary(), file("linked"));
+        await holdfast_ok(args, { program: file("linked") });
+
+        copyFileSync(find_binary(), file("alone"));
+        const env = { PATH: path.dirname(find_binary()) };
+        const alone = await holdfast(args, { program: file("alone"), env });
+        assert.equal(alone.code, usage_exit);
+        assert.match(alone.error_out, /\/holdfast-sim: No such file.*sim\.not_installed/);
     });
 
     const bad_options = [

@@ -30,6 +30,7 @@ SCRATCH = ROOT / "build" / "mutants"
 BUILD = "build/release"
 # Takes a tenth longer than -O0 for one source, since the headers take most of the time.
 QUICK = ("-O1", "-w")
+SECOND_PROGRAMS = {"holdfast": "holdfast-sim"}  # the first starts the second from its own folder
 
 
 class PatchError(BuildError):
@@ -77,6 +78,7 @@ class Workshop:
     def prepare(self, targets: Sequence[str] = ("holdfast",)) -> None:
         """Brings these targets of the ordinary release build up to date, and copies everything."""
         build = self.tree / BUILD
+        targets = [*targets, *(SECOND_PROGRAMS[one] for one in targets if one in SECOND_PROGRAMS)]
         if not (build / "build.ninja").exists():
             call(["cmake", "--preset", "release"], self.tree)
         if not is_built_from(build, self.tree):
@@ -166,6 +168,8 @@ class Bug:
         if sound.parent == self.workshop.build:  # functional tests look for their tools next to it
             for tool in sound.parent.glob(f"{target}_*"):
                 (output.parent / tool.name).symlink_to(tool)
+        if target in SECOND_PROGRAMS:
+            self.program(SECOND_PROGRAMS[target])
         return output
 
     def _text(self, source: str) -> str:

@@ -57,6 +57,7 @@ describe("the package", { skip }, () => {
         const [next] = /^.*no node was started[^]*?install\.md\)$/m.exec(said);
         assert.equal(next.split("\n").length, 3);
         assert.match(inside("holdfast --version"), /^holdfast \d/);
+        assert.match(inside("holdfast sim --minutes 0.1"), /simulated time/);
         assert.equal(property("holdfast", "ActiveState"), "inactive");
         const owners = "stat -c '%U:%G %a' /etc/holdfast /var/lib/holdfast";
         assert.equal(inside(owners), "root:root 755\nholdfast:holdfast 750\n");
@@ -132,7 +133,7 @@ describe("the package", { skip }, () => {
         assert.match(inside("/usr/local/bin/holdfast --version"), /^holdfast \d/);
         inside("systemctl daemon-reload");
         assert.match(property("holdfast", "ExecStart"), /path=\/usr\/local\/bin\/holdfast /);
-        inside("rm -r /usr/local/bin/holdfast /usr/local/lib/systemd; systemctl daemon-reload");
+        inside("rm -r /usr/local/bin/holdfast* /usr/local/lib/systemd; systemctl daemon-reload");
     });
 });
 

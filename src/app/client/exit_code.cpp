@@ -187,6 +187,9 @@ constexpr std::array advices{
     Advice{
         "shared.other_ledger", ExitCode::bad_config, "shared.nodes names a node of another ledger",
         "correct shared.nodes: use your node of the ledger on which the private one was created"},
+    Advice{"sim.not_installed", ExitCode::usage, "the simulator is not next to this program",
+           "packages have both. In a clone, run `./run sim` with the same options: it builds the "
+           "simulator first"},
     Advice{"shared.went_back", ExitCode::stopped,
            "the shared ledger has lost blocks that this private ledger is made from",
            "see \"If the shared ledger has lost blocks\" in docs/private.md"},
@@ -333,20 +336,6 @@ constexpr std::array exits{
 };
 
 }  // namespace
-
-ExitCode exit_of(sim::Verdict verdict) {
-    switch (verdict) {
-        case sim::Verdict::held:
-            return ExitCode::ok;
-        case sim::Verdict::crash:
-            return ExitCode::node_crashed;
-        case sim::Verdict::safety:
-            return ExitCode::rule_broken;
-        case sim::Verdict::liveness:
-            return ExitCode::no_progress;
-    }
-    return ExitCode::failed;
-}
 
 const Advice* advice_on(Errc code) {
     const auto* found = std::ranges::find(advices, code.name, &Advice::name);

@@ -5,7 +5,6 @@
 #include <span>
 
 #include "base/result.h"
-#include "sim/plan/outcome.h"
 
 namespace holdfast::app {
 
@@ -23,9 +22,6 @@ enum class ExitCode : int {
     rule_broken = 2,
     no_progress = 3,
 };
-
-/// The exit code of `holdfast sim`.
-ExitCode exit_of(sim::Verdict verdict);
 
 /// What an error means to the operator, and what to do about it.
 struct Advice {

@@ -26,22 +26,6 @@ TEST(ExitCode, EveryAdviceIsDocumented) {
                            advice.meaning, advice.repair);
 }
 
-TEST(ExitCode, EveryVerdictOfASimulationHasAnExitCodeOfItsOwn) {
-    const std::string document = operations_page();
-    const std::string_view meanings[] = {
-        "all rules held", "a node crashed, failed an internal check or did not finish",
-        "a safety rule was broken", "no progress, although a healthy majority was connected"};
-    for (const sim::Verdict verdict :
-         {sim::Verdict::held, sim::Verdict::crash, sim::Verdict::safety, sim::Verdict::liveness}) {
-        const auto number = static_cast<size_t>(verdict);
-        EXPECT_EQ(static_cast<size_t>(exit_of(verdict)), number) << to_string(verdict);
-        EXPECT_NE(exit_of(verdict), ExitCode::usage);
-        EXPECT_NE(document.find(fmt::format("| {} | {} |", number, meanings[number])),
-                  std::string::npos)
-            << meanings[number];
-    }
-}
-
 TEST(ExitCode, AnExplanationNamesWhatItMeansAndWhatToDo) {
     const std::string line =
         explain({.code = Errc{"key.permissions"}, .detail = "voting.key has mode 0644"});

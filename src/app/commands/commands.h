@@ -2,6 +2,7 @@
 #pragma once
 
 #include <functional>
+#include <span>
 
 #include "app/client/exit_code.h"
 
@@ -14,6 +15,9 @@ namespace holdfast::app {
 /// The program reports an error, and exits with its code.
 using Run = std::function<Result<ExitCode>()>;
 struct InitOptions;
+
+/// `words`: the whole command line, for a command that passes it on to another program.
+void add_all_commands(CLI::App& app, Run& chosen, std::span<char*> words);
 
 /// Options about engine and rules, for every command that can create a ledger.
 void add_ledger_options(CLI::App& command, InitOptions& options);
@@ -47,7 +51,7 @@ void add_import_command(CLI::App& app, Run& chosen);
 void add_explore_command(CLI::App& app, Run& chosen);
 
 // simulated clusters
-void add_sim_command(CLI::App& app, Run& chosen);
+void add_sim_command(CLI::App& app, Run& chosen, std::span<char*> words);
 
 // ask a running node
 void add_status_command(CLI::App& app, Run& chosen);

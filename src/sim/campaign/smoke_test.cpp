@@ -70,7 +70,7 @@ void run_all(const std::vector<Plan>& plans,
 
 TEST(Smoke, EveryRuleHoldsUnderEveryProfile) {
     std::vector<Plan> plans;
-    for (const std::string_view profile : profiles())
+    for (const std::string_view profile : profiles)
         for (const uint64_t nodes : {uint64_t{3}, uint64_t{5}})
             for (uint64_t seed = 1; seed <= seeds_each; ++seed)
                 plans.push_back(drawn(profile, nodes, seed));
@@ -95,7 +95,7 @@ TEST(Smoke, EveryRuleHoldsUnderEveryProfile) {
 
 TEST(Smoke, EveryRuleHoldsForByzantineAgreement) {
     std::vector<Plan> plans;
-    for (const std::string_view profile : profiles())
+    for (const std::string_view profile : profiles)
         for (const uint64_t nodes : {uint64_t{4}, uint64_t{5}})
             plans.push_back(drawn_bft(profile, nodes, nodes));
     for (uint64_t seed = 1; seed <= seeds_each; ++seed)
@@ -115,7 +115,7 @@ TEST(Smoke, EveryRuleHoldsForByzantineAgreement) {
 
 TEST(Smoke, EveryRuleHoldsForPaxos) {
     std::vector<Plan> plans;
-    for (const std::string_view profile : profiles())
+    for (const std::string_view profile : profiles)
         for (const uint64_t nodes : {uint64_t{3}, uint64_t{5}})
             plans.push_back(drawn(profile, nodes, nodes, "paxos"));
     for (uint64_t seed = 1; seed <= seeds_each; ++seed)

@@ -1,1 +1,2 @@
-holdfast_module(sim_explore DEPS base crypto chain consensus crash_faults raft paxos bft)
+holdfast_module(sim_explore DEPS base crypto chain consensus crash_faults raft paxos bft
+                sim_options)

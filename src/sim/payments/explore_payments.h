@@ -4,19 +4,10 @@
 
 #include <functional>
 
-#include "chain/rule_set.h"
 #include "sim/explore/exploration.h"
 #include "sim/payments/scenarios.h"
 
 namespace holdfast::sim {
-
-struct PaymentBounds {
-    /// All scenarios with at most so many are explored. For the limits, see scenarios.h.
-    uint64_t ledgers = 2;
-    uint64_t bundles = 1;
-    uint64_t states_max = 50'000'000;  ///< of one scenario; a state takes some 40 bytes
-    chain::RuleSet rules = chain::newest_rules;
-};
 
 struct PaymentReports {
     /// After each scenario, with the figures of that one alone.

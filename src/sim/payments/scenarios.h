@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-namespace holdfast::sim::payments {
+#include "sim/options/options.h"
 
-inline constexpr size_t ledgers_min = 2, ledgers_max = 3, bundles_max = 2;
+namespace holdfast::sim::payments {
 
 /// What the payer of a ledger starts with. Each ledger has one payer.
 struct Funds {

@@ -1,1 +1,2 @@
-holdfast_module(sim_plan DEPS base crypto chain env consensus ledger ledger_contracts EXCEPTIONS)
+holdfast_module(sim_plan DEPS base crypto chain env consensus ledger ledger_contracts sim_options
+                EXCEPTIONS)

@@ -5,7 +5,6 @@
 
 namespace holdfast::sim {
 
-inline constexpr uint64_t linked_ledgers_max = 3;
 /// Whether one ledger is lost as a whole (run/disasters.h), by the seed of the first plan.
 bool has_disaster(uint64_t first_seed);
 /// Each ledger has its own engine and size, whatever the options say. The last one may have proof

@@ -10,6 +10,7 @@
 #include "base/number.h"
 #include "base/result.h"
 #include "base/time.h"
+#include "sim/options/options.h"
 #include "sim/plan/fault.h"
 
 namespace holdfast::sim {
@@ -122,22 +123,9 @@ struct Plan {
     [[nodiscard]] bool is_hosted() const { return engine == "hosted"; }
 };
 
-struct PlanOptions {
-    std::string engine = "raft", profile = "swarm";
-    uint64_t nodes = 3, seed = 1;
-    Duration lasts{60'000'000};
-    uint64_t load_per_second = 10;
-    /// Number of dishonest members. If it is drawn, they have less than a third of the weight.
-    std::optional<uint64_t> liars;
-    std::string policy;                  ///< of bft: poa, pos, dpos; empty: drawn
-    std::optional<uint64_t> weight_max;  ///< drawn if not set
-};
-
 /// Swarm testing [Groce 2012]: draws which classes of faults this seed has, then their rates, then
-/// each fault. Profiles: swarm, none, network, crash, disk, damage, clock, membership, all. Errors:
-/// unknown_profile, bad_options.
+/// each fault. Errors: unknown_profile, bad_options.
 Result<Plan> draw_plan(const PlanOptions& options);
-std::vector<std::string_view> profiles();
 
 std::string to_text(const Plan& plan);
 /// Errors: plan_malformed.

@@ -38,6 +38,7 @@ constexpr std::array<Profile, 9> profile_table{{
     {"membership", false, {false, false, false, false, false, true}},
     {"all", false, {true, true, true, true, true, true}},
 }};
+static_assert(std::ranges::equal(profile_table, profiles, {}, &Profile::name));
 
 /// One kind of fault: its class, how often it comes at most, how long it lasts, how strong it is.
 struct Shape {
@@ -426,13 +427,6 @@ void draw_constants(Plan& plan, const Mask& mask) {
 }
 
 }  // namespace
-
-std::vector<std::string_view> profiles() {
-    std::vector<std::string_view> names;
-    names.reserve(profile_table.size());
-    for (const Profile& profile : profile_table) names.push_back(profile.name);
-    return names;
-}
 
 Result<Plan> draw_plan(const PlanOptions& options) {
     const auto profile = std::ranges::find(profile_table, options.profile, &Profile::name);

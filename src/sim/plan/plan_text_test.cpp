@@ -134,7 +134,7 @@ TEST(PlanText, ReadsBackPlansAsTheyAreDrawn) {
     constexpr std::array lengths{Duration(1s), Duration(7s), Duration(60s)};
     uint64_t seed = 0;
     for (const std::string_view engine : {"raft", "paxos", "bft", "pow"})
-        for (const std::string_view profile : profiles())
+        for (const std::string_view profile : profiles)
             for (const Duration lasts : lengths)
                 for (const uint64_t nodes : {1U, 2U, 3U, 5U, 16U})
                     for (int i = 0; i < 4; ++i)

@@ -60,8 +60,7 @@ Plan drawn_private(const Plan& host, uint64_t number, uint64_t load_per_second) 
     for (uint64_t id = 1; id <= host.nodes; ++id)
         if (!host.lies(NodeId(id))) ++honest;
     Random dice = draw(host.seed, "private ledger", number);
-    const auto known = profiles();
-    const bool is_known = std::ranges::find(known, host.profile) != known.end();
+    const bool is_known = std::ranges::find(profiles, host.profile) != profiles.end();
     // These options are valid whatever a scenario file says.
     Plan plan = draw_plan({.engine = "hosted",
                            .profile = is_known ? host.profile : "none",

@@ -9,7 +9,6 @@ namespace holdfast::sim {
 
 /// `Plan::private_ledgers`: how many some members keep on this one. `Plan::ledger`: the number of a
 /// private one, from 1 on, which is part of its chain id: so no transaction is valid on two.
-inline constexpr uint64_t private_ledgers_max = 2;
 inline constexpr uint64_t private_ids = 100;
 
 /// Whether the plan has a private ledger to which this node may belong.

@@ -1,5 +1,5 @@
 // Help fits a terminal, and keeps all words.
-#include "app/commands/help_text.h"
+#include "app/cli/help_text.h"
 
 #include <gtest/gtest.h>
 

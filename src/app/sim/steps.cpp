@@ -1,10 +1,9 @@
 // Each seed has a file of its own, which the child process that runs the seed writes.
-#include "app/commands/sim_steps.h"
+#include "app/sim/steps.h"
 
 #include <filesystem>
 #include <fstream>
 
-#include <CLI/CLI.hpp>
 #include <fmt/format.h>
 #include <unistd.h>
 
@@ -16,14 +15,6 @@ namespace errc {
 inline constexpr Errc no_specification{"sim.no_specification"};
 inline constexpr Errc cannot_save_steps{"sim.cannot_save"};
 }  // namespace errc
-
-void add_steps_option(CLI::App& command, std::string& folder) {
-    CLI::Option* option = command.add_option(
-        "--steps", folder,
-        "With bft or --ledgers: write each run into this folder, as steps of the specification");
-    for (const char* other : {"--drill", "--private", "--minimize"})
-        option->excludes(command.get_option(other));
-}
 
 Status prepare_steps(const std::string& folder, std::string_view engine, bool is_linked) {
     if (folder.empty()) return {};

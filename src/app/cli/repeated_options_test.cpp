@@ -1,5 +1,5 @@
 // A repeated option does not take the arguments after it.
-#include "app/commands/repeated_options.h"
+#include "app/cli/repeated_options.h"
 
 #include <CLI/CLI.hpp>
 #include <gtest/gtest.h>

@@ -3,14 +3,7 @@
 
 #include "sim/campaign/isolated.h"
 
-namespace CLI {  // NOLINT(readability-identifier-naming)
-class App;
-}
-
 namespace holdfast::app {
-
-/// Call it after the other options of `holdfast sim` were added.
-void add_steps_option(CLI::App& command, std::string& folder);
 
 /// Creates the folder, unless its name is empty. Errors: sim.no_specification, sim.cannot_save.
 Status prepare_steps(const std::string& folder, std::string_view engine, bool is_linked);

@@ -1,5 +1,5 @@
 // Mistyped commands and options, and correct ones.
-#include "app/commands/suggestion.h"
+#include "app/cli/suggestion.h"
 
 #include <CLI/CLI.hpp>
 #include <gtest/gtest.h>

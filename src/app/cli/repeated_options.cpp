@@ -1,5 +1,5 @@
 // By default, CLI11 gives all words up to the next option to an option with several values.
-#include "app/commands/repeated_options.h"
+#include "app/cli/repeated_options.h"
 
 #include <algorithm>
 

@@ -1,23 +1,13 @@
-// The seed decides everything, so no option about a plan applies.
-#include "app/commands/sim_combinations.h"
+// Leaves out the rows that such a run does not count.
+#include "app/sim/combinations.h"
 
 #include <set>
 
-#include <CLI/CLI.hpp>
 #include <fmt/ranges.h>
 
-#include "app/commands/sim_explore.h"
 #include "sim/combined/aspects.h"
 
 namespace holdfast::app {
-
-void add_combinations_option(CLI::App& command, bool& is_chosen) {
-    CLI::Option* option = command.add_flag(
-        "--combinations", is_chosen,
-        "Simulate linked and private ledgers with features and disasters drawn together");
-    allow_only(command, *option,
-               {"--seed", "--seeds", "--jobs", "--keep-going", "--trace", "--quiet"});
-}
 
 void print_combinations(const sim::Tally& tally) {
     std::vector<sim::TallyRow> rows = sim::rows(tally, {});

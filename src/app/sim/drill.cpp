@@ -1,5 +1,5 @@
 // Each job is a process, because a failed CHECK ends its process.
-#include "app/commands/sim_drill.h"
+#include "app/sim/drill.h"
 
 #include <algorithm>
 #include <vector>

@@ -1,5 +1,5 @@
 // Wraps the help of CLI11, which puts each description on one line.
-#include "app/commands/help_text.h"
+#include "app/cli/help_text.h"
 
 namespace holdfast::app {
 namespace {

@@ -1,5 +1,5 @@
 // Finds the nearest word by edit distance. Two swapped letters count as one mistake.
-#include "app/commands/suggestion.h"
+#include "app/cli/suggestion.h"
 
 #include <algorithm>
 #include <vector>

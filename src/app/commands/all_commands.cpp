@@ -1,0 +1,56 @@
+// Lists the commands. Each is in a file *_command.cpp.
+#include <CLI/CLI.hpp>
+
+#include "app/client/https_caller.h"
+#include "app/commands/commands.h"
+#include "app/commands/console_command.h"
+#include "app/commands/contract_command.h"
+#include "app/commands/rights_command.h"
+
+namespace holdfast::app {
+
+void add_all_commands(CLI::App& app, Run& chosen, std::span<char*> words) {
+    app.require_subcommand(1);
+    add_init_command(app, chosen);
+    add_node_command(app, chosen);
+    add_status_command(app, chosen);
+    add_transfer_command(app, chosen);
+    add_ask_commands(app, chosen);
+    add_member_command(app, chosen);
+    add_stake_command(app, chosen);
+    add_link_command(app, chosen);
+    add_private_command(app, chosen);
+    add_rights_command(app, chosen);
+    add_pass_command(app, chosen);
+    add_rules_command(app, chosen);
+    add_parameters_command(app, chosen);
+    add_mine_command(app, chosen);
+    add_backup_command(app, chosen);
+    add_restore_command(app, chosen);
+    add_drill_command(app, chosen);
+    add_export_command(app, chosen);
+    add_archive_command(app, chosen);
+    add_contract_command(app, chosen);
+    add_recover_command(app, chosen);
+    add_verify_command(app, chosen);
+    add_proof_command(app, chosen);
+    add_verify_proof_command(app, chosen);
+    add_console_command(app, chosen);
+    add_doctor_command(app, chosen);
+    add_config_command(app, chosen);
+    add_key_command(app, chosen);
+    add_genesis_command(app, chosen);
+    add_genesis_new_command(app, chosen);
+    add_local_command(app, chosen);
+    add_tour_command(app, chosen);
+    add_dev_command(app, chosen);
+    add_import_command(app, chosen);
+    add_explore_command(app, chosen);
+    add_sim_command(app, chosen, words);
+    add_install_command(app, chosen);
+    add_manual_command(app, chosen);
+    add_completion_command(app, chosen);
+    add_https_options(app);
+}
+
+}  // namespace holdfast::app

@@ -1,0 +1,388 @@
+// holdfast sim: simulates many clusters with faults. If a rule is broken, prints the rule and the
+// command that repeats the run. Can minimize, save and draw that run.
+#include "app/sim/simulate.h"
+
+#include <algorithm>
+#include <chrono>
+#include <fstream>
+#include <iterator>
+#include <system_error>
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include "app/client/version.h"
+#include "app/sim/combinations.h"
+#include "app/sim/drill.h"
+#include "app/sim/explore.h"
+#include "app/sim/steps.h"
+#include "base/check.h"
+#include "base/sometimes.h"
+#include "chain/genesis.h"
+#include "sim/campaign/campaign.h"
+#include "sim/campaign/minimize.h"
+#include "sim/combined/combined_run.h"
+#include "sim/plan/draw.h"
+#include "sim/plan/linked_plans.h"
+#include "sim/plan/private_plans.h"
+#include "sim/private/private_run.h"
+#include "sim/report/record.h"
+#include "sim/report/report.h"
+#include "sim/run/disasters.h"
+
+namespace holdfast::app {
+
+namespace errc {
+inline constexpr Errc scenario_unreadable{"sim.scenario_unreadable"};
+inline constexpr Errc cannot_save{"sim.cannot_save"};
+}  // namespace errc
+
+namespace {
+
+using Clock = std::chrono::steady_clock;
+
+constexpr auto redraw_every = std::chrono::milliseconds(100);
+
+/// A line of a terminal that is updated.
+class ProgressLine {
+  public:
+    explicit ProgressLine(bool wanted) : shown_(wanted && ::isatty(STDERR_FILENO) == 1) {}
+    ~ProgressLine() { clear(); }
+    ProgressLine(const ProgressLine&) = delete;
+    ProgressLine& operator=(const ProgressLine&) = delete;
+
+    void say(const std::string& text) {
+        const auto now = Clock::now();
+        if (!shown_ || now - drawn_ < redraw_every) return;
+        drawn_ = now;
+        dirty_ = true;
+        fmt::print(stderr, "\r\x1b[K{}", text);
+        std::fflush(stderr);
+    }
+    void clear() {
+        if (std::exchange(dirty_, false)) fmt::print(stderr, "\r\x1b[K");
+    }
+
+  private:
+    bool shown_, dirty_ = false;
+    Clock::time_point drawn_;
+};
+
+std::string progress_text(const sim::Tally& tally, uint64_t seeds) {
+    const auto ms = std::max<int64_t>(1, tally.took.count());
+    const int64_t simulated_ms = tally.simulated.count() / 1000;
+    return fmt::format("{} of {} seeds, {:.1f} simulated hours, {} times as fast as real time{}",
+                       sim::grouped(tally.seeds), sim::grouped(seeds),
+                       static_cast<double>(simulated_ms) / 3.6e6,
+                       sim::grouped(static_cast<uint64_t>(simulated_ms / ms)),
+                       tally.violated.empty() ? "" : ", VIOLATIONS");
+}
+
+Result<sim::Plan> read_scenario(const std::string& path) {
+    std::ifstream file(path, std::ios::binary);
+    const std::string text{std::istreambuf_iterator<char>(file), {}};
+    if (!file) return fail(errc::scenario_unreadable, path);
+    auto plan = sim::parse_plan(text);
+    if (!plan) plan.error().detail = path + ": " + plan.error().detail;
+    return plan;
+}
+
+Status write_file(const std::string& path, std::string_view text) {
+    std::ofstream file(path, std::ios::binary | std::ios::trunc);
+    file << text << std::flush;
+    if (!file) return fail(errc::cannot_save, path);
+    return {};
+}
+
+/// A run of several ledgers uses only the seed and the duration of the plan.
+sim::Runner runner_of(const SimArguments& arguments) {
+    if (arguments.combinations)
+        return [](const sim::Plan& plan, const sim::RunOptions&) {
+            return sim::run_combination(plan.seed);
+        };
+    if (arguments.ledgers == 1) return sim::run_with_private_ledgers;
+    return [options = arguments.plan, ledgers = arguments.ledgers,
+            no_disasters = arguments.no_disasters](const sim::Plan& plan,
+                                                   const sim::RunOptions& run) mutable {
+        options.seed = plan.seed;
+        options.lasts = plan.lasts;
+        auto plans = sim::draw_linked_plans(options, ledgers);
+        while (no_disasters && plans && sim::is_disaster_planned(*plans)) {
+            options.seed = sim::mix(options.seed, ledgers);
+            plans = sim::draw_linked_plans(options, ledgers);
+        }
+        CHECK(plans, "sim: what could be drawn for one ledger can be drawn for others");
+        return sim::run_linked_with_private_ledgers(*plans, run);
+    };
+}
+
+class Simulation {
+  public:
+    explicit Simulation(SimArguments options)
+        : options_(std::move(options)),
+          pool_({.run = with_steps(runner_of(options_), options_.steps, options_.ledgers > 1,
+                                   [this](uint64_t seed) { return command(seed); }),
+                 .jobs = options_.jobs}),
+          progress_(!options_.quiet) {}
+
+    Result<ExitCode> run() {
+        TRY(find_plans());
+        // Before the campaign, which may take hours.
+        if (!options_.record.empty()) TRY(write_file(options_.record, ""));
+        TRY(prepare_steps(options_.steps, scenario_ ? scenario_->engine : options_.plan.engine,
+                          options_.ledgers > 1));
+        announce_engine();
+        auto result = sim::run_campaign(pool_, campaign());
+        progress_.clear();
+        if (!result) return std::unexpected(result.error());
+        summary_ = std::move(*result);
+
+        const bool held = summary_.violated.empty();
+        shown_ = held ? *summary_.last : summary_.violated.front();
+        plan_ = TRY(plan_of(shown_.seed));
+        if (!held) say_violations();
+        if (!held && options_.minimize) minimize_plan();
+        TRY(save());
+        if (held || options_.keep_going) say_table();
+        TRY(draw());
+        TRY(record());
+        return exit_of(shown_.verdict);
+    }
+
+  private:
+    /// `holdfast init` has another default engine.
+    void announce_engine() const {
+        if (scenario_ || options_.engine_given || options_.quiet || options_.ledgers > 1 ||
+            options_.combinations)
+            return;
+        fmt::print(stderr,
+                   "holdfast: simulating the default engine, {}. New ledgers use bft by default: "
+                   "to simulate that, add --engine bft --nodes 4\n",
+                   options_.plan.engine);
+    }
+
+    Status find_plans() {
+        options_.plan.lasts = Duration(static_cast<int64_t>(options_.minutes * 60e6));
+        if (options_.scenario.empty()) return {};
+        scenario_ = TRY(read_scenario(options_.scenario));
+        if (!options_.seed_given) options_.plan.seed = scenario_->seed;
+        return {};
+    }
+
+    [[nodiscard]] Result<sim::Plan> plan_of(uint64_t seed) const {
+        // A scenario with another seed has the same faults, but other random events.
+        if (scenario_) {
+            sim::Plan plan = *scenario_;
+            plan.seed = seed;
+            return plan;
+        }
+        sim::PlanOptions options = options_.plan;
+        options.seed = seed;
+        if (options_.private_ledgers == 0) return sim::draw_plan(options);
+        return sim::draw_host_plan(options, options_.private_ledgers);
+    }
+
+    [[nodiscard]] sim::CampaignOptions campaign() {
+        return {.plan = [this](uint64_t seed) { return plan_of(seed); },
+                .first_seed = options_.plan.seed,
+                .seeds = options_.seeds,
+                .keep_going = options_.keep_going,
+                .progress =
+                    [this](const sim::Outcome& outcome, const sim::Tally& tally) {
+                        if (options_.trace)
+                            fmt::print("trace: {} {:016x}\n", outcome.seed, outcome.trace);
+                        progress_.say(progress_text(tally, options_.seeds));
+                    }};
+    }
+
+    [[nodiscard]] std::string command(uint64_t seed) const {
+        if (options_.combinations)
+            return fmt::format("holdfast sim --combinations --seed {}", seed);
+        if (!options_.scenario.empty()) {
+            std::string text = "holdfast sim --scenario " + options_.scenario;
+            if (seed != scenario_->seed) text += fmt::format(" --seed {}", seed);
+            return text;
+        }
+        std::string text = options_.ledgers > 1
+                               ? fmt::format("holdfast sim --ledgers {}", options_.ledgers)
+                               : fmt::format("holdfast sim --engine {} --nodes {}",
+                                             options_.plan.engine, options_.plan.nodes);
+        text += fmt::format(" --seed {} --faults {} --minutes {} --load {}", seed,
+                            options_.plan.profile, options_.minutes, options_.plan.load_per_second);
+        if (options_.private_ledgers != 0)
+            text += fmt::format(" --private {}", options_.private_ledgers);
+        if (options_.no_disasters) text += " --no-disasters";
+        if (!options_.plan.policy.empty()) text += " --policy " + options_.plan.policy;
+        if (options_.plan.weight_max)
+            text += fmt::format(" --weight-max {}", *options_.plan.weight_max);
+        if (options_.plan.liars) text += fmt::format(" --liars {}", *options_.plan.liars);
+        return text;
+    }
+
+    [[nodiscard]] std::string command_of_shown() const {
+        if (minimized_.empty() || options_.save.empty()) return command(shown_.seed);
+        return "holdfast sim --scenario " + options_.save;
+    }
+
+    void say_violations() {
+        const sim::Violation& first = shown_.violations.front();
+        fmt::print("violated: {}: {}\nseed: {}\nseeds: {}\n", first.checker, first.what,
+                   shown_.seed, summary_.tally.seeds);
+        for (size_t i = 1; i < shown_.violations.size(); ++i)
+            fmt::print("with it: {}: {}\n", shown_.violations[i].checker,
+                       shown_.violations[i].what);
+        for (size_t i = 1; i < summary_.violated.size(); ++i) {
+            const sim::Outcome& other = summary_.violated[i];
+            fmt::print("also: seed {}: {}: {}\n", other.seed, other.violations.front().checker,
+                       other.violations.front().what);
+        }
+        fmt::print("version: {}\nreproduce: {}\n", version_line, command(shown_.seed));
+        std::fflush(stdout);
+    }
+
+    void minimize_plan() {
+        if (sim::identity(shown_) == "determinism") {
+            fmt::print(
+                stderr,
+                "holdfast: not minimized: a difference between two runs cannot be shown in one\n");
+            return;
+        }
+        const size_t faults = plan_.faults.size(), operations = plan_.operations.size();
+        const sim::MinimizeOptions options{
+            .tries_max = options_.tries, .progress = [this](const sim::MinimizeProgress& it) {
+                progress_.say(fmt::format("minimizing: {} tries, {} faults and {} operations left",
+                                          it.tries, it.best.faults.size(),
+                                          it.best.operations.size()));
+            }};
+        sim::Minimized small = sim::minimize(plan_, shown_, pool_, options);
+        progress_.clear();
+        plan_ = std::move(small.plan);
+        shown_ = std::move(small.outcome);
+        minimized_ =
+            fmt::format("from {} faults and {} operations to {} and {}, in {} tries", faults,
+                        operations, plan_.faults.size(), plan_.operations.size(), small.tries);
+        fmt::print("minimized: {}\n", minimized_);
+        for (const sim::Fault& fault : plan_.faults) fmt::print("  {}\n", describe(fault));
+    }
+
+    Status save() {
+        const bool print = options_.save.empty() && !minimized_.empty();
+        if (options_.save.empty() && !print) return {};
+        std::string text = fmt::format("# {}, seed {}: {}\n", version_line, shown_.seed,
+                                       to_string(shown_.verdict));
+        if (!shown_.violations.empty()) {
+            std::string what = shown_.violations.front().what;
+            std::ranges::replace(what, '\n', ' ');
+            text += fmt::format("# {}: {}\n", shown_.violations.front().checker, what);
+        }
+        text += sim::to_text(plan_);
+        if (print) {
+            fmt::print("scenario:\n{}", text);
+            return {};
+        }
+        TRY(write_file(options_.save, text));
+        fmt::print("saved: {}  (holdfast sim --scenario {})\n", options_.save, options_.save);
+        return {};
+    }
+
+    void say_table() {
+        if (options_.quiet) return;
+        if (options_.combinations) return print_combinations(summary_.tally);
+        fmt::print("{}", sim::table(sim::rows(summary_.tally, marks_to_pass())));
+    }
+    /// All marks except those of other engines.
+    [[nodiscard]] std::vector<std::string> marks_to_pass() const {
+        std::vector<std::string> marks = SometimesMark::all();
+        const std::string& ours = scenario_ ? scenario_->engine : options_.plan.engine;
+        std::erase_if(marks, [&](const std::string& mark) {
+            if (options_.ledgers > 1) return false;
+            if (mark.starts_with("links.")) return true;
+            const auto engine = chain::engine_kind_from(mark.substr(0, mark.find('.')));
+            if (!engine) return has_no_private_ledgers() && mark.starts_with("group.");
+            if (*engine == chain::EngineKind::hosted) return has_no_private_ledgers();
+            return chain::to_string(*engine) != ours;
+        });
+        return marks;
+    }
+
+    [[nodiscard]] bool has_no_private_ledgers() const {
+        return (scenario_ ? scenario_->private_ledgers : options_.private_ledgers) == 0;
+    }
+
+    /// Repeats the run, and records its events for the report.
+    Status draw() {
+        if (options_.report.empty()) return {};
+        sim::Finished finished = pool_.run_one({.plan = plan_, .record = true});
+        sim::Report page{.plan = plan_,
+                         .outcome = shown_,
+                         .recorder = std::move(finished.recorder),
+                         .campaign = {},
+                         .version = version_line,
+                         .command = command_of_shown(),
+                         .minimized = minimized_};
+        if (options_.seeds > 1) page.campaign = sim::rows(summary_.tally, marks_to_pass());
+        TRY(write_file(options_.report, sim::html(page)));
+        fmt::print("report: {}\n", options_.report);
+        return {};
+    }
+
+    /// Repeats the run for the page "Break it". The child that runs it writes the file.
+    Status record() {
+        const std::string& path = options_.record;
+        if (path.empty()) return {};
+        const auto save = [&path](const std::string& json) {
+            if (!write_file(path, json)) throw std::system_error(errno, std::generic_category());
+        };
+        sim::Pool pool({.run = sim::recording(runner_of(options_),
+                                              {.command = command_of_shown(), .save = save}),
+                        .waiting = {}});
+        const sim::Outcome outcome = pool.run_one({.plan = plan_}).outcome;
+        if (outcome.verdict == sim::Verdict::crash && outcome.violations.front().checker != "CHECK")
+            return fail(errc::cannot_save, path + ": " + outcome.violations.front().what);
+        fmt::print("recorded: {}\n", path);
+        return {};
+    }
+
+    SimArguments options_;
+    sim::Pool pool_;
+    ProgressLine progress_;
+    std::optional<sim::Plan> scenario_;
+    sim::CampaignResult summary_;
+    sim::Plan plan_;      ///< of the run that is shown
+    sim::Outcome shown_;  ///< the first that broke a rule, or the last
+    std::string minimized_;
+};
+
+}  // namespace
+
+ExitCode exit_of(sim::Verdict verdict) {
+    switch (verdict) {
+        case sim::Verdict::held:
+            return ExitCode::ok;
+        case sim::Verdict::crash:
+            return ExitCode::node_crashed;
+        case sim::Verdict::safety:
+            return ExitCode::rule_broken;
+        case sim::Verdict::liveness:
+            return ExitCode::no_progress;
+    }
+    return ExitCode::failed;
+}
+
+ExitCode simulate(SimArguments options) {
+    if (options.is_exhaustive) return explore(std::move(options));
+    if (options.jobs == 0)
+        options.jobs = static_cast<size_t>(std::max(1L, ::sysconf(_SC_NPROCESSORS_ONLN)));
+    if (options.drill)
+        return run_drills({.engine = options.plan.engine,
+                           .seed = options.plan.seed,
+                           .seeds = options.seeds,
+                           .jobs = options.jobs});
+    const auto done = Simulation(std::move(options)).run();
+    if (done) return *done;
+    // If nothing could be simulated, the command line was wrong.
+    fmt::print(stderr, "holdfast: {}\n", describe(done.error()));
+    return ExitCode::usage;
+}
+
+}  // namespace holdfast::app

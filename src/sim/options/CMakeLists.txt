@@ -1,0 +1,1 @@
+holdfast_module(sim_options DEPS base chain)
