@@ -102,6 +102,39 @@ class Tags(unittest.TestCase):
                 self.assertTrue(any(ROOT.glob(f"{prefix}*")), f"{file.path}: {prefix}")
 
 
+class Progress(InFolder):
+    """scripts/build, with a cmake that prints what ninja would."""
+
+    def build(self, lines, code=0):
+        self.write({"scripts/build": (ROOT / "scripts/build").read_text(), "lines": lines,
+                    "build/release/build.ninja": "", "bin/nproc": "#!/bin/sh\necho 2",
+                    "bin/cmake": f'#!/bin/sh\n[ "$1" = --build ] || exit 0; cat lines; exit {code}'
+                    })
+        for program in (self.folder / "bin").iterdir():
+            program.chmod(0o755)
+        return subprocess.run(["sh", self.folder / "scripts/build", "holdfast"], text=True,
+                              env={"PATH": f"{self.folder}/bin:/usr/bin:/bin"}, capture_output=True)
+
+    def test_the_estimate_follows_the_machine(self):
+        for seconds_a_step, halfway in ((3, "about 5 minutes"), (9, "about 13 minutes")):
+            done = self.build("".join(f"step: {step} 200 {step * seconds_a_step}.000 Building\n"
+                                      for step in range(1, 201)))
+            lines = done.stderr.splitlines()
+            self.assertEqual((done.returncode, done.stdout, len(lines)), (0, "", 11))
+            self.assertRegex(lines[0], "^Building: 0 %, about 1[01] minutes left$")
+            self.assertEqual(lines[5], f"Building: 50 %, {halfway} left")
+            self.assertEqual(lines[10], f"Built in {200 * seconds_a_step} s")
+
+    def test_a_built_tree_is_silent(self):
+        done = self.build("step: 0 2 0.001 Re-checking\nninja: no work to do.\n")
+        self.assertEqual((done.returncode, done.stderr), (0, ""))
+
+    def test_a_failure_shows_the_error(self):
+        done = self.build("step: 1 90 2.000 Building\na.cpp:1: error: wrong\n", code=1)
+        self.assertEqual(done.returncode, 1)
+        self.assertIn("a.cpp:1: error: wrong", done.stderr)
+
+
 class Workflows(unittest.TestCase):
     def test_each_long_test_runs_weekly(self):
         text = (ROOT / ".github/workflows/weekly.yml").read_text()
