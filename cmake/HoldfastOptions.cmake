@@ -77,6 +77,13 @@ endif()
 # An index out of bounds ends the process, for users too: a node that is down is repaired by its
 # peers, one that goes on with what it read beyond the end is not.
 add_compile_definitions(_GLIBCXX_ASSERTIONS)
+# An overflow of a buffer ends the process too, and the table of library calls is read-only.
+if(PROJECT_IS_TOP_LEVEL AND CMAKE_BUILD_TYPE STREQUAL "Release" AND NOT HOLDFAST_SANITIZE)
+    set(HOLDFAST_HARDENED ON)
+    add_compile_options(-fstack-protector-strong -fstack-clash-protection -U_FORTIFY_SOURCE
+                        -D_FORTIFY_SOURCE=3)
+    add_link_options(LINKER:-z,relro,-z,now)
+endif()
 set(HOLDFAST_COLD_OPTIONS "")
 if(CMAKE_BUILD_TYPE STREQUAL "Debug")
     add_compile_options(-Og -g1)

@@ -16,6 +16,10 @@ add_test(NAME mutants.check_can_fail
          COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/mutants/check.py --self-test)
 add_test(NAME mutants.runner
          COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/mutants/runner_test.py)
+if(HOLDFAST_HARDENED)
+    add_test(NAME app.program_is_hardened COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/package/is_hardened
+             $<TARGET_FILE:holdfast>)
+endif()
 
 option(HOLDFAST_BENCH "build the measurements (Google Benchmark)" OFF)
 add_subdirectory(clock)
