@@ -142,7 +142,8 @@ void SyncServer::on_blocks_request(NodeId from, const BlocksRequest& request) {
 // The blocks after it must be here. Otherwise a peer that has the snapshot would request it again
 // and again.
 bool SyncServer::still_of_use(const Held& held) const {
-    return lowest_served(context_.reader()) <= held.offer.block->header.number.next();
+    return !held.is_sent &&
+           lowest_served(context_.reader()) <= held.offer.block->header.number.next();
 }
 
 void SyncServer::on_snapshot_request(NodeId from) {
@@ -215,7 +216,8 @@ void SyncServer::on_chunk_request(NodeId from, const ChunkRequest& request) {
         [this, job, from] {
             --jobs_;
             context_.ports.transport.send(from, env::Priority::bulk, job->message);
-            if (job->reply.next.empty()) held_.erase(from);
+            const auto held = held_.find(from);
+            if (held != held_.end() && job->reply.next.empty()) held->second.is_sent = true;
         });
 }
 

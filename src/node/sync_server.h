@@ -26,6 +26,7 @@ class SyncServer {
         SnapshotOffer offer;
         std::shared_ptr<const ledger::Reader> reader;
         Instant expires;
+        bool is_sent = false;  ///< it stays until it expires, since the last chunk may be lost
     };
     [[nodiscard]] bool still_of_use(const Held& held) const;
     /// Sends the result of `read`, which runs on the bulk lane. If too much waits there, the peer

@@ -1,4 +1,6 @@
 // Catching up from peers with an old program, or with useless answers.
+#include "base/portion.h"
+#include "ledger/testing/parameter_votes.h"
 #include "node/testing/cluster_test.h"
 
 namespace holdfast::node {
@@ -6,7 +8,9 @@ namespace {
 
 using namespace testing;  // NOLINT(google-build-using-namespace)
 
-class SyncTest : public NodeTest {};
+class SyncTest : public NodeTest {
+    void TearDown() override { portion_factor = 0; }
+};
 
 // A program of the first release stops at the vote, but still offers the block that has it.
 TEST_F(SyncTest, ASnapshotOfTheBlockWithTheVoteBringsTheNewRules) {
@@ -26,6 +30,42 @@ TEST_F(SyncTest, ASnapshotOfTheBlockWithTheVoteBringsTheNewRules) {
     pass(20s);
     EXPECT_FALSE(machine(3).stopped) << machine(3).stopped->detail;
     EXPECT_EQ(machine(3).status().head_hash, machine(1).status().head_hash);
+}
+
+TEST_F(SyncTest, ASnapshotBringsParametersThatApplyFromTheNextBlock) {
+    make(3, [](chain::Genesis& genesis) { genesis.rules = chain::newest_rules; });
+    for (auto& one : machines_) one->start(16);
+    cut_.insert(3);
+    const Bytes call = ledger::testing::approved_decision(
+        chain::genesis_hash(genesis_), 1,
+        {.from = Height(131), .changes = {{"gasLimit", U256(20'000'000)}}},
+        {account_key(1), account_key(2)});
+    EXPECT_TRUE(
+        machine(1).node->submit(make_transaction(1, 0, ledger::parameters_address(), 0, call)));
+    settle();
+    for (uint64_t nonce = 1; machine(1).status().head < Height(130); ++nonce)
+        execute_each(nonce, nonce + 1);
+    cut_ = {1};  // so that no block follows
+    pass(20s);
+    ASSERT_EQ(machine(3).status().counters.snapshots_synced, 1U);
+    ASSERT_EQ(machine(3).status().head, Height(130));
+    EXPECT_EQ(machine(3).in_force.gas_limit, 20'000'000U);
+}
+
+TEST_F(SyncTest, ASnapshotArrivesThoughEachChunkIsLostTwice) {
+    leave_behind_the_pruned();
+    portion_factor = 1;
+    std::map<Bytes, int> answers;  // by cursor
+    tamper_ = [&](Wire::Item& item) {
+        const Message message = decode_message(*item.bytes).value();
+        const auto* reply = std::get_if<ChunkReply>(&message);
+        if (reply != nullptr && ++answers[reply->cursor] < 3) item.to = NodeId(99);
+    };
+    cut_ = {1};  // so that one snapshot is enough
+    pass(90s);
+    EXPECT_EQ(machine(3).status().head, machine(2).status().head);
+    ASSERT_GE(answers.size(), 2U);
+    EXPECT_EQ(answers[{}], 3) << "it never began again";
 }
 
 // Of two peers, the other one is asked.

@@ -9,6 +9,7 @@
 #include "ledger/rules_at.h"
 #include "ledger/rules_vote.h"
 #include "ledger/simulate/replay.h"
+#include "ledger/testing/parameter_votes.h"
 #include "ledger/testing/rights_chain.h"
 
 namespace holdfast::ledger {
@@ -23,15 +24,13 @@ struct ParametersChain {
 
     TransactionPtr vote(uint64_t number, const Decision& decision,
                         std::initializer_list<uint64_t> by, uint64_t sender = 1) {
-        const Hash32 digest =
-            chain::digest_of_text(decision_text(chain.reader().genesis(), number, decision));
-        std::vector<crypto::RecoverableSignature> approvals;
-        for (const uint64_t one : by)
-            approvals.push_back(crypto::sign(digest, secret_key(one)).value());
+        std::vector<crypto::SecretKey> keys;
+        for (const uint64_t one : by) keys.push_back(secret_key(one));
+        const Bytes call = approved_decision(chain.reader().genesis(), number, decision, keys);
         return make_transaction({.from = sender,
                                  .nonce = chain.account(account_address(sender)).nonce,
                                  .to = parameters_address(),
-                                 .data = encode_adopt(number, decision, approvals),
+                                 .data = call,
                                  .gas_limit = 1'000'000,
                                  .tip = {},
                                  .cap = cap});

@@ -59,6 +59,7 @@ struct Machine final : Events {
     void on_rolled_back(const std::shared_ptr<const ledger::RolledBack>& taken) override {
         rolled_back.push_back(taken);
     }
+    void on_parameters(const chain::Genesis& now) override { in_force = now; }
     void on_peers(const PeerSet& peers) override {
         membership = peers.members;
         followers = peers.followers;
@@ -75,6 +76,7 @@ struct Machine final : Events {
     }
 
     chain::Genesis genesis;
+    chain::Genesis in_force = genesis;  ///< with the parameters that were announced last
     uint64_t id;
     uint64_t lives = 0;
     FakeClock& clock;
