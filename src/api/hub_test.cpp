@@ -19,5 +19,18 @@ TEST(HubFilters, StayWhileTheyArePolled) {
     EXPECT_EQ(hub.filters(), 0U);
 }
 
+TEST(HubFilters, ThatHaveExpiredDoNotCountAgainstTheirConnection) {
+    struct Connection : Subscriber {
+        void push(std::shared_ptr<const std::string> /*message*/) override {}
+    };
+    const auto connection = std::make_shared<Connection>();
+    Hub hub(10, 1);
+    const Instant now{1h}, later = now + filter_idle_max + 1s;
+    ASSERT_TRUE(hub.add_filter({.used = now}, connection));
+    ASSERT_FALSE(hub.add_filter({.used = now}, connection));
+    hub.tick(later);
+    EXPECT_TRUE(hub.add_filter({.used = later}, connection));
+}
+
 }  // namespace
 }  // namespace holdfast::api

@@ -70,6 +70,17 @@ TEST_F(MoreMethods, CompleteATransaction) {
     EXPECT_EQ(priced.at("tx").at("type"), "0x0");
 }
 
+TEST_F(MoreMethods, TellSubscribersOfEachChangeOfTheSyncState) {
+    WebSocket client(server->port());
+    client.rpc("eth_subscribe", R"(["syncing"])");
+    const auto next = [&] { return client.receive_json().at("params").at("result"); };
+    EXPECT_EQ(next(), false);
+    backend.state = node::NodeState::syncing;
+    EXPECT_EQ(next().at("syncing"), true);
+    backend.state = node::NodeState::running;
+    EXPECT_EQ(next(), false);
+}
+
 TEST_F(MoreMethods, TellSubscribersOfReceiptsAndOfCatchingUp) {
     WebSocket client(server->port());
     const auto subscribe = [&](const std::string& params) {

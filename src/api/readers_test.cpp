@@ -103,6 +103,19 @@ TEST_F(ReadersOnly, need_a_pass_for_this_ledger_that_has_not_run_out) {
     EXPECT_EQ(ask(bearer(brief)), needed);
 }
 
+TEST_F(ReadersOnly, lose_the_role_in_a_block_that_a_snapshot_skips) {
+    Readers readers(backend, "");
+    const auto tell_head = [&] {
+        readers.on_block(backend.reader().header(backend.reader().head()).value());
+    };
+    tell_head();
+    EXPECT_FALSE(readers.refuse(token(reader)));
+    decide(ledger::encode_revoke(led::account_address(reader), ledger::reader_role));
+    backend.mine();
+    tell_head();
+    EXPECT_EQ(readers.refuse(token(reader)).value_or(Error{}).code, ledger::errc::role_missing);
+}
+
 TEST_F(ReadersOnly, are_readers_for_as_long_as_the_ledger_says_so) {
     const std::string pass = bearer(token(reader));
     EXPECT_EQ(ask(pass), R"("0x0")");

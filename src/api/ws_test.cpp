@@ -246,19 +246,18 @@ TEST_F(Ws, a_quiet_subscriber_stays_as_long_as_it_answers_pings) {
     start({.websocket_ping_ms = 400});
     WebSocket client(server->port());
     client.rpc("eth_subscribe", R"(["newHeads"])");
-    std::thread miner([&] {
-        // More pings than a client may leave unanswered.
-        while (client.pings < 5) std::this_thread::yield();
-        backend.mine();
-    });
-    EXPECT_EQ(client.receive_json().at("method"), "eth_subscription");
-    miner.join();
+    // In all, it misses more pings than a client may miss in a row.
+    client.answers_ping = [&](int number) {
+        if (number == 7) backend.mine();
+        return number % 2 == 0;
+    };
+    EXPECT_TRUE(client.receive().contains("eth_subscription"));
 }
 
 TEST_F(Ws, who_answers_no_ping_is_dropped) {
     start({.websocket_ping_ms = 5});
     WebSocket client(server->port());
-    client.answers_pings = false;
+    client.answers_ping = [](int) { return false; };
     EXPECT_EQ(client.receive(), "");
     EXPECT_GE(client.pings, 1);
 }

@@ -151,6 +151,25 @@ TEST_F(OpenNodeTest, WhoWasAwayForLongFetchesBlocksAndGivesUpHisOwn) {
     EXPECT_EQ(machine(3).status().state, NodeState::running);
 }
 
+TEST_F(OpenNodeTest, EachSearchForBlocksAsksAllPeersAgain) {
+    make_open(3, 1);
+    cut_off(3);
+    mine(1, 12);
+    int requests = 0, requests_lost = std::numeric_limits<int>::max();
+    tamper_ = [&](Wire::Item& item) {
+        const bool asks =
+            std::holds_alternative<BlocksRequest>(decode_message(*item.bytes).value());
+        if (asks && ++requests <= requests_lost) item.to = NodeId(99);
+    };
+    heal();
+    pass(10s);
+    ASSERT_EQ(requests, 3) << "one search in vain";
+    requests_lost = 4;
+    for (int seconds = 0; requests == 3 && seconds < 60; ++seconds) pass(1s);
+    pass(3s);
+    EXPECT_GT(machine(3).status().counters.blocks_synced, 0U);
+}
+
 // Both sides keep their final blocks. They have restarted since then, and have no block in memory
 // from before the last one that they share.
 TEST_F(OpenNodeTest, TheLighterSideOfALongCutHearsOfIt) {

@@ -172,7 +172,7 @@ class TestBackend : public Backend {
     std::atomic<bool> overloaded = false;  ///< the pool cannot be read
     std::atomic<int> linearizable_calls = 0, submitted = 0;
     std::optional<Error> linearizable_error;
-    node::NodeState state = node::NodeState::running;
+    std::atomic<node::NodeState> state = node::NodeState::running;
     std::string trouble;
     std::vector<node::MissingMember> missing;  ///< if any, there is no quorum
     std::optional<NodeId> transferred_to;

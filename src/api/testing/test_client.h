@@ -2,7 +2,7 @@
 #pragma once
 
 #include <array>
-#include <atomic>
+#include <functional>
 #include <string>
 #include <string_view>
 
@@ -151,7 +151,7 @@ class WebSocket {
             }
             if (opcode <= 2) return payload;
             pings += opcode == 9 ? 1 : 0;
-            if (opcode == 9 && answers_pings) frame(10, payload);
+            if (opcode == 9 && answers_ping(pings)) frame(10, payload);
         }
     }
     json::value receive_json() { return json::parse(receive()); }
@@ -164,8 +164,8 @@ class WebSocket {
     Socket socket;
     HttpAnswer upgraded;
     int close_code = 0;
-    std::atomic<int> pings = 0;  ///< pings received while waiting for a message
-    bool answers_pings = true;
+    int pings = 0;  ///< pings received while waiting for a message
+    std::function<bool(int number)> answers_ping = [](int) { return true; };
 };
 
 }  // namespace holdfast::api::testing

@@ -72,6 +72,18 @@ class LinksWorkTest : public ::testing::Test {
     std::string prepare(const chain::SlotWord& word) {
         return home.call(anybody, encode_prepare(bundle, word));
     }
+    /// The call that makes the link continue from this block of `mined`.
+    Bytes reopening_at(Height height, std::initializer_list<uint64_t> operators) {
+        const Link known = read_link(links_slots(home.chain.reader()), mined.id).value();
+        Link next = known;
+        next.height = height;
+        next.members = next.instance = name_of_mark(mined.run(height).from.value());
+        const Hash32 digest = chain::digest_of_text(reopen_text(home.id, mined.id, known, next));
+        std::vector<crypto::RecoverableSignature> approvals;
+        for (const uint64_t key : operators)
+            approvals.push_back(crypto::sign(digest, secret_key(key)).value());
+        return encode_reopen(mined.id, next, approvals);
+    }
     /// Long enough for the chain to count.
     void wait() { home.pass(depth); }
 
@@ -171,23 +183,24 @@ TEST_F(LinksWorkTest, OperatorsReopenALinkToAChainThatWentBack) {
     mined.mine_many(1 + depth, 1100);
     ASSERT_NE(follow(mined.run(height)), "");
 
-    const Link known = read_link(links_slots(home.chain.reader()), mined.id).value();
-    Link next = known;
-    next.height = height;
-    next.members = next.instance = name_of_mark(mined.run(height).from.value());
-    const Hash32 digest = chain::digest_of_text(reopen_text(home.id, mined.id, known, next));
-    std::vector<crypto::RecoverableSignature> approvals;
-    EXPECT_NE(home.call(0, encode_reopen(mined.id, next, approvals)), "");
-    for (const uint64_t key : {1U, 2U, 3U})
-        approvals.push_back(crypto::sign(digest, secret_key(key)).value());
-    ASSERT_EQ(home.call(0, encode_reopen(mined.id, next, approvals)), "");
+    EXPECT_NE(home.call(0, reopening_at(height, {})), "");
+    const Bytes reopening = reopening_at(height, {1, 2, 3});
+    ASSERT_EQ(home.call(0, reopening), "");
 
     rival.mine_many(12);
     EXPECT_NE(follow(rival.run(height)), "") << "the discarded chain is heavier, but void";
     ASSERT_EQ(follow(mined.run(height)), "");
     wait();
     EXPECT_EQ(prepare(mined.word(bundle.name(), height.next())), "");
-    EXPECT_NE(home.call(0, encode_reopen(mined.id, next, approvals)), "");
+    EXPECT_NE(home.call(0, reopening), "");
+}
+
+TEST_F(LinksWorkTest, AReopenedChainNeedNotOutweighTheDiscardedOne) {
+    rival.mine_many(12);
+    ASSERT_EQ(follow(rival.run()), "");
+    mined.mine_many(5, 1100);
+    ASSERT_EQ(home.call(0, reopening_at(Height(3), {1, 2, 3})), "");
+    EXPECT_EQ(follow(mined.run(Height(3))), "");
 }
 
 TEST_F(LinksWorkTest, WhatCountsStays) {

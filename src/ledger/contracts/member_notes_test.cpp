@@ -70,7 +70,8 @@ TEST_F(MemberNotesTest, AfterAnAbsenceAMemberHasToBeThere) {
     EXPECT_EQ(why_not(2, encode_set_away(NodeId(2), now() + 100)), "it was away not long ago");
     const uint64_t until = notes().at(1).away_until + 100;
     while (now() < until) chain.next();
-    EXPECT_EQ(why_not(2, encode_set_away(NodeId(2), now() + 100)), "");
+    ASSERT_TRUE(say(2, encode_set_away(NodeId(2), now() + away_seconds_max)));
+    EXPECT_EQ(notes().at(1).away_since, now()) << "the first absence does not count";
 }
 
 }  // namespace

@@ -92,6 +92,17 @@ TEST(ChangeKeys, OnlyForKeysThatSomebodyHolds) {
               "key already in use");
 }
 
+TEST_P(OwnMemberTest, KeysThatWaitForTheEndOfTheEpochAreTaken) {
+    chain::Genesis genesis = epoch_genesis(GetParam());
+    genesis.rules = chain::newest_rules;
+    EpochChain chain(genesis);
+    ASSERT_TRUE(chain.call(1, validators_address(), new_keys(1)));
+    const auto voting = new_key(1, 1), transport = new_key(1, 2);
+    const Bytes same = encode_change_keys({NodeId(2), voting.public_key(), transport.public_key()},
+                                          chain::prove_keys(NodeId(2), voting, transport));
+    EXPECT_EQ(chain.reason(2, validators_address(), same), "key already in use");
+}
+
 TEST_P(OwnMemberTest, AllGetOtherKeysAtOnceAndOldLiesCount) {
     chain::Genesis genesis = epoch_genesis(GetParam());
     genesis.rules = chain::newest_rules;

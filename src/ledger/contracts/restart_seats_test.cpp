@@ -72,17 +72,29 @@ TEST(RestartSeats, AMemberThatWasJustGivenUpDoesNotReturn) {
     EXPECT_EQ(chain.ids(), (Ids{1, 2, 3}));
 }
 
-TEST(RestartSeats, ADecidedRemovalStillComes) {
-    EpochChain chain(epoch_genesis(chain::Policy::poa));
+void decide_to_remove(EpochChain& chain, NodeId member) {
     std::vector<TransactionPtr> approvals;
     for (const uint64_t id : {1U, 2U, 3U})
         approvals.push_back(make_transaction({.from = id,
                                               .to = validators_address(),
-                                              .data = encode_remove_member(NodeId(4)),
+                                              .data = encode_remove_member(member),
                                               .gas_limit = 2'000'000}));
     chain.next(std::move(approvals));
     ASSERT_EQ(chain.ids(), (Ids{1, 2, 3, 4})) << "it waits for the end of the epoch";
+}
+
+TEST(RestartSeats, ADecidedRemovalStillComes) {
+    EpochChain chain(epoch_genesis(chain::Policy::poa));
+    decide_to_remove(chain, NodeId(4));
     restart(chain);
+    chain.end_epoch();
+    EXPECT_EQ(chain.ids(), (Ids{1, 2, 3}));
+}
+
+TEST(RestartSeats, ARecoveryCancelsADecidedRemoval) {
+    EpochChain chain(epoch_genesis(chain::Policy::poa));
+    decide_to_remove(chain, NodeId(3));
+    restart(chain, NodeId(4));
     chain.end_epoch();
     EXPECT_EQ(chain.ids(), (Ids{1, 2, 3}));
 }

@@ -348,5 +348,28 @@ TEST_F(ArchivedBlocks, StayUntilThereIsRoomForTheirPieces) {
     EXPECT_GT(archive(3).files, files);
 }
 
+// The snapshot is in the middle of a range that is sealed only later.
+TEST_F(ArchiveNodeTest, BlocksBelowASnapshotAreIndexedFromTheirRange) {
+    begin(5, 10'000);
+    cut_ = {3};
+    execute(60);
+    pass(180s);
+    for (const Height sealed = archive().upto; archive().upto == sealed;) pass(1s);
+    execute(2);
+    const Height sealed_before = archive().upto;
+    tamper_ = [](Wire::Item& item) {
+        if (std::holds_alternative<EarlierRequest>(decode_message(*item.bytes).value()))
+            item.to = NodeId(99);
+    };
+    cut_.clear();
+    pass(60s);
+    ASSERT_EQ(machine(3).status().counters.snapshots_synced, 1U);
+    ASSERT_GT(archive().upto, sealed_before);
+    for (const auto& executed : machine(1).blocks)
+        for (const auto& transaction : executed->block.transactions)
+            EXPECT_TRUE(machine(3).store.get(env::Column::hashes, transaction->hash.view()))
+                << executed->block.header.number.value;
+}
+
 }  // namespace
 }  // namespace holdfast::node

@@ -63,6 +63,10 @@ TEST_F(DistancesTest, HalfOfATimeOutRemainsAfterARoundTrip) {
     run(4s);
     EXPECT_EQ(round_trip(), 60ms);
     EXPECT_EQ(tuned_.back().election_timeout, 300ms);
+
+    round_trips_[3] = 400ms;
+    run(6s);
+    EXPECT_EQ(round_trip(), 400ms) << "earlier samples are forgotten";
 }
 
 TEST_F(DistancesTest, FarMembersCountOnlyWhileTheQuorumNeedsThem) {

@@ -22,6 +22,7 @@ class FaultReportsNodeTest : public NodeTest {
 
 TEST_F(FaultReportsNodeTest, WhoIsSilentIsReportedAndWhoIsBack) {
     begin(chain::newest_rules.number);
+    pass(60s);  // the time before it falls silent does not count
     cut_.insert(3);
     pass(15s);
     EXPECT_EQ(said_of(3).reports, 0U) << "a restart is not worth a transaction";
