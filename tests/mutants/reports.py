@@ -17,9 +17,14 @@ production code ([list](../mutants/README.md)). Judges were asked in turn, until
 passes without the bug: this kills the bug. The score does not show how many unknown bugs the code
 has. `tests/mutants/run` writes this page.
 """
-# A second run cannot measure this again.
-BLIND_BUGS = ("Of 24 bugs that were written without a look at the tests, **the tests of that time "
-              "killed 19**. Tests for the others came later.")
+# By the first letter of their ids. A second run cannot measure these again.
+BLIND_BUGS = {
+    "[^N]": "Of 24 bugs that were written without a look at the tests, **the tests of that time "
+            "killed 19**. Tests for the others came later.",
+    "N": "Of 30 more (N), aimed at three blind spots, **the tests of that time killed 14**: 5 of "
+         "10 about blocks out of order, 2 of 10 about counters and timers, and 7 of 10 about "
+         "decisions that are not yet in force. Each met the unit tests of its module, 30 seeds and "
+         "the scenarios. The 18 that were left met `./test` all at once."}
 SCORE_COLUMNS = """
 ## All bugs
 
@@ -81,8 +86,10 @@ def survivors(rows: Rows, with_reasons: bool) -> list[str]:
 def score(mutants: list[Mutant], results: dict[str, Result], code: str, settings: Settings) -> str:
     rows = rows_of(mutants, results)
     lines = [SCORE, *totals(mutants, rows, code)]
-    if blind := [row for row in rows if row[0].checker == ANY_CHECKER]:
-        lines += item(f"{BLIND_BUGS} Now: {share(blind)}")
+    for family, at_first in BLIND_BUGS.items():
+        if blind := [row for row in rows
+                     if row[0].checker == ANY_CHECKER and re.match(family, row[0].id)]:
+            lines += item(f"{at_first} Now: {share(blind)}")
     for kind, word in KINDS.items():
         lines += item(f"{word.capitalize()}: {share([row for row in rows if row[0].kind == kind])}")
     judges = [result.judge for _, result in rows]
