@@ -1,7 +1,6 @@
 // What the API says between a decision of the operators and its effect.
 #include "api/testing/test_server.h"
 #include "ledger/testing/parameter_votes.h"
-#include "ledger/testing/rights_chain.h"
 #include "ledger/testing/spread_ledgers.h"
 
 namespace holdfast::api::testing {
@@ -9,7 +8,12 @@ namespace {
 
 class DecidedParameters : public ServerTest {
   protected:
-    DecidedParameters() : ServerTest(led::free_genesis()) {}
+    DecidedParameters() : ServerTest(make_genesis()) {}
+    static chain::Genesis make_genesis() {
+        chain::Genesis genesis = led::make_genesis();
+        genesis.rules = chain::newest_rules;
+        return genesis;
+    }
 };
 
 TEST_F(DecidedParameters, AreListedAsLaterUntilTheNextBlockHasThem) {
@@ -17,11 +21,8 @@ TEST_F(DecidedParameters, AreListedAsLaterUntilTheNextBlockHasThem) {
     const Bytes call = led::approved_decision(
         backend.genesis_hash(), 1, {.from = Height(3), .changes = {{"gasLimit", U256(gas_limit)}}},
         {led::secret_key(1), led::secret_key(2)});
-    backend.submit(led::make_transaction({.to = ledger::parameters_address(),
-                                          .data = call,
-                                          .gas_limit = 1'000'000,
-                                          .tip = {},
-                                          .cap = {}}),
+    backend.submit(led::make_transaction(
+                       {.to = ledger::parameters_address(), .data = call, .gas_limit = 1'000'000}),
                    {});
     backend.mine();
     const json::value before = result("holdfast_parameters");
