@@ -355,7 +355,9 @@ TEST_F(ArchiveNodeTest, BlocksBelowASnapshotAreIndexedFromTheirRange) {
     cut_ = {3};
     execute(60);
     pass(180s);
-    for (const Height sealed = archive().upto; archive().upto == sealed;) pass(1s);
+    const Height sealed = archive().upto;
+    for (int seconds = 0; archive().upto == sealed && seconds < 600; ++seconds) pass(1s);
+    ASSERT_GT(archive().upto, sealed);
     execute(2);
     const Height sealed_before = archive().upto;
     tamper_ = [](Wire::Item& item) {
