@@ -83,7 +83,10 @@ Height Readiness::newest(const Facts& facts) const {
     return std::max({context_.head.number, contact_.others_at(), facts.target, facts.delivered});
 }
 
+// A block that one peer has named may not exist. If no peer sends it, the node stops asking, and is
+// not behind any more.
 void Readiness::look_at_distance(const Facts& facts) {
+    mark_ = std::min(mark_, newest(facts));
     if (context_.head.number < mark_) return;
     mark_ = newest(facts);
     marked_at_ = context_.now();

@@ -217,6 +217,25 @@ TEST_F(ReadinessTest, OneLiarMakesNobodyLookBehind) {
     EXPECT_EQ(machine(3).status().sync_target, Height(90'000));
 }
 
+// The peer has lied, or it alone has executed that block before all members lost their journals.
+TEST_F(ReadinessTest, ANodeIsNotBehindABlockThatNoPeerSends) {
+    begin(4, [](chain::Genesis& genesis) { genesis.engine = chain::EngineKind::bft; });
+    tamper_ = [](Wire::Item& item) {
+        auto message = decode_message(*item.bytes);
+        auto* reply = message ? std::get_if<BlocksReply>(&*message) : nullptr;
+        if (reply == nullptr || item.from != NodeId(3)) return;
+        reply->head = Height(90'000);
+        item.bytes = encode_message(*message);
+    };
+    machine(1).crash();  // it dictates here
+    std::set<std::string> said;
+    for (int look = 0; look < 60; ++look) {
+        pass(1s);
+        said.insert(machine(2).status().trouble.substr(0, 8));
+    }
+    EXPECT_EQ(said, (std::set<std::string>{"", "catching", "no block"}));
+}
+
 TEST_F(ReadinessTest, ANodeThatHasJustStartedDoesNotKnowYet) {
     make(3);
     machine(2).start();

@@ -1,5 +1,6 @@
 // The table of docs/operations.md that an operator reads beside `holdfast status`: what a node
 // says, and what to do.
+import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { until } from "./wait.mjs";
@@ -39,7 +40,8 @@ export const to_say = (node, words) =>
         `node ${node.id} to say: ${words}`,
         async () => {
             const { trouble } = await node.status();
-            return row_of(words).pattern.test(trouble) && trouble;
+            assert.match(trouble, row_of(words).pattern);
+            return trouble;
         },
         { within: 60_000 },
     );
