@@ -187,6 +187,15 @@ TEST(Smoke, NoScenarioBreaksARuleAgain) {
     });
 }
 
+// Of two members, one is removed and disconnected. The other lacks the certificate of the removal.
+TEST(Smoke, NoProgressIsDemandedWithoutTheCertificateOfAChange) {
+    const auto plan =
+        draw_plan({.engine = "raft", .profile = "swarm", .nodes = 3, .seed = 679, .lasts = 60s});
+    run_all({plan.value()}, [](const Plan&, const Outcome& outcome) {
+        EXPECT_EQ(outcome.verdict, Verdict::held) << story(outcome);
+    });
+}
+
 // Each is what `holdfast sim --ledgers 3 --seed N` runs.
 TEST(Smoke, NoSeedOfLinkedLedgersBreaksARuleAgain) {
     constexpr uint64_t ledgers = 3;

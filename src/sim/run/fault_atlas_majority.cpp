@@ -1,6 +1,8 @@
 // Majorities of voters with undamaged journals.
 #include "sim/run/fault_atlas_majority.h"
 
+#include "ledger/reader.h"
+
 namespace holdfast::sim {
 
 bool MajorityFaultAtlas::intact(const consensus::Seat& seat) const {
@@ -16,6 +18,27 @@ bool MajorityFaultAtlas::enough(const Seats& seats, const std::set<NodeId>& node
         return nodes.contains(seat.id) && intact(seat);
     });
     return 2 * static_cast<size_t>(there) > seats.size();
+}
+
+// The leader waits for the certificate of a change of members, but its followers do not. If no node
+// had the certificate, the leader was too early, and nothing excuses that.
+std::string MajorityFaultAtlas::lost_certificate(const std::set<NodeId>& nodes) const {
+    const auto reader = [this](NodeId id) {
+        return ledger::reader_at_head(machines_.at(id)->store_disk());
+    };
+    const auto certified = [&reader](NodeId id) { return reader(id).certified(); };
+    const NodeId best = std::ranges::max(nodes, {}, certified);
+    if (std::ranges::none_of(
+            machines_, [&](const auto& other) { return certified(other.first) > certified(best); }))
+        return {};
+    const auto attesting = reader(best).members(certified(best));
+    if (!attesting || attesting == reader(best).members(reader(best).head())) return {};
+    uint64_t weight = 0;
+    for (const chain::Member& member : attesting->members)
+        if (nodes.contains(member.id)) weight += member.weight;
+    return 2 * weight > attesting->total_weight()
+               ? ""
+               : "only nodes that stay away have the certificate of a change of members";
 }
 
 void MajorityFaultAtlas::forget_healed() {

@@ -30,6 +30,8 @@ class MajorityFaultAtlas : public FaultAtlas {
     [[nodiscard]] bool intact(const consensus::Seat& seat) const;
     /// Whether these nodes have a majority of intact journals.
     [[nodiscard]] bool enough(const Seats& seats, const std::set<NodeId>& nodes) const;
+    /// Why these nodes cannot certify their next block; empty if they can.
+    [[nodiscard]] std::string lost_certificate(const std::set<NodeId>& nodes) const;
     void forget_healed();
     [[nodiscard]] const Machines& machines() const { return machines_; }
 

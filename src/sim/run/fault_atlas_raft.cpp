@@ -119,7 +119,7 @@ std::string RaftAtlas::hopeless(const std::vector<NodeId>& core) {
         return "no quorum of the outgoing voters has its journals";
     if (std::ranges::none_of(core, [&](NodeId id) { return could_lead(id, nodes); }))
         return "a change of members in their logs needs others";
-    return {};
+    return lost_certificate(nodes);
 }
 
 }  // namespace
