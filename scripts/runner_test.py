@@ -12,7 +12,7 @@ import unittest
 from pathlib import Path
 
 sys.dont_write_bytecode = True
-from runner import ROOT, changes, functional, lint, long, tags, unit, vectors  # noqa: E402
+from runner import ROOT, changes, functional, lint, long, modes, tags, unit, vectors  # noqa: E402
 from runner.tally import Skip, Tally  # noqa: E402
 
 
@@ -140,6 +140,15 @@ class Workflows(unittest.TestCase):
         text = (ROOT / ".github/workflows/weekly.yml").read_text()
         names = re.search(r"name: \[([^]]*)", text)[1]
         self.assertCountEqual(re.findall(r"\w+", names), long.TESTS)
+
+
+class Threads(unittest.TestCase):
+    def test_each_module_that_starts_a_thread_gets_the_sanitizer(self):
+        tree = changes.Tree(ROOT)
+        starts = {tree.tested_module(path) for path in tree.files
+                  if path.startswith("src/") and re.search(r"std::j?thread\b", tree.text(path))}
+        self.assertIn("storage", starts)
+        self.assertLessEqual(starts - {None}, set(modes.modules_with_threads(tree)))
 
 
 class Changes(InFolder):

@@ -68,7 +68,9 @@ def main():
         sources = sorted({entry["file"] for entry in json.load(file)})
     if "--tidy" not in sys.argv:
         touched = changed()
-        sources = [s for s in sources if s in touched or headers_of(s, set()) & touched]
+        has_header = any(path.endswith(".h") for path in touched)
+        sources = [s for s in sources
+                   if s in touched or (has_header and headers_of(s, set()) & touched)]
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
         results = pool.map(lambda path: tidy(build, path, stamps), sources)
         problems = [result for result in results if result]

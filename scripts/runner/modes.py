@@ -3,11 +3,12 @@ import os
 import re
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
 from runner import BUILD, PROGRAM, ROOT, changes, tags, vectors
 from runner.functional import Run, Settings, every_run, functional
 from runner.lint import lint_all, lint_changed
-from runner.steps import build, install_packages, step
+from runner.steps import CORES, build, install_packages, step
 from runner.tally import Tally
 from runner.unit import unit
 
@@ -108,23 +109,39 @@ def asan(tally: Tally) -> None:
     step(tally, "same-traces", ["scripts/same_traces.py", PROGRAM, BUILD / "asan" / "holdfast"])
 
 
+def modules_with_threads(tree: changes.Tree) -> list[str]:
+    """Only modules with I/O can have threads, and they say EXCEPTIONS. The simulator has none."""
+    found = {tree.tested_module(path) for path in tree.files
+             if re.fullmatch(r"src/(?!sim/).*/CMakeLists\.txt", path)
+             and "EXCEPTIONS" in tree.text(path)}
+    return sorted(module for module in found if module)
+
+
 def tsan(tally: Tally) -> None:
-    """Below the I/O line there are no threads."""
-    apps = ("folder", "client", "gateway", "node", "backup", "begin", "commands")
-    modules = ["node", "storage", "net", "api", *(f"app_{name}" for name in apps)]
+    modules = modules_with_threads(changes.Tree(ROOT))
     os.environ["TSAN_OPTIONS"] = f"suppressions={ROOT / 'tests' / 'tsan.txt'}"
     build(tally, "tsan", *(f"{module}_test" for module in modules))
     unit(tally, "tsan", "-R", rf"^({'|'.join(modules)})\.")
 
 
+def fuzz_one(fuzzer: Path, seconds: int) -> Tally:
+    tally, name = Tally(), fuzzer.name.removesuffix("_fuzz")
+    corpus = BUILD / "corpus" / name
+    corpus.mkdir(parents=True, exist_ok=True)
+    step(tally, f"fuzz-{name}",
+         [fuzzer, f"-max_total_time={seconds}", "-rss_limit_mb=4096",
+          f"-artifact_prefix={corpus}.", corpus, f"tests/fuzz/corpus/{name}"])
+    return tally
+
+
 def fuzz(tally: Tally, seconds: int) -> None:
-    build(tally, "fuzz")
-    for fuzzer in sorted((BUILD / "fuzz" / "tests" / "fuzz").glob("*_fuzz")):
-        name = fuzzer.name.removesuffix("_fuzz")
-        corpus = BUILD / "corpus" / name
-        corpus.mkdir(parents=True, exist_ok=True)
-        step(tally, f"fuzz-{name}", [fuzzer, f"-max_total_time={seconds}", "-rss_limit_mb=4096",
-                                     corpus, f"tests/fuzz/corpus/{name}"])
+    """One fuzzer for each core at a time."""
+    fuzzers = sorted(source.stem for source in (ROOT / "tests" / "fuzz").glob("*_fuzz.cpp"))
+    build(tally, "fuzz", *fuzzers)
+    with ThreadPoolExecutor(CORES) as pool:
+        for found in pool.map(lambda name: fuzz_one(BUILD / "fuzz/tests/fuzz" / name, seconds),
+                              fuzzers):
+            tally.add(found)
 
 
 def rewrite(tally: Tally, pattern: str) -> None:
