@@ -125,6 +125,7 @@ std::expected<uint64_t, RpcError> estimated_gas(Service& service, const Call& ca
                                                 const ledger::Reader& reader) {
     auto simulation = read_simulation(service, call, reader, BlockRef::Kind::pending);
     if (!simulation) return std::unexpected(simulation.error());
+    simulation->call.is_estimate = true;
     const auto header = reader.header(simulation->height);
     if (!header) return rpc_fail(rpc_code::server_error, "header not found");
     if (simulation->height == reader.head() && !simulation->call.block.timestamp)
@@ -184,15 +185,14 @@ Answer estimate_gas(Service& service, const Call& call, const ledger::Reader& re
 Answer create_access_list(Service& service, const Call& call, const ledger::Reader& reader) {
     auto simulation = read_simulation(service, call, reader);
     if (!simulation) return std::unexpected(simulation.error());
+    simulation->call.is_estimate = true;
     auto result = run(service, reader, *simulation);
     if (!result) return std::unexpected(result.error());
     const ledger::Call& asked = simulation->call;
-    const Address beneficiary =
-        reader.header(simulation->height).value_or(chain::Header{}).beneficiary;
     std::erase_if(result->accessed, [&](const chain::AccessListEntry& entry) {
         return entry.storage_keys.empty() &&
                (entry.address == asked.from || entry.address == asked.to ||
-                entry.address == beneficiary);
+                entry.address == asked.block.beneficiary);
     });
     // The cost with the list.
     simulation->call.access_list = std::move(result->accessed);

@@ -29,8 +29,15 @@ class Estimates : public ServerTest {
             .storage = {{Hash32{}, {U256(genesis.timestamp).to_big_endian()}}}};
         genesis.alloc[cashier()] = {
             .balance = {}, .nonce = 1, .code = led::assemble({gasprice, 0, sstore}), .storage = {}};
+        genesis.alloc[inspector()] = {
+            .balance = {},
+            .nonce = 1,
+            .code = led::assemble({0, 0, log0, 0, calldataload, extcodesize}),
+            .storage = {}};
         return genesis;
     }
+    /// Asks for the code of the account in its input. Its log lifts the gas above the floor.
+    static Address inspector() { return led::plain_address(0x1e5); }
     /// Keeps the price of the newest call.
     static Address cashier() { return led::plain_address(0xca5); }
     /// Keeps the time of the newest call.
@@ -80,6 +87,26 @@ TEST_F(Estimates, AreForABlockAfterTheNewest) {
 TEST_F(Estimates, AreForATransactionThatPays) {
     EXPECT_EQ(result("eth_estimateGas", fmt::format(R"([{{"to":"{}"}}])", hex(cashier()))),
               "0xa860");
+}
+
+// Only the proposer of its own block is warm for a transaction, and another member may be next.
+// Each mint of an ERC-721 token asks for the receiver's code. [EIP-3651]
+TEST_F(Estimates, HoldWhoeverProposesTheBlock) {
+    const std::string proposer =
+        result("eth_getBlockByNumber", R"(["latest",false])").at("miner").as_string().c_str();
+    const std::string call =
+        fmt::format(R"({{"from":"{}","to":"{}","data":"0x{:0>64}"}})", hex(led::account_address(1)),
+                    hex(inspector()), proposer.substr(2));
+    const auto gas = [&](const std::string& beneficiary) {
+        const std::string block =
+            beneficiary.empty() ? "" : fmt::format(R"("feeRecipient":"{}")", beneficiary);
+        const auto params = fmt::format(R"([{},"latest",{{}},{{{}}}])", call, block);
+        return std::stoull(result("eth_estimateGas", params).as_string().c_str(), nullptr, 16);
+    };
+    EXPECT_EQ(gas(""), gas(hex(teller())));
+    EXPECT_EQ(gas(""), gas(proposer) + 2'500);
+    const json::value list = result("eth_createAccessList", fmt::format("[{}]", call));
+    EXPECT_EQ(list.at("accessList").at(0).at("address").as_string(), proposer);
 }
 
 // A contract that charges by the tip subtracts one from the other.

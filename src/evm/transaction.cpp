@@ -29,7 +29,8 @@ void set_delegates(Execution& execution, const chain::Transaction& transaction) 
     }
 }
 
-void warm_up(Execution& execution, const Address& sender, const chain::Transaction& transaction) {
+void warm_up(Execution& execution, const Address& sender, const chain::Transaction& transaction,
+             Beneficiary beneficiary) {
     const Revision revision = execution.revision();
     if (revision < Revision::berlin) return;
     ledger::Host& host = execution.host();
@@ -39,7 +40,8 @@ void warm_up(Execution& execution, const Address& sender, const chain::Transacti
         const auto delegate = delegate_of(execution.codes().of(host, *transaction.to)->bytes());
         if (delegate && revision >= Revision::prague) host.access(*delegate);
     }
-    if (revision >= Revision::shanghai) host.access(host.block().beneficiary);
+    if (revision >= Revision::shanghai && beneficiary == Beneficiary::warm)
+        host.access(host.block().beneficiary);
     for (const chain::AccessListEntry& entry : transaction.access_list) {
         host.access(entry.address);
         for (const Hash32& key : entry.storage_keys) host.access(entry.address, key);
@@ -49,13 +51,14 @@ void warm_up(Execution& execution, const Address& sender, const chain::Transacti
 }  // namespace
 
 Ran run_transaction(Execution& execution, const Address& sender,
-                    const chain::Transaction& transaction, const PayFees& pay_fees) {
+                    const chain::Transaction& transaction, const PayFees& pay_fees,
+                    Beneficiary beneficiary) {
     ledger::Host& host = execution.host();
     const Revision revision = execution.revision();
     // For a new contract, its creation raises the nonce.
     if (transaction.to) host.set_nonce(sender, transaction.nonce + 1);
     set_delegates(execution, transaction);
-    warm_up(execution, sender, transaction);
+    warm_up(execution, sender, transaction, beneficiary);
     const Address to = transaction.to.value_or(Address{});
     Result result =
         execution.run({.kind = transaction.to ? CallKind::call : CallKind::create,

@@ -20,9 +20,13 @@ struct Ran {
 /// account gets is destroyed with it.
 using PayFees = std::function<void(uint64_t gas_used)>;
 
+/// The block's beneficiary is warm from the start. [EIP-3651] An estimate must not count on that.
+enum class Beneficiary : uint8_t { warm, cold };
+
 /// The gas is paid already, and covers chain::intrinsic_gas and floor_gas. The sender's nonce is
 /// raised here.
 Ran run_transaction(Execution& execution, const Address& sender,
-                    const chain::Transaction& transaction, const PayFees& pay_fees = {});
+                    const chain::Transaction& transaction, const PayFees& pay_fees = {},
+                    Beneficiary beneficiary = Beneficiary::warm);
 
 }  // namespace holdfast::evm

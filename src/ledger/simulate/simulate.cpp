@@ -48,7 +48,10 @@ CallResult run(JournaledState& state, const Call& call, const chain::Transaction
                const Rules& rules, const Machine& machine) {
     evm::Execution execution =
         begin_execution(state, machine, rules, {.address = call.from, .gas_price = call.gas_price});
-    evm::Ran ran = evm::run_transaction(execution, call.from, shape);
+    const bool is_unknown = call.is_estimate && !call.block.beneficiary;
+    evm::Ran ran =
+        evm::run_transaction(execution, call.from, shape, {},
+                             is_unknown ? evm::Beneficiary::cold : evm::Beneficiary::warm);
     const bool has_ended = ran.success || ran.exit == evm::Exit::revert;
     return {.success = ran.success,
             .output = std::move(ran.output),

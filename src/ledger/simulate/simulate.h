@@ -39,6 +39,8 @@ struct Call {
     U256 gas_price;  ///< visible to the code, but not paid
     std::vector<chain::AccessListEntry> access_list;
     std::vector<chain::Authorization> authorizations;
+    /// For a block to come: unless `block` names its beneficiary, any member may be that.
+    bool is_estimate = false;
 };
 struct CallResult {
     bool success = false;
