@@ -36,6 +36,7 @@ class Settings:
     program: Path = PROGRAM
     at_once: int = CORES * 5 // 2  # real nodes wait for half of their time
     minutes_max: int = 15  # for one file
+    is_in_memory: bool = True
     variables: dict[str, str] = dataclasses.field(default_factory=dict)
 
 
@@ -51,9 +52,10 @@ def count_tap(name: str, tap: str, exit_code: int) -> Tally:
 
 
 @contextlib.contextmanager
-def temporary_folder() -> Iterator[dict[str, str]]:
+def temporary_folder(is_in_memory: bool) -> Iterator[dict[str, str]]:
     """In memory, if there is enough. Tests end processes, so data need not reach a disk."""
-    if not os.access(MEMORY, os.W_OK) or shutil.disk_usage(MEMORY).free < MEMORY_BYTES_MIN:
+    if not (is_in_memory and os.access(MEMORY, os.W_OK) and
+            shutil.disk_usage(MEMORY).free >= MEMORY_BYTES_MIN):
         yield {}
         return
     folder = MEMORY / f"holdfast-test.{os.getpid()}"
@@ -90,7 +92,8 @@ def functional(tally: Tally, chosen: Iterable[Run], settings: Settings = Setting
     shutil.rmtree(LOGS, ignore_errors=True)
     LOGS.mkdir()
     by_engine = {engine: Tally() for engine in sorted({run.engine for run in runs})}
-    with temporary_folder() as variables, ThreadPoolExecutor(settings.at_once) as pool:
+    with temporary_folder(settings.is_in_memory) as variables, \
+            ThreadPoolExecutor(settings.at_once) as pool:
         for run, found in zip(runs, pool.map(lambda one: run_one(one, settings, variables), runs)):
             by_engine[run.engine].add(found)
     for engine, found in by_engine.items():

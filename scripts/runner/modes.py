@@ -98,7 +98,9 @@ def engines(tally: Tally) -> None:
 
 def package(tally: Tally) -> None:
     build(tally, "release", "package")
-    functional(tally, every_run(tags.read_files("tests/package/*.test.mjs")))
+    # A new root gets a /dev/shm of its own, which hides what is mounted below it.
+    functional(tally, every_run(tags.read_files("tests/package/*.test.mjs")),
+               Settings(is_in_memory=False))
 
 
 def asan(tally: Tally) -> None:
