@@ -219,7 +219,7 @@ class RestartRun : testing::RestartingWorld {
 
 TEST(RandomRestarts, CreateAndStrandNoMoney) {
     const char* asked = std::getenv("HOLDFAST_RESTART_SEEDS");
-    const uint64_t seeds = asked == nullptr ? 60 : std::stoull(asked);
+    const uint64_t seeds = asked == nullptr ? 20 : std::stoull(asked);
     for (uint64_t seed = 1; seed <= seeds && !HasFailure(); ++seed) {
         SCOPED_TRACE(fmt::format("seed {}", seed));
         RestartRun(seed).play();

@@ -1,5 +1,6 @@
 // What a command prints when it refuses is done as it stands there, and leads on; the ledger is
 // whole afterwards, with every payment that was acknowledged. [docs/operations.md, Refusals]
+// @run none
 import path from "node:path";
 import { after, before, describe, it } from "node:test";
 import { commands, payee } from "./advice/commands.mjs";

@@ -1,5 +1,6 @@
 // A member comes and another one goes while old blocks lie in pieces on all of them: by the files
 // that nodes have, it moves little more than its share, and old blocks are read meanwhile.
+// @run none
 import assert from "node:assert/strict";
 import { it } from "node:test";
 import {

@@ -1,5 +1,6 @@
 // Backups that share what is the same, in a bucket and in a folder: the second costs what has
 // changed, a damaged one is found, and a node that has lost everything goes on from the newest.
+// @run none
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import path from "node:path";

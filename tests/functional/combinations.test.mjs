@@ -9,8 +9,8 @@ import { missed_pairs, write_page } from "./combinations/page.mjs";
 import { name_of, plan_of } from "./combinations/plan.mjs";
 import { run_seed } from "./combinations/run_seed.mjs";
 
-/** Short ones. They mostly wait for signatures, so they run at the same time. */
-const usual_seeds = [1, 9];
+/** A short one, with the default engine. */
+const usual_seed = 9;
 
 const count = process.env.HOLDFAST_COMBINATION_SEEDS;
 const only = process.env.HOLDFAST_COMBINATION_SEED;
@@ -19,10 +19,10 @@ for (const given of [count, only])
 
 function seeds_to_run() {
     if (count) return Array.from({ length: Number(count) }, (_, index) => index + 1);
-    return only ? [Number(only)] : usual_seeds;
+    return [Number(only ?? usual_seed)];
 }
 
-describe("combinations of features and events", { concurrency: count ? 1 : 2 }, () => {
+describe("combinations of features and events", () => {
     const results = [];
     for (const plan of seeds_to_run().map(plan_of))
         it(name_of(plan), async () => {

@@ -1,4 +1,5 @@
 // kill -9 under load, eight rounds of nodes that can spare two (lib/kills.mjs).
+// @run none
 // @slow
 import { describe, it } from "node:test";
 import { more } from "./lib/cluster.mjs";

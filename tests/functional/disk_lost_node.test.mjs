@@ -1,7 +1,6 @@
 // A disk that is gone. A node without its journal cannot know what it promised: it refuses to
 // start, names the repair, does not vote as a newborn after it, and is a full voter again in the
 // end.
-// @run bft raft
 // @engines voting pow
 // @slow
 import assert from "node:assert/strict";

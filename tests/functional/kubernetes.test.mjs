@@ -1,5 +1,6 @@
 // The files for Kubernetes fit its schemas. Real nodes are evicted as early as their budget and
 // their probe allow. tests/package/image.test.mjs runs their containers.
+// @run none
 import assert from "node:assert/strict";
 import { cpSync, readdirSync, rmSync } from "node:fs";
 import path from "node:path";

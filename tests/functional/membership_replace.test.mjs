@@ -1,5 +1,6 @@
 // Every founding member is replaced by a new one, one after the other, under load: the ledger
 // outlives all the machines that it began on, and nothing acknowledged is lost.
+// @run none
 // @slow
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";

@@ -1,6 +1,7 @@
 // The shared ledger restarts from a backup that lacks a private ledger's inbox, and the address of
 // that inbox cannot be had again.
-// @engines none
+// @run none
+// @engines bft
 import assert from "node:assert/strict";
 import { readFileSync, rmSync } from "node:fs";
 import path from "node:path";

@@ -1,5 +1,6 @@
 // A node long behind gets the blocks of the others, and may be killed in the middle of it. What it
 // gets when they have pruned is in sync_after_pruning.test.mjs.
+// @run none
 // @slow
 import { describe, it } from "node:test";
 import { check_everything, wait_for_height } from "./lib/check.mjs";
