@@ -9,7 +9,7 @@ file(GLOB resources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS
 set(RESOURCES "")
 foreach(resource ${resources})
     file(READ ${resource} text)
-    string(APPEND RESOURCES "    Resource{\"${resource}\", R\"resource(${text})resource\"},\n")
+    string(APPEND RESOURCES "    Resource{\"${resource}\", R\"resource(${text})resource\"sv},\n")
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${resource})
 endforeach()
 include(proof/bundle.cmake)

@@ -53,7 +53,7 @@ elseif(NOT checker_wanted STREQUAL "off")
     bundle_proof_checker(checker checker_problem)
     if(NOT DEFINED checker_problem)
         string(APPEND RESOURCES
-               "    Resource{\"proof_checker.js\", R\"resource(${checker})resource\"},\n")
+               "    Resource{\"proof_checker.js\", R\"resource(${checker})resource\"sv},\n")
         set_property(GLOBAL PROPERTY HOLDFAST_HAS_CHECKER ON)
     elseif(checker_wanted STREQUAL "on")
         message(FATAL_ERROR "HOLDFAST_CONSOLE is on, but ${checker_problem}")
