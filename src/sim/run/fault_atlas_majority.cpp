@@ -28,11 +28,12 @@ std::string MajorityFaultAtlas::lost_certificate(const std::set<NodeId>& nodes) 
     };
     const auto certified = [&reader](NodeId id) { return reader(id).certified(); };
     const NodeId best = std::ranges::max(nodes, {}, certified);
-    if (std::ranges::none_of(
-            machines_, [&](const auto& other) { return certified(other.first) > certified(best); }))
-        return {};
     const auto attesting = reader(best).members(certified(best));
-    if (!attesting || attesting == reader(best).members(reader(best).head())) return {};
+    const auto has_the_change = [&](const auto& other) {
+        const NodeId id = other.first;
+        return certified(id) > certified(best) && reader(id).members(certified(id)) != attesting;
+    };
+    if (!attesting || std::ranges::none_of(machines_, has_the_change)) return {};
     uint64_t weight = 0;
     for (const chain::Member& member : attesting->members)
         if (nodes.contains(member.id)) weight += member.weight;
