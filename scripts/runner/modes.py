@@ -107,7 +107,11 @@ def asan(tally: Tally) -> None:
     check_vectors(tally)
     build(tally, "asan")
     build(tally, "release")
-    unit(tally, "asan", "-E", r"^scripts\.")
+    # To see that a leak is SoftHSM's, the sanitizer needs whole stacks, and they are slow.
+    unit(tally, "asan", "-R", r"^pkcs11\.",
+         variables={"ASAN_OPTIONS": "fast_unwind_on_malloc=0",
+                    "LSAN_OPTIONS": f"suppressions={ROOT / 'tests' / 'lsan.txt'}"})
+    unit(tally, "asan", "-E", r"^(scripts|pkcs11)\.")
     step(tally, "same-traces", ["scripts/same_traces.py", PROGRAM, BUILD / "asan" / "holdfast"])
 
 
