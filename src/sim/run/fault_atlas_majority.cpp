@@ -1,6 +1,7 @@
 // Majorities of voters with undamaged journals.
 #include "sim/run/fault_atlas_majority.h"
 
+#include "chain/certificate.h"
 #include "ledger/reader.h"
 
 namespace holdfast::sim {
@@ -37,7 +38,7 @@ std::string MajorityFaultAtlas::lost_certificate(const std::set<NodeId>& nodes) 
     uint64_t weight = 0;
     for (const chain::Member& member : attesting->members)
         if (nodes.contains(member.id)) weight += member.weight;
-    return 2 * weight > attesting->total_weight()
+    return chain::is_quorum(weight, attesting->total_weight(), chain::QuorumRule::majority)
                ? ""
                : "only nodes that stay away have the certificate of a change of members";
 }
