@@ -1,5 +1,5 @@
 // Any ledger restarts at any step, from a backup of any age, and a dishonest user replays every
-// proof that it has seen. HOLDFAST_RESTART_SEEDS sets the number of seeds.
+// proof that it has seen. HOLDFAST_SEED is the first seed, HOLDFAST_RESTART_SEEDS their number.
 #include <cstdlib>
 
 #include <gtest/gtest.h>
@@ -218,9 +218,13 @@ class RestartRun : testing::RestartingWorld {
 };
 
 TEST(RandomRestarts, CreateAndStrandNoMoney) {
-    const char* asked = std::getenv("HOLDFAST_RESTART_SEEDS");
-    const uint64_t seeds = asked == nullptr ? 20 : std::stoull(asked);
-    for (uint64_t seed = 1; seed <= seeds && !HasFailure(); ++seed) {
+    const auto number_in = [](const char* variable, uint64_t usual) -> uint64_t {
+        const char* text = std::getenv(variable);
+        return text == nullptr ? usual : std::stoull(text);
+    };
+    const uint64_t first = number_in("HOLDFAST_SEED", 1);
+    const uint64_t end = first + number_in("HOLDFAST_RESTART_SEEDS", 20);
+    for (uint64_t seed = first; seed < end && !HasFailure(); ++seed) {
         SCOPED_TRACE(fmt::format("seed {}", seed));
         RestartRun(seed).play();
     }
