@@ -81,6 +81,21 @@ TEST_F(Restarts, MoneyReturnsFromALedgerThatHasClearedItsAbort) {
 class RestartsWithOldBank : public Restarts {
   protected:
     RestartsWithOldBank() : Restarts({7}) {}
+
+    /// The bank commits it, loses that, and commits it again under rules 8: with the shop's newest
+    /// statement, or with the one that it had used before.
+    void commit_before_and_after_the_vote(const chain::Bundle& bundle, bool replays = false) {
+        ASSERT_TRUE(bank.call(ann, encode_begin(bundle)));
+        const auto backup = bank.back_up();
+        ASSERT_TRUE(shop.call(ann, encode_prepare(bundle, bank.statement(bundle))));
+        const auto held = shop.statement(bundle);
+        ASSERT_TRUE(bank.call(ann, encode_vote(shop.id, bundle, held)));
+        ASSERT_TRUE(shop.call(ann, encode_finish(bundle, bank.statement(bundle))));
+        bank.restart_from(backup);
+        bank.vote_for_rules();
+        const auto statement = replays ? held : shop.statement(bundle);
+        ASSERT_TRUE(bank.call(ann, encode_vote(shop.id, bundle, statement)));
+    }
 };
 
 TEST_F(RestartsWithOldBank, APayerThatForgetsItsCommitHasStillPaid) {
@@ -115,6 +130,34 @@ TEST_F(RestartsWithOldBank, APaymentThatArrivesAgainBeforeTheVoteIsNotMissing) {
     EXPECT_TRUE(correct(missing));
     EXPECT_TRUE(differences().empty());
     EXPECT_EQ(in_hands(bank.id), issued);
+}
+
+TEST_F(RestartsWithOldBank, APaymentThatTheReceiverDidNotCountIsNotCountedAfterTheVote) {
+    commit_before_and_after_the_vote(bundle_of({move(bank, ann, shop, ann, bank.id, 26)}));
+    rest();
+    EXPECT_EQ(shop.holding(bank.id, ann), U256(26));
+    EXPECT_EQ(bank.slot(ledger::total_slot(shop.id, bank.id, ledger::Total::sent)), U256{});
+}
+
+TEST_F(RestartsWithOldBank, ACommitThatThePayerDoesNotKeepIsCreditedAtOnce) {
+    const chain::Bundle bundle = bundle_of(
+        {move(bank, ann, shop, ann, bank.id, 1), move(shop, ann, bank, ann, shop.id, 900)});
+    commit_before_and_after_the_vote(bundle);
+    pass(patience_s);
+    ASSERT_TRUE(shop.call(ben, encode_forget(bundle)));
+    rest();
+    EXPECT_EQ(bank.holding(shop.id, ann), U256(900));
+    EXPECT_TRUE(differences().empty());
+}
+
+TEST_F(RestartsWithOldBank, APayerKeepsItsCommitForACoordinatorThatMayWaitLater) {
+    const chain::Bundle bundle = bundle_of(
+        {move(bank, ann, shop, ann, bank.id, 1), move(shop, ann, bank, ann, shop.id, 900)});
+    commit_before_and_after_the_vote(bundle, true);
+    pass(patience_s);
+    ASSERT_TRUE(shop.call(ben, encode_forget(bundle)));
+    rest();
+    EXPECT_EQ(bank.holding(shop.id, ann), U256(900));
 }
 
 TEST_F(RestartsWithOldBank, APaymentThatWasLostUnderOlderRulesIsADebt) {

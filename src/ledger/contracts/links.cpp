@@ -307,8 +307,10 @@ Reason Links::on_vote(abi::Decoder& in) {
     // If it has committed, this ledger had decided so, in blocks that are lost.
     const bool has_committed = said.fate == Fate::committed && rules_.set.asks_each_source();
     if (said.fate != Fate::held && !has_committed) return "that ledger has not prepared it";
-    if (rules_.set.credits_only_commits() && said.rules.credits_only_commits())
-        it.record.counting |= bit;
+    // That decision can be older than a vote for rules 8. Then the participant has not counted.
+    const bool counts =
+        has_committed ? (said.counting & bit) != 0 : said.rules.credits_only_commits();
+    if (rules_.set.credits_only_commits() && counts) it.record.counting |= bit;
     const uint64_t heard = it.record.heard | bit;
     if (heard + 1 != uint64_t{1} << it.bundle.participants().size()) {
         put(it, {.fate = Fate::preparing, .heard = heard});
@@ -456,8 +458,11 @@ Reason Links::on_forget(abi::Decoder& in) {
     if (it.record.awaited != 0) return "another ledger has not finished what it pays";
     const uint64_t everybody = (uint64_t{1} << it.bundle.participants().size()) - 1;
     if (is_coordinator(it) && it.record.heard != everybody) return "others have not finished it";
+    // A coordinator that did not wait for this payer can lose its decision, adopt rules 8, and
+    // wait.
+    const uint64_t counting = rules_.set.credits_only_commits() ? everybody : 0;
     const bool has_paid = rules_.set.asks_each_source() && it.record.fate == Fate::committed &&
-                          is_source(it.bundle, here_, it.record.counting);
+                          is_source(it.bundle, here_, counting);
     // After its restart, the coordinator can still commit with the old proof of `held`. Then it
     // needs this statement to take its money back.
     const bool has_released = rules_.set.credits_only_commits() &&

@@ -57,8 +57,9 @@ struct FateRecord {
     bool is_kept = false;
     /// Money from other ledgers is reserved by rules 6: see links_accounts.h.
     bool is_late = false;
-    /// The participants that held it under rules 8, as bits by their position. Only a coordinator
-    /// under rules 8 sets any, and participants copy them from its commit. See links_sources.h.
+    /// The participants that count it, as bits by their position: those that held it under rules 8,
+    /// unless they have committed without counting. Only a coordinator under rules 8 sets any, and
+    /// participants copy them from its commit. See links_sources.h.
     uint64_t counting = 0;
     uint64_t place = 0;  ///< among the open bundles
     Height since;        ///< the block that has the log with the moves
