@@ -172,6 +172,48 @@ Diagnosis diagnose_clock(int64_t ahead_ms) {
             .command = "timedatectl set-ntp true"};
 }
 
+struct NodeState {
+    std::string phase, how;
+    bool is_ready = false, misses_some = false;
+};
+
+/// `command`: the one that `state.how` names, if any.
+Diagnosis diagnose_node(const NodeState& state, const std::string& command,
+                        const OtherProcess& process) {
+    const auto& [phase, how, is_ready, misses_some] = state;
+    const bool only_waits = phase == "starting" || phase == "syncing";
+    Diagnosis node{.subject = "node",
+                   .health = is_ready && how.empty()  ? Health::good
+                             : is_ready || only_waits ? Health::doubtful
+                                                      : Health::bad,
+                   .found = how.empty()              ? phase
+                            : how.starts_with(phase) ? how
+                                                     : fmt::format("{}: {}", phase, how)};
+    if (only_waits) node.repair = "wait until it has caught up";
+    if (!command.empty())  // a miner keeps running
+        node.command =
+            (command.starts_with("holdfast mine ") ? "" : stop(process.pid) + " && ") + command;
+    const bool was_removed = how.contains("stop this node");
+    if (was_removed) node.command = fmt::format("kill {}", process.pid);
+    if (node.health == Health::bad && command.empty() && !was_removed && misses_some)
+        node.repair = "repair the problems below";
+    return node;
+}
+
+std::optional<Diagnosis> examine_rules(RpcClient& client, const std::string& door) {
+    const auto rules = client.call("holdfast_rules");
+    if (!rules) return std::nullopt;
+    const std::string risk = risk_under({static_cast<uint64_t>(number(*rules, "/rules"))});
+    if (risk.empty()) return std::nullopt;
+    return Diagnosis{.subject = "rules",
+                     .health = Health::doubtful,
+                     .found = risk,
+                     .repair = fmt::format("the operators should vote for rules {}; with "
+                                           "proof of work, upgrade all nodes",
+                                           chain::final_rules.number),
+                     .command = "holdfast rules show --rpc " + door};
+}
+
 }  // namespace
 
 std::string own_door(const Config& config) {
@@ -216,26 +258,11 @@ std::vector<Diagnosis> examine_running(const Config& config,
     const std::string how = trouble.empty() ? note : trouble;
     if (is_for_looking(config))
         return {{.subject = "node", .health = Health::good, .found = "it shows a backup: " + how}};
-    const std::string command = command_in(how, config, file);
-    const bool only_waits = phase == "starting" || phase == "syncing";
-    Diagnosis node{.subject = "node",
-                   .health = is_ready && how.empty()  ? Health::good
-                             : is_ready || only_waits ? Health::doubtful
-                                                      : Health::bad,
-                   .found = how.empty()              ? phase
-                            : how.starts_with(phase) ? how
-                                                     : fmt::format("{}: {}", phase, how)};
-    if (only_waits) node.repair = "wait until it has caught up";
-    if (!command.empty())  // a miner keeps running
-        node.command =
-            (command.starts_with("holdfast mine ") ? "" : stop(process.pid) + " && ") + command;
-    const bool was_removed = how.contains("stop this node");
-    if (was_removed) node.command = fmt::format("kill {}", process.pid);
     const json::value* missing = at(*status, "/missing");
     const bool misses_some = missing && missing->is_array() && !missing->get_array().empty();
-    if (node.health == Health::bad && command.empty() && !was_removed && misses_some)
-        node.repair = "repair the problems below";
-    all.push_back(std::move(node));
+    all.push_back(diagnose_node(
+        {.phase = phase, .how = how, .is_ready = is_ready, .misses_some = misses_some},
+        command_in(how, config, file), process));
     const json::value peers = client.call("holdfast_peers").value_or(json::value{});
     if (misses_some)
         for (const json::value& member : missing->get_array())
@@ -250,16 +277,7 @@ std::vector<Diagnosis> examine_running(const Config& config,
              .health = Health::doubtful,
              .found = "overloaded: the node rejects " + refused,
              .repair = "send some clients to other nodes, or give this node more processors"});
-    if (const auto rules = client.call("holdfast_rules"))
-        if (const std::string risk = risk_under({static_cast<uint64_t>(number(*rules, "/rules"))});
-            !risk.empty())
-            all.push_back({.subject = "rules",
-                           .health = Health::doubtful,
-                           .found = risk,
-                           .repair = fmt::format("the operators should vote for rules {}; with "
-                                                 "proof of work, upgrade all nodes",
-                                                 chain::final_rules.number),
-                           .command = "holdfast rules show --rpc " + own_door(config)});
+    if (auto risk = examine_rules(client, own_door(config))) all.push_back(std::move(*risk));
     if (auto change = examine_unsigned_change(config)) all.push_back(std::move(*change));
     if (const auto links = client.call("holdfast_linkedLedgers"))
         std::ranges::move(examine_links(*links), std::back_inserter(all));
