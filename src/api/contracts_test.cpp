@@ -76,7 +76,7 @@ TEST_F(Contracts, TellWhatAForwarderNeeds) {
     const std::string params = fmt::format(R"([{{"to":"{}"}}])", outer);
     const auto needed = U256::parse(result("eth_estimateGas", params).as_string().c_str())->low64();
     const auto called = mine(led::make_transaction(
-        {.from = 1, .to = fixed_from_hex<Address>(outer).value(), .gas_limit = needed}));
+        {.from = 1, .to = fixed_from_hex<Address>(outer), .gas_limit = needed}));
     const auto receipt = result("eth_getTransactionReceipt", param(hex(called->hash)));
     const auto used = U256::parse(receipt.at("gasUsed").as_string().c_str())->low64();
     EXPECT_EQ(result("eth_getStorageAt", fmt::format(R"(["{}","0x0"])", inner)),

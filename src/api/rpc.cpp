@@ -221,7 +221,7 @@ void Exchange::run_one(size_t index) {
 }
 
 // After the wait for a worker, the time may be up, or other responses may have used all the space.
-void Exchange::read(Call call, ReadMethod method, const Method& row) {
+void Exchange::read(const Call& call, ReadMethod method, const Method& row) {
     const auto run = [self = shared_from_this(), call,
                       method](const ledger::Reader& reader) -> Answer {
         if (self->is_full()) return rpc_fail(rpc_code::server_error, too_large);
@@ -231,12 +231,12 @@ void Exchange::read(Call call, ReadMethod method, const Method& row) {
         if (call.is_over()) return [call] { call.reply(rpc_fail(abandoned_error())); };
         return [call, answer = run(reader)] { call.reply(answer); };
     };
-    Service::Refuse refuse = [call](const Error& error) { call.reply(rpc_fail(error)); };
+    const Service::Refuse refuse = [call](const Error& error) { call.reply(rpc_fail(error)); };
     if (std::holds_alternative<BriefRead>(row.run))
-        return service_->read_briefly(std::move(reading), std::move(refuse));
+        return service_->read_briefly(std::move(reading), refuse);
     const bool is_long = std::holds_alternative<LongRead>(row.run);
     if (is_long && !std::exchange(is_client_watched_, true)) watch_client();
-    service_->read(std::move(reading), std::move(refuse), is_long ? Work::long_read : Work::read);
+    service_->read(std::move(reading), refuse, is_long ? Work::long_read : Work::read);
 }
 
 void Exchange::watch_client() {

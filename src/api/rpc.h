@@ -135,7 +135,7 @@ class Exchange : public std::enable_shared_from_this<Exchange> {
     void run_all();
     void run_one(size_t index);
     void watch_client();
-    void read(Call call, ReadMethod method, const Method& row);
+    void read(const Call& call, ReadMethod method, const Method& row);
     /// The responses have reached the size limit, so any others would be left out.
     [[nodiscard]] bool is_full() const { return response_bytes_.load() > response_bytes_max; }
     void refuse_body(int code, std::string_view message);

@@ -109,7 +109,7 @@ class Listener : public std::enable_shared_from_this<Listener> {
     Trust trust_;
 };
 
-class RealServer : public Server {
+class RealServer final : public Server {
   public:
     RealServer(ServerConfig config, Backend& backend, Logger logger)
         : loop_(std::make_shared<AsioLoop>(worker_count())),

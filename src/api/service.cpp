@@ -123,7 +123,7 @@ bool Service::run(Work kind, std::function<void()> work) const {
     return loop != nullptr && loop->run(kind, std::move(work));
 }
 
-void Service::read(Reading work, Refuse refuse, Work length) {
+void Service::read(Reading work, const Refuse& refuse, Work length) {
     if (config_.is_for_one) return read_once(work, refuse, 0);
     const bool accepted = run(length, [self = shared_from_this(), work = std::move(work), refuse] {
         self->read_once(work, refuse, 0);
@@ -131,8 +131,8 @@ void Service::read(Reading work, Refuse refuse, Work length) {
     if (!accepted) refuse({errc::overloaded, "reads"});
 }
 
-void Service::read_briefly(Reading work, Refuse refuse) {
-    if (brief_left_ <= Duration{}) return read(std::move(work), std::move(refuse));
+void Service::read_briefly(Reading work, const Refuse& refuse) {
+    if (brief_left_ <= Duration{}) return read(std::move(work), refuse);
     const Instant began = now();
     read_once(work, refuse, 0);
     brief_left_ -= now() - began;

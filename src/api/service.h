@@ -50,11 +50,11 @@ class Service : public std::enable_shared_from_this<Service> {
     using Tell = std::function<void()>;
     using Reading = std::function<Tell(const ledger::Reader& reader)>;
     using Refuse = std::function<void(const Error& error)>;
-    void read(Reading work, Refuse refuse, Work length = Work::read);
+    void read(Reading work, const Refuse& refuse, Work length = Work::read);
     /// The same at once, for a few records, since waking a worker takes longer. If such reads take
     /// too much of the loop's time, as with a slow disk, workers do them instead. Call it on the
     /// loop's thread.
-    void read_briefly(Reading work, Refuse refuse);
+    void read_briefly(Reading work, const Refuse& refuse);
     /// Runs `work` on the loop's thread, after `pause` and up to one tick more. Call it there too.
     /// False: too much is waiting, and `work` will not run.
     [[nodiscard]] bool later(Duration pause, std::function<void()> work);

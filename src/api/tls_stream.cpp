@@ -250,6 +250,7 @@ bool TlsStream::has_ended() {
         return ::poll(&socket_now, 1, 0) != 0;
     }
     char next = 0;
+    // NOLINTNEXTLINE(clang-analyzer-unix.BlockInCriticalSection): it does not wait
     return ::recv(socket().native_handle(), &next, 1, MSG_PEEK | MSG_DONTWAIT) == 0;
 }
 

@@ -115,8 +115,6 @@ class TlsStream {
         write_tls(plain, std::forward<Handler>(handler));
     }
 
-    // NOLINTEND(misc-no-recursion)
-
     /// With TLS, first reports the end there.
     template <class Handler>
     void async_teardown(boost::beast::role_type role, Handler&& handler) {
@@ -124,6 +122,7 @@ class TlsStream {
         using boost::beast::async_teardown;
         async_teardown(role, tcp(), std::forward<Handler>(handler));
     }
+    // NOLINTEND(misc-no-recursion)
 
   private:
     /// Encrypting so much takes less than a tenth of a millisecond.
@@ -151,6 +150,7 @@ inline void beast_close_socket(TlsStream& stream) {
     stream.close();
 }
 template <class Handler>
+// NOLINTNEXTLINE(misc-no-recursion): see TlsStream
 void async_teardown(boost::beast::role_type role, TlsStream& stream, Handler&& handler) {
     stream.async_teardown(role, std::forward<Handler>(handler));
 }

@@ -52,6 +52,8 @@ class WebsocketPipe {
     Next& next_layer() { return next_; }
     [[nodiscard]] const Next& next_layer() const { return next_; }
 
+    // Not a recursion: each handler runs from the event loop.
+    // NOLINTBEGIN(misc-no-recursion)
     template <class Buffers, class Handler>
     void async_read_some(const Buffers& buffers, Handler&& handler) {
         if (ahead_.size() > 0)
@@ -120,5 +122,6 @@ void async_teardown(boost::beast::role_type role, WebsocketPipe<Next>& pipe, Han
     using boost::beast::websocket::async_teardown;
     async_teardown(role, pipe.next_layer(), std::forward<Handler>(handler));
 }
+// NOLINTEND(misc-no-recursion)
 
 }  // namespace holdfast::api

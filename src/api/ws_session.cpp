@@ -98,6 +98,8 @@ class WebsocketSession : public Subscriber, public std::enable_shared_from_this<
     bool closing_ = false;
 };
 
+// Not a recursion: each handler runs from the event loop.
+// NOLINTBEGIN(misc-no-recursion)
 void WebsocketSession::read() {
     // Not reading slows down clients that send, or cause, more than the server or they can handle.
     if (closing_ || reading_ || in_flight_ >= websocket_in_flight_max ||
@@ -134,6 +136,7 @@ void WebsocketSession::on_message(beast::error_code error) {
     reading_ = false;
     read();
 }
+// NOLINTEND(misc-no-recursion)
 
 /// A client that subscribed as a reader may have lost that right.
 bool WebsocketSession::end_if_no_reader() {

@@ -93,8 +93,8 @@ void expect_pieces(const fs::path& folder, uint8_t from, size_t count) {
     const auto pieces = storage::open_piece_folder(folder).value();
     for (const Hash32& name : pieces->list())
         EXPECT_EQ(pieces->read(name), Bytes(100, name.bytes[1]));
-    for (uint8_t number = from; number < from + count; ++number)
-        EXPECT_TRUE(pieces->read(piece_name(number))) << int{number};
+    for (size_t number = from; number < from + count; ++number)
+        EXPECT_TRUE(pieces->read(piece_name(static_cast<uint8_t>(number)))) << number;
 }
 
 // Other members delete their blocks because of this promise.

@@ -199,11 +199,12 @@ TEST(U256, TextBothWays) {
 }
 
 TEST(U256, ParseRefusesWhatIsNoNumber) {
-    for (const auto* text : {"", "0x", "-1", "+1", " 1", "1 ", "1.0", "1e3", "0xg", "abc",
-                             // one more than the largest, in both forms
-                             "115792089237316195423570985008687907853269984665640564039457584007913"
-                             "129639936",
-                             "0x10000000000000000000000000000000000000000000000000000000000000000"})
+    for (const auto* text :
+         {"", "0x", "-1", "+1", " 1", "1 ", "1.0", "1e3", "0xg", "abc",
+          // one more than the largest, in both forms
+          ("115792089237316195423570985008687907853269984665640564039457584007913"
+           "129639936"),
+          "0x10000000000000000000000000000000000000000000000000000000000000000"})
         EXPECT_EQ(U256::parse(text), std::nullopt) << text;
     EXPECT_EQ(U256::parse("0XAb"), U256{0xab});
 }

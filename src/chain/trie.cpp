@@ -108,6 +108,7 @@ void drop_beside(Node& node, ByteView key) {  // NOLINT(misc-no-recursion): as d
     const bool is_branch = node.kind == Kind::branch;
     const size_t taken = is_branch ? 1 : node.path.size();
     const bool is_on_way = is_branch || trie::common_prefix(node.path, key) == node.path.size();
+    // NOLINTNEXTLINE(misc-no-recursion): as deep as a key
     node.children.each([&](size_t place, Child& child) {
         if (child.node == nullptr) return;
         if (is_on_way && (!is_branch || place == key[0]))

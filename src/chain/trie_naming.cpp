@@ -28,6 +28,7 @@ class Naming {
         if (levels_.size() <= level) levels_.resize(level + 1);
         levels_[level].push_back({.node = nodes_.size(), .child = child});
         nodes_.push_back({.node = &node, .path = current_path_, .rlp = {}});
+        // NOLINTNEXTLINE(misc-no-recursion): bounded by the nibbles of a key
         node.children.each([&](size_t place, Child& below) {
             if (!std::exchange(below.may_be_new, false)) return;
             if (below.node == nullptr || below.node->is_named) return;

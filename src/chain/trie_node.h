@@ -69,7 +69,7 @@ class Children {
     }
     /// Calls `visit(place, child)` for each child.
     template <class Visit>
-    void each(Visit visit) {
+    void each(Visit visit) {  // NOLINT(misc-no-recursion): as deep as a key
         for (size_t place = 0, index = 0; index < there_.size(); ++place)
             if (has(place)) visit(place, there_[index++]);
     }

@@ -18,7 +18,7 @@ struct Hashing {
 void keccak256_in_lanes(const Lanes& lanes, std::span<const ByteView> messages,
                         std::span<Hash32> hashes) {
     CHECK(messages.size() == hashes.size(), "a place for each hash");
-    alignas(64) uint64_t states[keccak_lanes][lane_count];
+    alignas(64) uint64_t states[keccak_lanes][lane_count]{};  // idle lanes are permuted too
     std::array<Hashing, lane_count> running;
     for (size_t next = 0;;) {
         unsigned busy = 0;  // a bit for each lane

@@ -243,7 +243,7 @@ std::shared_ptr<const ledger::Executed> Chain::execute_next() {
 }
 
 std::shared_ptr<const ledger::Executed> Chain::add_block() {
-    const auto executed = execute_next();
+    auto executed = execute_next();
     if (executed == nullptr) return nullptr;
     settings_.ahead_s = static_cast<int64_t>(executed->block.header.timestamp) - now_s();
     settings_.next_timestamp.reset();

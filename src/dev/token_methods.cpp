@@ -17,8 +17,7 @@ std::optional<ledger::AccountOverride> slot_behind(const ledger::Reader& reader,
     if (!plain) return std::nullopt;
     for (const chain::AccessListEntry& entry : plain->accessed)
         for (const Hash32& slot : entry.storage_keys) {
-            const ledger::AccountOverride changed{.address = entry.address,
-                                                  .slots = {{slot, value}}};
+            ledger::AccountOverride changed{.address = entry.address, .slots = {{slot, value}}};
             call.overrides = {changed};
             const auto result = run();
             if (result && result->success &&

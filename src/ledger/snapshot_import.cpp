@@ -136,7 +136,7 @@ void keep_deciding_members(env::StateStore& store, const Plan& plan) {
     if (recovery == all.end() || !brought) return;
     store.write(
         {{Column::meta, keys::recovery_members_at(static_cast<uint64_t>(recovery - all.begin())),
-          *brought}});
+          brought}});
 }
 
 void install(env::StateStore& store, const Plan& plan) {

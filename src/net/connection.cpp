@@ -115,7 +115,6 @@ void Connection::start_reading(Handler& handler) {
     });
 }
 
-// Not a recursion: the event loop runs the handler after this has returned.
 void Connection::read() {
     socket_.async_read_some(asio::buffer(incoming_),
                             [self = shared_from_this()](error_code error, size_t size) {
@@ -147,7 +146,6 @@ void Connection::take_in() {
     send_out();  // messages of TLS itself
     read();
 }
-// NOLINTEND(misc-no-recursion)
 
 void Connection::write(ByteView bytes) {
     CHECK(!writing(), "one write at a time");
@@ -162,6 +160,8 @@ void Connection::write(ByteView bytes) {
     send_out();
 }
 
+// Not a recursion: each handler runs from the event loop.
+// NOLINTBEGIN(misc-no-recursion)
 void Connection::send_out() {
     BIO* leaves = SSL_get_wbio(session_.get());
     const size_t size = BIO_ctrl_pending(leaves);
@@ -182,6 +182,7 @@ void Connection::send_out() {
                           if (!self->writing()) self->handler_->on_written(*self);
                       });
 }
+// NOLINTEND(misc-no-recursion)
 
 // Connections last for months, but their keys must not. Even an idle one writes every second, so
 // this is called often enough for both directions.

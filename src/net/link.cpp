@@ -69,6 +69,7 @@ void Link::start() {
     dial();
 }
 
+// NOLINTNEXTLINE(misc-no-recursion): the link for blocks has no further one
 void Link::stop() {
     if (blocks_) blocks_->stop();
     stopped_ = true;
@@ -79,6 +80,7 @@ void Link::stop() {
     session_.disconnected();
 }
 
+// NOLINTNEXTLINE(misc-no-recursion): the link for blocks has no further one
 void Link::move_to(const std::string& endpoint) {
     if (blocks_) blocks_->move_to(endpoint);
     if (endpoint == peer_.endpoint) return;
@@ -315,6 +317,7 @@ void Link::on_written(Connection& /*connection*/) {
     arm();
 }
 
+// NOLINTNEXTLINE(misc-no-recursion): the link for blocks has no further one
 void Link::send(env::Priority priority, Buffer message) {
     if (priority == env::Priority::bulk && may_use_blocks_link() && blocks().can_send_now())
         return blocks_->send(priority, std::move(message));
@@ -326,6 +329,8 @@ void Link::pump() {
     if (blocks_) blocks_->write_due();
 }
 
+// Not a recursion: each handler runs from the event loop.
+// NOLINTBEGIN(misc-no-recursion)
 void Link::write_due() {
     if (!current_ || current_->writing()) return;
     session::Output output = session_.writable(Shared::now(), write_bytes_max);
@@ -342,6 +347,7 @@ void Link::write_due() {
         self->write_due();
     });
 }
+// NOLINTEND(misc-no-recursion)
 
 void Link::apply(session::Output output) {
     if (!up_ && session_.is_connected()) {

@@ -33,7 +33,7 @@ class RawClient {
     bool greeted() {
         connect();
         error_code error;
-        stream_->handshake(boost::asio::ssl::stream_base::client, error);
+        std::ignore = stream_->handshake(boost::asio::ssl::stream_base::client, error);
         if (error) return false;
         std::array<uint8_t, 1> byte{};
         return boost::asio::read(*stream_, boost::asio::buffer(byte), error) == 1;
@@ -220,7 +220,7 @@ TEST(Refusal, a_client_without_a_certificate) {
     boost::asio::ssl::stream<tcp::socket> stream(io, context);
     stream.next_layer().connect({boost::asio::ip::address_v4::loopback(), a.network->port()});
     error_code error;
-    stream.handshake(boost::asio::ssl::stream_base::client, error);
+    std::ignore = stream.handshake(boost::asio::ssl::stream_base::client, error);
     std::array<uint8_t, 1> byte{};
     if (!error) boost::asio::read(stream, boost::asio::buffer(byte), error);
     EXPECT_TRUE(error);

@@ -99,7 +99,7 @@ Height Pipeline::next_height() const {
     return std::max(context_.head.number, newest).next();
 }
 
-void Pipeline::push(std::shared_ptr<PipelineItem> item) {
+void Pipeline::push(const std::shared_ptr<PipelineItem>& item) {
     CHECK(item->ordered.height == next_height(), "node: the pipeline skipped a height");
     items_.push_back(item);
     prepare(item);

@@ -45,7 +45,7 @@ class Pipeline {
     [[nodiscard]] Height next_height() const;
 
   private:
-    void push(std::shared_ptr<PipelineItem> item);
+    void push(const std::shared_ptr<PipelineItem>& item);
     void push_event(PipelineItem::Kind kind, Height height);
     void prepare(const std::shared_ptr<PipelineItem>& item);
     void pump();

@@ -70,7 +70,7 @@ KeyUri KeyUri::with_label(const std::string& label) const {
     const size_t begin = text.find(name) + name.size();
     text.replace(begin, std::min(text.find_first_of(";?", begin), text.size()) - begin, encoded);
     auto other = parse(std::move(text));
-    return other ? std::move(*other) : *this;
+    return other ? *other : *this;
 }
 
 }  // namespace holdfast::pkcs11

@@ -31,7 +31,7 @@ CK_ATTRIBUTE attribute(CK_ATTRIBUTE_TYPE type, const std::string& text) {
 }
 
 std::string label_of(const CK_TOKEN_INFO& token) {
-    return {static_cast<const char*>(static_cast<const void*>(token.label)),
+    return {reinterpret_cast<const char*>(token.label),
             p11_kit_space_strlen(token.label, sizeof token.label)};
 }
 
@@ -113,7 +113,7 @@ Status Session::log_in(const CK_TOKEN_INFO& token) {
         pin_ = std::move(pin);
         pin_token_ = serial;
     }
-    auto* const pin = static_cast<unsigned char*>(static_cast<void*>(pin_.data()));
+    auto* const pin = reinterpret_cast<unsigned char*>(pin_.data());
     const CK_RV code = module_->call(&CK_FUNCTION_LIST::C_Login, handle_, CK_USER_TYPE{CKU_USER},
                                      has_keys ? nullptr : pin, CK_ULONG{pin_.size()});
     if (code == CKR_OK || code == CKR_USER_ALREADY_LOGGED_IN) return {};

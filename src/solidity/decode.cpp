@@ -73,8 +73,8 @@ class Decoder {
     }
 
   private:
-    bool read(Place first) {
-        open_.assign(1, std::move(first));
+    bool read(const Place& first) {
+        open_.assign(1, first);
         while (!open_.empty() && !decoded_.has_more) {
             const Place next = std::move(open_.back());
             open_.pop_back();

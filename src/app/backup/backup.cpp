@@ -133,7 +133,7 @@ Result<Manifest> write_parts(const fs::path& folder, BackupOrigin& origin,
     TRY(copy_records(store_folder(data), origin, progress));
     TRY(check_room(folder, spare_bytes / 2, "more is"));
     Config config = settings_for_backup(origin.config);
-    const auto manifest = TRY(settle(store_folder(data), origin, config, progress));
+    auto manifest = TRY(settle(store_folder(data), origin, config, progress));
     TRY(write_manifest(data, manifest));
     TRY(storage::sync_tree(data));
     if (const auto error = storage::rename_durably(data, folder / config.data))
@@ -226,12 +226,12 @@ Result<Manifest> read_manifest(const fs::path& data) {
     const json::value value = json::parse(text_of(bytes), error);
     const auto hash = fixed_from_hex<Hash32>(text_at(value, "/hash"));
     const auto genesis = fixed_from_hex<Hash32>(text_at(value, "/genesis"));
-    const Manifest manifest{.height = Height(number_at(value, "/height")),
-                            .hash = hash.value_or(Hash32{}),
-                            .time_ms = number_at(value, "/timeMs"),
-                            .genesis = genesis.value_or(Hash32{}),
-                            .engine = text_at(value, "/engine"),
-                            .store_bytes = number_at(value, "/storeBytes")};
+    Manifest manifest{.height = Height(number_at(value, "/height")),
+                      .hash = hash.value_or(Hash32{}),
+                      .time_ms = number_at(value, "/timeMs"),
+                      .genesis = genesis.value_or(Hash32{}),
+                      .engine = text_at(value, "/engine"),
+                      .store_bytes = number_at(value, "/storeBytes")};
     if (!check_json_types() || error || !hash || !genesis)
         return fail(errc::backup_unfinished, fmt::format("{} is damaged", file.string()));
     return manifest;

@@ -36,7 +36,7 @@ std::string fit_to_terminal(std::string_view text) {
             const size_t space = line.rfind(' ', columns);
             if (space == std::string::npos || space <= indent.size()) break;  // one long word
             fitted += line.substr(0, space) + '\n';
-            line = indent + line.substr(space + 1);
+            line.replace(0, space + 1, indent);
         }
         fitted += line;
         if (end < text.size()) fitted += '\n';

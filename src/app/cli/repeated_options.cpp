@@ -8,6 +8,7 @@
 namespace holdfast::app {
 namespace {
 
+// NOLINTNEXTLINE(misc-no-recursion): as deep as the subcommands
 void take_one_value_each(CLI::App& app, bool has_arguments) {
     const auto options = app.get_options();
     has_arguments = has_arguments || std::ranges::any_of(options, &CLI::Option::get_positional);

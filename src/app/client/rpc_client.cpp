@@ -117,7 +117,7 @@ Status RpcClient::connect() {
     connection->stream.tcp().async_connect(found, take_error);
     connection->finish();
     if (failure) return unreachable();
-    connection->stream.socket().set_option(asio::ip::tcp::no_delay(true), failure);
+    std::ignore = connection->stream.socket().set_option(asio::ip::tcp::no_delay(true), failure);
     if (place_.is_https) {
         connection->stream.handshake(https_->call(endpoint->host), {}, take_error);
         connection->finish();

@@ -43,7 +43,7 @@ Result<BackupOrigin> find_backup_origin(const RestoreArguments& options) {
 /// Writes a folder that a node can start with, and checks everything in it against the members'
 /// signatures.
 Result<Manifest> write_verified(const fs::path& folder, BackupOrigin& origin) {
-    const auto made = TRY(write_backup(folder, origin, [](uint64_t) {}));
+    auto made = TRY(write_backup(folder, origin, [](uint64_t) {}));
     if (!origin.note.empty())
         fmt::print(stderr, "holdfast: the backup may lack blocks: {}\n", origin.note);
     const auto config = TRY(read_config(folder / "config.toml"));

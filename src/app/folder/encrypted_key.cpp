@@ -151,6 +151,7 @@ Result<std::string> typed_secret(const std::string& question) {
     constexpr char ctrl_c = 3;
     std::string line;
     char c = ctrl_c;
+    // NOLINTNEXTLINE(clang-analyzer-unix.BlockInCriticalSection): one prompt at a time
     while (::read(STDIN_FILENO, &c, 1) == 1 && c != '\n' && c != ctrl_c) line.push_back(c);
     ::tcsetattr(STDIN_FILENO, TCSAFLUSH, &before);
     fmt::print(stderr, "\n");

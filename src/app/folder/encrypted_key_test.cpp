@@ -40,7 +40,7 @@ std::string replaced(std::string_view text, std::string_view old, std::string_vi
 class EncryptedKeys : public testing::Test {
   protected:
     EncryptedKeys() { say("correct horse\r\nand a second line\n"); }
-    ~EncryptedKeys() override { ::unsetenv(passphrase_variable); }
+    void TearDown() override { ::unsetenv(passphrase_variable); }
     void say(std::string_view passphrase) {
         EXPECT_TRUE(storage::write_file(folder_ / "passphrase", view_of(passphrase), 0600));
         ::setenv(passphrase_variable, (folder_ / "passphrase").c_str(), 1);

@@ -58,6 +58,7 @@ class GatewayRouter {
     Awaitable<Answer> balance(Asked asked);
     Awaitable<Answer> at_home(Asked asked);
     Awaitable<Answer> home(Asked asked);
+    // NOLINTNEXTLINE(performance-unnecessary-value-param): all of these have one type
     Awaitable<Answer> parts(Asked) { return ledgers_.ask_for_parts(); }
     Awaitable<Answer> by_hash(Asked asked);
     Awaitable<Answer> transaction_by_hash(Asked asked);

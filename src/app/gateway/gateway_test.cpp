@@ -156,7 +156,7 @@ class GatewayByHttps : public GatewayToTwo {
         EXPECT_TRUE(storage::write_file(folder / "ca", view_of(server().pem()), 0600));
         ::setenv(ca_variable, (folder / "ca").c_str(), 1);
     }
-    ~GatewayByHttps() override { ::unsetenv(ca_variable); }
+    void TearDown() override { ::unsetenv(ca_variable); }
     static const api::testing::Issued& server() {
         static const api::testing::Issued certificate("ledger.example");
         return certificate;

@@ -39,7 +39,7 @@ boost::asio::awaitable<std::vector<std::optional<T>>> together(
     all->is_enough = std::move(is_enough);
     for (size_t i = 0; i < steps.size(); ++i)
         boost::asio::co_spawn(
-            io, std::move(steps[i]), [all, i](std::exception_ptr broken, T result) {
+            io, std::move(steps[i]), [all, i](const std::exception_ptr& broken, T result) {
                 --all->left;
                 if (all->is_over) return;
                 all->broken = broken;

@@ -66,7 +66,7 @@ api::ServerTls::Rules rules_of(const Config::Tls& tls) {
 
 CertificateResult read_certificate(const Config& config) {
     const auto files = TRY(read_tls_files(config));
-    const auto found = TRY(certificate_of(files));
+    auto found = TRY(certificate_of(files));
     const std::string problem = found->out_of_date();
     if (problem.empty()) return found;
     return fail(api::errc::tls_unusable, files.certificate.name + ": " + problem);

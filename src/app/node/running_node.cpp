@@ -61,6 +61,15 @@ Result<std::optional<crypto::AccountKey>> read_report_key(const Config& config, 
     return std::nullopt;
 }
 
+Status check_id_of_miner(NodeId self, const NodeKeys& keys) {
+    const NodeId number = net::number_of(crypto::NodeKey(keys.transport).public_key());
+    if (self == number) return {};
+    return fail(
+        errc::key_wrong_member,
+        fmt::format("with proof of work, the id follows from the transport key: it must be {}",
+                    number));
+}
+
 }  // namespace
 
 Result<node::EngineFactory> engine_factory(const chain::Genesis& genesis, NodeId self,
@@ -98,7 +107,7 @@ RunningNode::RunningNode(Config config, Logger logger, chain::Genesis genesis, N
     : config_(std::move(config)),
       logger_(std::move(logger)),
       genesis_(std::move(genesis)),
-      keys_(keys),
+      keys_(std::move(keys)),
       lock_(std::move(lock)),
       self_(config_.id),
       chronicle_(std::make_shared<api::Chronicle>()) {}
@@ -261,12 +270,7 @@ Status RunningNode::open_network() {
                      fits.error().detail);
     }
     const bool is_pow = genesis_.is_pow();
-    const NodeId number = net::number_of(crypto::NodeKey(keys_.transport).public_key());
-    if (is_pow && members.find(self) == nullptr && self != number)
-        return fail(
-            errc::key_wrong_member,
-            fmt::format("with proof of work, the id follows from the transport key: it must be {}",
-                        number));
+    if (is_pow && members.find(self) == nullptr) TRY(check_id_of_miner(self, keys_));
     const auto received = [this](NodeId from, Buffer message) {
         if (monitor_->take_message(from, *message)) return;
         const Worth worth = node::can_be_missed(*message) ? Worth::less : Worth::usual;

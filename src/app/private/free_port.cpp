@@ -19,6 +19,7 @@ constexpr uint64_t members_apart = 200;
 /// Whether a program could listen there now.
 bool is_port_free(uint16_t port) {
     const int fd = ::socket(AF_INET, SOCK_STREAM, 0);
+    if (fd < 0) return false;
     sockaddr_in place{};
     place.sin_family = AF_INET;
     place.sin_port = htons(port);

@@ -52,7 +52,7 @@ SharedNode::SharedNode(std::vector<std::string> nodes, const Address& inbox,
       logs_(calls_of(*this), inbox) {}
 
 // If one does not answer, the next one is asked from now on.
-Result<json::value> SharedNode::call(std::string_view method, json::array params) {
+Result<json::value> SharedNode::call(std::string_view method, const json::array& params) {
     Error last{.code = errc::shared_unreachable, .detail = "shared.nodes is empty"};
     for (size_t tries = 0; tries < nodes_.size(); ++tries) {
         if (!client_) {

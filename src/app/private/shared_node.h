@@ -36,7 +36,7 @@ class SharedNode final : public group::Host {
     Status send(uint64_t nonce, const Bytes& data) override;
     Result<size_t> post_bytes_max() override;
 
-    Result<boost::json::value> call(std::string_view method, boost::json::array params = {});
+    Result<boost::json::value> call(std::string_view method, const boost::json::array& params = {});
     /// Of the node that answered last.
     [[nodiscard]] const std::string& address() const { return nodes_.at(used_); }
 

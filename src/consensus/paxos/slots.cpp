@@ -16,7 +16,10 @@ const Slots::Cell* Slots::find(Slot slot) const {
 
 Height Slots::position_at(Slot slot) const {
     CHECK(slot >= start_.slot && slot <= chosen_, "only what is chosen has a place in the ledger");
-    return slot == start_.slot ? start_.position : find(slot)->position;
+    if (slot == start_.slot) return start_.position;
+    const Cell* cell = find(slot);
+    CHECK(cell != nullptr, "what is chosen has no gaps");
+    return cell->position;
 }
 
 Mark Slots::mark_at(Slot slot) const {

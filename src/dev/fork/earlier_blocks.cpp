@@ -199,6 +199,7 @@ void add_earlier_blocks(api::OwnMethods& methods, const ForkedStore& store) {
     for (const Row& row : rows) {
         const auto start = [&row, &store, own = method_before(methods, row.method)](
                                Service& service, const Call& call) {
+            // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): it outlives a reset
             const RemotePtr remote = store.remote();
             if (remote == nullptr) return run_own(own, service, call);
             const Height first = remote->point().header.number;
@@ -212,6 +213,7 @@ void add_earlier_blocks(api::OwnMethods& methods, const ForkedStore& store) {
     }
     methods.by_name.try_emplace(
         "eth_getLogs", replaced("eth_getLogs", [&store](Service& service, const Call& call) {
+            // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): it outlives a reset
             const RemotePtr remote = store.remote();
             if (remote != nullptr) return get_logs(service, call, remote);
             run_own(*api::find_method("eth_getLogs"), service, call);

@@ -93,7 +93,7 @@ void adapt(chain::Genesis& genesis, const ledger::ForkPoint& point) {
         genesis.fees.base_fee_initial = genesis.fees.base_fee_min = U256{};
 }
 
-Status create(ForkedStore& store, const chain::Genesis& genesis, RemotePtr remote) {
+Status create(ForkedStore& store, const chain::Genesis& genesis, const RemotePtr& remote) {
     for (size_t column = 0; column < env::column_count; ++column)
         ledger::erase_column(store, static_cast<env::Column>(column));
     store.stand_on(remote);

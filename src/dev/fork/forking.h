@@ -35,7 +35,7 @@ void adapt(chain::Genesis& genesis, const ledger::ForkPoint& point);
 
 /// Replaces all that the store has by a new ledger: on `remote`, or on nothing if that is null.
 /// Errors: those of ledger::Ledger::create.
-Status create(ForkedStore& store, const chain::Genesis& genesis, RemotePtr remote);
+Status create(ForkedStore& store, const chain::Genesis& genesis, const RemotePtr& remote);
 
 /// Lets a stored ledger continue. If it is a fork, it needs the other network again. Errors:
 /// errc::other_fork, those of `connect`.

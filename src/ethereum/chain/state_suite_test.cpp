@@ -65,7 +65,7 @@ class SuiteState {
         explicit PastHashes(StateSource& others) : others_(others) {}
         void put(uint64_t number) {
             constexpr uint64_t blocks_kept = 8'191;
-            for (uint64_t past = number; past-- > 0 && past + 256 >= number;)
+            for (uint64_t past = number - std::min<uint64_t>(number, 256); past < number; ++past)
                 hashes_[crypto::keccak256(to_hash(past % blocks_kept).view())] =
                     *U256::from_big_endian(crypto::keccak256(view_of(std::to_string(past))).view());
         }

@@ -22,7 +22,7 @@ constexpr uint64_t operators_max = 5;
 
 /// Members with random weights, whose operators are among the accounts from 1 to 5.
 struct Consortium {
-    Consortium(uint64_t seed, chain::RuleSet rules = chain::newest_rules)
+    explicit Consortium(uint64_t seed, chain::RuleSet rules = chain::newest_rules)
         : random(seed), is_bft(seed % 2 == 0), chain(draw_genesis(rules)) {}
 
     chain::Genesis draw_genesis(chain::RuleSet rules) {

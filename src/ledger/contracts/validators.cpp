@@ -395,6 +395,7 @@ Reason Validators::on_arrive(abi::Decoder& in) {
     std::vector<chain::Member> all = expected();
     const auto place = std::ranges::find(all, id, &chain::Member::id);
     if (place == all.end()) return "no such member is expected";
+    // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): `place` is erased below
     const chain::Member member = *place;
     if (const Reason why = refuse_arrival(store_.storage(), rules_, member, height, signature))
         return why;

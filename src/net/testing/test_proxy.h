@@ -60,15 +60,16 @@ class TestProxy {
         }
         void close() {
             boost::system::error_code ignored;
-            near.close(ignored);
-            far.close(ignored);
+            std::ignore = near.close(ignored);
+            std::ignore = far.close(ignored);
         }
         void pump(tcp::socket& from, tcp::socket& to, std::array<char, 4096>& buffer) {
             from.async_read_some(
                 boost::asio::buffer(buffer),
                 [self = shared_from_this(), &from, &to, &buffer](auto error, size_t size) {
                     if (error) return self->close();
-                    if ((self->carried += size) > self->proxy.stall_bytes_) return;
+                    self->carried += size;
+                    if (self->carried > self->proxy.stall_bytes_) return;
                     const size_t passing = std::min<uint64_t>(size, self->left);
                     self->left -= passing;
                     boost::asio::async_write(to, boost::asio::buffer(buffer, passing),

@@ -48,7 +48,7 @@ void Reporter::on_accuse(ByteView bytes) {
 
 void Reporter::on_tick() {
     while (!reports_.empty() && reports_.front().due <= context_.now()) {
-        Report report = std::move(reports_.front());
+        Report report = reports_.front();
         reports_.pop_front();
         if (blocks_left(context_, report.evidence) == 0 ||
             ledger::was_proven(context_.reader(), report.evidence))
@@ -58,7 +58,7 @@ void Reporter::on_tick() {
                         .gas = report_gas},
                        fmt::format("a report of member {}'s guilt", report.evidence.guilty));
         report.due = context_.now() + again;
-        reports_.push_back(std::move(report));
+        reports_.push_back(report);
     }
 }
 

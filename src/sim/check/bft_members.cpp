@@ -30,7 +30,7 @@ class Members final : public Checker {
         for (const consensus::Effect& effect : effects)
             if (const auto* accuse = std::get_if<consensus::Accuse>(&effect))
                 if (auto evidence = chain::decode_evidence(accuse->evidence))
-                    accused_[node].push_back(std::move(*evidence));
+                    accused_[node].push_back(*evidence);
     }
     [[nodiscard]] std::string waits_for() const override;
 

@@ -24,7 +24,8 @@ class RaftInvariants final : public InvariantChecker {
         const uint64_t length = step.after.last - std::min(step.after.start, step.after.last);
         uint64_t& left = steps_[node];
         const bool elected = step.after.leads && !step.before.leads;
-        if (left != 0 && --left != 0 && !elected) return;
+        if (left != 0) --left;
+        if (left != 0 && !elected) return;
         left = std::max(look_every_steps_min, length);
         look(node, engine);
     }

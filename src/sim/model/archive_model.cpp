@@ -37,6 +37,7 @@ const archive::Manifest* ArchiveModel::manifest(uint64_t range) {
     return found ? &manifests_.emplace(range, std::move(*found)).first->second : nullptr;
 }
 
+// NOLINTNEXTLINE(misc-no-recursion): once for each placement
 std::vector<NodeId> ArchiveModel::keepers(uint64_t range, uint64_t placement) {
     const uint64_t first = ranges_.at(range).placement;
     const archive::Manifest* names = manifest(range);

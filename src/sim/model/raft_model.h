@@ -29,7 +29,7 @@ using ConfigurationPtr = std::shared_ptr<const raft::Configuration>;
 
 struct ModelEntry {
     uint64_t term = 0;
-    raft::EntryKind kind{};
+    raft::EntryKind kind = raft::EntryKind::payload;
     uint64_t position = 0;
     uint64_t print = 0;  ///< hash of everything in it
     uint64_t token = 0;  ///< of the record that holds it

@@ -31,6 +31,7 @@ void draw_liars(Plan& plan, std::optional<uint64_t> count) {
         if (std::cmp_equal(std::popcount(plan.liars), most)) break;
         if (!count && (lying + weight) * 3 >= whole) continue;
         lying += weight;
+        CHECK(id >= 1 && id <= 64, "a bit for each node");
         plan.liars |= uint64_t{1} << (id - 1);
     }
 }

@@ -102,7 +102,7 @@ void RoomThread::work() {
     wake(from_engine_.empty() ? took + round.pause : took);
 }
 
-void RoomThread::hand_over(Duration when, NodeId from, Buffer message) {
+void RoomThread::hand_over(Duration when, NodeId from, const Buffer& message) {
     schedule_.at(when, 0, [&machine = machine_, life = life_, from, message] {
         if (machine.up() && machine.lives() == life) machine.on_message(from, message);
     });

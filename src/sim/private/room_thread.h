@@ -31,7 +31,7 @@ class RoomThread : public std::enable_shared_from_this<RoomThread> {
     void begin();
     void confirm();
     void work();
-    void hand_over(Duration when, NodeId from, Buffer message);
+    void hand_over(Duration when, NodeId from, const Buffer& message);
 
     Schedule& schedule_;
     Machine& machine_;

@@ -4,6 +4,7 @@
 
 namespace holdfast::sim {
 
+// NOLINTNEXTLINE(readability-function-size): one text
 std::string_view page_style() {
     return R"(
 :root {
@@ -103,6 +104,7 @@ arrow keys, + and − move.</span></div>
 )svg";
 }
 
+// NOLINTNEXTLINE(readability-function-size): one text
 std::string_view page_script() {
     return R"js(
 const left = 92, width = 1080, top_of_lanes = 30, bar_height = 18, gap = 9;

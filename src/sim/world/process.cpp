@@ -217,6 +217,7 @@ bool Process::is_known_to_program(ByteView message) const {
     return !machine_.is_old() || first_release_reads(message, around_.genesis.engine);
 }
 
+// NOLINTNEXTLINE(misc-no-recursion): sending yields no message to hear
 void Process::hear(NodeId from, const Buffer& message) {
     if (!is_known_to_program(*message)) return;
     if (selfish_ && selfish_->hears(*message))
@@ -240,6 +241,7 @@ bool Process::is_in_touch(NodeId peer) const {
     return !around_.plan.streams || at == links_.end() || at->second.connection.has_value();
 }
 
+// NOLINTNEXTLINE(misc-no-recursion): sending yields no message to hear
 void Process::dispatch(NodeId to, env::Priority priority, Buffer message) {
     around_.watch.sent(machine_.id_, to, *message);
     if (!around_.plan.streams)
@@ -429,6 +431,7 @@ void Process::on_broken(NodeId peer, ConnectionId connection) {
     if (at != links_.end() && at->second.connection == connection) lost(peer, at->second);
 }
 
+// NOLINTNEXTLINE(misc-no-recursion): sending yields no message to hear
 void Process::apply(NodeId peer, Link& link, session::Output output) {
     const ConnectionId connection = link.connection.value_or(ConnectionId{});
     if (link.connection)

@@ -56,7 +56,7 @@ bool Climber::climb(const Sealed& next) {
     if (times.size() > median_blocks - 1) times.erase(times.begin());
     const auto work = checked_add(mark_.work, work_of(header.target));
     if (!work) return false;
-    mark_ = {.header = std::move(header), .work = *work, .times = std::move(times)};
+    mark_ = {.header = header, .work = *work, .times = std::move(times)};
     hash_ = hash;
     return true;
 }
