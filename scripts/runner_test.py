@@ -12,7 +12,8 @@ import unittest
 from pathlib import Path
 
 sys.dont_write_bytecode = True
-from runner import ROOT, changes, functional, lint, long, modes, tags, unit, vectors  # noqa: E402
+from runner import (  # noqa: E402
+    ROOT, changes, functional, lint, long, modes, tags, tidy, unit, vectors)
 from runner.tally import Skip, Tally  # noqa: E402
 
 
@@ -201,6 +202,41 @@ class Changes(InFolder):
         self.git("branch", "--set-upstream-to=pushed")
         self.assertEqual(lint.sources_for(tree, tree.not_pushed(), set(tree.files)),
                          ["src/high/b.cpp", "src/low/a.cpp"])
+
+
+class Tidy(unittest.TestCase):
+    def setUp(self):
+        self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+
+    def test_a_unit_has_its_sources_and_the_flags_that_change_their_meaning(self):
+        group = self.folder / "Unity" / "unity_0.cxx"
+        group.parent.mkdir()
+        group.write_text('#include "/x/a.cpp"\n\n#include "/x/b.cpp"\n')
+        command = "c++ -DA=1 -DNDEBUG -isystem /y -Wall -include pch.hxx -std=c++23 -c x"
+        files = [group, "/x/c_test.cpp", tidy.BUILD / "generated.cpp"]
+        units = tidy.units_of([{"file": str(file), "command": command} for file in files])
+        self.assertEqual([[source.name for source in one.sources] for one in units],
+                         [["a.cpp", "b.cpp"], ["c_test.cpp"]])
+        self.assertEqual(units[0].flags, ("-DA=1", "-isystem/y", "-std=c++23"))
+        self.assertEqual([one.is_test() for one in units], [False, True])
+
+    def test_a_unit_is_read_again_if_a_header_of_a_header_changes(self):
+        for name, text in {"a.cpp": '#include "b.h"', "b.h": '#include "c.h"', "c.h": ""}.items():
+            (self.folder / name).write_text(text)
+        one = tidy.Unit((self.folder / "a.cpp",), ())
+        before = one.digest()
+        self.assertEqual(one.digest(), before)
+        (self.folder / "c.h").write_text("int c;")
+        self.assertNotEqual(one.digest(), before)
+
+    def test_only_findings_inside_libraries_are_left_out(self):
+        own = f"{ROOT}/src/a.cpp:1:2: error: bad [misc-x]"
+        foreign = "/usr/include/b.h:3:4: error: bad [misc-x]"
+        broken = "/usr/include/b.h:3:4: error: no type [clang-diagnostic-error]"
+        self.assertEqual(tidy.own_findings(1, f"{own}\n{foreign}\n{broken}"), [own, broken])
+        self.assertEqual(tidy.own_findings(1, foreign), [])
+        for code, log in ((127, "not found"), (1, "no input"), (-11, foreign)):
+            self.assertIn(log, tidy.own_findings(code, log)[0])
 
 
 class Vectors(InFolder):

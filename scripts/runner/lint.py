@@ -7,10 +7,9 @@ from pathlib import Path
 
 from runner import BUILD, ROOT
 from runner.changes import Tree, is_cpp
-from runner.steps import CORES, Command, read_log, run_into, step, tail
+from runner.steps import CORES, NICE, Command, read_log, run_into, step, tail
 from runner.tally import Tally
-
-NICE = ("nice", "-n", "10")  # tests run at the same time, and some have deadlines
+from runner.tidy import tidy
 
 
 def sources_for(tree: Tree, changed: list[str], compiled: set[str]) -> list[str]:
@@ -66,13 +65,14 @@ def lint_all(tree: Tree, is_tidy_for_all: bool) -> Tally:
     check_text(tally, list(filter(is_cpp, tree.files)))
     if step(tally, "configure-tidy", [*NICE, "cmake", "--preset", "tidy"]):
         compile_with_clang(tally, tree, tree.not_pushed())
-        step(tally, "tidy", script("tidy", "build/tidy", *(["--tidy"] if is_tidy_for_all else [])))
+    compiled = {path for path in tree.files if path.endswith(".cpp")}
+    tidy(tally, None if is_tidy_for_all else sources_for(tree, tree.not_pushed(), compiled))
     step(tally, "scripts", script("lint_scripts"))
     return tally
 
 
 def lint_changed(tree: Tree, changed: list[str]) -> Tally:
-    """Without clang-tidy, which takes up to a minute for one file."""
+    """Without clang-tidy, which takes up to a minute for one unit."""
     tally = Tally()
     cpp_files = [path for path in changed if is_cpp(path) and path in tree.files]
     check_text(tally, cpp_files)

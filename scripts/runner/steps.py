@@ -10,6 +10,7 @@ from runner import BUILD, ROOT
 from runner.tally import Tally
 
 CORES = len(os.sched_getaffinity(0))
+NICE = ("nice", "-n", "10")  # tests run at the same time, and some have deadlines
 Command = Sequence[str | Path]
 
 
