@@ -43,7 +43,8 @@ async function take_from_example(node, text, key) {
 }
 
 const voting_key = (node) => path.join(node.folder, "keys/voting.key");
-const nobody = 65534;
+// A user for this process alone: a limit on threads counts those of all its processes.
+const nobody = 10_000 + (process.pid % 50_000);
 /** Run by another user than the one who made its folder. */
 const as_nobody = ["setpriv", `--reuid=${nobody}`, `--regid=${nobody}`, "--clear-groups"];
 function open_to_others(folder) {
