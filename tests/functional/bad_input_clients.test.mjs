@@ -121,7 +121,7 @@ describe("bad input from clients", () => {
             http_cases.filter((entry) => !is_slow(entry)),
             http_case,
         ));
-    // The node gives a minute for a header, half of one for a body: too long for every run.
+    // The node gives 75 s for a header, and 30 s for a body: too long for every run.
     const skip = process.env.HOLDFAST_SLOW ? false : "./test --engines runs it";
     it("HTTP that never comes to an end", { skip }, (t) =>
         run_table(t, node, http_cases.filter(is_slow), http_case),

@@ -152,7 +152,7 @@ export const http_cases = [
         bytes: "GET / HTTP/1.1\r\nHost: loc",
         keep: true,
         expect: /408|closed/,
-        within: 70_000,
+        within: 120_000,
         slow: true,
     },
     {
