@@ -1,5 +1,6 @@
 // A member that was away or lied has lost its seat: see Person.follows. `ledger` is what
 // Cluster.create is given for the row's own.
+import assert from "node:assert/strict";
 import { malicious_program } from "../lib/binary.mjs";
 import { member_ids, to_be_a_voter } from "../lib/operators.mjs";
 import { until } from "../lib/wait.mjs";
@@ -26,11 +27,16 @@ export const jail = {
         line: unjail,
         again: async ({ line, shown, world }) => {
             await world.cluster.node(last).start();
-            const [, epoch] = shown.match(/^4 .* in jail until epoch (\d+), now \d+$/m);
-            await until(`epoch ${epoch}`, async () => {
-                const now = await world.person.does("holdfast stake list");
-                return /^4 .* in jail: holdfast stake unjail lets it return$/m.test(now);
-            });
+            const waiting = (list) => list.match(/^4 .* in jail until epoch \d+, now (\d+)$/m)?.[1];
+            assert.ok(waiting(shown), shown);
+            // Each epoch has its own deadline: twenty of them take long on a busy machine.
+            let list = shown;
+            for (let epoch = waiting(list); epoch; epoch = waiting(list))
+                await until(`the end of epoch ${epoch}`, async () => {
+                    list = await world.person.does("holdfast stake list");
+                    return waiting(list) !== epoch;
+                });
+            assert.match(list, /^4 .* in jail: holdfast stake unjail lets it return$/m);
             return line;
         },
         afterwards: (said, { cluster }) => to_be_a_voter(cluster.node(last)),
