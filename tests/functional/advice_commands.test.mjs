@@ -1,6 +1,8 @@
 // What a command prints when it refuses is done as it stands there, and leads on; the ledger is
 // whole afterwards, with every payment that was acknowledged. [docs/operations.md, Refusals]
+// Members vote on their seats here; advice_stake.test.mjs has the advice about seats by stake.
 // @run none
+// @engines bft raft paxos
 import path from "node:path";
 import { after, before, describe, it } from "node:test";
 import { commands, payee } from "./advice/commands.mjs";
