@@ -7,7 +7,7 @@ import path from "node:path";
 import { it } from "node:test";
 import { holdfast, holdfast_ok } from "./lib/binary.mjs";
 import { check_everything } from "./lib/check.mjs";
-import { Cluster, is_voter } from "./lib/cluster.mjs";
+import { Cluster, has_stakes, is_voter } from "./lib/cluster.mjs";
 import { object_in, objects_in } from "./lib/kubernetes.mjs";
 import { all_recipients, Load, load_alloc } from "./lib/load.mjs";
 import { is_missing, program_of } from "./lib/released.mjs";
@@ -36,7 +36,8 @@ it("only evictions stop nodes, and the budget covers them", () => {
 });
 
 it("upgrades, drains and moves under load never take the quorum", async (t) => {
-    const release = "2daa690";
+    // With stakes, the older of these two aborts on this ledger before anything is upgraded.
+    const release = has_stakes ? "1f52928a" : "2daa690";
     if (is_missing(release)) t.diagnostic(`no real upgrade: ${is_missing(release)}`);
     const program = is_missing(release) ? null : program_of(t, release);
     const cluster = await Cluster.create(t, { nodes: 4, alloc: load_alloc(8), program });
