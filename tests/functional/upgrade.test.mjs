@@ -80,10 +80,11 @@ async function upgrade_and_vote(t, release, { before, after }) {
     await check_everything(cluster, [load]);
 }
 
-const skip_vote = (release) => is_missing(release) || (is_pow && "there blocks vote");
-const skip_first =
-    skip_vote(first_release) || (has_stakes && "that program ends at its first block");
-it("a ledger of the first release votes", { skip: skip_first }, (t) =>
+const skip_vote = (release) =>
+    is_missing(release) ||
+    (is_pow && "there blocks vote") ||
+    (has_stakes && "that program ends at its first block");
+it("a ledger of the first release votes", { skip: skip_vote(first_release) }, (t) =>
     upgrade_and_vote(t, first_release, {
         before: async (node, behind) => {
             assert.equal(await extra_bytes(node), 96);
