@@ -56,7 +56,7 @@ def units_of(commands: list[dict[str, str]]) -> list[Unit]:
         words = shlex.split(entry["command"].replace("-isystem ", "-isystem"))
         flags = [word for word in words
                  if word.startswith(("-D", "-I", "-isystem", "-std=", "-m", "-fno-exceptions"))
-                 and word != "-DNDEBUG"]
+                 and not word.startswith(("-DNDEBUG", "-mtune"))]
         if sources := tuple(path for path in paths if BUILD not in path.parents):
             units.append(Unit(sources, tuple(flags)))
     return units
