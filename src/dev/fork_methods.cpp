@@ -54,8 +54,7 @@ Answer reset(const Request& request) {
         return request.done();
     }
     request.desk.network.restart([&] {
-        const Status created =
-            fork::create(forking->store, request.desk.network.genesis(), std::move(remote));
+        const Status created = fork::create(forking->store, request.desk.network.genesis(), remote);
         CHECK(created.has_value(), "the same genesis was valid before");
     });
     return request.done();

@@ -31,7 +31,7 @@ void Pipeline::deliver(const consensus::Deliver& delivered) {
     item->ordered.payload_hash = crypto::sha256(payloads_.body_of(*delivered.payload));
     item->ordered.origin = to_chain(delivered.origin);
     item->ordered.mark = delivered.mark;
-    push(std::move(item));
+    push(item);
 }
 
 void Pipeline::deliver_synced(const SyncBlock& block) {
@@ -56,7 +56,7 @@ void Pipeline::deliver_synced(const SyncBlock& block) {
     item->expected_hash = chain::header_hash(block.header);
     item->by_first_rules = block.header.extra_preimage.empty();
     item->certificate = block.certificate;
-    push(std::move(item));
+    push(item);
 }
 
 void Pipeline::roll_back(Height above) {

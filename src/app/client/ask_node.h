@@ -14,7 +14,7 @@ using AskNode =
 /// `client` has `call`, like RpcClient, and must outlive the result.
 template <class Client>
 AskNode calls_of(Client& client) {
-    return [&client](std::string_view method, boost::json::array params) {
+    return [&client](std::string_view method, boost::json::array&& params) {
         return client.call(method, std::move(params));
     };
 }

@@ -207,8 +207,8 @@ Result<uint64_t> SharedNode::latest_time_s() {
     return quantity_at(block, "/timestamp");
 }
 
-Result<U256> SharedNode::ask(std::string_view method, json::array params) {
-    return quantity_of(TRY(call(method, std::move(params))));
+Result<U256> SharedNode::ask(std::string_view method, const json::array& params) {
+    return quantity_of(TRY(call(method, params)));
 }
 
 Result<uint64_t> SharedNode::count_of_transactions(std::string_view block) {

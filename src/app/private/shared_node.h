@@ -58,7 +58,7 @@ class SharedNode final : public group::Host {
     static Result<std::vector<Log>> read_logs(std::span<const boost::json::value> logs);
     Result<std::vector<group::Post>> read(std::span<const Log> logs);
     [[nodiscard]] bool is_own(const Log& log) const;
-    Result<U256> ask(std::string_view method, boost::json::array params = {});
+    Result<U256> ask(std::string_view method, const boost::json::array& params = {});
     Result<uint64_t> count_of_transactions(std::string_view block);
     Status look_at_prices();
 

@@ -93,7 +93,7 @@ void RoomThread::work() {
         hand_over(busy_until_, hosted::host_ledger,
                   node::encode_message(node::EngineMessage{*bytes}));
     }
-    for (auto& [from, word] : round.words) hand_over(busy_until_, from, std::move(word));
+    for (const auto& [from, word] : round.words) hand_over(busy_until_, from, word);
     if (round.restarts && on_restart) on_restart(*round.restarts);
     if (round.stop && on_stop)
         on_stop(*round.stop);
