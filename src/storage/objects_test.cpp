@@ -147,9 +147,30 @@ TEST(BucketObjects, HaveThePathThatS3Signs) {
               "GET /bucket/Az09-._~/%23%2B%3D%3A%2A%2541%E8%B4%A6/backups/a%20b%3F HTTP/1.1");
 }
 
-TEST(BucketObjects, NamesAreDecodedOnce) {
-    EXPECT_EQ(percent_decoded("a%20b%2541%e8%B4%a6"), "a b%41\xe8\xb4\xa6");
-    EXPECT_EQ(percent_decoded("%0x%zz+100%4%"), "%0x%zz+100%4%");
+TEST(BucketObjects, AreRefusedWithTheRemedy) {
+    const std::pair<std::string, std::string> cases[] = {
+        {http("403 Forbidden", "<Code>AccessDenied</Code>"), "s3:ListBucket"},
+        {http("403 Forbidden", "<Code>RequestTimeTooSkewed</Code>"), "set the clock"},
+        {http("403 Forbidden", "<Code>SecondLevelDomainForbidden</Code>"), "ADDRESSING=virtual"},
+        {http("307 Elsewhere\r\nLocation: http://127.0.0.1:1/a", ""), "http://127.0.0.1:1: wait"}};
+    for (const auto& [answer, remedy] : cases) {
+        const FakeBucket bucket(answer);
+        const std::string detail = bucket.get("latest").error().detail;
+        EXPECT_TRUE(detail.contains(remedy)) << detail;
+        EXPECT_EQ(bucket.requests(), 1);
+    }
+}
+
+TEST(BucketObjects, AreAtTheHostThatTheServiceWants) {
+    const Variable first("AWS_ENDPOINT_URL_S3", ""), second("AWS_ENDPOINT_URL", "");
+    EXPECT_EQ(bucket_url("s3://b/f", "eu-west-1").value(),
+              "https://s3.eu-west-1.amazonaws.com/b/f/");
+    EXPECT_EQ(bucket_url("s3://b", "cn-north-1").value(),
+              "https://s3.cn-north-1.amazonaws.com.cn/b/");
+    const Variable server("AWS_ENDPOINT_URL", "https://oss.example/"),
+        style("HOLDFAST_S3_ADDRESSING", "virtual");
+    EXPECT_EQ(bucket_url("s3://b/f g", "").value(), "https://b.oss.example/f%20g/");
+    EXPECT_EQ(bucket_url("s3://b", "").value(), "https://b.oss.example/");
 }
 
 TEST(BucketObjects, ThatAreTooLargeAreRequestedOnce) {

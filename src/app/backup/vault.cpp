@@ -9,6 +9,7 @@
 #include "age/file.h"
 #include "app/backup/vault_parts.h"
 #include "base/utc.h"
+#include "base/web_text.h"
 #include "storage/files.h"
 #include "storage/store_errors.h"
 
@@ -141,7 +142,7 @@ Result<VaultBackup> unlock(storage::Objects& vault, VaultBackup locked,
 
 Result<std::unique_ptr<storage::Objects>> open_place(const std::string& place) {
     auto as_written = TRY(storage::open_objects(place));
-    const std::string decoded = storage::percent_decoded(place);
+    const std::string decoded = percent_decoded(place);
     if (!storage::is_bucket(place) || decoded == place) return as_written;
     const auto has_backups = [](storage::Objects& vault) -> Result<bool> {
         const auto newest = vault.get(std::string(latest));
