@@ -58,7 +58,7 @@ std::unique_ptr<Document> Document::parse(std::string_view body, std::string& pr
     auto document = std::make_unique<Document>();
     json::parse_options options;
     options.max_depth = depth_max;
-    json::error_code error;
+    boost::system::error_code error;
     document->impl_->root =
         json::parse({body.data(), body.size()}, error, &document->impl_->memory, options);
     if (error) {
@@ -211,7 +211,7 @@ std::expected<std::vector<double>, RpcError> Params::percentiles(size_t index) c
         return rpc_fail(rpc_code::invalid_params,
                         fmt::format("over the query limit {}", percentiles_max));
     for (const json::value& item : items) {
-        json::error_code error;
+        boost::system::error_code error;
         const auto percentile = item.to_number<double>(error);
         if (error || !(percentile >= 0 && percentile <= 100))
             return rpc_fail(rpc_code::invalid_params, "invalid reward percentile");

@@ -5,6 +5,7 @@
 #include <fstream>
 #include <regex>
 
+#include <fmt/ranges.h>
 #include <gtest/gtest.h>
 
 #include "chain/errors.h"

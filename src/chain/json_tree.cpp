@@ -28,8 +28,8 @@ void throw_exception(const std::exception& error, const source_location& /*where
 namespace holdfast::chain {
 namespace {
 
-using boost::json::error_code;
 using boost::json::string_view;
+using boost::system::error_code;
 
 /// Receives the parser's events. The names and types are Boost.JSON's.
 struct Builder {

@@ -179,7 +179,7 @@ Answer sign_typed_data(const Request& request) {
     if (data == nullptr) return api::bad_param(1, "expected structured data");
     json::value parsed;
     if (data->is_string()) {
-        json::error_code error;
+        boost::system::error_code error;
         parsed = json::parse(data->get_string(), error);
         if (error) return api::bad_param(1, error.message());
         data = &parsed;

@@ -145,7 +145,7 @@ std::expected<StateDump, std::string> read_dump(ByteView data) {
     const bool is_plain = !data.empty() && data.front() == '{';
     const auto text = is_plain ? to_bytes(data) : gunzip(data, dump_bytes_max);
     if (!text) return std::unexpected("it is not the result of dumpState: no gzip");
-    json::error_code error;
+    boost::system::error_code error;
     const std::string_view words = text_of(*text);
     const json::value parsed = json::parse({words.begin(), words.end()}, error);
     const json::value* accounts =

@@ -20,7 +20,7 @@ Follower::Follower(LogIndex& index, std::function<ledger::Reader()> read, Logger
 }
 
 void Follower::run(const std::stop_token& stop) {
-    ::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), modest);
+    ::setpriority(PRIO_PROCESS, 0, modest);  // on Linux: of this thread
     const Status done = follow(stop);
     if (!done)
         logger_.warn("api",

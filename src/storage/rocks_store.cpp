@@ -393,11 +393,8 @@ std::optional<uint64_t> last_write_in_tables(
     options.wal_filter = &no_logs;
     options.max_open_files = 0;  // as few as possible
     options.skip_stats_update_on_db_open = true;
-    std::vector<rocksdb::ColumnFamilyHandle*> handles;
-    rocksdb::DB* raw = nullptr;
-    if (!rocksdb::DB::OpenForReadOnly(options, folder.native(), columns, &handles, &raw).ok())
-        return std::nullopt;
-    const std::unique_ptr<rocksdb::DB> database(raw);
+    const auto [status, database, handles] = open_database(options, folder, columns, true);
+    if (!status.ok()) return std::nullopt;
     for (auto* handle : handles) database->DestroyColumnFamilyHandle(handle);
     return database->GetLatestSequenceNumber();
 }
@@ -421,16 +418,10 @@ Result<std::unique_ptr<env::StateStore>> open_rocks_store(const std::filesystem:
     }
     auto logs = std::make_unique<LogContinuity>(last_write_in_tables(folder, options, columns));
     options.wal_filter = logs.get();
-    std::vector<rocksdb::ColumnFamilyHandle*> handles;
-    rocksdb::DB* raw = nullptr;
-    const auto status =
-        wanted.read_only
-            ? rocksdb::DB::OpenForReadOnly(options, folder.native(), columns, &handles, &raw)
-            : rocksdb::DB::Open(options, folder.native(), columns, &handles, &raw);
+    auto [status, opened, handles] = open_database(options, folder, columns, wanted.read_only);
     if (!status.ok()) return std::unexpected(open_error(folder.native(), status));
-    auto database =
-        std::make_shared<Database>(folder.native(), std::unique_ptr<rocksdb::DB>(raw),
-                                   std::move(handles), std::move(logs), wanted.read_only);
+    auto database = std::make_shared<Database>(
+        folder.native(), std::move(opened), std::move(handles), std::move(logs), wanted.read_only);
     if (wanted.create && !std::filesystem::exists(folder / flushed_name))
         TRY(note_flushed(folder, 0));
     TRY(check_whole(folder, *database));

@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 #include <rocksdb/db.h>
 
+#include "storage/rocks_open.h"
 #include "storage/rocks_store.h"
 #include "storage/room.h"
 #include "storage/testing/test_support.h"
@@ -67,10 +68,10 @@ class Raw {
         EXPECT_TRUE(rocksdb::DB::ListColumnFamilies(options, state.native(), &names).ok());
         std::vector<rocksdb::ColumnFamilyDescriptor> columns;
         for (const auto& name : names) columns.emplace_back(name, options);
-        rocksdb::DB* raw = nullptr;
-        const auto status = rocksdb::DB::Open(options, state.native(), columns, &columns_, &raw);
-        CHECK(status.ok(), "the store is RocksDB's");
-        db_.reset(raw);
+        auto opened = open_database(options, state, columns);
+        CHECK(opened.status.ok(), "the store is RocksDB's");
+        db_ = std::move(opened.database);
+        columns_ = opened.handles;
     }
     ~Raw() {
         for (auto* column : columns_) db_->DestroyColumnFamilyHandle(column);

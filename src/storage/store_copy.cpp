@@ -11,6 +11,7 @@
 #include "base/codec.h"
 #include "env/limits.h"
 #include "storage/posix.h"
+#include "storage/rocks_open.h"
 #include "storage/rocks_store.h"
 #include "storage/room.h"
 #include "storage/table_layout.h"
@@ -87,11 +88,9 @@ class TableCopy final : public StoreCopy {
         columns.reserve(names.size());
         for (const std::string& name : names)
             columns.emplace_back(name, rocksdb::ColumnFamilyOptions());
-        std::vector<rocksdb::ColumnFamilyHandle*> handles;
-        rocksdb::DB* raw = nullptr;
-        status = rocksdb::DB::Open(options, folder_.native(), columns, &handles, &raw);
+        const auto [opening, database, handles] = open_database(options, folder_, columns);
+        status = opening;
         if (!status.ok()) return std::unexpected(error_from(folder_, status));
-        const std::unique_ptr<rocksdb::DB> database(raw);
         for (size_t column = 0; status.ok() && column < handles.size(); ++column)
             status = take_in(*database, *handles[column], files_.at(column));
         for (auto* handle : handles) database->DestroyColumnFamilyHandle(handle);

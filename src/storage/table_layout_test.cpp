@@ -10,6 +10,7 @@
 
 #include "base/codec.h"
 #include "base/random.h"
+#include "storage/rocks_open.h"
 #include "storage/rocks_store.h"
 #include "storage/store_copy.h"
 #include "storage/testing/test_support.h"
@@ -50,10 +51,8 @@ void add_table_with_one_filter(const std::filesystem::path& state) {
     std::vector<rocksdb::ColumnFamilyDescriptor> columns;
     columns.reserve(names.size());
     for (const auto& name : names) columns.emplace_back(name, options);
-    std::vector<rocksdb::ColumnFamilyHandle*> handles;
-    rocksdb::DB* raw = nullptr;
-    ASSERT_TRUE(rocksdb::DB::Open(options, state.native(), columns, &handles, &raw).ok());
-    const std::unique_ptr<rocksdb::DB> database(raw);
+    const auto [status, database, handles] = open_database(options, state, columns);
+    ASSERT_TRUE(status.ok());
     auto* accounts = handles.at(static_cast<size_t>(Column::accounts));
     EXPECT_TRUE(database->IngestExternalFile(accounts, {file}, {}).ok());
     for (auto* handle : handles) database->DestroyColumnFamilyHandle(handle);

@@ -100,7 +100,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     service->tick();
     loop->drain();
     if (answers != 1 || !service->live().empty()) std::abort();
-    boost::json::error_code error;
+    boost::system::error_code error;
     if (!answer.empty()) boost::json::parse(answer, error);
     if (error) std::abort();
     service->hub().drop(*sink);

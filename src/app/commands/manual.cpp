@@ -1,5 +1,6 @@
 // The program's manual page, in the macros of man(7).
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "app/client/exit_code.h"
 #include "app/client/version.h"

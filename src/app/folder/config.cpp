@@ -7,6 +7,7 @@
 #include <map>
 #include <set>
 
+#include <fmt/ranges.h>
 #include <toml++/toml.h>
 
 #include "api/server_tls.h"

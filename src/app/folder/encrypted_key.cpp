@@ -7,8 +7,10 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 #include <sys/prctl.h>
+#include <sys/syscall.h>
 #include <termios.h>
 #include <unistd.h>
+#include <utf8proc.h>
 
 #include "app/folder/keys.h"
 #include "base/mutex.h"
@@ -141,7 +143,8 @@ std::optional<Result<std::string>> passphrase_in_file() {
 
 Result<std::string> typed_secret(const std::string& question) {
     // The other threads belong to a running node, which must never wait.
-    if (::isatty(STDIN_FILENO) == 0 || ::gettid() != ::getpid()) return fail(errc::key_locked);
+    if (::isatty(STDIN_FILENO) == 0 || ::syscall(SYS_gettid) != ::getpid())
+        return fail(errc::key_locked);
     termios before{};
     ::tcgetattr(STDIN_FILENO, &before);
     termios silent = before;

@@ -63,7 +63,8 @@ void prepare_child(int input, int log, int parent_signal, pid_t parent) {
     dup2(log, STDOUT_FILENO);
     dup2(log, STDERR_FILENO);
     // A socket of the parent would stay open for as long as the child runs.
-    if (close_range(STDERR_FILENO + 1, ~0U, 0) != 0)
+    constexpr long close_range_number = 436;  // glibc 2.28 does not know this call
+    if (syscall(close_range_number, STDERR_FILENO + 1, ~0U, 0) != 0)
         for (int file = STDERR_FILENO + 1; file < inherited_files_max; ++file) close(file);
 }
 

@@ -66,7 +66,7 @@ void LaneThreads::run(std::function<void()> work, std::function<void()> done) {
 void LaneThreads::work() {
     // Linux has a priority for each thread. If it cannot be set, others only wait a little longer.
     if (urgency_ == Urgency::can_wait)
-        ::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), background_niceness);
+        ::setpriority(PRIO_PROCESS, 0, background_niceness);  // on Linux: of this thread
     for (;;) {
         Job job;
         {

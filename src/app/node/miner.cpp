@@ -53,7 +53,7 @@ void ThreadMiner::work(uint64_t thread) {
     // Linux has a priority for each thread. If it cannot be set, others only wait longer. With a
     // speed limit, a miner takes little, and at the lowest priority it might get nothing.
     if (limits_.hashes_per_second_max == 0)
-        ::setpriority(PRIO_PROCESS, static_cast<id_t>(::gettid()), priority_lowest);
+        ::setpriority(PRIO_PROCESS, 0, priority_lowest);  // on Linux: of this thread
     uint64_t done = 0;
     while (true) {
         UniqueLock lock(mutex_);

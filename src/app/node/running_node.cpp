@@ -2,6 +2,7 @@
 // objects that its events use.
 #include "app/node/running_node.h"
 
+#include <fmt/ranges.h>
 #include <unistd.h>
 
 #include "app/client/recovery_file.h"

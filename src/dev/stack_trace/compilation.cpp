@@ -146,7 +146,7 @@ Status read_source(std::string_view name, const json::object& input, const json:
     std::ranges::sort(source.functions, {}, [](const Function& one) { return one.place.begin; });
 
     const json::value* const number = output.if_contains("id");
-    json::error_code error;
+    boost::system::error_code error;
     const int32_t id = number == nullptr ? -1 : number->to_number<int32_t>(error);
     if (id < 0 || error) return bad(where + " has no \"id\"");
     made.sources.insert_or_assign(id, std::move(source));
@@ -160,7 +160,7 @@ Status read_immutables(const json::object& references, CompiledCode& code) {
     for (const auto& [variable, places] : references) {
         if (!places.is_array()) return bad("\"immutableReferences\" has no list of places");
         for (const json::value& place : places.get_array()) {
-            json::error_code error;
+            boost::system::error_code error;
             const auto number = [&](std::string_view name) {
                 const json::value* const found =
                     place.is_object() ? place.get_object().if_contains(name) : nullptr;

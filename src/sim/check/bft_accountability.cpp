@@ -3,6 +3,7 @@
 // `bft-guilt` names the guilty, and `bft-accountability` reports if they are too few, or if an
 // honest one is among them.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include "base/codec.h"
 #include "sim/check/checkers.h"

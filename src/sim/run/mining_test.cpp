@@ -2,6 +2,7 @@
 // earns. Whole nodes without other faults, compared with formulas.
 #include <cmath>
 
+#include <fmt/ranges.h>
 #include <gtest/gtest.h>
 
 #include "consensus/pow/probability.h"
