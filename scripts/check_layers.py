@@ -49,7 +49,7 @@ FORBIDDEN_BELOW = [
      r"|barrier|stop_token)>", "a thread"),
     (r"#include <(fstream|filesystem|iostream|unistd\.h|fcntl\.h|sys/[a-z]+\.h|netinet/[a-z]+\.h"
      r"|netdb\.h|poll\.h)>", "a file or socket"),
-    (r"#include <(boost/asio|boost/beast|rocksdb/|openssl/ssl|spdlog/|CLI/|toml\+\+)",
+    (r"#include <(boost/asio|boost/beast|rocksdb/|openssl/ssl|CLI/|toml\+\+)",
      "a library that does I/O"),
     (r"steady_clock|system_clock|high_resolution_clock|clock_gettime|gettimeofday"
      r"|\btime\(nullptr\)", "a clock"),
@@ -61,8 +61,8 @@ FORBIDDEN_BELOW = [
 # base/check.cpp says its last words on standard error, and nothing else may.
 EXEMPT = {"base/check.cpp": {"a file or socket"}, "base/mutex.h": {"a thread"}}
 
-# clang cannot check what a standard mutex guards. spdlog's sinks are compiled for that one only.
-BARE_MUTEX = re.compile(r"(?<!base_sink<)\bstd::(\w+_)?mutex\b")
+# clang cannot check what a standard mutex guards.
+BARE_MUTEX = re.compile(r"\bstd::(\w+_)?mutex\b")
 
 # A decision must never follow the order of a hash table. A loop over one whose order does not
 # matter says so: "// Any order: ..." on the line or the one above.

@@ -1,147 +1,133 @@
-// Log lines through spdlog.
+// Formats a line in the thread that logs it, and leaves the writing to another.
 #include "app/node/logging.h"
 
-#include <memory>
-#include <mutex>
+#include <array>
+#include <chrono>
+#include <ctime>
 
 #include <boost/json.hpp>
-#include <fcntl.h>
-#include <spdlog/sinks/base_sink.h>
-#include <spdlog/sinks/stdout_sinks.h>
-#include <spdlog/spdlog.h>
-#include <unistd.h>
+#include <poll.h>
 
 #include "base/check.h"
 #include "storage/files.h"
+#include "storage/line_writer.h"
+#include "storage/posix.h"
 
 namespace holdfast::app {
 namespace {
 
-spdlog::level::level_enum level_of(LogLevel level) {
-    switch (level) {
-        case LogLevel::debug:
-            return spdlog::level::debug;
-        case LogLevel::info:
-            return spdlog::level::info;
-        case LogLevel::warn:
-            return spdlog::level::warn;
-        case LogLevel::error:
-            return spdlog::level::err;
-    }
-    return spdlog::level::err;
+constexpr size_t log_waiting_bytes_max = size_t{4} << 20;
+/// How long a process that ends waits for the reader of its log.
+constexpr Duration log_patience = 2s;
+
+std::string_view name_of(LogLevel level) {
+    constexpr auto names = std::to_array<std::string_view>({"debug", "info", "warning", "error"});
+    return names.at(static_cast<size_t>(level));
 }
 
-/// A line may have text from a peer or client, which must not start another line.
-std::string one_line(std::string_view text) {
-    std::string line(text);
-    for (char& c : line)
-        if (static_cast<unsigned char>(c) < 0x20) c = ' ';
-    return line;
+/// Local time, with microseconds and the offset. [RFC 3339 §5.6]
+std::string log_time() {
+    const auto since = std::chrono::system_clock::now().time_since_epoch();
+    const std::time_t seconds = since / 1s;
+    std::tm local{};
+    ::localtime_r(&seconds, &local);
+    const long minutes = std::abs(local.tm_gmtoff) / 60;
+    return fmt::format("{}-{:02}-{:02}T{:02}:{:02}:{:02}.{:06}{}{:02}:{:02}", local.tm_year + 1900,
+                       local.tm_mon + 1, local.tm_mday, local.tm_hour, local.tm_min, local.tm_sec,
+                       since % 1s / std::chrono::microseconds(1), local.tm_gmtoff < 0 ? '-' : '+',
+                       minutes / 60, minutes % 60);
+}
+
+struct LogFormat {
+    uint64_t node = 0;
+    bool is_json = false;
+
+    [[nodiscard]] std::string line(std::string_view level, std::string_view component,
+                                   std::string_view event) const {
+        // It may have text from a peer or client, which must not start another line.
+        std::string text(event);
+        for (char& one : text)
+            if (static_cast<unsigned char>(one) < 0x20) one = ' ';
+        if (!is_json)
+            return fmt::format("{} {:<8} node{} {:<9} {}\n", log_time(), level, node, component,
+                               text);
+        return boost::json::serialize(boost::json::object{{"time", log_time()},
+                                                          {"level", level},
+                                                          {"node", node},
+                                                          {"component", component},
+                                                          {"event", text}}) +
+               "\n";
+    }
+};
+
+struct ProcessLog {
+    LogFormat format;
+    std::filesystem::path file;  ///< empty: standard error
+    int fd = STDERR_FILENO;
+    storage::LineWriter writer;
+};
+/// Never destroyed: other threads may log while the process ends.
+ProcessLog* process_log = nullptr;
+
+Result<int> open_log(const std::filesystem::path& file) {
+    const int fd = ::open(file.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0640);
+    if (fd >= 0) return fd;
+    return fail(storage::errc::cannot_write,
+                fmt::format("log.file: {}: {}", file.string(), storage::errno_text()));
 }
 
 void log_last_words(std::string_view message) {
-    if (const auto logger = spdlog::default_logger()) {
-        logger->critical("{}", one_line(message));
-        logger->flush();
-    }
+    process_log->writer.add(process_log->format.line("critical", "app", message));
+    flush_logging();
 }
-
-bool write_whole(int fd, std::string_view text) {
-    while (!text.empty()) {
-        const ssize_t written = ::write(fd, text.data(), text.size());
-        if (written < 0 && errno == EINTR) continue;
-        if (written <= 0) return false;
-        text.remove_prefix(static_cast<size_t>(written));
-    }
-    return true;
-}
-
-/// Appends to a file. Lines that cannot be written, as on a full disk, go to standard error.
-/// spdlog takes the lock, and its library has this base class only for the standard mutex.
-class FileSink final : public spdlog::sinks::base_sink<std::mutex> {
-  public:
-    explicit FileSink(std::filesystem::path file) : file_(std::move(file)) {}
-    ~FileSink() override { close_file(); }
-    FileSink(const FileSink&) = delete;
-    FileSink& operator=(const FileSink&) = delete;
-
-    Status open() {
-        const int fd = ::open(file_.c_str(), O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0640);
-        if (fd < 0)
-            return fail(storage::errc::cannot_write,
-                        fmt::format("log.file: {}: {}", file_.string(),
-                                    std::generic_category().message(errno)));
-        const std::lock_guard lock(mutex_);
-        close_file();
-        fd_ = fd;
-        return {};
-    }
-
-  protected:
-    void sink_it_(const spdlog::details::log_msg& message) override {
-        spdlog::memory_buf_t line;
-        formatter_->format(message, line);
-        const std::string_view text(line.data(), line.size());
-        if (!write_whole(fd_, text)) write_whole(STDERR_FILENO, text);
-    }
-    void flush_() override {}
-
-  private:
-    void close_file() const {
-        if (fd_ >= 0) ::close(fd_);
-    }
-    std::filesystem::path file_;
-    int fd_ = -1;
-};
-
-std::shared_ptr<FileSink> log_file;
 
 }  // namespace
 
 Result<Logger> start_logging(const Config& config) {
-    auto out = std::make_shared<spdlog::logger>("holdfast",
-                                                std::make_shared<spdlog::sinks::stderr_sink_mt>());
-    if (!config.log.file.empty()) {
-        log_file = std::make_shared<FileSink>(config.path(config.log.file));
-        TRY(log_file->open());
-        out->sinks() = {log_file};
-    }
-    const uint64_t node = config.id;
-    const std::string& level = config.log.level;
-    const bool json = config.log.format == "json";
-    // spdlog fills in time and level; in JSON the rest of the object comes from the sink below.
-    if (json)
-        out->set_pattern(
-            fmt::format(R"({{"time":"%Y-%m-%dT%H:%M:%S.%f%z","level":"%l","node":{},%v}})", node));
-    else
-        out->set_pattern(fmt::format("%Y-%m-%dT%H:%M:%S.%f%z %-8l node{} %v", node));
-    out->set_level(spdlog::level::debug);
-    out->flush_on(spdlog::level::info);
-    spdlog::set_default_logger(out);
+    const LogFormat format{.node = config.id, .is_json = config.log.format == "json"};
+    const auto file = config.log.file.empty() ? "" : config.path(config.log.file);
+    const int fd = file.empty() ? STDERR_FILENO : TRY(open_log(file));
+    // Lines that cannot be written, as on a full disk, go to standard error.
+    const auto write = [fd](std::string_view line) {
+        if (!storage::write_waiting(fd, line) && fd != STDERR_FILENO)
+            storage::write_waiting(STDERR_FILENO, line);
+    };
+    const auto gap = [format](uint64_t dropped) {
+        return format.line(name_of(LogLevel::warn), "app",
+                           fmt::format("{} lines of this log were dropped, because they could not "
+                                       "be written in time: check its reader, or its disk",
+                                       dropped));
+    };
+    ::tzset();
+    process_log = new ProcessLog{format, file, fd, {write, gap, log_waiting_bytes_max}};
     set_last_words(log_last_words);
 
     LogLevel least = LogLevel::info;
-    if (level == "debug") least = LogLevel::debug;
-    if (level == "warn") least = LogLevel::warn;
-    if (level == "error") least = LogLevel::error;
+    if (config.log.level == "debug") least = LogLevel::debug;
+    if (config.log.level == "warn") least = LogLevel::warn;
+    if (config.log.level == "error") least = LogLevel::error;
     return Logger(
-        [out, json](LogLevel at, std::string_view component, std::string_view line) {
-            if (json)
-                out->log(level_of(at), R"("component":{},"event":{})",
-                         boost::json::serialize(boost::json::string(component)),
-                         boost::json::serialize(boost::json::string(one_line(line))));
-            else
-                out->log(level_of(at), "{:<9} {}", component, one_line(line));
+        [log = process_log](LogLevel level, std::string_view component, std::string_view event) {
+            log->writer.add(log->format.line(name_of(level), component, event));
         },
         least);
 }
 
 Status reopen_log() {
-    return log_file ? log_file->open() : Status();
+    if (process_log == nullptr || process_log->file.empty()) return {};
+    const storage::FileHandle file(TRY(open_log(process_log->file)));
+    process_log->writer.flush(log_patience);
+    // The writer keeps its number, which now names the new file.
+    if (::dup3(file.fd(), process_log->fd, O_CLOEXEC) >= 0) return {};
+    return fail(storage::errc::cannot_write, "log.file: " + storage::errno_text());
 }
 
 void flush_logging() {
-    if (const auto logger = spdlog::default_logger()) logger->flush();
+    if (process_log != nullptr) process_log->writer.flush(log_patience);
+    pollfd output{.fd = STDERR_FILENO, .events = POLLOUT, .revents = 0};
+    if (::poll(&output, 1, log_patience / 1ms) != 0) return;
+    const storage::FileHandle nowhere(::open("/dev/null", O_WRONLY | O_CLOEXEC));
+    if (!nowhere || ::dup2(nowhere.fd(), STDERR_FILENO) < 0) ::close(STDERR_FILENO);
 }
 
 }  // namespace holdfast::app

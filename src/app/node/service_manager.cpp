@@ -25,7 +25,9 @@ void tell_service_manager(std::string_view state) {
     const int fd = ::socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     if (fd < 0) return;
     const auto length = static_cast<socklen_t>(offsetof(sockaddr_un, sun_path) + name.size());
-    (void)::sendto(fd, state.data(), state.size(), MSG_NOSIGNAL,
+    // The core thread sends the status, and must not wait for a manager that does not read.
+    const int flags = MSG_NOSIGNAL | (state.starts_with("STATUS=") ? MSG_DONTWAIT : 0);
+    (void)::sendto(fd, state.data(), state.size(), flags,
                    reinterpret_cast<const sockaddr*>(&address), length);
     ::close(fd);
 }
