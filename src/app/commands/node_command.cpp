@@ -1,6 +1,7 @@
 // holdfast node: runs a node until a signal stops it.
 #include "app/commands/node_command.h"
 
+#include <atomic>
 #include <csignal>
 #include <memory>
 #include <thread>
@@ -27,6 +28,10 @@ bool has_terminal() {
     return terminal >= 0;
 }
 
+bool is_for_users(int signal) {
+    return signal == SIGUSR1 || signal == SIGUSR2;
+}
+
 /// Waits for signals that stop the process, on a thread of its own. Without a signal handler, no
 /// function is forbidden. A second signal ends the process at once.
 class SignalThread {
@@ -36,7 +41,9 @@ class SignalThread {
         sigemptyset(&signals_);
         sigaddset(&signals_, SIGTERM);
         sigaddset(&signals_, SIGINT);
-        sigaddset(&signals_, SIGUSR1);  // sent by the destructor, to end the thread
+        // They mean nothing here, and by default they would end the process.
+        sigaddset(&signals_, SIGUSR1);
+        sigaddset(&signals_, SIGUSR2);
         sigaddset(&signals_, SIGHUP);
         struct sigaction hangup{};
         outlives_terminal_ =
@@ -49,14 +56,15 @@ class SignalThread {
     void start(std::function<bool(int)> on_signal) {
         thread_ = std::thread([this, on_signal = std::move(on_signal)] {
             int signal = 0;
-            for (bool ending = false; sigwait(&signals_, &signal) == 0 && signal != SIGUSR1;) {
-                if (ending) std::_Exit(128 + signal);
-                ending = on_signal(signal);
+            for (bool ending = false; sigwait(&signals_, &signal) == 0 && !is_over_;) {
+                if (ending && !is_for_users(signal)) std::_Exit(128 + signal);
+                ending = on_signal(signal) || ending;
             }
         });
     }
     ~SignalThread() {
         if (!thread_.joinable()) return;
+        is_over_ = true;
         pthread_kill(thread_.native_handle(), SIGUSR1);
         thread_.join();
     }
@@ -66,6 +74,7 @@ class SignalThread {
   private:
     sigset_t signals_{};
     bool outlives_terminal_ = false;
+    std::atomic<bool> is_over_ = false;
     std::thread thread_;
 };
 
@@ -134,6 +143,10 @@ ExitCode run_node(const std::string& config_file, const EngineMaker& maker) {
     Running running;
     const auto on_signal = [&, in_terminal =
                                    has_terminal() && !signals.outlives_terminal()](int signal) {
+        if (is_for_users(signal)) {
+            logger.warn("app", "signal {}: ignored; SIGHUP reopens the log file", signal);
+            return false;
+        }
         // A closed terminal stops the programs that run in it. For a service, the same signal means
         // "reopen your log" or "read your settings again", and a service that ended would not be
         // restarted.

@@ -17,6 +17,7 @@ class StopSignals {
         sigaddset(&signals_, SIGINT);
         sigaddset(&signals_, SIGTERM);
         pthread_sigmask(SIG_BLOCK, &signals_, nullptr);
+        for (const int meaningless : {SIGUSR1, SIGUSR2}) std::signal(meaningless, SIG_IGN);
     }
     /// Also stops when standard input ends. A program that started this one closes it, however it
     /// ends itself.
