@@ -8,6 +8,7 @@
 #include "app/client/connection.h"
 #include "app/client/parameters_client.h"
 #include "app/commands/verbs.h"
+#include "app/folder/cluster_folder.h"
 #include "base/utc.h"
 
 namespace holdfast::app {
@@ -174,7 +175,11 @@ void add_status_command(CLI::App& app, Run& chosen) {
                       "Exit with 1 unless each node is ready, and votes");
     command->callback([options, &chosen] {
         chosen = [endpoints = endpoints_of(options->connection), options] {
-            return show_status(endpoints, options->json, options->voting);
+            const ExitCode shown = show_status(endpoints, options->json, options->voting);
+            std::vector<Error> unread;
+            cluster_nodes(options->connection.cluster, &unread);
+            for (const Error& error : unread) report(error);
+            return unread.empty() ? shown : ExitCode::failed;
         };
     });
 }

@@ -7,13 +7,17 @@
 
 namespace holdfast::app {
 
-std::vector<ClusterNode> cluster_nodes(const std::filesystem::path& folder) {
+std::vector<ClusterNode> cluster_nodes(const std::filesystem::path& folder,
+                                       std::vector<Error>* unread) {
     std::vector<ClusterNode> nodes;
     std::error_code error;
     for (const auto& entry : std::filesystem::directory_iterator(folder, error)) {
         const auto file = entry.path() / "config.toml";
-        if (!std::filesystem::exists(file, error)) continue;
+        if (!std::filesystem::exists(file, error) && error != std::errc::permission_denied)
+            continue;
+        if (entry.path().filename() == "lost+found") continue;
         const auto config = read_config(file);
+        if (!config && unread != nullptr) unread->push_back(config.error());
         if (!config) continue;
         nodes.push_back({.id = config->id,
                          .folder = entry.path(),

@@ -14,7 +14,9 @@ struct ClusterNode {
     std::string api, peers;  ///< endpoints
 };
 
-/// Every folder inside with a readable configuration, by ascending id.
-std::vector<ClusterNode> cluster_nodes(const std::filesystem::path& folder);
+/// Every folder inside with a readable configuration, by ascending id. The errors of other
+/// configurations are added to `unread`, if that is given.
+std::vector<ClusterNode> cluster_nodes(const std::filesystem::path& folder,
+                                       std::vector<Error>* unread = nullptr);
 
 }  // namespace holdfast::app
