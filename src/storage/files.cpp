@@ -48,11 +48,7 @@ Result<FolderLock> FolderLock::take(const std::filesystem::path& folder) {
     const int fd = open_lock(folder, path);
     if (fd < 0 && errno == EROFS)
         return fail(errc::cannot_write, fmt::format("{}: {}", path.native(), errno_text()));
-    if (fd < 0)
-        return fail(errc::cannot_open,
-                    fmt::format("{}: {}; does the folder exist, and may this user "
-                                "write to it?",
-                                path.native(), errno_text()));
+    if (fd < 0) return fail(errc::cannot_open, fmt::format("{}: {}", path.native(), errno_text()));
     TRY(lock_file(fd, LOCK_EX, path));
     return FolderLock(fd);
 }

@@ -13,13 +13,21 @@ std::optional<Room> room_at(const std::filesystem::path& folder) {
     if (retry([&] { return ::statvfs(folder.c_str(), &about); }) != 0 || about.f_blocks == 0)
         return std::nullopt;
     const uint64_t free_blocks = ::geteuid() == 0 ? about.f_bfree : about.f_bavail;
-    return Room{.free_bytes = free_blocks * about.f_frsize,
-                .disk_bytes = about.f_blocks * about.f_frsize};
+    return Room{
+        .free_bytes = free_blocks * about.f_frsize,
+        .disk_bytes = about.f_blocks * about.f_frsize,
+        .free_inodes = about.f_files == 0 ? std::nullopt : std::optional<uint64_t>(about.f_favail)};
 }
 
 Error no_space_error(const std::filesystem::path& folder, uint64_t bytes) {
     const auto mebibytes = [](uint64_t count) { return fmt::format("{} MiB", count >> 20); };
     const auto room = room_at(folder);
+    if (room && room->free_bytes >= bytes && room->lacks_inodes())
+        return {.code = errc::no_space,
+                .detail = fmt::format("no space left for {}: its disk has {} free inodes, and each "
+                                      "file needs one (df -i); delete small files there, then "
+                                      "start again: nothing acknowledged is lost",
+                                      folder.native(), *room->free_inodes)};
     const std::string found = !room || room->free_bytes >= bytes
                                   ? "the disk or this user's quota is full"
                                   : mebibytes(room->free_bytes) + " are free";

@@ -16,6 +16,14 @@ inline constexpr Errc no_space{"machine.no_space"};  ///< the disk or this user'
 struct Room {
     uint64_t free_bytes = 0;  ///< for this user
     uint64_t disk_bytes = 0;
+    /// Each file needs an inode. Null: the file system has no fixed number of them.
+    std::optional<uint64_t> free_inodes;
+
+    /// Too few for the files that a node creates before it has stopped.
+    [[nodiscard]] bool lacks_inodes() const {
+        constexpr uint64_t needed = 16;
+        return free_inodes && *free_inodes < needed;
+    }
 };
 /// Null if the system does not report it.
 std::optional<Room> room_at(const std::filesystem::path& folder);

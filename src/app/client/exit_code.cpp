@@ -98,7 +98,7 @@ constexpr std::array advices{
     Advice{"storage.cannot_read", ExitCode::bad_data, "a file cannot be read",
            "check its owner and mode, then the disk: dmesg"},
     Advice{"storage.cannot_write", ExitCode::bad_data, "a file cannot be written",
-           "free some disk space, and check the owner of the folder"},
+           "check the path, the owner of the folder, and the space on its disk"},
     Advice{"storage.damaged", ExitCode::bad_data,
            "the store has lost data that was already on disk",
            "check the disk, then fetch the state again: holdfast init --rejoin --discard --config "
@@ -346,13 +346,19 @@ std::span<const Advice> all_advice() {
     return advices;
 }
 
+std::string_view repair_for(const Advice& advice, const Error& error) {
+    const std::string_view special = advice.name == "rpc.refused" ? repair_of(error.detail)
+                                     : advice.name.starts_with("storage.cannot_")
+                                         ? repair_of_file_error(error.detail)
+                                         : std::string_view{};
+    return special.empty() ? advice.repair : special;
+}
+
 std::string explain(const Error& error) {
     const Advice* advice = advice_on(error.code);
     if (advice == nullptr) return describe(error);
-    const std::string_view special =
-        advice->name == "rpc.refused" ? repair_of(error.detail) : std::string_view{};
     return fmt::format("{}{}{} ({}). Repair: {}", advice->meaning, error.detail.empty() ? "" : ": ",
-                       error.detail, error.code.name, special.empty() ? advice->repair : special);
+                       error.detail, error.code.name, repair_for(*advice, error));
 }
 
 ExitCode report(const Error& error) {

@@ -33,6 +33,8 @@ struct Advice {
 /// Null for an error without advice: its detail then contains the repair too.
 const Advice* advice_on(Errc code);
 std::span<const Advice> all_advice();
+/// The usual repair, unless the detail names a cause that has its own.
+std::string_view repair_for(const Advice& advice, const Error& error);
 
 /// One line: what happened, what it means, what to do.
 std::string explain(const Error& error);

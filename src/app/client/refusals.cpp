@@ -3,6 +3,9 @@
 
 #include <algorithm>
 #include <array>
+#include <cerrno>
+#include <string>
+#include <system_error>
 
 namespace holdfast::app {
 namespace {
@@ -209,6 +212,24 @@ std::string_view repair_of(std::string_view words) {
     const auto* found = std::ranges::find_if(
         repairs, [&](const Repair& one) { return words.starts_with(one.words); });
     return found == repairs.end() ? std::string_view{} : found->repair;
+}
+
+std::string_view repair_of_file_error(std::string_view detail) {
+    constexpr std::string_view rights = "give the file and its folder to the user who runs this";
+    constexpr std::pair<int, std::string_view> by_number[] = {
+        {EROFS,
+         "see in dmesg why the disk is read-only, check it, and mount it for writing; a "
+         "service may only write where its unit or container allows it"},
+        {EIO, "the disk is failing: see dmesg, and check or replace it"},
+        {ENOSPC, "free some space on that disk; if it has space, it lacks inodes: df -i"},
+        {EDQUOT, "raise this user's quota, or free some space on that disk"},
+        {EACCES, rights},
+        {EPERM, rights},
+        {EMFILE, "allow more open files: ulimit -n, LimitNOFILE="},
+        {ENFILE, "allow the machine more open files: sysctl fs.file-max"}};
+    for (const auto& [number, repair] : by_number)
+        if (detail.contains(": " + std::generic_category().message(number))) return repair;
+    return detail.contains(" is a link to ") ? "mount that disk, or create the folder there" : "";
 }
 
 }  // namespace holdfast::app

@@ -1,4 +1,4 @@
-// Repairs for requests that the ledger or a node refused.
+// Repairs for requests that the ledger, a node or the system refused.
 #pragma once
 
 #include <string_view>
@@ -8,5 +8,7 @@ namespace holdfast::app {
 /// `words` as the node returned them: a contract's reason, or geth's text for a refused
 /// transaction. Empty if there is no repair.
 std::string_view repair_of(std::string_view words);
+/// `detail` has the system's text for an error number. Empty if there is no repair.
+std::string_view repair_of_file_error(std::string_view detail);
 
 }  // namespace holdfast::app
