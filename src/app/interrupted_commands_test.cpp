@@ -93,7 +93,31 @@ TEST_F(InterruptedCommands, AFoundingIsCompleteOrIsCompletedByTheSameCommand) {
     run.each(check, inner_paths);
 }
 
-class InterruptedRepairs : public StoppedNodes {
+/// With true, store and journal are links to another disk, and only that is interrupted.
+class InterruptedOnDisks : public StoppedNodes, public ::testing::WithParamInterface<bool> {
+  protected:
+    void place_folders() const {
+        if (!GetParam()) return;
+        fs::create_directory(watched);
+        for (const fs::path& folder : {store_folder(data()), journal_folder(data())}) {
+            fs::rename(folder, watched / folder.filename());
+            fs::create_directory_symlink(watched / folder.filename(), folder);
+        }
+    }
+    void TearDown() override {
+        for (const fs::path& folder : {store_folder(data()), journal_folder(data())})
+            EXPECT_EQ(fs::is_symlink(folder), GetParam());
+    }
+    void lose(const fs::path& folder) const {
+        fs::remove_all(fs::canonical(folder));
+        if (GetParam()) fs::create_directory(watched / folder.filename());
+    }
+
+    const fs::path watched = GetParam() ? outside.path() / "disk" : root;
+};
+INSTANTIATE_TEST_SUITE_P(InterruptedOn, InterruptedOnDisks, ::testing::Bool());
+
+class InterruptedRepairs : public InterruptedOnDisks {
   protected:
     void SetUp() override {
         ASSERT_DONE(init_ledger(ledger_of(1)));
@@ -102,11 +126,13 @@ class InterruptedRepairs : public StoppedNodes {
         ASSERT_DONE(write_backup(backup, origin, [](uint64_t) {}));
         origin = {};
         grow(3);
+        place_folders();
     }
     /// The blocks of this node may be the only copy.
     void expect_old_store() {
         EXPECT_TRUE(head_in(store_folder(data())) == Height(5) ||
-                    head_in(data() / "store.discarded-1") == Height(5));
+                    head_in(data() / (GetParam() ? "store" : ".") / "store.discarded-1") ==
+                        Height(5));
     }
     /// A journal votes only next to the store that it was written with.
     void expect_no_vote_without_old_data() {
@@ -123,12 +149,13 @@ class InterruptedRepairs : public StoppedNodes {
 
     const fs::path backup = outside.path() / "backup";
 };
+INSTANTIATE_TEST_SUITE_P(InterruptedOn, InterruptedRepairs, ::testing::Bool());
 
-TEST_F(InterruptedRepairs, ARestoreKeepsTheOldStoreAndGivesNoVote) {
+TEST_P(InterruptedRepairs, ARestoreKeepsTheOldStoreAndGivesNoVote) {
     const auto restore = [&] {
         ASSERT_DONE(run_command({"restore", backup, "--config", config_file()}));
     };
-    const Interruptions run(root, restore);
+    const Interruptions run(watched, restore);
     const auto check = [&](const Leftover& left) {
         expect_old_store();
         expect_no_vote_without_old_data();
@@ -139,9 +166,9 @@ TEST_F(InterruptedRepairs, ARestoreKeepsTheOldStoreAndGivesNoVote) {
     run.each(check, inner_paths);
 }
 
-TEST_F(InterruptedRepairs, ALostJournalNeverComesBackWithAVote) {
-    fs::remove_all(journal_folder(data()));
-    const Interruptions run(root, [&] { ASSERT_DONE(init_rejoin(config(), Discard::nothing)); });
+TEST_P(InterruptedRepairs, ALostJournalNeverComesBackWithAVote) {
+    lose(journal_folder(data()));
+    const Interruptions run(watched, [&] { ASSERT_DONE(init_rejoin(config(), Discard::nothing)); });
     const auto check = [&](const Leftover& left) {
         EXPECT_FALSE(has_vote());
         rejoin_again(left, Discard::nothing);
@@ -151,9 +178,9 @@ TEST_F(InterruptedRepairs, ALostJournalNeverComesBackWithAVote) {
     run.each(check, inner_paths);
 }
 
-TEST_F(InterruptedRepairs, ALostStoreIsCreatedByTheSameCommand) {
-    fs::remove_all(store_folder(data()));
-    const Interruptions run(root, [&] { ASSERT_DONE(init_rejoin(config(), Discard::nothing)); });
+TEST_P(InterruptedRepairs, ALostStoreIsCreatedByTheSameCommand) {
+    lose(store_folder(data()));
+    const Interruptions run(watched, [&] { ASSERT_DONE(init_rejoin(config(), Discard::nothing)); });
     const auto check = [&](const Leftover& left) {
         expect_no_vote_without_old_data();
         rejoin_again(left, Discard::nothing);
@@ -163,8 +190,9 @@ TEST_F(InterruptedRepairs, ALostStoreIsCreatedByTheSameCommand) {
     run.each(check, inner_paths);
 }
 
-TEST_F(InterruptedRepairs, DiscardedDataIsKeptEachTime) {
-    const Interruptions run(root, [&] { ASSERT_DONE(init_rejoin(config(), Discard::everything)); });
+TEST_P(InterruptedRepairs, DiscardedDataIsKeptEachTime) {
+    const Interruptions run(watched,
+                            [&] { ASSERT_DONE(init_rejoin(config(), Discard::everything)); });
     const auto check = [&](const Leftover& left) {
         expect_no_vote_without_old_data();
         rejoin_again(left, Discard::everything);
@@ -175,10 +203,14 @@ TEST_F(InterruptedRepairs, DiscardedDataIsKeptEachTime) {
     run.each(check, inner_paths);
 }
 
-TEST_F(InterruptedRepairs, ARestartFromABackupCanBeCompleted) {
-    fs::remove_all(journal_folder(data()));
+/// It also writes files next to the settings, so all of the ledger's folder is interrupted.
+using InterruptedRestart = InterruptedRepairs;
+INSTANTIATE_TEST_SUITE_P(InterruptedOn, InterruptedRestart, ::testing::Values(false));
+
+TEST_P(InterruptedRestart, FromABackupCanBeCompleted) {
+    lose(journal_folder(data()));
     const Hash32 before = instance_of(data(), genesis());
-    const Interruptions run(root, [&] { ASSERT_DONE(refound(config(), {})); });
+    const Interruptions run(watched, [&] { ASSERT_DONE(refound(config(), {})); });
     const auto check = [&](const Leftover& left) {
         const Hash32 instance = instance_of(data(), genesis());
         EXPECT_TRUE(instance != before || (left.promises == 0 && !has_vote()));
@@ -197,8 +229,24 @@ TEST_F(InterruptedRepairs, ARestartFromABackupCanBeCompleted) {
     run.each(check, inner_paths);
 }
 
-TEST_F(InterruptedCommands, StoreAndJournalFollowARecoveryTogether) {
+TEST_F(InterruptedCommands, ARecoveryThatIsRepeatedWithoutTheStoreKeepsTheJournal) {
+    ASSERT_DONE(init_ledger(ledger_of(1)));
+    fs::remove_all(journal_folder(data()));
+    const auto file = refound(config(), {}).value().file;
+    grow(1);
+    fs::rename(store_folder(data()), outside.path() / "unmounted");
+    fs::create_directory(store_folder(data()));
+    EXPECT_FALSE(
+        go_on(config(), read_recovery_file(file).value().recovery, journal::Birth::newborn));
+    fs::remove_all(store_folder(data()));
+    fs::rename(outside.path() / "unmounted", store_folder(data()));
+    ASSERT_DONE(finish_recovery(data(), instance_of(data(), genesis())));
+    EXPECT_EQ(journal().last, consensus::Token(1));
+}
+
+TEST_P(InterruptedOnDisks, StoreAndJournalFollowARecoveryTogether) {
     ASSERT_DONE(init_ledger(ledger_of(3)));
+    place_folders();
     const std::string plan = outside.path() / "recovery.json";
     ASSERT_DONE(run_command({"recover", "plan", "--lost", "2,3", "--though-they-answer", "--out",
                              plan, "--config", config_file()}));
@@ -209,7 +257,7 @@ TEST_F(InterruptedCommands, StoreAndJournalFollowARecoveryTogether) {
     const auto apply = [&] {
         ASSERT_DONE(run_command({"recover", "apply", plan, "--config", config_file()}));
     };
-    const Interruptions run(data(), apply);
+    const Interruptions run(GetParam() ? watched : data(), apply);
     const auto check = [&](const Leftover& left) {
         const Hash32 instance = instance_of(data(), genesis());
         EXPECT_TRUE(instance == planned || left.promises == 0);

@@ -15,6 +15,7 @@
 
 #include "base/check.h"
 #include "storage/files.h"
+#include "storage/placed_folder.h"
 #include "storage/posix.h"
 
 namespace holdfast::storage {
@@ -244,6 +245,7 @@ class JournalFolder final : public env::ByteDevice {
 
 Result<std::unique_ptr<env::ByteDevice>> open_journal_folder(const std::filesystem::path& folder,
                                                              Use use) {
+    TRY(finish_move(folder));
     const FileHandle handle(::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
     if (!handle)
         return fail(
@@ -253,8 +255,7 @@ Result<std::unique_ptr<env::ByteDevice>> open_journal_folder(const std::filesyst
                         folder.native(), errno_text()));
     if (::access(folder.c_str(), R_OK | X_OK | (use == Use::write ? W_OK : 0)) != 0)
         return fail(errc::cannot_open,
-                    fmt::format("journal folder {}: {}; the node's user must own it",
-                                folder.native(), errno_text()));
+                    fmt::format("journal folder {}: {}", folder.native(), errno_text()));
     if (use == Use::read) return std::make_unique<JournalFolder>(folder);
     // The process that created or renamed these folders may not have synced them. A journal in use
     // must not vanish with its folder, and no older one may reappear.

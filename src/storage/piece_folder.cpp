@@ -22,13 +22,16 @@ class PieceFolder final : public env::PieceStore {
     [[nodiscard]] std::vector<Hash32> list() const override {
         std::vector<Hash32> names;
         std::error_code error;
-        for (fs::recursive_directory_iterator at(folder_, error), end; !error && at != end;
-             at.increment(error)) {
+        // The top folder of a disk has "lost+found", which only root may read.
+        constexpr auto readable = fs::directory_options::skip_permission_denied;
+        for (fs::recursive_directory_iterator at(folder_, readable, error), end;
+             !error && at != end; at.increment(error)) {
             if (!at->is_regular_file(error)) continue;
             const std::string file = at->path().filename().string();
-            if (const auto name = fixed_from_hex<Hash32>("0x" + file))
-                names.push_back(*name);
-            else if (file.ends_with(".new"))  // of a write that a crash interrupted
+            if (const auto name = fixed_from_hex<Hash32>("0x" + file)) names.push_back(*name);
+            // Of a write that a crash interrupted. The disk may have files of other programs too.
+            else if (file.ends_with(".new") &&
+                     fixed_from_hex<Hash32>("0x" + file.substr(0, file.find('.'))))
                 fs::remove(at->path(), error);
         }
         return names;

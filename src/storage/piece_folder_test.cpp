@@ -20,10 +20,13 @@ TEST(PieceFolder, KeepsWhatItIsGiven) {
         EXPECT_TRUE(pieces->write(other, view_of("two")));
         EXPECT_TRUE(pieces->write(other, view_of("three")));
     }
-    std::ofstream(folder.path() / "archive/ab/abc.7.0.new") << "half of";
+    const auto unfinished = folder.path() / "archive" / (to_hex(one.view()) + ".7.0.new");
+    std::ofstream(unfinished) << "half of";
+    std::ofstream(folder.path() / "archive/other.new") << "of another program";
     const auto pieces = open_piece_folder(folder.path() / "archive").value();
     EXPECT_EQ(pieces->list().size(), 2U);
-    EXPECT_FALSE(std::filesystem::exists(folder.path() / "archive/ab/abc.7.0.new"));
+    EXPECT_FALSE(std::filesystem::exists(unfinished));
+    EXPECT_TRUE(std::filesystem::exists(folder.path() / "archive/other.new"));
     EXPECT_EQ(text_of(pieces->read(other).value()), "three");
     pieces->remove(one);
     EXPECT_FALSE(pieces->read(one));

@@ -24,6 +24,8 @@
 #include "base/codec.h"
 #include "base/mutex.h"
 #include "storage/log_continuity.h"
+#include "storage/placed_folder.h"
+#include "storage/rocks_open.h"
 #include "storage/rocks_reclaim.h"
 #include "storage/room.h"
 #include "storage/store_errors.h"
@@ -403,6 +405,7 @@ std::optional<uint64_t> last_write_in_tables(
 
 Result<std::unique_ptr<env::StateStore>> open_rocks_store(const std::filesystem::path& folder,
                                                           const RocksOptions& wanted) {
+    TRY(finish_move(folder));
     // On a full disk, RocksDB does not just fail to open: it may end the process.
     if (!wanted.read_only) TRY(check_room(folder, space_to_open(folder)));
     auto options = options_for(folder, wanted);

@@ -3,7 +3,8 @@
 // @covers src/app/private/again src/group/loss
 import assert from "node:assert/strict";
 import {
-    chownSync, cpSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync,
+    chownSync, cpSync, mkdirSync, readdirSync, readFileSync, realpathSync, renameSync, rmSync,
+    statSync, symlinkSync,
 } from "node:fs";
 import path from "node:path";
 import { it } from "node:test";
@@ -59,8 +60,14 @@ it("two members restart their ledger, and keep payments but no discarded deposit
     await Promise.all([one.kill(), two.kill()]);
     await restart_from(backup, cluster);
 
+    // The store of one member is on another disk, and stays there.
+    const linked = path.join(two.data, "store");
+    renameSync(linked, file("disk"));
+    symlinkSync(file("disk"), linked);
     await Promise.all([expect_stop(one), expect_stop(two)]);
     for (const each of cluster.nodes) await group.command(each, "again", group.name);
+    assert.equal(realpathSync(linked), file("disk"));
+    assert.ok(readdirSync(linked).includes("store.discarded-1"));
     await Promise.all([start(one), start(two)]);
     const send = ({ config }) =>
         holdfast(["private", "again", group.name, "--send", "--config", config]);

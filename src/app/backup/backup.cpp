@@ -37,6 +37,14 @@ Status check_room(const fs::path& folder, uint64_t bytes, std::string_view when)
                             folder.string(), size_text(bytes), when, size_text(room->free_bytes)));
 }
 
+/// Without "lost+found": a new disk has it, and it belongs to the file system.
+std::vector<fs::path> entries_of(const fs::path& folder, std::error_code& error) {
+    std::vector<fs::path> entries;
+    for (const auto& entry : fs::directory_iterator(folder, error))
+        if (entry.path().filename() != "lost+found") entries.push_back(entry.path());
+    return entries;
+}
+
 Status copy_records(const fs::path& store, BackupOrigin& origin,
                     const std::function<void(uint64_t)>& progress) {
     auto copy = TRY(storage::StoreCopy::begin(store));
@@ -182,7 +190,7 @@ Status check_empty(const fs::path& given) {
                     fmt::format("{} has a backup that was broken off, or is being made; if none "
                                 "is, remove the folder, or give another",
                                 folder.string()));
-    if (!fs::is_directory(folder, error) || !fs::is_empty(folder, error))
+    if (!fs::is_directory(folder, error) || !entries_of(folder, error).empty() || error)
         return fail(errc::backup_not_empty,
                     fmt::format("{} is not an empty folder", folder.string()));
     return {};
@@ -190,8 +198,7 @@ Status check_empty(const fs::path& given) {
 
 void clear_away(const fs::path& folder, bool is_new) {
     std::error_code ignored;
-    for (const auto& entry : fs::directory_iterator(folder, ignored))
-        fs::remove_all(entry.path(), ignored);
+    for (const fs::path& entry : entries_of(folder, ignored)) fs::remove_all(entry, ignored);
     if (is_new) fs::remove(folder, ignored);
 }
 

@@ -18,6 +18,7 @@
 #include "ledger/state/meta.h"
 #include "ledger/state/store_layout.h"
 #include "node/shared/config.h"
+#include "storage/placed_folder.h"
 #include "storage/rocks_store.h"
 #include "storage/store_copy.h"
 
@@ -143,7 +144,9 @@ bool may_lack_blocks(const std::filesystem::path& data) {
     const auto flushed = std::filesystem::last_write_time(store_folder(data) / "FLUSHED", error);
     if (error) return false;
     for (const auto& file : std::filesystem::directory_iterator(journal_folder(data), error))
-        if (file.last_write_time(error) > flushed && !error) return true;
+        if (storage::is_own_name(file.path().filename().native()) &&
+            file.last_write_time(error) > flushed && !error)
+            return true;
     return false;
 }
 

@@ -6,6 +6,7 @@
 #include "app/backup/backup_origin.h"
 #include "app/backup/vault.h"
 #include "app/backup/verify.h"
+#include "app/folder/data_folder.h"
 #include "app/folder/testing/test_folder.h"
 #include "archive/range.h"
 #include "ledger/state/store_layout.h"
@@ -228,6 +229,7 @@ TEST_F(OldBlocks, OfAStoppedNodeAreWithTheOthers) {
     auto whole = origin();
     ASSERT_TRUE(write_backup(folder / "node", whole, [](uint64_t) {}));
     const Config config = read_config(folder / "node/config.toml").value();
+    ASSERT_TRUE(create_journal(folder / "node/data", {}, journal::Birth::rejoin));
     {
         const auto store = storage::open_rocks_store(folder / "node/data/store", {}).value();
         ledger::Ledger::open(*store, chain.genesis()).value()->prune(Height(10));
@@ -235,7 +237,6 @@ TEST_F(OldBlocks, OfAStoppedNodeAreWithTheOthers) {
             {{env::Column::meta, to_bytes(ledger::keys::archived), ledger::encode_number(9)}});
         store->flush();
     }
-    fs::create_directory(folder / "node/data/journal");
     auto stopped = origin_of(config).value();
     ASSERT_TRUE(write_backup(folder / "backup", stopped, [](uint64_t) {}));
     EXPECT_TRUE(

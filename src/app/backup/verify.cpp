@@ -12,6 +12,7 @@
 #include "ledger/continuations.h"
 #include "node/shared/journal_ending.h"
 #include "storage/files.h"
+#include "storage/placed_folder.h"
 #include "storage/rocks_store.h"
 
 namespace holdfast::app {
@@ -74,7 +75,7 @@ Result<Verified> verify_data(const Config& config) {
         result.ledger.problems.push_back(fmt::format(
             "block {}: not the one that the backup was made of, or none", result.backup->height));
 
-    result.has_journal = std::filesystem::exists(journal_folder(data), error);
+    result.has_journal = storage::has_content(journal_folder(data));
     if (!result.has_journal) return result;
     const auto device = TRY(storage::open_journal_folder(journal_folder(data), storage::Use::read));
     const journal::Scan scan = journal::scan(

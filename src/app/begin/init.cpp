@@ -21,6 +21,7 @@
 #include "journal/recovery.h"
 #include "ledger/ledger.h"
 #include "storage/files.h"
+#include "storage/placed_folder.h"
 #include "storage/posix.h"
 #include "storage/rocks_store.h"
 
@@ -210,8 +211,12 @@ Status begin_journal(const fs::path& data, const journal::Identity& identity) {
     if (found.finding == journal::Finding::intact && found.records.empty() &&
         found.newest_header.birth == journal::Birth::newborn && found.last == consensus::Token{})
         return {};
+    // An empty folder may be a disk that is not mounted. Only a node that has run has a history.
     std::error_code error;
-    if (found.finding != journal::Finding::missing || fs::exists(store_folder(data), error))
+    const bool has_run =
+        fs::exists(store_folder(data), error) && fs::exists(data / "history", error);
+    if (found.finding != journal::Finding::missing || storage::has_content(store_folder(data)) ||
+        has_run)
         return fail_founded(data);
     return create_journal(data, identity, journal::Birth::newborn);
 }
@@ -257,13 +262,13 @@ Result<Hash32> init_found(const Config& config, const fs::path& state, const fs:
     TRY(check_listed(NodeId(config.id), keys, genesis));
 
     const fs::path data = config.path(config.data);
-    std::error_code error;
     const fs::path left = left_by_interrupted_move(data);
-    if (!left.empty() && !fs::exists(journal_folder(data), error))
+    if (!left.empty() && !storage::has_content(journal_folder(data)))
         return fail(errc::init_exists,
                     fmt::format("{} is left from an interrupted `holdfast install`, and may have "
                                 "this node's votes: repeat that command instead",
                                 left.string()));
+    TRY(check_links(data));
     TRY(make_folder(data));
     const auto lock = TRY(storage::FolderLock::take(data));
     const journal::Identity identity{.genesis = chain::genesis_hash(genesis),
@@ -281,9 +286,11 @@ Result<std::string> init_rejoin(const Config& config, Discard discard, const fs:
     // A node that only shows a backup has no keys, and cannot rejoin.
     TRY(read_keys(config, genesis));
     const fs::path data = config.path(config.data);
+    TRY(check_links(data));
     TRY(make_folder(data));
     const auto lock = TRY(storage::FolderLock::take(data));
 
+    TRY(storage::finish_move(store_folder(data)));
     const bool has_store = store_is_there(data) && discard == Discard::nothing;
     const journal::Identity identity{
         .genesis = has_store ? instance_of(data, genesis) : chain::genesis_hash(genesis),
@@ -292,8 +299,8 @@ Result<std::string> init_rejoin(const Config& config, Discard discard, const fs:
         return fail(journal::errc::exists, "neither journal nor store is missing");
     // A journal is useless without its store, because its older records are deleted. So both start
     // again, and the node does not vote until it is safely past its promises.
-    if (!has_store) TRY(set_aside(store_folder(data)));
-    TRY(set_aside(journal_folder(data)));
+    if (!has_store) TRY(storage::set_aside(store_folder(data)));
+    TRY(storage::set_aside(journal_folder(data)));
     if (!has_store) TRY(create_store(data, genesis, state));
     TRY(create_journal(data, identity, journal::Birth::rejoin));
     forget_restart(data);

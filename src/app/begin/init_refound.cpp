@@ -18,6 +18,7 @@
 #include "ledger/ledger.h"
 #include "node/members/recovery_restart.h"
 #include "storage/files.h"
+#include "storage/placed_folder.h"
 #include "storage/posix.h"
 #include "storage/rocks_store.h"
 
@@ -142,7 +143,7 @@ Status approve(RecoveryFile& plan, const Config& config, const std::string& key)
 /// With proof of work there are no votes, and the journal has only blocks.
 Result<Refounded> refound_miner(const fs::path& data, const journal::Identity& identity,
                                 Height head) {
-    TRY(set_aside(journal_folder(data)));
+    TRY(storage::set_aside(journal_folder(data)));
     TRY(create_journal(data, identity, journal::Birth::newborn));
     remove_manifest(data);
     return Refounded{.head = head, .file = {}, .endpoint = {}, .missing = {}};
@@ -208,8 +209,7 @@ bool store_is_there(const fs::path& data) {
 }
 
 Result<bool> journal_is_whole(const fs::path& data, const journal::Identity& identity) {
-    std::error_code error;
-    if (!fs::exists(journal_folder(data), error)) return false;
+    if (!storage::has_content(journal_folder(data))) return false;
     auto device = TRY(storage::open_journal_folder(journal_folder(data)));
     journal::Journal journal(*device);
     const auto recovered = journal.open(identity, random_number());
@@ -227,11 +227,13 @@ Result<Refounded> refound(const Config& config, const RefoundOptions& options) {
     const fs::path genesis_file = config.path(config.genesis), data = config.path(config.data);
     const auto genesis = TRY(read_genesis(genesis_file));
     const auto keys = TRY(read_keys(config, genesis));
+    TRY(check_links(data));
     std::optional<storage::FolderLock> lock;
     if (auto taken = storage::FolderLock::take(data); taken)
         lock.emplace(std::move(*taken));
     else
         return std::unexpected(taken.error());
+    TRY(storage::finish_move(store_folder(data)));
     if (!store_is_there(data)) return fail(ledger::errc::no_ledger, store_folder(data).string());
     const journal::Identity identity{.genesis = instance_of(data, genesis),
                                      .node = NodeId(config.id)};

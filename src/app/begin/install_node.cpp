@@ -13,10 +13,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "app/folder/data_folder.h"
 #include "app/folder/genesis_file.h"
 #include "app/folder/node_keys.h"
 #include "chain/genesis.h"
 #include "storage/files.h"
+#include "storage/placed_folder.h"
 #include "storage/store_copy.h"
 
 namespace holdfast::app {
@@ -219,6 +221,18 @@ Status check_not_interrupted(const fs::path& from, const fs::path& to) {
     return {};
 }
 
+/// The move would take such a folder off its disk, or out of the service's reach.
+Status check_one_disk(const fs::path& data) {
+    for (const fs::path& one : {store_folder(data), journal_folder(data), archive_folder(data)})
+        if (storage::is_placed(one))
+            return fail(errc::install_exists,
+                        fmt::format("{} is a link or a mount, and nothing was changed. Make it an "
+                                    "ordinary folder, and mount its disk in the service's data "
+                                    "folder after the installation",
+                                    one.string()));
+    return {};
+}
+
 /// No node ever finds a part of the data: the copy gets its name when it is complete, and the
 /// original loses its own before it is deleted.
 Status move_to_other_disk(const fs::path& from, const fs::path& to, Owner owner) {
@@ -278,6 +292,7 @@ Result<Installed> install_node(const fs::path& folder, const ServicePlace& place
     // First: the advice of the other checks, to move a file away, does not help here.
     if (!has_data) TRY(check_not_interrupted(from, data));
     for (const fs::path& taken : {file, data}) TRY(check_free(taken));
+    TRY(check_one_disk(from));
     std::optional<storage::FolderLock> lock;
     if (has_data) lock = TRY(storage::FolderLock::take(from));
     const Owner own{.user = ::geteuid(), .group = ::getegid()};

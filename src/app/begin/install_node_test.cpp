@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "app/begin/init.h"
+#include "app/folder/data_folder.h"
 #include "app/folder/genesis_file.h"
 #include "app/folder/node_keys.h"
 #include "app/folder/testing/test_folder.h"

@@ -6,7 +6,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "app/folder/data_folder.h"
 #include "node/shared/service_unit.h"
+#include "storage/placed_folder.h"
 
 namespace holdfast::app {
 namespace {
@@ -48,7 +50,27 @@ void restore_owner(const Config& config) {
     };
     std::error_code error;
     if (fs::exists(data, error)) give(data);
-    for (const auto& entry : fs::recursive_directory_iterator(data, error)) give(entry.path());
+    for (const fs::path& folder : {data, store_folder(data), journal_folder(data)}) {
+        const bool is_linked = folder != data;
+        struct stat target{};
+        if (is_linked && (!fs::is_symlink(folder, error) || ::stat(folder.c_str(), &target) != 0))
+            continue;
+        // The node's user can make a link to any folder, so it must own that one already.
+        if (is_linked && target.st_uid != owner.st_uid) {
+            fmt::print(stderr, "holdfast: give {}/ and its files to the node's user: chown -R\n",
+                       folder.string());
+            continue;
+        }
+        for (fs::recursive_directory_iterator at(folder, error), end; !error && at != end;
+             at.increment(error)) {
+            const std::string name = at->path().filename();
+            if (name == "lost+found" ||
+                (is_linked && at.depth() == 0 && !storage::is_own_name(name)))
+                at.disable_recursion_pending();
+            else
+                give(at->path());
+        }
+    }
 }
 
 std::string as_owner(const Config& config, const std::string& command) {

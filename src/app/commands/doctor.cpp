@@ -29,6 +29,8 @@
 #include "ledger/ledger.h"
 #include "ledger/reader.h"
 #include "node/members/readiness.h"
+#include "sockets/listen.h"
+#include "storage/placed_folder.h"
 #include "storage/rocks_store.h"
 #include "storage/room.h"
 
@@ -69,7 +71,8 @@ class Examination {
         if (advice == nullptr)
             return add(subject, Health::bad, error.detail, {}, std::move(command));
         add(subject, Health::bad, fmt::format("{}: {}", advice->meaning, error.detail),
-            with_config_file(config_, file_, std::string(advice->repair)), std::move(command));
+            with_config_file(config_, file_, std::string(repair_for(*advice, error))),
+            std::move(command));
     }
     /// `files`: settings with the names of key files that only this user may read.
     void bad_key(std::string_view subject, const Error& error,
@@ -257,10 +260,8 @@ void Examination::look_at_data() {
 }
 
 void Examination::look_at_journal(const fs::path& data) {
-    std::error_code error;
     const fs::path folder = journal_folder(data);
-    const bool is_there = fs::exists(folder, error) && !fs::is_empty(folder, error);
-    if (is_there) return good("journal", folder.string());
+    if (storage::has_content(folder)) return good("journal", folder.string());
     add("journal", Health::bad,
         folder.string() + " is missing, so this node does not know how it voted",
         "the node votes again once it cannot contradict its earlier votes", init("--rejoin"));
@@ -301,19 +302,22 @@ void Examination::look_at_store(const fs::path& data) {
 }
 
 void Examination::look_at_disk() {
-    const fs::path folder = present(config_.path(config_.data));
-    const uint64_t reserve = 2 * config_.store.write_buffer_bytes;
-    const auto room = storage::room_at(folder);
-    if (auto ok = RoomWatch::check(folder, reserve); !ok)
+    const fs::path data = config_.path(config_.data);
+    std::optional<uint64_t> least;
+    for (const fs::path& one : written_folders(data))
+        if (const auto room = storage::room_at(present(one)))
+            least = std::min(least.value_or(UINT64_MAX), room->free_bytes);
+    if (auto ok = RoomWatch::check(present(data), 2 * config_.store.write_buffer_bytes); !ok)
         bad("room", ok.error());
-    else if (room)
-        good("room", fmt::format("{:.1f} GB free", static_cast<double>(room->free_bytes) / 1e9));
+    else if (least)
+        good("room", fmt::format("{:.1f} GB free", static_cast<double>(*least) / 1e9));
 
+    // Votes wait for the disk of the journal.
+    const fs::path journal = journal_folder(data);
+    const fs::path folder = present(storage::is_placed(journal) ? journal : data);
     struct statfs system{};
     const auto taken = sync_ms(folder);
-    if (!taken)
-        return add("disk", Health::bad, folder.string() + ": cannot be written to",
-                   "give the folder to the user who runs the node, or free some space");
+    if (!taken) return bad("disk", taken.error());
     if (::statfs(folder.c_str(), &system) == 0 && system.f_type == TMPFS_MAGIC)
         return add("disk", Health::doubtful,
                    folder.string() + " is in memory, and is lost when the machine restarts",

@@ -23,9 +23,10 @@
 #include "chain/continuation_restart.h"
 #include "journal/recovery.h"
 #include "ledger/continuations.h"
-#include "net/endpoint.h"
 #include "node/engines/engines.h"
+#include "sockets/dialer.h"
 #include "storage/files.h"
+#include "storage/placed_folder.h"
 #include "storage/rocks_store.h"
 
 namespace holdfast::app {
@@ -253,9 +254,7 @@ Result<ExitCode> apply(const RecoverArguments& options) {
         file.add(*approval);
     }
     const auto config = TRY(read_config(options.config));
-    std::error_code error;
-    const bool has_journal =
-        std::filesystem::exists(journal_folder(config.path(config.data)), error);
+    const bool has_journal = storage::has_content(journal_folder(config.path(config.data)));
     const auto done = go_on(config, file.recovery, node::birth_after(has_journal));
     restore_owner(config);
     if (!done) return report_for(config, options.config, done.error());

@@ -17,6 +17,7 @@
 #include "app/folder/genesis_file.h"
 #include "ledger/reader.h"
 #include "storage/files.h"
+#include "storage/placed_folder.h"
 #include "storage/rocks_store.h"
 
 namespace holdfast::app {
@@ -63,11 +64,12 @@ void warn_of_newer(const fs::path& data, const fs::path& restored) {
     };
     const Height here = head_in(data), there = head_in(restored / "data");
     if (here > there)
-        fmt::print(stderr,
-                   "holdfast: the old store reaches block {}, the backup only block {}. The old "
-                   "store stays next to the new one, as store.discarded-N. The node must fetch the "
-                   "later blocks from other members\n",
-                   here, there);
+        fmt::print(
+            stderr,
+            "holdfast: the old store reaches block {}, the backup only block {}. The old "
+            "store stays, as store.discarded-N. The node must fetch the later blocks from other "
+            "members\n",
+            here, there);
 }
 
 /// Replaces the node's store, and marks its journal as lost. The node votes again once it cannot
@@ -77,11 +79,9 @@ Status put_in_place(const Config& config, const fs::path& restored) {
     warn_of_newer(data, restored);
     {
         const auto lock = TRY(storage::FolderLock::take(data));
-        for (const fs::path& old : {journal_folder(data), store_folder(data)}) TRY(set_aside(old));
-        if (const auto error =
-                storage::rename_durably(store_folder(restored / "data"), store_folder(data)))
-            return fail(storage::errc::cannot_write,
-                        store_folder(data).string() + ": " + error.message());
+        for (const fs::path& old : {journal_folder(data), store_folder(data)})
+            TRY(storage::set_aside(old));
+        TRY(storage::put_in_place(store_folder(restored / "data"), store_folder(data)));
     }
     const auto rejoined = init_rejoin(config, Discard::nothing);
     return rejoined ? Status() : std::unexpected(rejoined.error());
@@ -105,10 +105,10 @@ Result<ExitCode> restore(const RestoreArguments& options) {
         return fail(errc::init_other_ledger,
                     "the backup and the node's genesis belong to different ledgers");
     const fs::path data = config.path(config.data);
+    TRY(check_links(data));
     std::error_code error;
     fs::create_directories(data, error);
-    // On the same disk, so that a rename is enough to put it in place.
-    const fs::path beside = data / "restoring";
+    const fs::path beside = storage::draft_of(store_folder(data), "restoring");
     fs::remove_all(beside, error);
     const auto made = write_verified(beside, *origin);
     const Status placed = made ? put_in_place(config, beside) : std::unexpected(made.error());

@@ -7,6 +7,7 @@
 
 #include <unistd.h>
 
+#include "storage/files.h"
 #include "storage/posix.h"
 
 namespace holdfast::app {
@@ -28,17 +29,20 @@ fs::path present(fs::path folder) {
     return folder;
 }
 
-std::optional<double> sync_ms(const fs::path& folder) {
+Result<double> sync_ms(const fs::path& folder) {
+    const auto refuse = [&] {
+        return fail(storage::errc::cannot_write, folder.string() + ": " + storage::errno_text());
+    };
     std::string name = (folder / "doctor-XXXXXX").string();
     const storage::FileHandle file(::mkstemp(name.data()));
-    if (!file) return std::nullopt;
+    if (!file) return refuse();
     ::unlink(name.c_str());
     const Bytes block(sync_bytes);
     std::vector<double> taken;
     for (size_t i = 0; i < syncs; ++i) {
         const auto began = std::chrono::steady_clock::now();
         if (!storage::write_all(file.fd(), block, i * sync_bytes) || ::fdatasync(file.fd()) != 0)
-            return std::nullopt;
+            return refuse();
         taken.push_back(Milliseconds(std::chrono::steady_clock::now() - began).count());
     }
     std::ranges::nth_element(taken, taken.begin() + syncs / 2);

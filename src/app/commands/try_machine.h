@@ -12,10 +12,8 @@ namespace holdfast::app {
 
 /// The folder itself, or its nearest parent folder that exists.
 std::filesystem::path present(std::filesystem::path folder);
-/// How long a sync of the journal takes: the median of several. Null if the folder cannot be
-/// written to.
-std::optional<double> sync_ms(const std::filesystem::path& folder);
-/// Listens in the same way as a node.
-boost::system::error_code try_listen(boost::asio::ip::tcp::acceptor& door, const Endpoint& where);
+/// How long a sync of the journal takes: the median of several. Errors:
+/// storage::errc::cannot_write.
+Result<double> sync_ms(const std::filesystem::path& folder);
 
 }  // namespace holdfast::app

@@ -2,6 +2,7 @@
 #include "app/folder/data_folder.h"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include "app/folder/first_store.h"
 #include "app/folder/genesis_file.h"
@@ -10,6 +11,7 @@
 #include "journal/recovery.h"
 #include "ledger/continuations.h"
 #include "storage/files.h"
+#include "storage/placed_folder.h"
 #include "storage/rocks_store.h"
 
 namespace holdfast::app {
@@ -26,18 +28,17 @@ Status create_journal_in(const fs::path& folder, const journal::Identity& identi
 
 /// The journal for after a recovery, until the store has followed it.
 fs::path next_journal(const fs::path& data) {
-    return data / "journal.next";
+    return storage::draft_of(journal_folder(data), "next");
+}
+
+bool is_journal_of(const fs::path& folder, const Hash32& instance) {
+    const auto device = storage::open_journal_folder(folder, storage::Use::read);
+    return device && journal::scan(**device, {.genesis = instance, .node = {}}).finding ==
+                         journal::Finding::wrong_node;  // right ledger; the node does not matter
 }
 
 fs::path restart_note(const fs::path& data) {
     return data / "restart";
-}
-
-Status move_folder(const fs::path& from, const fs::path& to) {
-    const std::error_code error = storage::rename_durably(from, to);
-    if (!error) return {};
-    return fail(storage::errc::cannot_write,
-                fmt::format("{} cannot be renamed: {}", from.string(), error.message()));
 }
 
 }  // namespace
@@ -54,10 +55,43 @@ fs::path archive_folder(const fs::path& data) {
     return data / "archive";
 }
 
+std::vector<fs::path> written_folders(const fs::path& data) {
+    return {data, store_folder(data), journal_folder(data), archive_folder(data)};
+}
+
+Status check_links(const fs::path& data) {
+    for (const fs::path& folder : written_folders(data)) TRY(storage::check_link(folder));
+    return {};
+}
+
 bool is_restored(const std::filesystem::path& data) {
     std::error_code error;
     return std::filesystem::exists(data / manifest_name, error) &&
-           !std::filesystem::exists(journal_folder(data), error);
+           !storage::has_content(journal_folder(data));
+}
+
+Status check_data(const Config& config, const chain::Genesis& genesis) {
+    const auto data = config.path(config.data);
+    for (const auto& folder : written_folders(data)) {
+        TRY(storage::check_link(folder));
+        const int reason = ::access(folder.c_str(), R_OK | W_OK | X_OK) == 0 ? 0 : errno;
+        if (reason == 0 || reason == ENOENT) continue;
+        const std::string owner =
+            fmt::format("; the user who runs this node (number {}) must own it", ::geteuid());
+        return fail(
+            storage::errc::cannot_write,
+            fmt::format("{}: {}{}", folder.string(), std::generic_category().message(reason),
+                        reason == EACCES ? owner : ""));
+    }
+    if (storage::has_content(journal_folder(data)) || storage::has_content(store_folder(data)))
+        return {};
+    // Only the operator knows whether the node is new. Founding it again would forget its votes.
+    const bool founder = genesis.members.find(NodeId(config.id)) != nullptr;
+    return fail(journal::errc::missing,
+                fmt::format("{} has neither journal nor store{}", data.string(),
+                            founder ? "; if this founder has never run, run `holdfast init --found "
+                                      "--config FILE` once, and never again"
+                                    : ""));
 }
 
 Status create_journal(const fs::path& data, const journal::Identity& identity,
@@ -67,15 +101,12 @@ Status create_journal(const fs::path& data, const journal::Identity& identity,
     });
 }
 
-Status set_aside(const fs::path& folder) {
-    std::error_code error;
-    if (!fs::exists(folder, error)) return {};
-    for (unsigned number = 1; number < 1000; ++number) {
-        const fs::path aside = folder.string() + fmt::format(".discarded-{}", number);
-        if (!fs::exists(aside, error)) return move_folder(folder, aside);
-    }
-    return fail(storage::errc::cannot_write,
-                folder.string() + " cannot be renamed: every name for it is taken");
+Status set_aside_all_but_store(const fs::path& data) {
+    TRY(storage::set_aside(journal_folder(data)));
+    for (const std::string_view name : {"shared", "restart-plan", "restart-approval", "restart",
+                                        "log_index", "history", "contracts"})
+        TRY(storage::rename_aside(data / name));
+    return storage::rename_aside(data / manifest_name);
 }
 
 Hash32 instance_of(const fs::path& data, const chain::Genesis& genesis) {
@@ -86,7 +117,7 @@ Hash32 instance_of(const fs::path& data, const chain::Genesis& genesis) {
 
 Status prepare_restart(const fs::path& data, const journal::Identity& identity,
                        const Hash32& instance) {
-    TRY(set_aside(journal_folder(data)));
+    TRY(storage::set_aside(journal_folder(data)));
     TRY(create_journal(data, identity, journal::Birth::rejoin));
     return storage::write_file(restart_note(data), view_of(to_hex0x(instance.view())), 0644);
 }
@@ -107,10 +138,15 @@ Status go_on(const Config& config, const node::Recovery& recovery,
     const chain::Genesis genesis =
         chain::without_accounts(TRY(read_genesis(config.path(config.genesis))));
     const fs::path data = config.path(config.data);
+    TRY(check_links(data));
     const auto lock = TRY(storage::FolderLock::take(data));
     const Hash32 instance = recovery.newest().name();
     // It was done before: since then, the journal may have votes.
-    if (instance_of(data, genesis) == instance) return finish_recovery(data, instance);
+    const auto stored = [&]() -> Result<Hash32> {
+        const auto store = TRY(storage::open_rocks_store(store_folder(data), {.read_only = true}));
+        return ledger::newest_instance(*store, chain::genesis_hash(genesis));
+    };
+    if (TRY(stored()) == instance) return finish_recovery(data, instance);
     if (birth && prepared_restart(data) == instance) birth = journal::Birth::newborn;
     std::error_code ignored;
     fs::remove_all(next_journal(data), ignored);
@@ -131,16 +167,14 @@ Status go_on(const Config& config, const node::Recovery& recovery,
 Status finish_recovery(const fs::path& data, const Hash32& instance) {
     std::error_code error;
     if (!fs::exists(next_journal(data), error)) return {};
-    const auto device = storage::open_journal_folder(next_journal(data), storage::Use::read);
-    const bool is_next =
-        device && journal::scan(**device, {.genesis = instance, .node = {}}).finding ==
-                      journal::Finding::wrong_node;  // right ledger; the node does not matter
-    if (!is_next) {
+    // A journal that has followed already may have votes.
+    if (!is_journal_of(next_journal(data), instance) ||
+        is_journal_of(journal_folder(data), instance)) {
         fs::remove_all(next_journal(data), error);
         return {};
     }
-    TRY(set_aside(journal_folder(data)));
-    return move_folder(next_journal(data), journal_folder(data));
+    TRY(storage::set_aside(journal_folder(data)));
+    return storage::put_in_place(next_journal(data), journal_folder(data));
 }
 
 }  // namespace holdfast::app

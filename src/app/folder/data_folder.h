@@ -15,6 +15,10 @@ namespace holdfast::app {
 std::filesystem::path journal_folder(const std::filesystem::path& data);
 std::filesystem::path store_folder(const std::filesystem::path& data);
 std::filesystem::path archive_folder(const std::filesystem::path& data);  ///< pieces of old blocks
+/// These three and `data`. Each may be on a disk of its own (storage/placed_folder.h).
+std::vector<std::filesystem::path> written_folders(const std::filesystem::path& data);
+/// Refuses links that lead nowhere, before a repair changes anything.
+Status check_links(const std::filesystem::path& data);
 
 /// The file next to the store that describes the backup.
 inline constexpr std::string_view manifest_name = "backup.json";
@@ -22,11 +26,15 @@ inline constexpr std::string_view manifest_name = "backup.json";
 /// There is a backup's store, and no journal.
 bool is_restored(const std::filesystem::path& data);
 
+/// Whether this node has a data folder in which it may have worked before, and may write there.
+/// Errors: journal::errc::missing, storage::errc::cannot_write.
+Status check_data(const Config& config, const chain::Genesis& genesis);
+
 /// A new journal in `data`.
 Status create_journal(const std::filesystem::path& data, const journal::Identity& identity,
                       journal::Birth birth);
-/// Renames the folder to a free name, and keeps it for inspection.
-Status set_aside(const std::filesystem::path& folder);
+/// For a private ledger that gets another store: sets aside what followed from the old one.
+Status set_aside_all_but_store(const std::filesystem::path& data);
 
 /// The name of the newest recovery in this folder's store. If there is none, the hash of genesis.
 Hash32 instance_of(const std::filesystem::path& data, const chain::Genesis& genesis);

@@ -1,4 +1,4 @@
-// A thread that asks the file system once a second.
+// A thread that asks the file systems once a second.
 #include "app/node/room_watch.h"
 
 #include <algorithm>
@@ -7,51 +7,70 @@
 
 #include <pthread.h>
 
+#include "app/folder/data_folder.h"
 #include "storage/room.h"
 
 namespace holdfast::app {
 namespace {
 
-/// How much must stay free: `bytes`, or less on a small disk.
+namespace fs = std::filesystem;
+
+/// On a small disk, only this part of it must stay free.
+constexpr uint64_t reserve_share = 16;
+
 uint64_t reserve_of(const storage::Room& room, uint64_t bytes) {
-    constexpr uint64_t share = 16;
-    return std::min(bytes, room.disk_bytes / share);
+    return std::min(bytes, room.disk_bytes / reserve_share);
 }
 
-Status has_reserve(const std::filesystem::path& folder, const storage::Room& room, uint64_t bytes) {
-    if (room.free_bytes >= reserve_of(room, bytes)) return {};
-    return std::unexpected(storage::no_space_error(folder, reserve_of(room, bytes)));
+Status has_reserve(const fs::path& folder, const storage::Room& room, uint64_t bytes) {
+    if (room.lacks_inodes() || room.free_bytes < reserve_of(room, bytes))
+        return std::unexpected(storage::no_space_error(folder, reserve_of(room, bytes)));
+    return {};
 }
 
 }  // namespace
 
-Status RoomWatch::check(const std::filesystem::path& folder, uint64_t bytes) {
-    const auto room = storage::room_at(folder);
-    return room ? has_reserve(folder, *room, bytes) : Status{};
+Status RoomWatch::check(const fs::path& data, uint64_t bytes) {
+    for (const fs::path& folder : written_folders(data))
+        if (const auto room = storage::room_at(folder)) TRY(has_reserve(folder, *room, bytes));
+    return {};
 }
 
-RoomWatch::RoomWatch(std::filesystem::path folder, uint64_t bytes, Hooks hooks)
-    : folder_(std::move(folder)), bytes_(bytes), hooks_(std::move(hooks)) {
+RoomWatch::RoomWatch(const fs::path& data, uint64_t bytes, Hooks hooks)
+    : bytes_(bytes), hooks_(std::move(hooks)) {
+    for (fs::path& folder : written_folders(data)) disks_.push_back({.folder = std::move(folder)});
     std::ignore = look();  // the thread reports a full disk
     thread_ = std::jthread([this](const std::stop_token& stop) { watch(stop); });
     ::pthread_setname_np(thread_.native_handle(), "room");
 }
 
 Status RoomWatch::look() {
-    constexpr uint64_t low_bytes = 1'000'000'000, low_share = 5, day_s = 86'400;
-    const auto room = storage::room_at(folder_);
-    if (!room) return {};
-    const uint64_t free = room->free_bytes, reserve = reserve_of(*room, bytes_);
-    const auto full_in = trend_.note(clock_.now(), free, reserve);
+    constexpr uint64_t low_bytes = 1'000'000'000, low_share = 5;
     // A store grows and shrinks, so it takes a quarter more to end the warning.
     const auto to_end = [](uint64_t limit) { return limit + limit / 4; };
-    const uint64_t low = std::min(low_bytes, room->disk_bytes / low_share);
-    is_low_ = free < (is_low_ ? to_end(low) : low) ||
-              full_in.value_or(UINT64_MAX) < (is_low_ ? to_end(day_s) : day_s);
-    const uint64_t wanted = to_end(std::max(low, reserve));
-    hooks_.room({.free_bytes = free, .full_in_seconds = full_in},
-                {.is_low = is_low_, .lacking_bytes = wanted - std::min(free, wanted)});
-    return has_reserve(folder_, *room, bytes_);
+    node::DiskRoom least{.free_bytes = UINT64_MAX, .full_in_seconds = {}};
+    Need need;
+    Status has_room;
+    for (Disk& disk : disks_) {
+        const auto room = storage::room_at(disk.folder);
+        if (!room) continue;
+        const uint64_t free = room->free_bytes, reserve = reserve_of(*room, bytes_);
+        const uint64_t full_in = disk.trend.note(clock_.now(), free, reserve).value_or(UINT64_MAX);
+        const uint64_t low = std::min(low_bytes, room->disk_bytes / low_share);
+        disk.is_low = free < (disk.is_low ? to_end(low) : low) ||
+                      full_in < (disk.is_low ? to_end(day_seconds) : day_seconds);
+        const uint64_t wanted = to_end(std::max(low, reserve));
+        least.free_bytes = std::min(least.free_bytes, free);
+        if (full_in < least.full_in_seconds.value_or(UINT64_MAX)) {
+            least.full_in_seconds = full_in;
+            need.fills_first = disk.folder;
+        }
+        need.is_low = need.is_low || disk.is_low;
+        need.lacking_bytes = std::max(need.lacking_bytes, wanted - std::min(free, wanted));
+        if (has_room) has_room = has_reserve(disk.folder, *room, bytes_);
+    }
+    if (least.free_bytes != UINT64_MAX) hooks_.room(least, need);
+    return has_room;
 }
 
 void RoomWatch::watch(const std::stop_token& stop) {

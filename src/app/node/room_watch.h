@@ -1,11 +1,12 @@
-// Watches the free disk space while a node runs. With some space left, a node can still stop
-// cleanly; on a full disk, it has to stop in the middle of a write.
+// Watches the free space of each disk that a node writes to. With some space left, a node can still
+// stop cleanly; on a full disk, it has to stop in the middle of a write.
 #pragma once
 
 #include <condition_variable>
 #include <filesystem>
 #include <functional>
 #include <thread>
+#include <vector>
 
 #include "app/node/core_loop.h"
 #include "app/node/room_trend.h"
@@ -19,30 +20,34 @@ class RoomWatch {
   public:
     /// Whether `bytes` are free, or, on a small disk, a sixteenth of it. Errors:
     /// storage::errc::no_space.
-    static Status check(const std::filesystem::path& folder, uint64_t bytes);
+    static Status check(const std::filesystem::path& data, uint64_t bytes);
 
     struct Need {
-        bool is_low = false;         ///< an operator should free space now
-        uint64_t lacking_bytes = 0;  ///< so much, for the node to run and the warning to end
+        bool is_low = false;                ///< an operator should free space now
+        uint64_t lacking_bytes = 0;         ///< so much, for the node to run and the warning to end
+        std::filesystem::path fills_first;  ///< a folder on the disk with that forecast
     };
     struct Hooks {
-        std::function<void(const Error&)> full;  ///< once
-        std::function<void(const node::DiskRoom&, const Need&)> room;
+        std::function<void(const Error&)> full;                        ///< once
+        std::function<void(const node::DiskRoom&, const Need&)> room;  ///< the worst of all
     };
     /// Checks now, and then every second on a thread of its own.
-    RoomWatch(std::filesystem::path folder, uint64_t bytes, Hooks hooks);
+    RoomWatch(const std::filesystem::path& data, uint64_t bytes, Hooks hooks);
 
   private:
+    struct Disk {
+        std::filesystem::path folder;
+        RoomTrend trend = {};
+        bool is_low = false;
+    };
     void watch(const std::stop_token& stop);
     /// Reports the room, and returns what `check` does.
     Status look();
 
-    std::filesystem::path folder_;
+    std::vector<Disk> disks_;
     uint64_t bytes_;
     Hooks hooks_;
     SystemClock clock_;
-    RoomTrend trend_;
-    bool is_low_ = false;
     Mutex mutex_;  ///< guards nothing: a wait needs one
     std::condition_variable_any wake_;
     std::jthread thread_;  ///< last: it ends before what it uses

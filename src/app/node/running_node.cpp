@@ -27,6 +27,7 @@
 #include "pkcs11/errors.h"
 #include "storage/buffered_store.h"
 #include "storage/piece_folder.h"
+#include "storage/placed_folder.h"
 #include "storage/rocks_store.h"
 #include "storage/room.h"
 
@@ -81,26 +82,6 @@ Result<node::EngineFactory> engine_factory(const chain::Genesis& genesis, NodeId
         options.seed = random_number();
         return node::restore_engine(genesis, options, arguments);
     };
-}
-
-Status check_data(const Config& config, const chain::Genesis& genesis) {
-    const auto data = config.path(config.data);
-    const int reason = ::access(data.c_str(), R_OK | W_OK | X_OK) == 0 ? 0 : errno;
-    if (reason != 0 && reason != ENOENT)
-        return fail(
-            storage::errc::cannot_write,
-            fmt::format("{}: {}; the user who runs this node (number {}) must own it",
-                        data.string(), std::generic_category().message(reason), ::geteuid()));
-    std::error_code error;
-    for (const auto& folder : {journal_folder(data), store_folder(data)})
-        if (std::filesystem::exists(folder, error)) return {};
-    // Only the operator knows whether the node is new. Founding it again would forget its votes.
-    const bool founder = genesis.members.find(NodeId(config.id)) != nullptr;
-    return fail(journal::errc::missing,
-                fmt::format("{} has neither journal nor store{}", data.string(),
-                            founder ? "; if this founder has never run, run `holdfast init --found "
-                                      "--config FILE` once, and never again"
-                                    : ""));
 }
 
 RunningNode::RunningNode(Config config, Logger logger, chain::Genesis genesis, NodeKeys keys,
@@ -164,8 +145,7 @@ Status RunningNode::open_journal(const std::filesystem::path& data) {
         device_ = journal_in_memory({.genesis = instance, .node = self_});
         return {};
     }
-    std::error_code error;
-    if (!std::filesystem::is_directory(journal_folder(data), error))
+    if (!storage::has_content(journal_folder(data)))
         return fail(journal::errc::missing, journal_folder(data).string());
     device_ = TRY(storage::open_journal_folder(journal_folder(data)));
     return {};
@@ -345,7 +325,7 @@ void RunningNode::on_room(const node::DiskRoom& room, const RoomWatch::Need& nee
     logger_.warn("app",
                  "the disk of {} will be full in {:.1f} days at this pace: free some space, use a "
                  "larger disk, or keep fewer blocks: store.blocks_kept",
-                 config_.path(config_.data).string(),
+                 need.fills_first.string(),
                  static_cast<double>(*room.full_in_seconds) / static_cast<double>(day_seconds));
 }
 

@@ -31,10 +31,6 @@ inline constexpr Errc engine_missing{"config.engine_missing"};
 inline constexpr Errc node_duplicate{"node.duplicate"};
 }  // namespace errc
 
-/// Whether this node has a data folder in which it may have worked before, and may write there.
-/// Errors: journal::errc::missing, storage::errc::cannot_write.
-Status check_data(const Config& config, const chain::Genesis& genesis);
-
 /// Genesis determines the engine. Errors: errc::engine_missing.
 Result<node::EngineFactory> engine_factory(const chain::Genesis& genesis, NodeId self,
                                            const NodeKeys& keys);

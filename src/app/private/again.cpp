@@ -7,6 +7,7 @@
 #include "app/folder/first_store.h"
 #include "app/folder/genesis_file.h"
 #include "app/folder/keys.h"
+#include "app/folder/whole_folder.h"
 #include "app/private/again_files.h"
 #include "app/private/again_founding.h"
 #include "app/private/inbox_claims.h"
@@ -16,7 +17,9 @@
 #include "group/loss.h"
 #include "ledger/contracts/links.h"
 #include "storage/files.h"
+#include "storage/placed_folder.h"
 #include "storage/rocks_store.h"
+#include "storage/store_copy.h"
 
 namespace holdfast::app {
 namespace {
@@ -50,6 +53,11 @@ Status note_loss(const Config& config, const ledger::Reader& reader, const group
     return write_loss(config, loss);
 }
 
+/// Has the store and the records that replace those of `data`.
+fs::path next_data(const fs::path& data) {
+    return storage::draft_of(store_folder(data), "next");
+}
+
 Status make_next_data(const ledger::Reader& old, Height kept, const chain::Genesis& genesis,
                       const fs::path& data) {
     const fs::path next = next_data(data);
@@ -64,14 +72,22 @@ Status make_next_data(const ledger::Reader& old, Height kept, const chain::Genes
     return key_post ? records_in(next).keep_key_post(*key_post) : Status{};
 }
 
-/// Also after a crash between the two renames.
+/// Once the old store is set aside. Each step can be repeated after a crash, until the last.
 Status use_next_data(const fs::path& data) {
+    const fs::path next = next_data(data);
+    if (storage::has_content(store_folder(data)) || !storage::has_content(store_folder(next)))
+        return {};
+    TRY(set_aside_all_but_store(data));
     std::error_code error;
-    if (fs::exists(store_folder(data), error) || !fs::exists(next_data(data), error)) return {};
-    TRY(set_aside(data));
-    error = storage::rename_durably(next_data(data), data);
-    if (!error) return {};
-    return fail(storage::errc::cannot_write, fmt::format("{}: {}", data.string(), error.message()));
+    if (fs::exists(records_folder(next), error))
+        TRY(create_whole(records_folder(data), [&](const fs::path& folder) -> Status {
+            fs::copy(records_folder(next), folder, error);
+            if (!error) return {};
+            return fail(storage::errc::cannot_write, folder.string() + ": " + error.message());
+        }));
+    TRY(storage::put_in_place(store_folder(next), store_folder(data)));
+    fs::remove_all(next, error);
+    return {};
 }
 
 Status keep_inbox(Config config, const Address& inbox) {
@@ -100,8 +116,10 @@ Result<BeganAgain> begin_again(const Config& config, const AgainOptions& options
     TRY(ask_whole_ledger(shared, genesis));
     const auto recoveries = TRY(shared.recoveries());
     const fs::path data = config.path(config.data);
-    TRY(use_next_data(data));
+    TRY(check_links(data));
+    std::ignore = storage::rename_durably(displaced_data(data), data);  // only if `data` is missing
     const auto lock = TRY(storage::FolderLock::take(data));
+    TRY(use_next_data(data));
     BeganAgain result;
     bool is_replaced = false;
     {
@@ -130,7 +148,8 @@ Result<BeganAgain> begin_again(const Config& config, const AgainOptions& options
     }
     TRY(records_in(is_replaced ? next_data(data) : data).keep_recoveries(recoveries));
     if (!is_replaced) return result;
-    TRY(set_aside(data));
+    TRY(storage::sync_tree(next_data(data)));
+    TRY(storage::set_aside(store_folder(data)));
     TRY(use_next_data(data));
     return result;
 }

@@ -18,7 +18,7 @@ fs::path loss_file(const Config& config) {
 
 }  // namespace
 
-fs::path next_data(const fs::path& data) {
+fs::path displaced_data(const fs::path& data) {
     return data.string() + ".next";
 }
 
@@ -26,7 +26,7 @@ fs::path next_data(const fs::path& data) {
 bool has_data(const Config& config) {
     const fs::path data = config.path(config.data);
     std::error_code error;
-    return fs::exists(data, error) || error || fs::exists(next_data(data), error);
+    return fs::exists(data, error) || error || fs::exists(displaced_data(data), error);
 }
 
 fs::path lost_transactions_file(const Config& config) {
@@ -89,8 +89,12 @@ fs::path restart_approval_file(const Config& config) {
     return config.path(config.data) / "restart-approval";
 }
 
+fs::path records_folder(const fs::path& data) {
+    return data / "shared";
+}
+
 group::Records records_in(const fs::path& data) {
-    const fs::path folder = data / "shared";
+    const fs::path folder = records_folder(data);
     const auto read = [folder](const std::string& name) -> std::optional<Bytes> {
         auto record = storage::read_file(folder / name, again_file_bytes_max);
         return record ? std::optional(std::move(*record)) : std::nullopt;

@@ -15,8 +15,8 @@ namespace errc {
 inline constexpr Errc private_no_data{"private.no_data"};
 }  // namespace errc
 
-/// Where `again` builds the folder that replaces `data`.
-std::filesystem::path next_data(const std::filesystem::path& data);
+/// Where an interrupted `again` of an earlier release may have left all of `data`.
+std::filesystem::path displaced_data(const std::filesystem::path& data);
 /// False for the settings that `holdfast install` leaves behind: no node uses them any more.
 bool has_data(const Config& config);
 
@@ -46,5 +46,6 @@ std::optional<chain::Continuation> read_restart_plan(const Config& config);
 std::filesystem::path restart_approval_file(const Config& config);
 
 group::Records records_in(const std::filesystem::path& data);
+std::filesystem::path records_folder(const std::filesystem::path& data);
 
 }  // namespace holdfast::app

@@ -27,6 +27,7 @@
 #include "sealing/key_post.h"
 #include "sealing/key_verdict.h"
 #include "storage/files.h"
+#include "storage/placed_folder.h"
 
 namespace holdfast::app {
 namespace {
@@ -386,7 +387,8 @@ Result<PrivateMember::Joined> PrivateMember::write_folder(const std::string& nam
     const fs::path home = folder() / name;
     std::error_code error;
     // The settings are written last. Without them, this is from an attempt that failed.
-    TRY(set_aside(home / "data"));
+    TRY(storage::set_aside(store_folder(home / "data")));
+    TRY(set_aside_all_but_store(home / "data"));
     const uint16_t port = seat.port != 0 ? seat.port : free_port(id_, folder());
     TRY(make_folder(home));
     TRY(storage::write_file(home / "genesis.json", view_of(chain::genesis_to_json(genesis)), 0644));
