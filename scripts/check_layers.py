@@ -28,7 +28,8 @@ LEVELS = {
     "ledger_simulate": 3.1, "ledger_queries": 3.1, "ledger_verify": 3.1, "archive": 3.1,
     "ethereum_chain": 3.2, "links": 3.2,
     "node_shared": 4, "node_engines": 4.1, "node_members": 4.1, "node_archive": 4.2, "node": 4.3,
-    "console": 4.5, "api": 5, "net": 5, "storage": 5, "pkcs11": 5, "dev_fork": 5.05,
+    "console": 4.5, "sockets": 5, "storage": 5, "pkcs11": 5, "api": 5.02, "net": 5.02,
+    "dev_fork": 5.05,
     "dev_stack_trace": 5.05, "dev": 5.1, "log_index": 5.1,
     "ethereum_explore": 5.1,
     # Whole clusters, a storey of their own. A model must not see the world that it judges.

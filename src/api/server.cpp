@@ -1,14 +1,13 @@
 // Listening, starting and stopping the server.
 #include "api/server.h"
 
-#include <charconv>
-
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/steady_timer.hpp>
 
 #include "api/access.h"
 #include "api/asio_loop.h"
 #include "api/sessions.h"
+#include "sockets/listen.h"
 
 namespace holdfast::api {
 
@@ -17,54 +16,13 @@ using asio::ip::tcp;
 
 namespace {
 
-/// "127.0.0.1:8545", "[::]:8545" or "localhost:8545".
-Result<tcp::endpoint> endpoint_from(asio::io_context& context, const std::string& text) {
-    const size_t colon = text.rfind(':');
-    if (colon == std::string::npos)
-        return fail(errc::cannot_listen, fmt::format("\"{}\" is not host:port", text));
-    uint16_t port = 0;
-    const auto [end, problem] =
-        std::from_chars(text.data() + colon + 1, text.data() + text.size(), port);
-    if (problem != std::errc{} || end != text.data() + text.size())
-        return fail(errc::cannot_listen, fmt::format("\"{}\" has no port from 0 to 65535", text));
-    std::string host = text.substr(0, colon);
-    if (host.size() >= 2 && host.front() == '[' && host.back() == ']')
-        host = host.substr(1, host.size() - 2);
-    boost::system::error_code error;
-    const auto address = asio::ip::make_address(host, error);
-    if (!error) return tcp::endpoint(address, port);
-    tcp::resolver resolver(context);
-    const auto found = resolver.resolve(host, std::to_string(port), error);
-    if (error || found.empty())
-        return fail(errc::cannot_listen, fmt::format("cannot resolve \"{}\"", host));
-    return found.begin()->endpoint();
-}
-
 class Listener : public std::enable_shared_from_this<Listener> {
   public:
-    Listener(std::shared_ptr<Service> service, asio::io_context& context, Trust trust)
-        : service_(std::move(service)), acceptor_(context), retry_(context), trust_(trust) {}
-
-    Status open(asio::io_context& context, const std::string& where) {
-        const auto endpoint = endpoint_from(context, where);
-        if (!endpoint) return std::unexpected(endpoint.error());
-        boost::system::error_code error;
-        // The error is returned twice, in the argument and as the result.
-        static_cast<void>(acceptor_.open(endpoint->protocol(), error));
-        if (!error)
-            static_cast<void>(acceptor_.set_option(tcp::acceptor::reuse_address(true), error));
-        if (!error) static_cast<void>(acceptor_.bind(*endpoint, error));
-        if (!error)
-            static_cast<void>(acceptor_.listen(asio::socket_base::max_listen_connections, error));
-        if (error) return fail(errc::cannot_listen, fmt::format("{}: {}", where, error.message()));
-        return {};
-    }
-
-    [[nodiscard]] uint16_t port() const {
-        boost::system::error_code error;
-        const auto endpoint = acceptor_.local_endpoint(error);
-        return error ? uint16_t{0} : endpoint.port();
-    }
+    Listener(std::shared_ptr<Service> service, tcp::acceptor acceptor, Trust trust)
+        : service_(std::move(service)),
+          acceptor_(std::move(acceptor)),
+          retry_(acceptor_.get_executor()),
+          trust_(trust) {}
 
     void accept() {
         acceptor_.async_accept(
@@ -119,23 +77,11 @@ class RealServer final : public Server {
     RealServer(const RealServer&) = delete;
     RealServer& operator=(const RealServer&) = delete;
 
-    Status open() {
-        const auto listen = [&](const std::string& where, Trust trust,
-                                std::shared_ptr<Listener>& listener) -> Status {
-            if (where.empty()) return {};
-            listener = std::make_shared<Listener>(service_, loop_->context(), trust);
-            return listener->open(loop_->context(), where);
-        };
-        if (auto status = listen(service_->config().listen, Trust::anyone, public_); !status)
-            return status;
-        if (auto status = listen(service_->config().operator_listen, Trust::operators, operator_);
-            !status)
-            return status;
-        port_ = public_ == nullptr ? uint16_t{0} : public_->port();
-        operator_port_ = operator_ == nullptr ? uint16_t{0} : operator_->port();
+    Status open(const Logger& logger) {
+        port_ = TRY(listen(service_->config().listen, Trust::anyone, logger));
+        operator_port_ = TRY(listen(service_->config().operator_listen, Trust::operators, logger));
         service_->start();
-        if (public_ != nullptr) public_->accept();
-        if (operator_ != nullptr) operator_->accept();
+        for (const auto& listener : listeners_) listener->accept();
         tick();
         loop_->start();
         return {};
@@ -150,8 +96,7 @@ class RealServer final : public Server {
         // Sockets, timers and pending work use the loop's context, so they are destroyed before it.
         service_->abandon();
         ticker_.reset();
-        public_.reset();
-        operator_.reset();
+        listeners_.clear();
         loop_.reset();
     }
 
@@ -168,8 +113,7 @@ class RealServer final : public Server {
     std::shared_ptr<AsioLoop> loop_;
     std::shared_ptr<Service> service_;
     std::unique_ptr<asio::steady_timer> ticker_;
-    std::shared_ptr<Listener> public_;
-    std::shared_ptr<Listener> operator_;
+    std::vector<std::shared_ptr<Listener>> listeners_;
     uint16_t port_ = 0;
     uint16_t operator_port_ = 0;
 };
@@ -181,8 +125,8 @@ Result<std::unique_ptr<Server>> Server::start(ServerConfig config, Backend& back
     for (const std::string& entry :
          unmatchable_entries(config.hosts_allowed, config.origins_allowed))
         logger.warn("api", "{}", entry);
-    auto server = std::make_unique<RealServer>(std::move(config), backend, std::move(logger));
-    if (auto status = server->open(); !status) return std::unexpected(status.error());
+    auto server = std::make_unique<RealServer>(std::move(config), backend, logger);
+    if (auto status = server->open(logger); !status) return std::unexpected(status.error());
     return server;
 }
 

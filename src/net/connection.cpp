@@ -4,7 +4,6 @@
 
 #include <tuple>
 
-#include <boost/asio/connect.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/write.hpp>
 #include <fmt/format.h>
@@ -48,28 +47,7 @@ Connection::Connection(tcp::socket socket, Tls& tls, TlsSession session, Side si
 
 Connection::~Connection() = default;
 
-void Connection::dial(const tcp::resolver::results_type& endpoints, Duration connect_timeout,
-                      Duration handshake_timeout) {
-    start_timeout(connect_timeout);
-    asio::async_connect(
-        socket_, endpoints,
-        [self = shared_from_this(), handshake_timeout](error_code error, const tcp::endpoint&) {
-            const auto turn = self->tls_.take_turn();
-            if (self->handler_ == nullptr) return;
-            if (error) return self->end(error.message());
-            self->start_timeout(handshake_timeout);
-            self->prepare_socket();
-            self->do_handshake();
-        });
-}
-
-void Connection::accept(Duration timeout) {
-    start_timeout(timeout);
-    prepare_socket();
-    do_handshake();
-}
-
-void Connection::start_timeout(Duration timeout) {
+void Connection::start_handshake(Duration timeout) {
     timeout_.expires_after(timeout);
     timeout_.async_wait([weak = weak_from_this()](error_code error) {
         const auto self = weak.lock();
@@ -77,6 +55,8 @@ void Connection::start_timeout(Duration timeout) {
         const auto turn = self->tls_.take_turn();
         self->end("no answer in time");
     });
+    prepare_socket();
+    do_handshake();
 }
 
 void Connection::prepare_socket() {

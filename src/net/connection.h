@@ -39,10 +39,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     Connection(const Connection&) = delete;
     Connection& operator=(const Connection&) = delete;
 
-    /// Connects to the first of `endpoints` that answers, then does the handshake. Both are timed.
-    void dial(const tcp::resolver::results_type& endpoints, Duration connect_timeout,
-              Duration handshake_timeout);
-    void accept(Duration timeout);
+    void start_handshake(Duration timeout);
     /// Call it once established: sets the final handler, and starts reading.
     void start_reading(Handler& handler);
     /// Not while `writing`. Sends at once what the socket has room for. `on_written` comes only if
@@ -62,7 +59,6 @@ class Connection : public std::enable_shared_from_this<Connection> {
   private:
     void prepare_socket();
     void do_handshake();
-    void start_timeout(Duration timeout);
     void read();
     void on_read(size_t size);
     void take_in();

@@ -85,7 +85,6 @@ void Hub::close_all() {
     for (PeerInfo& info : infos) info.connected = false;
     last_infos_.set_value(std::move(infos));
     listener_.stop();
-    shared_.resolver.cancel();
     if (detour_input_.is_open()) detour_input_.close();
     for (const auto& [id, link] : links_) link->stop();
     if (own_link_) own_link_->stop();

@@ -5,8 +5,6 @@
 
 #include <boost/asio/post.hpp>
 
-#include "net/endpoint.h"
-
 namespace holdfast::net {
 namespace {
 
@@ -14,6 +12,9 @@ using boost::system::error_code;
 
 /// The most bytes given to the socket at once. A consensus message may have to wait for them.
 constexpr size_t write_bytes_max = size_t{64} * 1024;
+
+/// After this time, the status names the lookup as the cause. A later answer is still used.
+constexpr Duration lookup_timeout = 5s;
 
 /// How often a node checks which node answers at its own endpoint.
 constexpr Duration own_dial_interval = 20s;
@@ -60,6 +61,7 @@ Link::Link(Shared& shared, Peer peer, Cargo cargo)
                 .failures_max = failures_max,
                 .dead = dead_dial_interval},
                shared.config.identity.incarnation ^ peer_.id.value),
+      dialer_(shared.io),
       dial_timer_(shared.io),
       session_timer_(shared.io),
       log_gate_(shared.config.link_log_interval, link_log_lines_max),
@@ -139,55 +141,52 @@ void Link::dial() {
     if (stopped_ || current_ || dialing_ || peer_.endpoint.empty()) return;
     if (!answered_.is_zero() && shared_.is_connected(answered_))
         return dial_after(address_dial_interval);
-    auto endpoint = parse_endpoint(peer_.endpoint);
+    auto endpoint = sockets::parse_endpoint(peer_.endpoint);
     if (const auto detour = shared_.detours.find(peer_.id); detour != shared_.detours.end())
-        endpoint = Endpoint{.host = "127.0.0.1", .port = detour->second};
+        endpoint = sockets::Endpoint{.host = "127.0.0.1", .port = detour->second};
     if (endpoint && endpoint->host.empty())
-        endpoint = fail(errc::bad_endpoint, "an endpoint to call needs a host");
+        endpoint = fail(sockets::errc::bad_endpoint, "an endpoint to call needs a host");
     if (!endpoint) {
         last_error_ = describe(endpoint.error());
         shared_.logger.warn("net", "peer {} cannot be called: {}; correct its endpoint", peer_.id,
                             last_error_);
         return;
     }
-    error_code error;
-    const auto address = boost::asio::ip::make_address(endpoint->host, error);
-    if (!error) {
-        const tcp::endpoint numeric(address, endpoint->port);
-        return dial_resolved(tcp::resolver::results_type::create(numeric, endpoint->host, ""));
-    }
     dial_pending_ = true;
-    shared_.resolver.async_resolve(
-        endpoint->host, fmt::format("{}", endpoint->port), tcp::resolver::numeric_service,
-        [weak = weak_from_this(), number = dial_number_](
-            error_code failed, const tcp::resolver::results_type& endpoints) {
-            const auto self = weak.lock();
-            if (!self) return;
-            const auto turn = self->shared_.take_turn();
-            if (self->stopped_ || self->dial_number_ != number) return;
-            self->dial_pending_ = false;
-            if (failed) return self->dial_failed("name lookup: " + failed.message());
-            self->dial_resolved(endpoints);
-        });
+    dialer_.dial(*endpoint,
+                 {.lookup_timeout = lookup_timeout,
+                  .connect_timeout = shared_.config.connect_timeout,
+                  .skipped = dials_failed_},
+                 [weak = weak_from_this(), number = dial_number_](Result<tcp::socket> socket) {
+                     const auto self = weak.lock();
+                     if (!self) return;
+                     const auto turn = self->shared_.take_turn();
+                     if (self->dial_number_ == number) self->on_dialed(std::move(socket));
+                 });
 }
 
-void Link::dial_resolved(const tcp::resolver::results_type& endpoints) {
+void Link::on_dialed(Result<tcp::socket> socket) {
+    dial_pending_ = false;
     if (current_) return;
+    if (!socket) return dial_failed(socket.error().detail);
     dialing_ = std::make_shared<Connection>(
-        tcp::socket(shared_.io), *shared_.tls,
-        shared_.tls->call(peer_.transport_key, refusals_, cargo_), Side::dialed, *this);
-    dialing_->dial(endpoints, shared_.config.connect_timeout, shared_.config.handshake_timeout);
+        std::move(*socket), *shared_.tls, shared_.tls->call(peer_.transport_key, refusals_, cargo_),
+        Side::dialed, *this);
+    // The handshake may fail at once, and then `dialing_` lets go of the connection.
+    std::shared_ptr(dialing_)->start_handshake(shared_.config.handshake_timeout);
 }
 
 void Link::stop_dialing() {
     ++dial_number_;
     dial_pending_ = false;
     dial_timer_.cancel();
+    dialer_.cancel();
     if (dialing_) dialing_->close();
     dialing_.reset();
 }
 
 void Link::dial_failed(const std::string& why) {
+    ++dials_failed_;
     // No answer, or not reachable from here: so no copy of this node answers there either.
     if (shared_.is_own(peer_)) return dial_after(own_dial_interval);
     if (cargo_ != Cargo::blocks && (why != last_error_ || !is_failure_logged_)) {

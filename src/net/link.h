@@ -20,6 +20,7 @@
 #include "net/detours.h"
 #include "net/network.h"
 #include "session/session.h"
+#include "sockets/dialer.h"
 
 namespace holdfast::net {
 
@@ -33,7 +34,6 @@ struct Shared {
     Logger logger;
     crypto::NodePublicKey own_key;
     boost::asio::io_context io{1};
-    boost::asio::ip::tcp::resolver resolver{io};
     std::unique_ptr<Tls> tls;
     Detours detours;
     /// A dialed endpoint has this node's own key: it is a copy of this node, or this process.
@@ -92,7 +92,7 @@ class Link final : public Connection::Handler, public std::enable_shared_from_th
     void start_over();
     void dial();
     void dial_after(Duration delay);
-    void dial_resolved(const tcp::resolver::results_type& endpoints);
+    void on_dialed(Result<tcp::socket> socket);
     void stop_dialing();
     void dial_failed(const std::string& why);
     void take(const std::shared_ptr<Connection>& connection);
@@ -112,8 +112,10 @@ class Link final : public Connection::Handler, public std::enable_shared_from_th
     Retry backoff_;
     std::shared_ptr<Connection> current_;
     std::shared_ptr<Connection> dialing_;
-    uint64_t dial_number_ = 0;   ///< tells the resolver's answers to old and new queries apart
-    bool dial_pending_ = false;  ///< resolving, or waiting for `dial_timer_`
+    sockets::Dialer dialer_;
+    uint64_t dial_number_ = 0;   ///< tells the results of old and new calls apart
+    bool dial_pending_ = false;  ///< waiting for `dialer_`, or for `dial_timer_`
+    size_t dials_failed_ = 0;    ///< after each, another address of the peer's name comes first
     Instant current_since_{};
     uint64_t refusals_ = 0;  ///< connections in a row that ended at once
     boost::asio::steady_timer dial_timer_, session_timer_;

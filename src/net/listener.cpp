@@ -3,7 +3,7 @@
 
 #include <tuple>
 
-#include "net/endpoint.h"
+#include "sockets/listen.h"
 
 namespace holdfast::net {
 namespace {
@@ -17,64 +17,44 @@ constexpr Duration accept_retry{100'000};
 }  // namespace
 
 Listener::Listener(Shared& shared, Admit admit)
-    : shared_(shared),
-      admit_(std::move(admit)),
-      acceptor_(shared.io),
-      retry_(shared.io),
-      log_gate_(log_interval) {}
+    : shared_(shared), admit_(std::move(admit)), log_gate_(log_interval) {}
 
 Status Listener::listen(const std::string& endpoint) {
-    const auto parsed = TRY(parse_endpoint(endpoint));
-    error_code error;
-    tcp::resolver resolver(shared_.io);
-    const auto found =
-        resolver.resolve(parsed.host, fmt::format("{}", parsed.port),
-                         tcp::resolver::passive | tcp::resolver::numeric_service, error);
-    if (error || found.empty())
-        return fail(errc::cannot_listen, fmt::format("{}: {}", endpoint, error.message()));
-    if (Status status = open(found.begin()->endpoint()); !status)
-        return fail(errc::cannot_listen, fmt::format("{}: {}", endpoint, status.error().detail));
-    accept();
-    return {};
-}
-
-Status Listener::open(const tcp::endpoint& endpoint) {
-    error_code error;
-    const auto ok = [&](error_code result) {
-        error = result;
-        return !result;
-    };
-    error_code result;
-    const bool opened =
-        ok(acceptor_.open(endpoint.protocol(), result)) &&
-        ok(acceptor_.set_option(tcp::acceptor::reuse_address(true), result)) &&
-        ok(acceptor_.bind(endpoint, result)) &&
-        ok(acceptor_.listen(boost::asio::socket_base::max_listen_connections, result));
-    if (opened) port_ = acceptor_.local_endpoint(error).port();
-    if (error) return fail(errc::cannot_listen, error.message());
+    auto open = sockets::listen_at(shared_.io, TRY(sockets::parse_endpoint(endpoint)),
+                                   sockets::OwnName::everywhere);
+    if (!open)
+        return fail(sockets::errc::cannot_listen,
+                    fmt::format("{}: {}", endpoint, open.error().detail));
+    if (!open->meaning.empty())
+        shared_.logger.info("net", "{} stands for {}", endpoint, open->meaning);
+    port_ = open->port;
+    for (tcp::acceptor& one : open->acceptors)
+        accept(doors_.emplace_back(Door{std::move(one), boost::asio::steady_timer(shared_.io)}));
     return {};
 }
 
 void Listener::stop() {
     error_code ignored;
-    std::ignore = acceptor_.close(ignored);
-    retry_.cancel();
+    for (Door& door : doors_) {
+        std::ignore = door.acceptor.close(ignored);
+        door.retry.cancel();
+    }
     for (const Pending& guest : pending_) guest.connection->close();
     pending_.clear();
 }
 
-void Listener::accept() {
-    acceptor_.async_accept([this](error_code error, tcp::socket socket) {
-        if (!acceptor_.is_open()) return;
+void Listener::accept(Door& door) {
+    door.acceptor.async_accept([this, &door](error_code error, tcp::socket socket) {
+        if (!door.acceptor.is_open()) return;
         if (!error) {
             start_handshake(std::move(socket));
-            return accept();
+            return accept(door);
         }
-        if (error == boost::asio::error::connection_aborted) return accept();
+        if (error == boost::asio::error::connection_aborted) return accept(door);
         log_refusal("anybody", error.message());
-        retry_.expires_after(accept_retry);
-        retry_.async_wait([this](error_code cancelled) {
-            if (!cancelled && acceptor_.is_open()) accept();
+        door.retry.expires_after(accept_retry);
+        door.retry.async_wait([this, &door](error_code cancelled) {
+            if (!cancelled && door.acceptor.is_open()) accept(door);
         });
     });
 }
@@ -89,7 +69,7 @@ void Listener::start_handshake(tcp::socket socket) {
     auto connection = std::make_shared<Connection>(std::move(socket), *shared_.tls,
                                                    shared_.tls->answer(), Side::accepted, *this);
     pending_.push_back({.connection = connection, .address = remote.address()});
-    connection->accept(shared_.config.handshake_timeout);
+    connection->start_handshake(shared_.config.handshake_timeout);
 }
 
 bool Listener::within_rate(const boost::asio::ip::address& address) {

@@ -33,6 +33,10 @@ class Listener final : public Connection::Handler {
     [[nodiscard]] bool is_in_handshake(const ClientRandom& random) const;
 
   private:
+    struct Door {
+        tcp::acceptor acceptor;
+        boost::asio::steady_timer retry;
+    };
     struct Pending {
         std::shared_ptr<Connection> connection;
         boost::asio::ip::address address;
@@ -47,8 +51,7 @@ class Listener final : public Connection::Handler {
     void on_written(Connection& connection) override;
     void on_ended(Connection& connection, const std::string& why) override;
 
-    Status open(const tcp::endpoint& endpoint);
-    void accept();
+    void accept(Door& door);
     void start_handshake(tcp::socket socket);
     bool within_rate(const boost::asio::ip::address& address);
     void make_room(const boost::asio::ip::address& address);
@@ -57,8 +60,7 @@ class Listener final : public Connection::Handler {
 
     Shared& shared_;
     Admit admit_;
-    tcp::acceptor acceptor_;
-    boost::asio::steady_timer retry_;
+    std::list<Door> doors_;  ///< one for each address
     uint16_t port_ = 0;
     std::list<Pending> pending_;  ///< oldest first
     std::map<boost::asio::ip::address, Bucket> buckets_;

@@ -5,9 +5,9 @@
 
 #include <gtest/gtest.h>
 
-#include "net/endpoint.h"
 #include "net/testing/test_network.h"
 #include "net/testing/test_proxy.h"
+#include "sockets/endpoint.h"
 
 namespace holdfast::net {
 namespace {
@@ -403,17 +403,9 @@ TEST(Network, an_address_in_use_is_refused_by_name) {
     b.config.listen = a.endpoint();
     const auto second = Network::start(b.config, {}, {}, {});
     ASSERT_FALSE(second);
-    EXPECT_EQ(second.error().code, errc::cannot_listen);
+    EXPECT_EQ(second.error().code, sockets::errc::cannot_listen);
     b.config.listen = "nonsense";
-    EXPECT_EQ(Network::start(b.config, {}, {}, {}).error().code, errc::bad_endpoint);
-}
-
-TEST(Endpoint, is_a_host_and_a_port) {
-    EXPECT_EQ(*parse_endpoint("example.org:26600"), (Endpoint{"example.org", 26600}));
-    EXPECT_EQ(*parse_endpoint("[::1]:1"), (Endpoint{"::1", 1}));
-    EXPECT_EQ(*parse_endpoint(":0"), (Endpoint{"", 0}));
-    for (const char* bad : {"", "host", "host:", "host:x", "host:65536", "::1:5", "host:1 "})
-        EXPECT_FALSE(parse_endpoint(bad)) << bad;
+    EXPECT_EQ(Network::start(b.config, {}, {}, {}).error().code, sockets::errc::bad_endpoint);
 }
 
 }  // namespace

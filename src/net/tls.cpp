@@ -7,7 +7,6 @@
 #include <openssl/x509.h>
 
 #include "base/check.h"
-#include "net/endpoint.h"
 
 namespace holdfast::net {
 namespace {

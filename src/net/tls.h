@@ -21,6 +21,10 @@
 
 namespace holdfast::net {
 
+namespace errc {
+inline constexpr Errc tls{"net.tls"};  ///< OpenSSL rejects this node's setup
+}
+
 /// The ClientHello's random: both sides of a connection have the same value, and no others do.
 using ClientRandom = FixedBytes<32, struct ClientRandomTag>;
 

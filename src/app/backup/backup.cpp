@@ -9,6 +9,7 @@
 #include "app/client/json_at.h"
 #include "app/folder/data_folder.h"
 #include "app/folder/genesis_file.h"
+#include "app/folder/node_address.h"
 #include "app/node/restored.h"
 #include "base/utc.h"
 #include "ledger/ledger.h"
@@ -169,7 +170,7 @@ Config without_passes(Config config) {
         }
         ledger = std::move(kept);
     }
-    return config;
+    return without_passwords(std::move(config), "");
 }
 
 Status each_piece(const BackupOrigin& origin, const std::function<Status(ByteView)>& take) {

@@ -30,7 +30,8 @@ constexpr size_t host_characters_max =
 
 std::unexpected<Error> fail_typed(std::string_view option, std::string_view typed,
                                   std::string_view why) {
-    return fail(app::errc::init_invalid, fmt::format("{} {}: {}", option, typed, why));
+    return fail(app::errc::init_invalid,
+                fmt::format("{} {}: {}", option, without_password(typed), why));
 }
 
 /// The host in a text that may be a URL or have a port.
@@ -124,8 +125,8 @@ Result<std::string> typed_endpoint(std::string_view option, std::string_view typ
     const NodeAddress address = node_address(typed);
     const auto endpoint = parse_endpoint(address.endpoint);
     const bool is_api = option == "--rpc";  // peers have another form of TLS
-    if (!endpoint || endpoint->port == 0 || endpoint->host.contains('/') ||
-        (address.is_https && !is_api))
+    const bool is_plain = !address.is_https && address.user.empty() && address.path.empty();
+    if (!endpoint || endpoint->port == 0 || !(is_api || is_plain))
         return fail_typed(option, typed, "give host:port of a running node, such as 10.0.0.1:8545");
     return address.text();
 }

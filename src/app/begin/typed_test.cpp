@@ -52,7 +52,7 @@ TEST(TypedEndpoint, WantsAHostAndAPort) {
     EXPECT_EQ(*typed_endpoint("--rpc", "http://10.0.0.1:8545/"), "10.0.0.1:8545");
     EXPECT_EQ(*typed_endpoint("--peer", "[::1]:8546"), "[::1]:8546");
     EXPECT_EQ(*typed_endpoint("--rpc", "http://10.0.0.1:8545/?x&pass=1.ab"),
-              "10.0.0.1:8545?pass=1.ab")
+              "10.0.0.1:8545?x&pass=1.ab")
         << "the node may ask for it";
     for (const char* typed :
          {"10.0.0.1", "10.0.0.1:0", "", "8545", "10.0.0.1:99999", "10.0.0.1/x:8545"})

@@ -31,16 +31,17 @@ std::vector<std::string> split(std::string_view text) {
 void add_rpc_option(CLI::App& command, Connection& connection) {
     command
         .add_option("--rpc", connection.rpc,
-                    fmt::format("Node's API, as host:port; may be repeated: the first that answers "
-                                "is used (default: {}, or {})",
+                    fmt::format("Node's API, as host:port or URL; may be repeated: the first that "
+                                "answers is used (default: {}, or {})",
                                 rpc_variable, default_api))
         ->allow_extra_args(false);  // the word after the address is another argument
 }
 
 void add_nodes_options(CLI::App& command, Connection& connection) {
-    command.add_option("--rpc", connection.rpc,
-                       fmt::format("Node's API, as host:port; may be repeated (default: {}, or {})",
-                                   rpc_variable, default_api));
+    command.add_option(
+        "--rpc", connection.rpc,
+        fmt::format("Node's API, as host:port or URL; may be repeated (default: {}, or {})",
+                    rpc_variable, default_api));
     command.add_option("--cluster", connection.cluster,
                        "Use all nodes in this folder of `holdfast init`");
 }

@@ -1,7 +1,6 @@
 // JSON-RPC over one kept-alive HTTP connection, with a deadline on every exchange.
 #include "app/client/rpc_client.h"
 
-#include <boost/asio/connect.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/beast/core.hpp>
@@ -13,6 +12,7 @@
 #include "app/client/https_caller.h"
 #include "app/client/json_at.h"
 #include "app/folder/config.h"
+#include "sockets/dialer.h"
 
 namespace holdfast::app {
 namespace {
@@ -107,16 +107,13 @@ Status RpcClient::connect() {
     const auto take_error = [&failure](const beast::error_code& error, auto&&...) {
         failure = error;
     };
-    const auto unreachable = [&] {
-        return fail(errc::rpc_unreachable, fmt::format("{}: {}", url(), failure.message()));
-    };
-    asio::ip::tcp::resolver resolver(connection->io);
-    const auto found = resolver.resolve(endpoint->host, std::to_string(endpoint->port), failure);
-    if (failure) return unreachable();
-    connection->stream.expires_after(std::chrono::milliseconds(timeout_ms_));
-    connection->stream.tcp().async_connect(found, take_error);
-    connection->finish();
-    if (failure) return unreachable();
+    const std::chrono::milliseconds timeout(timeout_ms_);
+    auto socket = sockets::dial_now(connection->io, *endpoint,
+                                    {.lookup_timeout = timeout, .connect_timeout = timeout});
+    if (!socket)
+        return fail(errc::rpc_unreachable, fmt::format("{}: {}", url(), socket.error().detail));
+    connection->stream.socket() = std::move(*socket);
+    connection->stream.expires_after(timeout);
     std::ignore = connection->stream.socket().set_option(asio::ip::tcp::no_delay(true), failure);
     if (place_.is_https) {
         connection->stream.handshake(https_->call(endpoint->host), {}, take_error);
@@ -138,10 +135,11 @@ Result<std::string> RpcClient::exchange(const std::string& body) {
     const auto take_error = [&failure](const beast::error_code& error, auto&&...) {
         failure = error;
     };
-    http::request<http::string_body> request(http::verb::post, "/", 11);
-    request.set(http::field::host, url());
+    http::request<http::string_body> request(http::verb::post, place_.target(), 11);
+    request.set(http::field::host, place_.host_header());
     request.set(http::field::content_type, "application/json");
-    if (!place_.pass.empty()) request.set(http::field::authorization, "Bearer " + place_.pass);
+    if (const std::string secret = place_.authorization(); !secret.empty())
+        request.set(http::field::authorization, secret);
     if (surely_) request.set("Holdfast-Consistency", "linearizable");
     request.body() = body;
     request.prepare_payload();

@@ -5,6 +5,7 @@
 
 #include "app/commands/verbs.h"
 #include "app/folder/config.h"
+#include "app/folder/node_address.h"
 
 namespace holdfast::app {
 
@@ -20,7 +21,7 @@ void add_config_command(CLI::App& app, Run& chosen) {
             const auto config = TRY(file->empty() ? Result<Config>(Config{}) : read_config(*file));
             for (const std::string& warning : warnings_of(config))
                 fmt::print(stderr, "holdfast: {}: {}\n", *file, warning);
-            fmt::print("{}", config_to_toml(config));
+            fmt::print("{}", config_to_toml(without_passwords(config)));
             return ExitCode::ok;
         };
     });

@@ -6,8 +6,6 @@
 #include <list>
 #include <optional>
 
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/ip/tcp.hpp>
 #include <fmt/format.h>
 #include <linux/magic.h>
 #include <sys/vfs.h>
@@ -38,7 +36,6 @@ namespace holdfast::app {
 namespace {
 
 namespace fs = std::filesystem;
-using tcp = boost::asio::ip::tcp;
 
 constexpr double sync_ms_good = 20;  ///< a hard disk takes ten
 constexpr int64_t clock_ms_good = 1000;
@@ -330,7 +327,7 @@ void Examination::look_at_disk() {
 
 void Examination::check_listeners() {
     boost::asio::io_context io;
-    std::list<tcp::acceptor> open;  // until the end: two settings may have one address
+    std::list<Result<sockets::Listening>> open;  // until the end: two may have one address
     const std::pair<std::string_view, std::string> doors[] = {
         {"listen.peers", config_.listen.peers},
         {"listen.api", config_.listen.api},
@@ -340,15 +337,20 @@ void Examination::check_listeners() {
         const auto endpoint = parse_endpoint(where);
         if (!endpoint) continue;  // no listener is configured
         if (is_hosted() && name == "listen.peers") continue;
-        const auto error = try_listen(open.emplace_back(io), *endpoint);
-        if (!error)
-            good(name, where + " is free");
-        else if (error == boost::asio::error::address_in_use && running_)
+        const auto& found = open.emplace_back(sockets::listen_at(
+            io, *endpoint,
+            name == "listen.operator" ? sockets::OwnName::as_found : sockets::OwnName::everywhere));
+        const bool is_in_use = !found && found.error().code == sockets::errc::address_in_use;
+        if (found)
+            good(name,
+                 fmt::format("{} is free{}{}", where,
+                             found->meaning.empty() ? "" : ", and stands for ", found->meaning));
+        else if (is_in_use && running_)
             good(name, where + " is in use by the running node");
-        else if (error == boost::asio::error::address_in_use)
+        else if (is_in_use)
             report_port_user(name, where, endpoint->port);
         else
-            add(name, Health::bad, fmt::format("{}: {}", where, error.message()),
+            add(name, Health::bad, fmt::format("{}: {}", where, found.error().detail),
                 fmt::format("correct {}: `ip address` shows the addresses of this machine, and "
                             "0.0.0.0 means all of them",
                             name));
@@ -424,7 +426,7 @@ void Examination::compare_with(const std::string& rpc) {
     if (!genesis_) return;
     const auto members = ask_bootstrap(client, chain::genesis_hash(*genesis_));
     if (!members) return bad("other node", members.error());
-    good("other node", rpc + " has the same ledger");
+    good("other node", client.url() + " has the same ledger");
 }
 
 // A node that is still at genesis is new. A node without a seat may be stopped permanently.

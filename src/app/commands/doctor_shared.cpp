@@ -53,9 +53,9 @@ Result<std::string> examine_shared(const Config& config, const chain::Genesis& g
             last = first.error().detail;
             continue;
         }
-        if (*first != genesis.hosted.ledger) return fail(group::errc::other_ledger, node);
+        if (*first != genesis.hosted.ledger) return fail(group::errc::other_ledger, shared.url());
         const auto posts = TRY(ask_about_posts(shared, inbox_of(config, genesis), account_of(key)));
-        return fmt::format("{} {}", node, posts);
+        return fmt::format("{} {}", shared.url(), posts);
     }
     return fail(errc::shared_unreachable, last);
 }

@@ -128,7 +128,8 @@ void print_next_steps(const Joined& joined, const InitArguments& options) {
         "and some money for fees. Then run:\n"
         "  holdfast stake bond {2}    --endpoint {3} --value {4} --key {0}/keys/operator.key{5}\n",
         options.out, crypto::with_checksum(member.operator_account), keys, member.endpoint,
-        option_value(*joined.stake), options.rpc.empty() ? "" : " --rpc " + options.rpc,
+        option_value(*joined.stake),
+        options.rpc.empty() ? "" : " --rpc " + without_password(options.rpc),
         joined.config.string());
 }
 

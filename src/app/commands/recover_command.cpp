@@ -5,9 +5,6 @@
 #include <memory>
 #include <set>
 
-#include <boost/asio/connect.hpp>
-#include <boost/asio/io_context.hpp>
-#include <boost/asio/ip/tcp.hpp>
 #include <boost/json.hpp>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -40,7 +37,6 @@ inline constexpr Errc recovery_not_asked{
 namespace {
 
 namespace json = boost::json;
-namespace asio = boost::asio;
 
 struct RecoverArguments {
     std::string config, file = "recovery.json", key;
@@ -73,21 +69,13 @@ Result<MemberJournal> read_journal(const std::filesystem::path& folder, const Ha
 /// True if a program listens there. A member that the plan removes must not continue the old
 /// ledger.
 bool answers(const std::string& endpoint) {
-    constexpr auto patience = std::chrono::seconds(2);
-    const auto place = net::parse_endpoint(endpoint);
+    constexpr Duration lookup_patience = 30s, patience = 2s;
+    const auto place = sockets::parse_endpoint(endpoint);
     if (!place) return false;
-    asio::io_context io;
-    asio::ip::tcp::resolver resolver(io);
-    asio::ip::tcp::socket socket(io);
-    boost::system::error_code error;
-    const auto found = resolver.resolve(place->host, fmt::format("{}", place->port), error);
-    if (error) return false;
-    bool is_there = false;
-    asio::async_connect(socket, found, [&](const boost::system::error_code& failed, const auto&) {
-        is_there = !failed;
-    });
-    io.run_for(patience);
-    return is_there;
+    boost::asio::io_context io;
+    return sockets::dial_now(io, *place,
+                             {.lookup_timeout = lookup_patience, .connect_timeout = patience})
+        .has_value();
 }
 
 Status check_lost(const chain::Continuation& next) {

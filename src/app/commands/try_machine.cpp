@@ -14,7 +14,6 @@ namespace holdfast::app {
 namespace {
 
 namespace fs = std::filesystem;
-using tcp = boost::asio::ip::tcp;
 using Milliseconds = std::chrono::duration<double, std::milli>;
 
 constexpr size_t syncs = 7;
@@ -47,25 +46,6 @@ Result<double> sync_ms(const fs::path& folder) {
     }
     std::ranges::nth_element(taken, taken.begin() + syncs / 2);
     return taken[syncs / 2];
-}
-
-boost::system::error_code try_listen(tcp::acceptor& door, const Endpoint& where) {
-    boost::system::error_code error;
-    const auto ok = [&error](boost::system::error_code result) {
-        error = result;
-        return !result;
-    };
-    tcp::resolver resolver(door.get_executor());
-    const auto found =
-        resolver.resolve(where.host, std::to_string(where.port), tcp::resolver::passive, error);
-    if (error) return error;
-    const tcp::endpoint endpoint = found.begin()->endpoint();
-    boost::system::error_code result;
-    if (ok(door.open(endpoint.protocol(), result)) &&
-        ok(door.set_option(tcp::acceptor::reuse_address(true), result)) &&
-        ok(door.bind(endpoint, result)))
-        ok(door.listen(1, result));
-    return error;
 }
 
 }  // namespace holdfast::app

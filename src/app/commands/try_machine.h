@@ -1,12 +1,9 @@
-// What `holdfast doctor` tries on the machine: its disk and its ports.
+// What `holdfast doctor` tries on the machine: its disk.
 #pragma once
 
 #include <filesystem>
-#include <optional>
 
-#include <boost/asio/ip/tcp.hpp>
-
-#include "app/folder/config.h"
+#include "base/result.h"
 
 namespace holdfast::app {
 

@@ -277,8 +277,8 @@ Status check_config(const Config& config) {
     }
     for (const std::string& node : config.shared.nodes)
         if (!parse_endpoint(node_address(node).endpoint))
-            return fail(errc::config_invalid,
-                        fmt::format("shared.nodes: \"{}\" is not host:port", node));
+            return fail(errc::config_invalid, fmt::format("shared.nodes: \"{}\" is not host:port",
+                                                          without_password(node)));
     if (!config.shared.inbox.empty() && !fixed_from_hex<Address>(config.shared.inbox))
         return fail(errc::config_invalid,
                     fmt::format("shared.inbox = \"{}\" is not an address", config.shared.inbox));
@@ -297,23 +297,9 @@ Status check_config(const Config& config) {
 }  // namespace
 
 Result<Endpoint> parse_endpoint(std::string_view text) {
-    const auto bad = [&] {
-        return fail(errc::config_invalid, fmt::format("\"{}\" is not \"host:port\"", text));
-    };
-    const size_t colon = text.rfind(':');
-    if (colon == std::string_view::npos || colon == 0) return bad();
-    Endpoint endpoint{.host = std::string(text.substr(0, colon)), .port = 0};
-    const std::string_view port = text.substr(colon + 1);
-    const auto [end, error] =
-        std::from_chars(port.data(), port.data() + port.size(), endpoint.port);
-    if (error != std::errc{} || end != port.data() + port.size()) return bad();
-    if (endpoint.host.starts_with('[')) {
-        if (!endpoint.host.ends_with(']')) return bad();
-        endpoint.host = endpoint.host.substr(1, endpoint.host.size() - 2);
-    } else if (endpoint.host.contains(':')) {
-        return bad();  // an IPv6 address without brackets: which colon begins the port?
-    }
-    return endpoint;
+    auto endpoint = sockets::parse_endpoint(text);
+    if (endpoint && !endpoint->host.empty()) return endpoint;
+    return fail(errc::config_invalid, fmt::format("\"{}\" is not \"host:port\"", text));
 }
 
 Result<Config> parse_config(std::string_view file) {

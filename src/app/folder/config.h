@@ -11,6 +11,7 @@
 #include "base/number.h"
 #include "base/result.h"
 #include "net/network.h"
+#include "sockets/endpoint.h"
 
 namespace holdfast::app {
 
@@ -147,10 +148,7 @@ std::vector<std::string> warnings_of(const Config& config);
 /// Every key with its description and its value here: the reference, and what `init` writes.
 std::string config_to_toml(const Config& config);
 
-struct Endpoint {
-    std::string host;
-    uint16_t port = 0;
-};
+using sockets::Endpoint;
 /// "host:port", "[v6]:port". Errors: errc::config_invalid.
 Result<Endpoint> parse_endpoint(std::string_view text);
 

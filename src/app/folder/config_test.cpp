@@ -187,6 +187,42 @@ TEST(Config, IsDocumentedAsItIsPrinted) {
         << config_to_toml(Config{});
 }
 
+TEST(AddressOfANode, IsAnyUrlThatCurlOrViemTakes) {
+    const auto request = [](std::string_view url) {
+        const NodeAddress address = node_address(url);
+        EXPECT_EQ(node_address(address.text()).text(), address.text());
+        return fmt::format("{}{} {} {} {}", address.is_https ? "TLS " : "", address.endpoint,
+                           address.host_header(), address.target(), address.authorization());
+    };
+    EXPECT_EQ(request("http://a.example"), "a.example:80 a.example / ");
+    EXPECT_EQ(request("HTTPS://a.example/v1/ledger/#top"),
+              "TLS a.example:443 a.example /v1/ledger/ ");
+    EXPECT_EQ(request("wss://[::1]/a b?key=1#top"), "TLS [::1]:443 [::1] /a%20b?key=1 ");
+    EXPECT_EQ(request("ws://a:8080?pass=1.ab&key=1&ca=/x@y#1.pem"),
+              "a:8080 a:8080 /?key=1 Bearer 1.ab");
+    EXPECT_EQ(node_address("a:1?ca=/x@y#1.pem").ca, "/x@y#1.pem");
+    // [RFC 7617 §2]
+    EXPECT_EQ(request("http://Aladdin:open%20sesame@a:1/l?pass=1.ab"),
+              "a:1 a:1 /l?pass=1.ab Basic QWxhZGRpbjpvcGVuIHNlc2FtZQ==");
+    EXPECT_EQ(request("f@a:1"), "a:1 a:1 / Basic Zjo=");
+    for (const char* url : {"ftp://a:1", "a.example", "http://", "http://a:b", "http://u:p@"})
+        EXPECT_FALSE(parse_endpoint(node_address(url).endpoint)) << url;
+}
+
+TEST(AddressOfANode, KeepsItsPasswordOutOfMessages) {
+    for (const std::string start : {"http://", "ftp://", "", "bank=https://", "bank="})
+        for (const std::string password :
+             {"secret", "se@cret", "se/cret", "se?cret", "s=e:c#ret"}) {
+            const std::string url = start + "me:" + password + "@a.example:1/path";
+            EXPECT_EQ(without_password(url), start + "me:***@a.example:1/path");
+            if (!start.contains('=')) {
+                EXPECT_FALSE(node_address(url).endpoint.contains("ret")) << url;
+            }
+        }
+    for (const char* same : {"a:1", "http://me@a:1", "a:1?ca=/x:y@z", "bank=a:1/@b"})
+        EXPECT_EQ(without_password(same), same);
+}
+
 TEST(AddressOfANode, IsReadAsItIsPrinted) {
     for (const char* same : {"10.0.0.1:8545", "10.0.0.1:8545?pass=1.ab", "https://a.example:443",
                              "https://a.example:1?pass=1.ab&ca=/etc/ca.pem", "https://[::1]:443"})

@@ -1,55 +1,130 @@
-// Parses those parts of a URL that a node's address can have.
+// Parses those parts of a URL that a node's address can have. [RFC 3986 §3]
 #include "app/folder/node_address.h"
 
 #include <fmt/format.h>
 
 #include "api/pass.h"
 #include "app/folder/config.h"
+#include "base/web_text.h"
 
 namespace holdfast::app {
 namespace {
 
-bool take_scheme(std::string_view& text, std::string_view scheme) {
-    if (!text.starts_with(scheme)) return false;
-    text.remove_prefix(scheme.size());
-    return true;
+/// Removes the text before the first of `signs`, and returns it.
+std::string_view take_until(std::string_view& text, std::string_view signs) {
+    const std::string_view taken = text.substr(0, text.find_first_of(signs));
+    text.remove_prefix(taken.size());
+    return taken;
 }
 
-/// The value of `ca` in the query of a URL; empty: none.
-std::string_view ca_in(std::string_view query) {
-    constexpr std::string_view name = "ca=";
-    while (!query.empty()) {
-        const std::string_view one = query.substr(0, query.find('&'));
-        if (one.starts_with(name)) return one.substr(name.size());
-        query.remove_prefix(std::min(one.size() + 1, query.size()));
+/// In small letters; empty: none.
+std::string take_scheme(std::string_view& text) {
+    const size_t end = text.find_first_of(":/?#");
+    if (end == std::string_view::npos || !text.substr(end).starts_with("://")) return {};
+    std::string scheme(text.substr(0, end));
+    for (char& one : scheme)
+        if (one >= 'A' && one <= 'Z') one = static_cast<char>(one - 'A' + 'a');
+    text.remove_prefix(end + 3);
+    return scheme;
+}
+
+/// Removes "name:password@", and returns it without the "@".
+std::string_view take_user(std::string_view& text) {
+    const std::string_view authority = text.substr(0, text.find_first_of("/?#"));
+    size_t end = authority.rfind('@');
+    // A password with a "/" that is not written as "%2F" must not pass for host and port.
+    if (end == std::string_view::npos && authority.contains(':') && !authority.starts_with('[') &&
+        !parse_endpoint(authority))
+        end = text.rfind('@');
+    if (end == std::string_view::npos) return {};
+    const std::string_view user = text.substr(0, end);
+    text.remove_prefix(end + 1);
+    return user;
+}
+
+void add_part(std::string& query, std::string_view part) {
+    if (!part.empty()) query.append(query.empty() ? "" : "&").append(part);
+}
+
+void read_query(std::string_view query, NodeAddress& address) {
+    address.pass = api::token_in(query);
+    for (; !query.empty(); query.remove_prefix(query.empty() ? 0 : 1)) {
+        const std::string_view part = take_until(query, "&");
+        if (part.starts_with("ca="))
+            address.ca = part.substr(3);
+        else if (!part.starts_with("pass="))
+            add_part(address.query, part.substr(0, part.find('#')));
     }
-    return {};
+    address.pass.resize(std::min(address.pass.find('#'), address.pass.size()));
 }
 
 }  // namespace
 
 std::string NodeAddress::text() const {
-    std::string text = (is_https ? "https://" : "") + endpoint;
-    char sign = '?';
-    for (const auto& [name, value] : {std::pair{"pass", &pass}, std::pair{"ca", &ca}})
-        if (!value->empty()) text += fmt::format("{}{}={}", std::exchange(sign, '&'), name, *value);
-    return text;
+    std::string all = query;
+    if (!pass.empty()) add_part(all, "pass=" + pass);
+    if (!ca.empty()) add_part(all, "ca=" + ca);
+    return fmt::format("{}{}{}{}{}{}{}", is_https ? "https://" : "", user, user.empty() ? "" : "@",
+                       endpoint, path, all.empty() ? "" : "?", all);
+}
+
+std::string NodeAddress::target() const {
+    std::string all = query;
+    // A request has one authorization, and the proxy needs that.
+    if (!user.empty() && !pass.empty()) add_part(all, "pass=" + pass);
+    const std::string typed = (path.empty() ? "/" : path) + (all.empty() ? "" : "?") + all;
+    std::string encoded;
+    for (const char one : typed)
+        if (const auto byte = static_cast<uint8_t>(one); byte <= ' ' || byte > '~')
+            encoded += fmt::format("%{:02X}", byte);
+        else
+            encoded += one;
+    return encoded;
+}
+
+std::string NodeAddress::host_header() const {
+    const std::string_view usual = is_https ? ":443" : ":80";
+    return endpoint.substr(0, endpoint.size() - (endpoint.ends_with(usual) ? usual.size() : 0));
+}
+
+std::string NodeAddress::authorization() const {
+    if (user.empty()) return pass.empty() ? "" : "Bearer " + pass;
+    const std::string both = percent_decoded(user) + (user.contains(':') ? "" : ":");
+    return "Basic " + padded_base64(view_of(both));  // [RFC 7617 §2]
 }
 
 NodeAddress node_address(std::string_view typed) {
-    const bool is_https = take_scheme(typed, "https://");
-    if (!is_https) take_scheme(typed, "http://");
-    const size_t question = std::min(typed.find('?'), typed.size());
-    std::string_view endpoint = typed.substr(0, question);
-    while (endpoint.ends_with('/')) endpoint.remove_suffix(1);
-    const std::string_view query = typed.substr(std::min(question + 1, typed.size()));
-    NodeAddress address{.endpoint = std::string(endpoint),
-                        .pass = std::string(api::token_in(query)),
-                        .is_https = is_https,
-                        .ca = std::string(ca_in(query))};
-    const bool has_port = endpoint.ends_with(']') ? false : endpoint.contains(':');
-    if (is_https && !endpoint.empty() && !has_port) address.endpoint += ":443";
+    NodeAddress address;
+    const std::string scheme = take_scheme(typed);
+    // One listener serves both WebSocket and HTTP.
+    address.is_https = scheme == "https" || scheme == "wss";
+    address.user = take_user(typed);
+    address.endpoint = take_until(typed, "/?#");
+    const bool has_port = !address.endpoint.ends_with(']') && address.endpoint.contains(':');
+    if (!address.is_https && !scheme.empty() && scheme != "http" && scheme != "ws")
+        address.endpoint = fmt::format("{}://{}", scheme, address.endpoint);
+    else if (!scheme.empty() && !address.endpoint.empty() && !has_port)
+        address.endpoint += address.is_https ? ":443" : ":80";
+    address.path = take_until(typed, "?#");
+    if (address.path.find_first_not_of('/') == std::string::npos) address.path.clear();
+    if (typed.starts_with('?')) read_query(typed.substr(1), address);
     return address;
+}
+
+std::string without_password(std::string_view typed, std::string_view instead) {
+    std::string_view rest = typed;
+    if (const size_t sign = rest.find_first_of("=:/?"); sign < rest.size() && rest[sign] == '=')
+        rest.remove_prefix(sign + 1);
+    take_scheme(rest);
+    const size_t start = typed.size() - rest.size(), colon = take_user(rest).find(':');
+    if (colon == std::string_view::npos) return std::string(typed);
+    return fmt::format("{}{}@{}", typed.substr(0, start + colon), instead, rest);
+}
+
+Config without_passwords(Config config, std::string_view instead) {
+    for (auto* list : {&config.links.ledgers, &config.shared.nodes})
+        for (std::string& one : *list) one = without_password(one, instead);
+    return config;
 }
 
 NodeAddress local_address(const Config& config, const std::string& listens) {

@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include <boost/asio/as_tuple.hpp>
-#include <boost/asio/connect.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <boost/beast/core.hpp>
@@ -74,6 +73,18 @@ Answers answers_in(std::string_view text, size_t count) {
     return answers;
 }
 
+asio::awaitable<bool> dial_into(sockets::Dialer& dialer, const Endpoint& endpoint,
+                                const sockets::Dialing& how, asio::ip::tcp::socket& socket) {
+    const auto start = [&dialer, endpoint, how, &socket](auto resume) {
+        dialer.dial(endpoint, how, [&socket, resume = std::move(resume)](auto found) mutable {
+            if (found) socket = std::move(*found);
+            std::move(resume)(found.has_value());
+        });
+    };
+    return asio::async_initiate<const asio::use_awaitable_t<>&, void(bool)>(start,
+                                                                            asio::use_awaitable);
+}
+
 }  // namespace
 
 struct GatewayDoor::Connection {
@@ -90,8 +101,8 @@ struct GatewayDoor::Connection {
     }
 };
 
-GatewayDoor::GatewayDoor(asio::io_context& io, LedgerPlace place, Resolve resolve)
-    : io_(io), place_(std::move(place)), lookup_(io, std::move(resolve)) {
+GatewayDoor::GatewayDoor(asio::io_context& io, LedgerPlace place, sockets::Resolve resolve)
+    : io_(io), place_(std::move(place)), dialer_(io, std::move(resolve)) {
     address_ = node_address(place_.endpoint);
     place_.endpoint = address_.endpoint;
 }
@@ -107,7 +118,7 @@ api::RpcError GatewayDoor::silence() const {
 void GatewayDoor::mark_silent() {
     answers_ = false;
     idle_.clear();
-    lookup_.cancel();
+    dialer_.cancel();
     for (Connection* connection : busy_) connection->stream.cancel();
 }
 
@@ -146,11 +157,11 @@ asio::awaitable<bool> GatewayDoor::exchange(Connection& connection, const std::s
     if (!stream.socket().is_open()) {
         const auto endpoint = parse_endpoint(place_.endpoint);
         if (!endpoint) co_return false;
-        const TcpEndpoints found = co_await lookup_.find(endpoint->host, endpoint->port, deadline);
-        if (found.empty() || is_closed_) co_return false;
+        const sockets::Dialing dialing{.lookup_timeout = how.patience,
+                                       .connect_timeout = std::min(how.patience, connect_patience)};
+        const bool is_open = co_await dial_into(dialer_, *endpoint, dialing, stream.socket());
+        if (!is_open || is_closed_) co_return false;
         stream.expires_at(std::min(deadline, std::chrono::steady_clock::now() + connect_patience));
-        const auto [refused, there] = co_await stream.tcp().async_connect(found, as_values);
-        if (refused) co_return false;
         boost::system::error_code ignored;
         static_cast<void>(stream.socket().set_option(asio::ip::tcp::no_delay(true), ignored));
         if (address_.is_https) {
@@ -158,10 +169,11 @@ asio::awaitable<bool> GatewayDoor::exchange(Connection& connection, const std::s
             if (!is_secure) co_return false;
         }
     }
-    http::request<http::string_body> request(http::verb::post, "/", 11);
-    request.set(http::field::host, place_.endpoint);
+    http::request<http::string_body> request(http::verb::post, address_.target(), 11);
+    request.set(http::field::host, address_.host_header());
     request.set(http::field::content_type, "application/json");
-    if (!address_.pass.empty()) request.set(http::field::authorization, "Bearer " + address_.pass);
+    if (const std::string secret = address_.authorization(); !secret.empty())
+        request.set(http::field::authorization, secret);
     if (how.is_linearizable) request.set("Holdfast-Consistency", "linearizable");
     request.body() = body;
     request.prepare_payload();

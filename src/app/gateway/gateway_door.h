@@ -16,8 +16,8 @@
 #include "api/tls_stream.h"
 #include "app/client/https_caller.h"
 #include "app/folder/node_address.h"
-#include "app/gateway/gateway_lookup.h"
 #include "app/links/linked_node.h"
+#include "sockets/dialer.h"
 
 namespace holdfast::app {
 
@@ -42,7 +42,8 @@ class GatewayDoor {
     /// Requests at once; further ones get the error api.overloaded.
     static constexpr size_t connections_max = 256;
 
-    GatewayDoor(boost::asio::io_context& io, LedgerPlace place, Resolve resolve = resolve_name);
+    GatewayDoor(boost::asio::io_context& io, LedgerPlace place,
+                sockets::Resolve resolve = sockets::resolve_name);
     ~GatewayDoor();
     GatewayDoor(const GatewayDoor&) = delete;
     GatewayDoor& operator=(const GatewayDoor&) = delete;
@@ -71,7 +72,7 @@ class GatewayDoor {
 
     boost::asio::io_context& io_;
     LedgerPlace place_;
-    GatewayLookup lookup_;
+    sockets::Dialer dialer_;
     NodeAddress address_;  ///< its pass is not in `place_`, because clients see that in errors
     std::shared_ptr<const HttpsCaller> https_;  ///< null: not needed so far
     std::string tls_problem_;                   ///< of the last handshake; empty: it succeeded

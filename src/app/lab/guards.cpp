@@ -2,7 +2,7 @@
 #include "app/lab/guards.h"
 
 #include "app/lab/errors.h"
-#include "net/endpoint.h"
+#include "sockets/endpoint.h"
 
 namespace holdfast::app {
 
@@ -10,7 +10,7 @@ Status check_guards(const LabRequest& request) {
     // Any other name may be an attacker's, which now leads here (DNS rebinding). The port is free,
     // for SSH tunnels.
     const auto host =
-        net::parse_endpoint(request.host.contains(':') ? request.host : request.host + ":80");
+        sockets::parse_endpoint(request.host.contains(':') ? request.host : request.host + ":80");
     if (!host || (host->host != "127.0.0.1" && host->host != "localhost"))
         return fail(errc::lab_forbidden, "use the name 127.0.0.1 or localhost");
     const bool is_page = request.method == "GET" && request.path == "/";

@@ -48,7 +48,7 @@ Result<uint64_t> number_in(std::string_view query, std::string_view name) {
 /// The last of the ports that `init` sets aside for the first node; 0 if the folder has others.
 uint16_t lab_port_for(const std::vector<LocalCluster*>& clusters) {
     const auto port_of = [](const std::string& text) -> int {
-        return net::parse_endpoint(text).value_or(net::Endpoint{}).port;
+        return sockets::parse_endpoint(text).value_or(sockets::Endpoint{}).port;
     };
     const int first = port_of(clusters.front()->nodes().front().peers) - 1;
     for (const LocalCluster* cluster : clusters)

@@ -15,7 +15,7 @@ constexpr std::chrono::milliseconds reconnect_patience{1'000}, reconnect_poll{5}
 Status Lines::add_detour(const Way& way) {
     if (!relay_) relay_ = std::make_unique<LineRelay>();
     const auto node = std::ranges::find(cluster_.nodes(), way.second, &ClusterNode::id);
-    const auto target = TRY(net::parse_endpoint(node->peers));
+    const auto target = TRY(sockets::parse_endpoint(node->peers));
     const uint16_t port = TRY(relay_->port(way.first, way.second, target));
     detours_[way] = port;
     return {};

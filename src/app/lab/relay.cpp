@@ -176,7 +176,7 @@ LineRelay::~LineRelay() {
     inner_->io.stop();
 }
 
-Result<uint16_t> LineRelay::port(uint64_t from, uint64_t to, const net::Endpoint& target) {
+Result<uint16_t> LineRelay::port(uint64_t from, uint64_t to, const sockets::Endpoint& target) {
     return inner_->call([&]() -> Result<uint16_t> {
         if (const auto found = inner_->ports.find({from, to}); found != inner_->ports.end())
             return found->second->acceptor.local_endpoint().port();

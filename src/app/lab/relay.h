@@ -6,7 +6,7 @@
 #include <memory>
 
 #include "base/result.h"
-#include "net/endpoint.h"
+#include "sockets/endpoint.h"
 
 namespace holdfast::app {
 
@@ -25,7 +25,7 @@ class LineRelay {
 
     /// The port at which `from` dials `to`, which listens at `target`. The same at each call.
     /// Errors: errc::lab_failed.
-    Result<uint16_t> port(uint64_t from, uint64_t to, const net::Endpoint& target);
+    Result<uint16_t> port(uint64_t from, uint64_t to, const sockets::Endpoint& target);
     /// For the bytes from `from` to `to`, whichever of them has dialed.
     void set(uint64_t from, uint64_t to, LineState state);
     /// Whether a connection between the two is past its handshake.

@@ -16,8 +16,9 @@ Result<std::vector<LedgerPlace>> places_of(const LinkArguments& options, size_t 
     for (const std::string& text : options.ledgers) {
         auto place = parse_ledger_place(text);
         if (!place)
-            return fail(errc::ledger_unnamed,
-                        text + ": give NAME=HOST:PORT, such as bank=127.0.0.1:8545");
+            return fail(
+                errc::ledger_unnamed,
+                without_password(text) + ": give NAME=HOST:PORT, such as bank=127.0.0.1:8545");
         if (const auto key = read_account_key(options.key)) place->key = *key;
         places.push_back(std::move(*place));
     }

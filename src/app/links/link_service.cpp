@@ -204,8 +204,9 @@ Result<std::vector<LedgerPlace>> linked_places(const Config& config) {
     for (const std::string& text : config.links.ledgers) {
         auto place = parse_ledger_place(text);
         if (!place)
-            return fail(errc::config_invalid,
-                        fmt::format("links.ledgers: \"{}\" is not name=host:port", text));
+            return fail(
+                errc::config_invalid,
+                fmt::format("links.ledgers: \"{}\" is not name=host:port", without_password(text)));
         places.push_back(std::move(*place));
     }
     return places;

@@ -100,7 +100,7 @@ Status keep_inbox(Config config, const Address& inbox) {
 Result<group::HostBlock> ask_whole_ledger(SharedNode& shared, const chain::Genesis& genesis) {
     const auto first = TRY(shared.block(0));
     if (!first || first->hash != genesis.hosted.ledger)
-        return fail(group::errc::other_ledger, shared.address());
+        return fail(group::errc::other_ledger, without_password(shared.address()));
     const bool has_recovered = !TRY(shared.recoveries()).empty();
     auto newest = shared.newest(true);
     return newest || has_recovered ? newest : shared.newest(false);

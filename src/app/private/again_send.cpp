@@ -116,7 +116,7 @@ Status follow_shared_ledger(const Config& config, const chain::Genesis& genesis,
                                     "discarded, so nothing was sent. Its operators run `holdfast "
                                     "link reopen private shared --ledger private={} --ledger "
                                     "shared={}`. Then repeat the command",
-                                    node.address(), nodes.address()));
+                                    node.address(), without_password(nodes.address())));
         if (link->members == TRY(shared->members()).hash()) return {};
         const auto steps = TRY(shared->member_steps(*link));
         for (const chain::MemberStep& step : steps)

@@ -7,13 +7,13 @@
 
 #include "base/result.h"
 
-namespace holdfast::net {
+namespace holdfast::sockets {
 
 namespace errc {
-inline constexpr Errc bad_endpoint{"net.bad_endpoint"};  ///< not "host:port"
-inline constexpr Errc cannot_listen{
-    "net.cannot_listen"};              ///< address in use, foreign or not permitted
-inline constexpr Errc tls{"net.tls"};  ///< OpenSSL rejects this node's setup
+inline constexpr Errc bad_endpoint{"net.bad_endpoint"};    ///< not "host:port"
+inline constexpr Errc cannot_listen{"net.cannot_listen"};  ///< foreign, or not permitted
+inline constexpr Errc address_in_use{"net.address_in_use"};
+inline constexpr Errc unreachable{"net.unreachable"};  ///< no address is known, or none answers
 }  // namespace errc
 
 struct Endpoint {
@@ -25,4 +25,4 @@ struct Endpoint {
 /// Errors: net.bad_endpoint.
 Result<Endpoint> parse_endpoint(std::string_view text);
 
-}  // namespace holdfast::net
+}  // namespace holdfast::sockets

@@ -1,11 +1,11 @@
 // Endpoint parsing.
-#include "net/endpoint.h"
+#include "sockets/endpoint.h"
 
 #include <charconv>
 
 #include <fmt/format.h>
 
-namespace holdfast::net {
+namespace holdfast::sockets {
 namespace {
 
 constexpr size_t host_bytes_max = 255;  // of a DNS name: RFC 1035, 2.3.4
@@ -33,4 +33,4 @@ Result<Endpoint> parse_endpoint(std::string_view text) {
     return endpoint;
 }
 
-}  // namespace holdfast::net
+}  // namespace holdfast::sockets

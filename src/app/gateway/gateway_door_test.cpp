@@ -1,0 +1,41 @@
+// A name server that does not answer does not hold up the end. Nothing here uses the network.
+#include "app/gateway/gateway_door.h"
+
+#include <future>
+
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/post.hpp>
+#include <gtest/gtest.h>
+
+namespace holdfast::app {
+namespace {
+
+namespace asio = boost::asio;
+
+TEST(GatewayDoor, ClosesWhileANameIsLookedUp) {
+    std::promise<void> answer;
+    const auto silent = [answered = answer.get_future().share()](const sockets::Endpoint&) {
+        answered.wait();
+        return Result<sockets::Addresses>(std::unexpected(sockets::late_lookup()));
+    };
+    Answers answers;
+    {
+        asio::io_context io;
+        GatewayDoor door(
+            io, {.name = "bank", .endpoint = "the.first.node.of.another.ledger.example:8545"},
+            silent);
+        std::vector<Question> questions;
+        questions.push_back({"eth_blockNumber"});
+        const Asking how{.patience = std::chrono::hours(1)};
+        asio::co_spawn(io, door.ask(std::move(questions), how),
+                       [&](std::exception_ptr, Answers got) { answers = std::move(got); });
+        asio::post(io, [&] { door.close(); });
+        io.run();
+    }
+    ASSERT_EQ(answers.size(), 1U);
+    EXPECT_EQ(answers[0].error().name, errc::ledger_silent);
+    answer.set_value();
+}
+
+}  // namespace
+}  // namespace holdfast::app
