@@ -32,7 +32,8 @@ RestResponse refuse_non_operator(const RequestHead& head, const ServerConfig& co
     if (config.has_console && is_get(head) &&
         (target.path == "/" || is_console_path(target.path)) &&
         field(head, http::field::accept).contains("text/html"))
-        return console_key_refusal(target.query, field(head, http::field::accept_language));
+        return console_key_refusal(target.path, target.query,
+                                   field(head, http::field::accept_language));
     return rest_error(401, "api.unauthorized", "wants the operator's bearer token");
 }
 

@@ -51,7 +51,7 @@ std::string variant_of(const RestRequest& request) {
 
 console::HealthPage write_health_page(Service& service, const RestRequest& request,
                                       const node::NodeStatus& status) {
-    const console::Links links(request.query);
+    const console::Links links(request.query, request.path);
     const auto& chronicle = service.config().chronicle;
     console::PageFacts facts{.status = status,
                              .genesis = service.backend().genesis(),
@@ -97,15 +97,16 @@ void get_console_file(Service& /*service*/, const RestRequest& /*request*/, std:
 }
 
 RestResponse console_refusal(const RestRequest& request) {
-    const console::Links links(request.query);
+    const console::Links links(request.query, request.path);
     const console::Words& words = words_for(request, links);
     console::Frame frame = console::explorer::refusal_page(words, links).frame;
     console::offer_wallet(frame, words);
     return refusal_response(frame, words, links);
 }
 
-RestResponse console_key_refusal(std::string_view query, std::string_view language) {
-    const console::Links links(query);
+RestResponse console_key_refusal(std::string_view path, std::string_view query,
+                                 std::string_view language) {
+    const console::Links links(query, path);
     const console::Words& words =
         console::Words::in(links.language().empty() ? language : links.language());
     return refusal_response(console::operator_page(words), words, links);

@@ -15,6 +15,7 @@ void get_console_file(Service& service, const RestRequest& request, std::string_
 /// For a browser whose user may not read the ledger.
 RestResponse console_refusal(const RestRequest& request);
 /// For a browser at the operator's listener that has not shown the console's key.
-RestResponse console_key_refusal(std::string_view query, std::string_view language);
+RestResponse console_key_refusal(std::string_view path, std::string_view query,
+                                 std::string_view language);
 
 }  // namespace holdfast::api

@@ -20,7 +20,7 @@ using MakeExplorerPage = std::function<explorer::Page(const explorer::Context& c
 /// What a page needs of its request, for any thread.
 struct Visit {
     Visit(const RestRequest& request, RestReply to_client)
-        : links(request.query),
+        : links(request.query, request.path),
           words(
               &console::Words::in(links.language().empty() ? request.language : links.language())),
           asked(explorer::asked_in(request.query)),

@@ -1,6 +1,7 @@
 // No name is resolved here.
 #include "console/api_url.h"
 
+#include <algorithm>
 #include <charconv>
 #include <memory>
 
@@ -17,6 +18,14 @@ bool is_host(std::string_view host) {
     return host.find_first_not_of(
                "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-") ==
            std::string_view::npos;
+}
+
+bool is_path(std::string_view path) {
+    constexpr size_t bytes_max = 100;
+    return path.size() <= bytes_max && !path.ends_with('/') &&
+           path.find_first_not_of(
+               "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_~/") ==
+               std::string_view::npos;
 }
 
 }  // namespace
@@ -40,7 +49,10 @@ std::optional<HostAndPort> host_of_url(std::string_view url) {
     constexpr uint16_t http_port = 80, https_port = 443;
     const bool is_https = url.starts_with("https://");
     if (!is_https && !url.starts_with("http://")) return std::nullopt;
-    const std::string_view rest = url.substr(url.find('/') + 2);
+    std::string_view rest = url.substr(url.find('/') + 2);
+    const std::string_view path = rest.substr(std::min(rest.find('/'), rest.size()));
+    if (!is_path(path)) return std::nullopt;
+    rest.remove_suffix(path.size());
     if (is_host(rest)) return HostAndPort{.host = rest, .port = is_https ? https_port : http_port};
     return host_and_port(rest);
 }

@@ -16,7 +16,8 @@ struct HostAndPort {
 };
 /// Of "host:port". Null: anything else.
 std::optional<HostAndPort> host_and_port(std::string_view endpoint);
-/// Of "http://host:port" or "https://host", without a path. Null: anything else.
+/// Of "http://host:port" or "https://host", perhaps with a plain path that does not end in "/".
+/// Null: anything else.
 std::optional<HostAndPort> host_of_url(std::string_view url);
 
 }  // namespace holdfast::console

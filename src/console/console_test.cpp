@@ -150,8 +150,11 @@ TEST_F(Console, PutsNoTextOfAMemberIntoACommandOrThePolicy) {
         EXPECT_EQ(commands()[0], "holdfast node --config node3/config.toml") << path;
     }
     EXPECT_TRUE(whole_page().policy.contains(" https://bank.example;"));
+    report.api = "https://bank.example/ledger";
+    EXPECT_TRUE(whole_page().policy.contains(" https://bank.example;"));
+    EXPECT_TRUE(whole_page().html.contains("https://bank.example/ledger/live"));
     for (const std::string url :
-         {"https://a; script-src *", "javascript:a", "http://a/b", "http://", "http://a@b",
+         {"https://a; script-src *", "javascript:a", "http://a/b;c", "http://", "http://a@b",
           "http://a:99999", "http://127.0.0.1:1"}) {
         report.api = url;
         EXPECT_EQ(other_nodes(overview(), "10.0.0.1:8545").size(), 1U) << url;

@@ -98,14 +98,29 @@ std::string tabs_of(const Frame& frame, const Words& words, const Links& links) 
     return tabs;
 }
 
-std::string files_of(const Frame& frame) {
-    std::string tags = R"(<link rel="stylesheet" href="/console/style.css">)";
-    for (const std::string& name : frame.styles)
-        tags += fmt::format(R"(<link rel="stylesheet" href="/console/{}">)", escaped(name));
-    tags += R"(<script type="module" src="/console/live.js"></script>)";
-    for (const std::string& name : frame.scripts)
-        tags += fmt::format(R"(<script type="module" src="/console/{}"></script>)", escaped(name));
+std::string files_of(const Frame& frame, const Links& links) {
+    const std::string folder = links.place_of("/console/");
+    std::string tags;
+    const auto add_style = [&](std::string_view name) {
+        tags += fmt::format(R"(<link rel="stylesheet" href="{}{}">)", folder, escaped(name));
+    };
+    const auto add_script = [&](std::string_view name) {
+        tags += fmt::format(R"(<script type="module" src="{}{}"></script>)", folder, escaped(name));
+    };
+    add_style("style.css");
+    std::ranges::for_each(frame.styles, add_style);
+    add_script("live.js");
+    std::ranges::for_each(frame.scripts, add_script);
     return tags;
+}
+
+std::string root_from(std::string_view path) {
+    constexpr ptrdiff_t depth_max = 8;
+    const ptrdiff_t depth = std::ranges::count(path, '/') - 1;
+    if (depth < 0 || depth > depth_max) return "/";
+    std::string root = depth == 0 ? "./" : "";
+    for (ptrdiff_t i = 0; i < depth; ++i) root += "../";
+    return root;
 }
 
 }  // namespace
@@ -154,15 +169,20 @@ void link_to_lab(std::string_view url) {
     lab_url() = is_loopback_url(url) ? url : "";
 }
 
-Links::Links(std::string_view query)
-    : language_(value_in(query, "lang=")),
+Links::Links(std::string_view query, std::string_view path)
+    : root_(root_from(path)),
+      language_(value_in(query, "lang=")),
       pass_(value_in(query, "pass=")),
       typed_(value_in(query, "q=")),
       range_(value_in(query, "range=")),
       drawn_(value_in(query, "drawn=")) {}
 
+std::string Links::place_of(std::string_view path) const {
+    return root_ + std::string(path.substr(1));
+}
+
 std::string Links::to(std::string_view path) const {
-    std::string link(path);
+    std::string link = place_of(path);
     if (!language_.empty()) link += "?lang=" + language_;
     if (!pass_.empty()) link += (language_.empty() ? "?pass=" : "&amp;pass=") + pass_;
     return link;
@@ -187,21 +207,23 @@ std::string framed(const Frame& frame, const Words& words, const Links& links) {
     const std::string search =
         !node.empty()
             ? ""
-            : fmt::format(R"(<form action="/console/find" role="search"><input type="search" )"
+            : fmt::format(R"(<form action="{3}" role="search"><input type="search" )"
                           R"(name="q" aria-label="{0}" placeholder="{0}" autocomplete="off" )"
                           R"(spellcheck="false">{1}{2}</form>)",
-                          words.say("find"), links.hidden("lang"), links.hidden("pass"));
+                          words.say("find"), links.hidden("lang"), links.hidden("pass"),
+                          links.place_of("/console/find"));
     return fmt::format(
         R"(<!doctype html><html lang="{0}"><head><meta charset="utf-8">)"
         R"(<meta name="viewport" content="width=device-width, initial-scale=1">)"
-        R"(<title>{1} Holdfast</title><link rel="icon" href="/console/mark.svg">{2}</head><body>)"
+        R"(<title>{1} Holdfast</title><link rel="icon" href="{12}">{2}</head><body>)"
         R"(<header><a class="mark" href="{3}">)"
-        R"(<img src="/console/mark.svg" alt="" width="28" height="28">Holdfast</a><nav>{4}</nav>{5})"
+        R"(<img src="{12}" alt="" width="28" height="28">Holdfast</a><nav>{4}</nav>{5})"
         R"(<a class="language" href="{6}" lang="{7}" hreflang="{7}">{8}</a></header>)"
         "<main{9}>{10}</main><footer>{11}</footer></body></html>",
-        code, escaped(frame.title), files_of(frame), node + links.to("/console"),
+        code, escaped(frame.title), files_of(frame, links), node + links.to("/console"),
         tabs_of(frame, words, links), search, links.in_language(other), other, words.say("other"),
-        frame.is_live ? " data-live" : "", frame.main, frame.foot);
+        frame.is_live ? " data-live" : "", frame.main, frame.foot,
+        links.place_of("/console/mark.svg"));
 }
 
 }  // namespace holdfast::console

@@ -24,9 +24,12 @@ void link_to_lab(std::string_view url);
 /// Links keep what the browser's address has: the language, and a pass.
 class Links {
   public:
-    /// `query`: of the present address.
-    explicit Links(std::string_view query);
-    /// As an attribute's value.
+    /// Of the present address. With its path, links are relative: a proxy may serve the node below
+    /// a path that the node does not know.
+    explicit Links(std::string_view query, std::string_view path = {});
+    /// A path of this server, which begins with "/", as an attribute's value.
+    [[nodiscard]] std::string place_of(std::string_view path) const;
+    /// The same, with the parts of the query that stay.
     [[nodiscard]] std::string to(std::string_view path) const;
     /// The present address in another language.
     [[nodiscard]] std::string in_language(std::string_view code) const;
@@ -41,6 +44,7 @@ class Links {
     [[nodiscard]] const std::string& typed() const { return typed_; }
 
   private:
+    std::string root_;  ///< what stands for the first "/" of a path
     std::string language_, pass_, typed_, range_, drawn_;
 };
 

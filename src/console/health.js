@@ -1,5 +1,6 @@
 // @ts-check
 // If the node no longer answers, offers the other nodes that do, and moves to one of them.
+import { root } from "./live.js";
 
 const patience_ms = 15_000; // a new connection on a slow line takes several round trips
 const move_after_ms = 5_000;
@@ -96,5 +97,5 @@ document.addEventListener("click", ({ target }) => {
 document.addEventListener("keydown", ({ key }) => key === "Escape" && stay());
 
 // A browser sends its pass only to the addresses below /console.
-if (location.pathname === "/" && document.getElementById("stranger"))
-    location.replace(`/console${location.search}`);
+if (location.pathname === root && document.getElementById("stranger"))
+    location.replace(`${root}console${location.search}`);

@@ -6,6 +6,9 @@ const every_ms = 1_000;
 const patience_ms = 5_000; // the way to the node may be slow
 const lost_after = 2; // requests without an answer
 
+/** The node's own "/". Behind a proxy, it may be a longer path. */
+export const root = new URL("..", import.meta.url).pathname;
+
 let unanswered = 0;
 
 /**
@@ -17,7 +20,7 @@ let unanswered = 0;
 export function keep_secret(name, secret) {
     const secure = location.protocol === "https:" ? "; Secure" : "";
     const value = encodeURIComponent(secret);
-    document.cookie = `holdfast_${name}=${value}; Path=/console; SameSite=Strict${secure}`;
+    document.cookie = `holdfast_${name}=${value}; Path=${root}console; SameSite=Strict${secure}`;
     const here = own_url();
     here.searchParams.delete(name);
     history.replaceState(null, "", here);
@@ -34,7 +37,7 @@ function take_secret() {
 }
 
 function own_url() {
-    const path = location.pathname === "/" ? "/console" : location.pathname;
+    const path = location.pathname === root ? `${root}console` : location.pathname;
     return new URL(location.origin + path + location.search);
 }
 

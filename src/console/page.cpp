@@ -49,8 +49,12 @@ class Page {
 
     [[nodiscard]] std::string policy() const {
         std::string others;
-        for (const OtherNode& place : others_)
-            others += " " + (place.api.starts_with("//") ? place.api.substr(2) : place.api);
+        for (const OtherNode& place : others_) {
+            // With a path, the policy would allow only that one address.
+            const std::string origin =
+                place.api.substr(0, place.api.find('/', place.api.find("//") + 2));
+            others += " " + (origin.starts_with("//") ? origin.substr(2) : origin);
+        }
         constexpr std::string_view here = "connect-src 'self'";
         std::string policy(plain_policy);
         return policy.insert(policy.find(here) + here.size(), others);

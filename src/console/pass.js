@@ -1,6 +1,6 @@
 // @ts-check
 // For the page that asks for a pass: a wallet can sign one, and none gets into the address.
-import { keep_secret, kept_secret } from "./live.js";
+import { keep_secret, kept_secret, root } from "./live.js";
 
 const valid_seconds = 86_400;
 
@@ -20,7 +20,7 @@ function say(what) {
  */
 async function signed_pass(signer) {
     const body = JSON.stringify({ jsonrpc: "2.0", id: 1, method: "holdfast_genesisHash" });
-    const { result: ledger } = await (await fetch("/", { method: "POST", body })).json();
+    const { result: ledger } = await (await fetch(root, { method: "POST", body })).json();
     const until = Math.floor(Date.now() / 1000) + valid_seconds;
     const text = `Whoever shows this may read ledger ${ledger} for me until ${until}.`;
     const digits = [...new TextEncoder().encode(text)].map((byte) => byte.toString(16));

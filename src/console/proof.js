@@ -1,7 +1,7 @@
 // @ts-check
 // Fills the section that proof_section.cpp writes: fetches the proof of the page's subject, checks
 // it, and offers the file. Only a proof that passed and agrees with the page is called checked.
-import { kept_secret } from "./live.js";
+import { kept_secret, root } from "./live.js";
 import { Refusal, utf8 } from "./proof_bytes.js";
 import { NoAnswer, ProofSource } from "./proof_fetch.js";
 import { proof_bytes_max } from "./proof_file.js";
@@ -199,7 +199,7 @@ class Section {
         this.subject = `${element.dataset.subject}`.toLowerCase();
         this.place = part(element, ".outcome");
         this.button = part(element, ".actions button");
-        this.source = new ProofSource("/", ...tokens_of_page());
+        this.source = new ProofSource(root, ...tokens_of_page());
         this.button.addEventListener("click", () => this.run(true));
         if (element.dataset.checker !== undefined) this.accept_files(part(element, "details"));
     }

@@ -264,8 +264,8 @@ Status check_config(const Config& config) {
     if (!config.api.public_url.empty() && !console::host_of_url(config.api.public_url))
         return fail(errc::config_invalid,
                     fmt::format("api.public_url = \"{}\": write it as \"https://host:port\", "
-                                "without a path",
-                                config.api.public_url));
+                                "or with a proxy's path, but without a \"/\" at the end",
+                                without_password(config.api.public_url)));
     const std::array endpoints{std::pair{"listen.peers", &config.listen.peers},
                                std::pair{"listen.api", &config.listen.api},
                                std::pair{"listen.operator", &config.listen.operators},

@@ -86,8 +86,8 @@ void visit_clients(AnyConfig& c, Visitor& v) {
             "After this time, a call gets an error as its answer.");
     v.field("console", c.api.console, "Serve the web console at /console.");
     v.field("public_url", c.api.public_url,
-            "Where browsers reach this API, as \"https://host:port\". The consoles of the other\n"
-            "members link to it. Empty: at the address of listen.api.");
+            "Where browsers reach this API, as \"https://host:port\", perhaps with a path. The\n"
+            "consoles of the other members link to it. Empty: at the address of listen.api.");
 
     v.section("tls");
     v.field(

@@ -248,14 +248,15 @@ TEST(Endpoint, IsAHostAndAPort) {
         EXPECT_FALSE(parse_endpoint(bad)) << bad;
 }
 
-TEST(Config, TakesOnlyAnOriginAsThePublicUrl) {
+TEST(Config, TakesAnOriginAndAPathAsThePublicUrl) {
     const auto with = [](std::string_view url) {
         return parse_config(
             fmt::format("id = 1\n[listen]\npeers = \"a:1\"\n[api]\npublic_url = \"{}\"", url));
     };
-    for (const std::string_view url : {"https://bank.example", "http://[::1]:8545"})
+    for (const std::string_view url : {"https://bank.example/rpc", "http://[::1]:8545"})
         EXPECT_EQ(with(url).value().api.public_url, url);
-    for (const std::string_view url : {"bank.example", "https://bank.example/rpc", "ftp://a:1"})
+    for (const std::string_view url :
+         {"bank.example", "https://bank.example/rpc/", "https://a/?b", "ftp://a:1"})
         EXPECT_EQ(with(url).error().code, errc::config_invalid) << url;
 }
 
