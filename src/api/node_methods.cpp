@@ -198,6 +198,9 @@ std::string status_json(const node::NodeStatus& status, const ServerTls* tls, bo
     if (tls != nullptr) {
         out.key("certificate").object().key("secondsLeft").number(tls->seconds_left());
         out.key("expiresSoon").boolean(tls->expires_soon());
+        const auto served = tls->certificate();
+        if (const auto issuer = served->issuer_that_ends()) out.key("endsWithIssuer").text(*issuer);
+        if (const std::string why = served->refusal(); !why.empty()) out.key("refusal").text(why);
         if (const std::string trouble = tls->trouble(); !trouble.empty())
             out.key("trouble").text(is_reader ? std::string_view(trouble)
                                               : errc::tls_unusable.name);

@@ -134,6 +134,55 @@ std::string text_of_name(const ASN1_STRING* name) {
     return text;
 }
 
+std::string common_name(const X509* certificate) {
+    const X509_NAME* subject = X509_get_subject_name(certificate);
+    const int at = X509_NAME_get_index_by_NID(subject, NID_commonName, -1);
+    return at < 0 ? "" : text_of_name(X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, at)));
+}
+
+std::time_t start_of(const X509* certificate) {
+    return to_time(X509_get0_notBefore(certificate));
+}
+
+std::time_t end_of(const X509* certificate) {
+    return to_time(X509_get0_notAfter(certificate));
+}
+
+/// The first certificate, its issuer, and so on. Of two that fit, a client takes the valid one.
+std::vector<X509*> path_in(const std::vector<OneCertificate>& chain) {
+    std::vector<X509*> path{chain.front().get()};
+    while (X509_self_signed(path.back(), 0) != 1) {
+        X509* issuer = nullptr;
+        for (const OneCertificate& one : chain)
+            if (X509_check_issued(one.get(), path.back()) == X509_V_OK &&
+                std::ranges::count(path, one.get()) == 0 &&
+                (issuer == nullptr || end_of(one.get()) > end_of(issuer)))
+                issuer = one.get();
+        if (issuer == nullptr) break;
+        path.push_back(issuer);
+    }
+    ERR_clear_error();
+    return path;
+}
+
+/// Why a client refuses this path even if it trusts its end, apart from the dates; empty: no cause.
+std::string flaw_of(const std::vector<X509*>& path) {
+    const std::unique_ptr<X509_STORE, TlsFreer<X509_STORE_free>> trusted(X509_STORE_new());
+    const std::unique_ptr<X509_STORE_CTX, TlsFreer<X509_STORE_CTX_free>> check(
+        X509_STORE_CTX_new());
+    STACK_OF(X509)* between = sk_X509_new_null();
+    for (X509* one : path) sk_X509_push(between, one);
+    X509_STORE_add_cert(trusted.get(), path.back());
+    X509_STORE_CTX_init(check.get(), trusted.get(), path.front(), between);
+    X509_STORE_CTX_set_purpose(check.get(), X509_PURPOSE_SSL_SERVER);
+    X509_STORE_CTX_set_flags(check.get(), X509_V_FLAG_PARTIAL_CHAIN | X509_V_FLAG_NO_CHECK_TIME);
+    const int problem =
+        X509_verify_cert(check.get()) == 1 ? X509_V_OK : X509_STORE_CTX_get_error(check.get());
+    sk_X509_free(between);
+    ERR_clear_error();
+    return problem == X509_V_OK ? "" : X509_verify_cert_error_string(problem);
+}
+
 }  // namespace
 
 Result<std::shared_ptr<const TlsCertificate>> TlsCertificate::create(const TlsFiles& files,
@@ -173,9 +222,13 @@ Status TlsCertificate::use_certificate(const TlsFiles& files, const Passphrase& 
         return unusable(files.certificate, "does not belong to the key in " + files.key.name);
     std::rotate(chain.begin(), own, own + 1);
 
-    const X509* first = chain.front().get();
-    from_ = to_time(X509_get0_notBefore(first));
-    until_ = to_time(X509_get0_notAfter(first));
+    const std::vector<X509*> path = path_in(chain);
+    const X509* first_to_end = *std::ranges::min_element(path, {}, end_of);
+    from_ = start_of(first_to_end);
+    until_ = end_of(first_to_end);
+    valid_from_ = start_of(*std::ranges::max_element(path, {}, start_of));
+    if (first_to_end != path.front()) issuer_that_ends_ = common_name(first_to_end);
+    flaw_ = flaw_of(path);
 
     if (SSL_CTX_use_certificate(context_, chain.front().get()) != 1)
         return unusable(files.certificate, openssl_reason());
@@ -207,10 +260,16 @@ Status TlsCertificate::use_client_ca(const PemFile& file) {
     return {};
 }
 
-std::string TlsCertificate::out_of_date() const {
+std::string TlsCertificate::refusal() const {
     const std::time_t now = std::time(nullptr);
-    if (until_ <= now) return "has expired on " + date_text(until_);
-    return from_ > now ? "is not valid before " + date_text(from_) : "";
+    if (until_ <= now)
+        return "has expired on " + date_text(until_) + cause_of_end(issuer_that_ends_);
+    if (valid_from_ > now) return "is not valid before " + date_text(valid_from_);
+    return flaw_.empty() ? "" : "is not valid for a server: " + flaw_;
+}
+
+std::string cause_of_end(const std::optional<std::string>& issuer) {
+    return issuer ? fmt::format(" (the end of \"{}\" in its chain)", *issuer) : "";
 }
 
 TlsSession TlsCertificate::answer() const {
@@ -229,13 +288,13 @@ ShownCertificate shown_certificate(const SSL* ssl) {
     ShownCertificate shown;
     X509* certificate = SSL_get0_peer_certificate(ssl);
     if (certificate == nullptr) return shown;
-    shown.until = to_time(X509_get0_notAfter(certificate));
+    shown.until = end_of(certificate);
+    STACK_OF(X509)* path = SSL_get0_verified_chain(ssl);
+    for (int i = 0; i < sk_X509_num(path); ++i)
+        shown.until = std::min(shown.until, end_of(sk_X509_value(path, i)));
     if (const long problem = SSL_get_verify_result(ssl); problem != X509_V_OK)
         shown.refusal = X509_verify_cert_error_string(problem);
-    const X509_NAME* subject = X509_get_subject_name(certificate);
-    const int at = X509_NAME_get_index_by_NID(subject, NID_commonName, -1);
-    shown.names.push_back(
-        at < 0 ? "" : text_of_name(X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, at))));
+    shown.names.push_back(common_name(certificate));
     auto* others = static_cast<GENERAL_NAMES*>(
         X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr));
     for (int i = 0; i < sk_GENERAL_NAME_num(others); ++i) {

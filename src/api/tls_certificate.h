@@ -5,6 +5,7 @@
 #include <ctime>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -44,7 +45,7 @@ class TlsCertificate {
   public:
     /// The passphrase of an encrypted key. Not called for other keys.
     using Passphrase = std::function<Result<std::string>()>;
-    /// Also for a certificate that is out of date. Errors: errc::tls_unusable.
+    /// Also for a certificate that clients refuse. Errors: errc::tls_unusable.
     static Result<std::shared_ptr<const TlsCertificate>> create(const TlsFiles& files,
                                                                 const Passphrase& passphrase);
     ~TlsCertificate();
@@ -54,8 +55,13 @@ class TlsCertificate {
     [[nodiscard]] TlsSession answer() const;
     /// Whether it is valid for this host name.
     [[nodiscard]] bool names(std::string_view host) const;
-    /// "has expired on ...", or "is not valid before ..."; empty: it is valid now.
-    [[nodiscard]] std::string out_of_date() const;
+    /// Why clients refuse it or its chain now, such as "has expired on ..."; empty: they do not.
+    [[nodiscard]] std::string refusal() const;
+    /// The common name of an issuer in the chain, if that ends before the certificate itself.
+    [[nodiscard]] const std::optional<std::string>& issuer_that_ends() const {
+        return issuer_that_ends_;
+    }
+    /// Of the certificate in the chain that ends first.
     [[nodiscard]] std::time_t from() const { return from_; }
     [[nodiscard]] std::time_t until() const { return until_; }
 
@@ -66,7 +72,13 @@ class TlsCertificate {
 
     SSL_CTX* context_ = nullptr;
     std::time_t from_ = 0, until_ = 0;
+    std::time_t valid_from_ = 0;  ///< for all of the chain
+    std::optional<std::string> issuer_that_ends_;
+    std::string flaw_;
 };
+
+/// For the end of a sentence about the expiry. `issuer`: see issuer_that_ends.
+std::string cause_of_end(const std::optional<std::string>& issuer);
 
 /// After a handshake. The names are empty if the client showed none.
 ShownCertificate shown_certificate(const SSL* ssl);

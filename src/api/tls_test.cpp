@@ -82,11 +82,34 @@ TEST(TlsFilesOfOthers, AreRefusedWithTheReason) {
 // A node that restarts may have no other.
 TEST(TlsFilesOfOthers, AreUsableIfOnlyTheDateIsWrong) {
     const auto out_of_date = [](const Issued& issued) {
-        return TlsCertificate::create(files_of(issued), {}).value()->out_of_date();
+        return TlsCertificate::create(files_of(issued), {}).value()->refusal();
     };
     EXPECT_EQ(out_of_date(Issued("x")), "");
     EXPECT_TRUE(out_of_date(Issued("x", {.ends_in = -60})).starts_with("has expired on 20"));
     EXPECT_TRUE(out_of_date(Issued("x", {.begins_in = 60})).starts_with("is not valid before 20"));
+}
+
+TEST(TlsFilesOfOthers, AreJudgedWithTheirChain) {
+    const Issued root("root"), unrelated("unrelated", {.ends_in = -60});
+    const auto with = [&](HowIssued between, HowIssued own = {}) {
+        between.issuer = &root;
+        const Issued middle("middle", between);
+        own.issuer = &middle;
+        own.is_authority = false;
+        return TlsCertificate::create(files_of(Issued("x", own), unrelated.pem() + middle.pem()),
+                                      {})
+            .value();
+    };
+    EXPECT_EQ(with({}, {.ends_in = 600})->issuer_that_ends(), std::nullopt);
+    const auto brief = with({.ends_in = 600});
+    EXPECT_EQ(brief->refusal(), "");
+    EXPECT_LE(brief->until(), std::time(nullptr) + 600);
+    EXPECT_EQ(brief->issuer_that_ends(), "middle");
+    EXPECT_TRUE(
+        with({.ends_in = -60})->refusal().ends_with("(the end of \"middle\" in its chain)"));
+    EXPECT_TRUE(with({.begins_in = 600})->refusal().starts_with("is not valid before"));
+    EXPECT_TRUE(with({.is_authority = false})->refusal().contains("invalid CA"));
+    EXPECT_TRUE(with({}, {.purposes = "clientAuth"})->refusal().contains("purpose"));
 }
 
 TEST(TlsClientRights, HaveANameAndARight) {

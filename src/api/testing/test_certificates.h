@@ -25,6 +25,8 @@ struct HowIssued {
     const Issued* issuer = nullptr;
     std::string alternative = {};  ///< such as "DNS:ledger.example"
     long begins_in = -hour_seconds, ends_in = 2 * hour_seconds;
+    bool is_authority = issuer == nullptr;
+    std::string purposes = {};  ///< such as "clientAuth"; empty: any
 };
 
 /// A certificate with its key. Its issuer is itself, or an authority.
@@ -44,7 +46,8 @@ struct Issued {
         const Issued& issuer = how.issuer == nullptr ? *this : *how.issuer;
         X509_set_issuer_name(x, X509_get_subject_name(issuer.certificate.get()));
         X509_set_pubkey(x, key.get());
-        if (how.issuer == nullptr) add(NID_basic_constraints, "CA:TRUE");
+        if (how.is_authority) add(NID_basic_constraints, "CA:TRUE");
+        if (!how.purposes.empty()) add(NID_ext_key_usage, how.purposes);
         if (!how.alternative.empty()) add(NID_subject_alt_name, how.alternative);
         X509_sign(x, issuer.key.get(), EVP_sha256());
     }

@@ -15,14 +15,16 @@ std::string days_text(uint64_t seconds) {
     return fmt::format("{:.1f} days", static_cast<double>(seconds) / (24 * 3600));
 }
 
-Diagnosis diagnose_time(uint64_t seconds_left, bool expires_soon) {
+Diagnosis diagnose_time(uint64_t seconds_left, bool expires_soon,
+                        const std::optional<std::string>& issuer) {
     if (seconds_left == 0)
         return {.subject = certificate_subject,
                 .health = Health::bad,
-                .found = "the API's certificate has expired, so clients refuse it",
+                .found = "the API's certificate has expired, so clients refuse it" +
+                         api::cause_of_end(issuer),
                 .repair = renewal};
-    const std::string found =
-        "the API's certificate is valid for another " + days_text(seconds_left);
+    const std::string found = "the API's certificate is valid for another " +
+                              days_text(seconds_left) + api::cause_of_end(issuer);
     if (!expires_soon)
         return {.subject = certificate_subject, .health = Health::good, .found = found};
     return {.subject = certificate_subject,
@@ -43,7 +45,8 @@ Diagnosis examine_certificate(const Config& config) {
                     "the node does not start with it: correct the file, or tls.certificate "
                     "and tls.key"};
     const api::ServerTls tls({}, *certificate);
-    return diagnose_time(tls.seconds_left(), tls.expires_soon());
+    return diagnose_time(tls.seconds_left(), tls.expires_soon(),
+                         (*certificate)->issuer_that_ends());
 }
 
 Diagnosis examine_certificate(const boost::json::value& status) {
@@ -61,9 +64,16 @@ Diagnosis examine_certificate(const boost::json::value& status) {
                                      "the new one cannot be used: {}",
                                      days_text(number_at(*served, "/secondsLeft")), trouble),
                 .repair = "correct the file: the node reads it again by itself"};
+    const uint64_t left = number_at(*served, "/secondsLeft");
+    if (const std::string why = text_at(*served, "/refusal"); left > 0 && !why.empty())
+        return {.subject = certificate_subject,
+                .health = Health::bad,
+                .found = "the API's certificate " + why,
+                .repair = renewal};
+    const std::string issuer = text_at(*served, "/endsWithIssuer");
     const auto* soon = served->find_pointer("/expiresSoon", error);
-    return diagnose_time(number_at(*served, "/secondsLeft"),
-                         soon != nullptr && soon->is_bool() && soon->get_bool());
+    return diagnose_time(left, soon != nullptr && soon->is_bool() && soon->get_bool(),
+                         issuer.empty() ? std::nullopt : std::optional(issuer));
 }
 
 }  // namespace holdfast::app

@@ -67,7 +67,7 @@ api::ServerTls::Rules rules_of(const Config::Tls& tls) {
 CertificateResult read_certificate(const Config& config) {
     const auto files = TRY(read_tls_files(config));
     auto found = TRY(certificate_of(files));
-    const std::string problem = found->out_of_date();
+    const std::string problem = found->refusal();
     if (problem.empty()) return found;
     return fail(api::errc::tls_unusable, files.certificate.name + ": " + problem);
 }
@@ -85,7 +85,7 @@ Result<std::unique_ptr<CertificateWatch>> CertificateWatch::start(const Config& 
             continue;
         }
         if (!first) return std::unexpected(first.error());
-        if (const std::string problem = (*first)->out_of_date(); !problem.empty())
+        if (const std::string problem = (*first)->refusal(); !problem.empty())
             logger.error("api", "{} {}: clients will refuse it, so renew it",
                          files->certificate.name, problem);
         return std::unique_ptr<CertificateWatch>(
@@ -109,8 +109,9 @@ void CertificateWatch::watch(const std::stop_token& stop) {
     while (!stop.stop_requested()) {
         look();
         if (tls_->expires_soon() && late_gate_.pass(SystemClock().now()))
-            logger_.warn("api", "the API's certificate expires in {:.1f} days: renew it",
-                         static_cast<double>(tls_->seconds_left()) / (24 * 3600));
+            logger_.warn("api", "the API's certificate expires in {:.1f} days{}: renew it",
+                         static_cast<double>(tls_->seconds_left()) / (24 * 3600),
+                         api::cause_of_end(tls_->certificate()->issuer_that_ends()));
         wake_.wait_for(lock.native(), stop, std::chrono::seconds(1), [] { return false; });
     }
 }
@@ -129,9 +130,9 @@ void CertificateWatch::look() {
     if (!files) return is_final ? report(describe(files.error())) : void();
     if (found == used_) return tls_->set_trouble("");
     const auto next = certificate_of(found);
-    std::string problem = next ? (*next)->out_of_date() : next.error().detail;
+    std::string problem = next ? (*next)->refusal() : next.error().detail;
     // An old certificate is better than none, but no reason to give up a valid one.
-    if (next && (problem.empty() || !tls_->certificate()->out_of_date().empty())) {
+    if (next && (problem.empty() || !tls_->certificate()->refusal().empty())) {
         use(found, *next);
         return logger_.info("api", "new connections get the new certificate of {}",
                             found.certificate.name);
