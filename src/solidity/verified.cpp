@@ -31,6 +31,14 @@ Result<Texts> texts_at(const json::value& record, std::string_view name) {
 
 }  // namespace
 
+bool puts_hash_in_code(std::string_view settings) {
+    const json::value all = parse_json(settings);
+    const json::value& metadata = object_at(all, "metadata");
+    const json::value* is_appended = field_at(metadata, "appendCBOR");
+    return (is_appended == nullptr || *is_appended == true) &&
+           text_at(metadata, "bytecodeHash") != "none";
+}
+
 std::string to_json(const Verified& verified) {
     return json::serialize(json::object{{"codeHash", to_hex0x(verified.code_hash.view())},
                                         {"name", verified.name},
@@ -59,8 +67,8 @@ Result<Verified> parse_verified(std::string_view text) {
     verified.code_hash = *code_hash;
     verified.file = text_at(record, "file");
     verified.compiler = text_at(record, "compiler");
-    verified.is_exact = match == "exact";
     verified.settings = json::serialize(object_at(record, "settings"));
+    verified.is_exact = match == "exact" && puts_hash_in_code(verified.settings);
     verified.abi_json = json::serialize(*abi);
     verified.abi = TRY(Abi::parse(verified.abi_json));
     verified.sources = TRY(texts_at(record, "sources"));

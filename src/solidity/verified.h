@@ -18,7 +18,8 @@ struct Verified {
     Hash32 code_hash;
     std::string name, file;  ///< of the contract, and of the source that defines it
     std::string compiler;    ///< its version
-    /// False: the hash of the metadata differs. Then comments and names may differ too.
+    /// False: the hash of the metadata differs, or the code has none. Then comments and names may
+    /// differ too.
     bool is_exact = false;
     std::string settings, abi_json;  ///< JSON, as the compiler wrote them
     Abi abi;
@@ -26,6 +27,9 @@ struct Verified {
     /// What the compiler left open, and the code on the ledger has: by name, as hex.
     std::map<std::string, std::string> immutables, libraries;
 };
+
+/// Only a hash of the metadata ties comments and names to the code. `settings`: the compiler's.
+bool puts_hash_in_code(std::string_view settings);
 
 std::string to_json(const Verified& verified);
 /// Errors: errc::bad_record, errc::bad_abi.

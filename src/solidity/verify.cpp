@@ -63,14 +63,6 @@ void fill_metadata(ByteView original, Bytes& compiled, ByteView code) {
     }
 }
 
-/// Otherwise the code ends with bytes that the source chose.
-bool ends_with_metadata(const json::value& contract) {
-    const json::value metadata = parse_json(text_at(contract, "metadata"));
-    const json::value& settings = object_at(object_at(metadata, "settings"), "metadata");
-    const json::value* is_appended = field_at(settings, "appendCBOR");
-    return is_appended == nullptr || *is_appended == true;
-}
-
 /// Libraries that are not linked yet are 40 characters between underscores.
 std::optional<Bytes> code_in(std::string_view object) {
     constexpr size_t digits = 2 * Address::size_bytes;
@@ -100,8 +92,11 @@ std::optional<Verified> compare(const json::value& contract, ByteView code) {
             found.libraries.emplace(std::string(file.key()) + ":" + std::string(one.key()), *value);
         }
     fill_own_address(*compiled, code);
-    found.is_exact = equal(*compiled, code);
-    if (ends_with_metadata(contract)) fill_metadata(original, *compiled, code);
+    const json::value metadata = parse_json(text_at(contract, "metadata"));
+    // Otherwise the code may end with bytes that the source chose.
+    const bool has_hash = puts_hash_in_code(json::serialize(object_at(metadata, "settings")));
+    found.is_exact = has_hash && equal(*compiled, code);
+    if (has_hash) fill_metadata(original, *compiled, code);
     return equal(*compiled, code) ? std::optional(std::move(found)) : std::nullopt;
 }
 

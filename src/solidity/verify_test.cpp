@@ -89,6 +89,15 @@ TEST(Verify, CallsItPartialIfOnlyTheMetadataDiffers) {
     EXPECT_FALSE(verified("6001" + metadata_hex('1'), "6002" + metadata_hex('2')));
 }
 
+TEST(Verify, CallsItPartialIfTheCodeHasNoHashOfTheMetadata) {
+    for (const char* settings : {R"("bytecodeHash":"none")", R"("appendCBOR":false)"}) {
+        Verified found = verified("6001", "6001", "", "", settings).value();
+        EXPECT_FALSE(found.is_exact);
+        found.is_exact = true;  // as earlier releases have stored it
+        EXPECT_FALSE(parse_verified(to_json(found)).value().is_exact);
+    }
+}
+
 TEST(Verify, MasksNoBytesThatOnlyLookLikeMetadata) {
     const std::string one = metadata_hex('1'), two = metadata_hex('2');
     EXPECT_FALSE(verified(one + "6001" + one, two + "6001" + one));

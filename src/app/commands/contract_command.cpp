@@ -56,7 +56,10 @@ Result<ExitCode> verify_source(const VerifySourceArguments& options) {
     fmt::print("{} is {} of {}: {} match with solc {}\n", address, verified.name, verified.file,
                match, verified.compiler);
     if (!verified.is_exact)
-        fmt::print("the hash of the metadata differs, so comments and names may differ too\n");
+        fmt::print("{}, so comments and names may differ\n",
+                   solidity::puts_hash_in_code(verified.settings)
+                       ? "the hash of the metadata differs"
+                       : "the code has no hash of the metadata");
     fmt::print("this node now shows the source at /console/contract/{}\n", address);
     return ExitCode::ok;
 }
