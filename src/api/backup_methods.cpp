@@ -43,9 +43,10 @@ void backup(Service& service, const Call& call) {
     if (!call.params().absent(0)) {
         const auto named = call.params().quantity(0);
         if (!named) return call.reply(std::unexpected(named.error()));
-        auto place = call.params().data(1, cursor_bytes_max);
+        const bool is_given_up = call.params().size() > 1 && call.params().absent(1);
+        auto place = is_given_up ? Bytes() : call.params().data(1, cursor_bytes_max);
         if (!place) return call.reply(std::unexpected(place.error()));
-        if (*named == 0 || place->empty())
+        if (*named == 0 || (place->empty() && !is_given_up))
             return call.reply(bad_param(0, "name the copy, and where its next piece begins"));
         copy = *named;
         cursor = std::move(*place);

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "api/backend.h"
 #include "app/client/json_at.h"
 #include "app/client/rpc_client.h"
 #include "app/folder/cluster_folder.h"
@@ -38,6 +39,9 @@ Error explain_refusal(const Error& error, const std::string& endpoint) {
                 .detail = endpoint +
                           ": this listener asks for a token: give --config, or --token "
                           "with the file that listen.operator_token names"};
+    for (const Errc code : {api::errc::copies_busy, api::errc::copy_ended})
+        if (error.code == errc::rpc_refused && error.detail.contains(code.name))
+            return {.code = code, .detail = endpoint};
     if (!is_unknown_method(error)) return error;
     const bool is_public = error.detail.contains("api.operator_only");
     return {
@@ -54,6 +58,12 @@ Error explain_refusal(const Error& error, const std::string& endpoint) {
 class RunningPieces {
   public:
     explicit RunningPieces(std::shared_ptr<RpcClient> client) : client_(std::move(client)) {}
+    /// A node keeps only few copies, so a backup that fails frees its place.
+    ~RunningPieces() {
+        if (copy_ != 0) std::ignore = client_->call("holdfast_backup", {copy_, nullptr});
+    }
+    RunningPieces(const RunningPieces&) = delete;
+    RunningPieces& operator=(const RunningPieces&) = delete;
 
     Result<uint64_t> begin() {
         TRY(ask({}));
@@ -68,6 +78,7 @@ class RunningPieces {
   private:
     Status ask(json::array params) {
         const auto answer = client_->call("holdfast_backup", std::move(params));
+        if (!answer && answer.error().code == errc::rpc_unreachable) copy_ = 0;
         if (!answer) return std::unexpected(explain_refusal(answer.error(), client_->url()));
         auto records = from_hex(text_at(*answer, "/records"));
         if (!records)

@@ -58,7 +58,8 @@ void BackupSource::piece(uint64_t copy, Bytes cursor, Done done) {
             if (!view) return done(std::unexpected(view.error()));
             if (copy == 0) piece.store_bytes = storage::store_bytes(folder_, log_bytes_max);
             piece.next = std::move(cursor);
-            piece.records = storage::read_records(**view, piece.next, part_bytes_max);
+            if (copy == 0 || !piece.next.empty())
+                piece.records = storage::read_records(**view, piece.next, part_bytes_max);
             if (piece.next.empty()) end(piece.copy);
             done(std::move(piece));
         },

@@ -29,7 +29,8 @@ class BackupSource {
 
     /// Where the store's files are, to estimate the size of a copy. Before the first call.
     void set_folder(std::filesystem::path store) { folder_ = std::move(store); }
-    /// Thread-safe. `copy` 0 starts one. Errors: api::errc::copy_ended, copies_busy.
+    /// Thread-safe. `copy` 0 starts one, and an empty `cursor` gives up any other. Errors:
+    /// api::errc::copy_ended, copies_busy.
     void piece(uint64_t copy, Bytes cursor, Done done);
     /// Thread-safe. Of the range with block `height`, the bytes from `at` on. Errors: those of
     /// api::Backend::recall.

@@ -70,6 +70,19 @@ TEST_F(BackupSourceTest, GathersARangeOnceAndHandsItOutInParts) {
     EXPECT_EQ(ask(Height(1), 0).error().code, node::errc::not_archived);
 }
 
+TEST_F(BackupSourceTest, FreesThePlaceOfACopyThatIsGivenUp) {
+    const auto piece = [this](uint64_t copy) {
+        Result<api::StorePiece> answer;
+        source.piece(copy, {}, [&](Result<api::StorePiece> got) { answer = std::move(got); });
+        return answer;
+    };
+    const uint64_t first = piece(0).value().copy;
+    ASSERT_FALSE(piece(0).value().next.empty());
+    EXPECT_EQ(piece(0).error().code, api::errc::copies_busy);
+    EXPECT_TRUE(piece(first).value().records.empty());
+    EXPECT_TRUE(piece(0));
+}
+
 TEST_F(BackupSourceTest, ForgetsWhatNobodyGoesOnWith) {
     ASSERT_TRUE(ask(Height(3), 0));
     source.on_block();
