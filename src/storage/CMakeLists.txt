@@ -1,4 +1,9 @@
 find_package(RocksDB REQUIRED)
-find_package(CURL REQUIRED)
-holdfast_module(storage DEPS base crypto env LIBRARIES RocksDB::rocksdb-shared CURL::libcurl
-                EXCEPTIONS)
+find_package(CURL 7.87 REQUIRED)
+find_package(OpenSSL REQUIRED)
+set(rocksdb RocksDB::rocksdb-shared)
+if(NOT TARGET ${rocksdb})
+    set(rocksdb RocksDB::rocksdb)
+endif()
+holdfast_module(storage DEPS base crypto env LIBRARIES ${rocksdb} CURL::libcurl
+                OpenSSL::Crypto Threads::Threads EXCEPTIONS)

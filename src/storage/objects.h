@@ -18,6 +18,8 @@ inline constexpr Errc bucket_unreachable{"bucket.unreachable"};  ///< no answer 
 inline constexpr Errc bucket_settings{"bucket.settings"};        ///< a name or a key is missing
 }  // namespace errc
 
+inline constexpr size_t object_bytes_max = size_t{1} << 30;
+
 class Objects {
   public:
     virtual ~Objects() = default;
@@ -35,13 +37,11 @@ class Objects {
 /// "s3://BUCKET/PREFIX", or a folder, which is created if necessary. The prefix is a name, not a
 /// part of a URL: each character stands for itself. Keys, region and the address of another server
 /// than Amazon's come from the usual variables for S3: AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY,
-/// AWS_SESSION_TOKEN, AWS_REGION, AWS_ENDPOINT_URL. Errors: errc::bucket_settings,
-/// errc::cannot_write.
+/// AWS_SESSION_TOKEN, AWS_REGION, AWS_ENDPOINT_URL, AWS_CA_BUNDLE; and from HOLDFAST_S3_ADDRESSING.
+/// Errors: errc::bucket_settings, errc::cannot_write.
 Result<std::unique_ptr<Objects>> open_objects(const std::string& place);
 inline bool is_bucket(std::string_view place) {
     return place.starts_with("s3://");
 }
-/// With each "%XX" replaced by its byte. All else stays.
-std::string percent_decoded(std::string_view text);
 
 }  // namespace holdfast::storage

@@ -14,6 +14,7 @@
 
 #include "base/check.h"
 #include "base/saved_text.h"
+#include "storage/authorities.h"
 #include "storage/files.h"
 
 namespace holdfast::app {
@@ -57,8 +58,11 @@ std::string value_of(const char* variable) {
     return value == nullptr ? "" : value;
 }
 
-bool can_ask_nodes(const CLI::App& command) {
+bool can_use_https(const CLI::App& command) {
     constexpr std::string_view names[] = {"--rpc", "--operator", "--ledger", "--fork-url"};
+    // These can read a bucket.
+    if (command.get_name() == "restore" || command.get_parent()->get_name() == "backup")
+        return true;
     return std::ranges::any_of(names, [&command](std::string_view name) {
         return command.get_option_no_throw(std::string(name)) != nullptr;
     });
@@ -71,7 +75,7 @@ bool can_ask_nodes(const CLI::App& command) {
 void add_https_options(CLI::App& program) {
     for (CLI::App* command : program.get_subcommands([](const CLI::App*) { return true; })) {
         add_https_options(*command);
-        if (!can_ask_nodes(*command)) continue;
+        if (!can_use_https(*command)) continue;
         const auto add = [command](const char* name, const char* variable, const char* help) {
             command->add_option_function<std::string>(
                 name, [variable](const std::string& file) { ::setenv(variable, file.c_str(), 1); },
@@ -90,7 +94,9 @@ HttpsCaller::HttpsCaller()
     SSL_CTX_set_options(context_, SSL_OP_IGNORE_UNEXPECTED_EOF);
     SSL_CTX_set_app_data(context_, trust_.get());
     SSL_CTX_set_verify(context_, SSL_VERIFY_PEER, Trust::check);
-    SSL_CTX_set_default_verify_paths(context_);
+    const storage::Authorities system = storage::system_authorities();
+    SSL_CTX_load_verify_file(context_, system.file.c_str());
+    SSL_CTX_load_verify_dir(context_, system.folder.c_str());
     X509_STORE_set_flags(SSL_CTX_get_cert_store(context_), X509_V_FLAG_PARTIAL_CHAIN);
     ERR_clear_error();
 }

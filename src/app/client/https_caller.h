@@ -22,7 +22,8 @@ inline constexpr Errc rpc_tls{"rpc.tls"};  ///< no common form of TLS, or no tru
 inline constexpr const char* ca_variable = "HOLDFAST_CA";
 inline constexpr const char* certificate_variable = "HOLDFAST_CERTIFICATE";
 
-/// Adds --ca and --certificate to each command that can ask a node. They set the variables.
+/// Adds --ca and --certificate to each command that can ask a node or a bucket. They set the
+/// variables.
 void add_https_options(CLI::App& program);
 
 class HttpsCaller {

@@ -1,4 +1,4 @@
-// HTTP and HTTPS through libcurl, on one kept-alive connection.
+// How a fork reaches the other node, and waits for it.
 #pragma once
 
 #include "dev/fork/remote_node.h"

@@ -16,6 +16,7 @@ export class BucketServer {
     secret = "something:with/signs+in=it";
     objects = new Map(); // "/BUCKET/NAME" -> bytes
     written = 0; // bytes, so far
+    next_answers = []; // [status, body] for the next requests, in the place of the right ones
 
     static async start(t) {
         const bucket = new BucketServer();
@@ -60,8 +61,11 @@ export class BucketServer {
             return answer(400, "InvalidURI");
         }
         if (!this.is_signed(request, object, body)) return answer(403, "SignatureDoesNotMatch");
+        if (this.next_answers.length > 0) return answer(...this.next_answers.shift());
         if (request.method === "PUT") {
             if (!request.headers["content-length"]) return answer(411, "MissingContentLength");
+            const md5 = createHash("md5").update(body).digest("base64");
+            if (request.headers["content-md5"] !== md5) return answer(400, "InvalidRequest");
             this.objects.set(object, body);
             this.written += body.length;
             return answer(200);

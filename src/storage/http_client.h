@@ -1,0 +1,63 @@
+// HTTP and HTTPS to services of others, such as a bucket or the node that is forked: through
+// libcurl, on one kept-alive connection. It repeats no request, and follows no redirect.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "base/bytes.h"
+#include "base/result.h"
+#include "base/time.h"
+
+namespace holdfast::storage {
+
+// Their details name the cause, but not the URL, which can have keys.
+namespace errc {
+inline constexpr Errc http_no_answer{"http.no_answer"};  ///< a later try may succeed
+/// A later try would fail too: the URL is wrong, the server is not trusted, or the caller stops.
+inline constexpr Errc http_unusable{"http.unusable"};
+inline constexpr Errc http_too_large{"http.too_large"};
+}  // namespace errc
+
+struct HttpSettings {
+    size_t answer_bytes_max = 0;
+    /// For a whole request. Zero: it ends only if the connection stalls for a minute.
+    Duration timeout = {};
+    /// Variables that name files with authorities to trust, in addition to the system's, and to
+    /// those of HOLDFAST_CA and CURL_CA_BUNDLE.
+    std::vector<const char*> ca_variables = {};
+    /// Shows the certificate of HOLDFAST_CERTIFICATE, and accepts compressed answers.
+    bool is_for_node = false;
+    /// For Amazon's Signature Version 4. Empty: requests are not signed.
+    std::string aws_scope = {}, aws_key = {}, aws_secret = {};
+    /// Asked several times a second. Once it is true, the request ends. Null: never.
+    std::function<bool()> is_stopping = {};
+};
+
+struct HttpAnswer {
+    long status = 0;
+    Bytes body;
+    Duration retry_after{};  ///< the server's wish; zero: none
+    std::string location;    ///< of a redirect
+};
+
+/// Not thread-safe.
+class HttpClient {
+  public:
+    explicit HttpClient(HttpSettings settings);
+
+    /// `headers`: "Name: value". Any method but GET sends `body`, also an empty one.
+    Result<HttpAnswer> ask(const char* method, const std::string& url,
+                           const std::vector<std::string>& headers, ByteView body);
+
+  private:
+    Status set_up_tls();
+
+    HttpSettings settings_;
+    std::shared_ptr<void> curl_;
+    std::string authorities_;  ///< in PEM
+};
+
+}  // namespace holdfast::storage

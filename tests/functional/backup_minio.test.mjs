@@ -1,0 +1,94 @@
+// Backups in MinIO, with HTTPS and a private CA. A mock would share our reading of S3.
+// @engines none
+// @covers src/storage/bucket src/storage/http_client src/app/backup/vault
+import assert from "node:assert/strict";
+import * as fs from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
+import { it } from "node:test";
+import { fileURLToPath } from "node:url";
+import { holdfast, holdfast_ok, run } from "./lib/binary.mjs";
+import { BucketServer } from "./lib/bucket_server.mjs";
+import { Authority } from "./lib/certificates.mjs";
+import { signal_group, spawn_owned } from "./lib/children.mjs";
+import { Cluster } from "./lib/cluster.mjs";
+import { free_port_block } from "./lib/ports.mjs";
+import { until } from "./lib/wait.mjs";
+
+const minio = fileURLToPath(new URL("../../build/conda/minio/bin/minio", import.meta.url));
+const skip = !fs.existsSync(minio) && "MinIO is missing: scripts/setup test needs micromamba";
+const [key, secret] = ["somebody", "something+secret"];
+
+/** With the bucket "locked", which has Object Lock, and keeps each object for a day. */
+async function start_minio(t, folder, authority) {
+    const certificates = path.join(folder, "certificates");
+    const issued = authority.issue("bucket", { alternative: "IP:127.0.0.1" });
+    fs.cpSync(issued.chain, path.join(certificates, "public.crt"));
+    fs.cpSync(issued.key, path.join(certificates, "private.key"));
+    const address = `127.0.0.1:${await free_port_block(1)}`;
+    const options = ["--address", address, "--certs-dir", certificates];
+    const alone = { MINIO_UPDATE: "off", MINIO_BROWSER: "off", HOME: folder };
+    const server = spawn_owned(minio, ["server", ...options, path.join(folder, "objects")], {
+        env: { ...process.env, ...alone, MINIO_ROOT_USER: key, MINIO_ROOT_PASSWORD: secret },
+        stdio: "ignore",
+    });
+    t.after(() => signal_group(server, "SIGKILL"));
+    const url = `https://${address}`;
+    const signed = ["--aws-sigv4", "aws:amz:us-east-1:s3", "--user", `${key}:${secret}`];
+    const put = async (target, ...more) => {
+        const trust = ["--cacert", authority.certificate, "--noproxy", "*"];
+        const hash = ["-H", "x-amz-content-sha256: UNSIGNED-PAYLOAD"];
+        const words = ["-sSf", "-X", "PUT", ...trust, ...signed, ...hash, ...more, url + target];
+        const { code, error_out } = await run("curl", words);
+        assert.equal(code, 0, error_out);
+        return true;
+    };
+    const locked = ["-H", "x-amz-bucket-object-lock-enabled: true"];
+    await until("a bucket", () => put("/locked", ...locked), { within: 90_000, every: 200 });
+    const rule = "<DefaultRetention><Mode>GOVERNANCE</Mode><Days>1</Days></DefaultRetention>";
+    const settings = `<ObjectLockEnabled>Enabled</ObjectLockEnabled><Rule>${rule}</Rule>`;
+    const body = `<ObjectLockConfiguration>${settings}</ObjectLockConfiguration>`;
+    await put("/locked?object-lock=", "--data-binary", body);
+    return { AWS_ACCESS_KEY_ID: key, AWS_SECRET_ACCESS_KEY: secret, AWS_ENDPOINT_URL: url };
+}
+
+it("a bucket with a private CA and Object Lock takes backups", { skip }, async (t) => {
+    const cluster = await Cluster.create(t, { nodes: 1 });
+    const authority = new Authority(cluster.folder, "company");
+    const env = await start_minio(t, cluster.folder, authority);
+    const place = "s3://locked/our ledger#1";
+    const back_up = ["backup", place, "--config", cluster.node(1).config];
+    const ca = ["--ca", authority.certificate];
+
+    assert.match((await holdfast(back_up, { env })).error_out, /name that with --ca/);
+    const mistyped = { ...env, AWS_SECRET_ACCESS_KEY: "mistyped" };
+    const refused = await holdfast([...back_up, ...ca], { env: mistyped });
+    assert.match(refused.error_out, /SignatureDoesNotMatch/);
+    await holdfast_ok([...back_up, ...ca], { env });
+    await holdfast_ok(back_up, { env: { ...env, AWS_CA_BUNDLE: authority.certificate } });
+    const listed = await holdfast_ok(["backup", "list", place, "--json", ...ca], { env });
+    assert.equal(JSON.parse(listed).length, 2);
+    await holdfast_ok(["backup", "check", place, ...ca], { env });
+    await holdfast_ok(["restore", place, "--out", path.join(cluster.folder, "x"), ...ca], { env });
+});
+
+it("a request that timed out is repeated, and a failed backup frees its place", async (t) => {
+    const bucket = await BucketServer.start(t);
+    const folder = fs.mkdtempSync(path.join(tmpdir(), "holdfast-"));
+    const accounts = Array.from({ length: 30_000 }, (_, index) => [
+        `0x${(index + 2 ** 20).toString(16).padStart(40, "0")}`,
+        { balance: "1" },
+    ]);
+    const state = path.join(folder, "state.json");
+    fs.writeFileSync(state, JSON.stringify({ alloc: Object.fromEntries(accounts) }));
+    // A copy of its store takes several requests.
+    const large = await Cluster.create(t, { nodes: 1, folder, init: ["--state", state] });
+    const back_up = ["backup", "s3://bucket/a", "--config", large.node(1).config];
+    const env = bucket.environment;
+    for (let count = 0; count < 3; ++count) {
+        const failed = await holdfast(back_up, { env: { ...env, AWS_SECRET_ACCESS_KEY: "x" } });
+        assert.match(failed.error_out, /bucket\.refused/);
+    }
+    bucket.next_answers.push([400, "<Error><Code>RequestTimeout</Code></Error>"]);
+    await holdfast_ok(back_up, { env });
+});
