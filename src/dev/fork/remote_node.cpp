@@ -16,7 +16,8 @@ namespace json = boost::json;
 /// The server is busy, or a proxy cannot reach it.
 constexpr std::array temporary_statuses{429L, 502L, 503L, 504L};
 /// The same as errors of JSON-RPC: [EIP-1474] and providers.
-constexpr std::array temporary_codes{429, -32005, -32016};
+constexpr int limit_exceeded = -32005;
+constexpr std::array temporary_codes{429, limit_exceeded, -32016};
 
 std::string message_of(const json::value& error) {
     const json::object* object = error.if_object();
@@ -25,14 +26,17 @@ std::string message_of(const json::value& error) {
     return text != nullptr ? std::string(*text) : json::serialize(error);
 }
 
-/// Providers also report too many logs with such a code, and a retry would not help.
-bool is_temporary(const json::value& error) {
+/// The codes also mean that a request is too large, and then a retry would not help. For logs, that
+/// is the usual case, and each program has other words for it.
+bool is_temporary(const json::value& error, std::string_view method) {
     const json::object* object = error.if_object();
     const json::value* code = object != nullptr ? object->if_contains("code") : nullptr;
     boost::system::error_code problem;
     const int number = code != nullptr ? code->to_number<int>(problem) : 0;
-    return !problem && std::ranges::find(temporary_codes, number) != temporary_codes.end() &&
-           !message_of(error).contains("results") && !message_of(error).contains("block range");
+    if (problem || std::ranges::count(temporary_codes, number) == 0) return false;
+    const std::string words = message_of(error);
+    return method != "eth_getLogs" || number != limit_exceeded || words.contains(" rate") ||
+           words.starts_with("rate") || words.starts_with("Rate");
 }
 
 const json::value* error_in(const json::value& answer) {
@@ -79,7 +83,9 @@ Result<RemoteNode::Answers> RemoteNode::ask_some(Calls calls) {
     for (uint64_t retries = 0;; ++retries) {
         Trial trial = try_once(calls);
         if (trial.problem.empty()) return std::move(trial.answers);
-        if (trial.is_batch_refused) return Answers{};
+        if (trial.is_batch_refused && (!trial.is_temporary || retries > 0 || rules_.retries == 0 ||
+                                       trial.problem.contains("batch")))
+            return Answers{};
         if (!trial.is_temporary)
             return fail(trial.code, fmt::format("{}: {}", name(), url_.clean(trial.problem)));
         if (retries == rules_.retries)
@@ -117,10 +123,13 @@ RemoteNode::Trial RemoteNode::read_reply(Calls calls, const HttpReply& reply) co
     boost::system::error_code problem;
     const json::value value = json::parse(reply.body, problem);
     const json::array* items = problem ? nullptr : value.if_array();
-    if (items != nullptr && is_batch) return read_batch(calls.size(), *items);
+    // For too many calls, geth sends a list with one error.
+    if (items != nullptr && is_batch && items->size() >= calls.size())
+        return read_batch(calls, *items);
     const json::value* error = problem ? nullptr : error_in(value);
-    if (error != nullptr && is_temporary(*error))
-        return {.problem = message_of(*error), .is_temporary = true};
+    // Besu has one code for that and for being busy. If a wait does not help, a half may.
+    if (error != nullptr && is_temporary(*error, calls.front().method))
+        return {.problem = message_of(*error), .is_temporary = true, .is_batch_refused = is_batch};
     const bool is_ok = reply.status >= 200 && reply.status < 300;
     if (is_batch) return {.problem = "refuses batches", .is_batch_refused = true};
     if (error != nullptr) return {.answers = {std::unexpected(refusal(*error))}};
@@ -136,7 +145,8 @@ RemoteNode::Trial RemoteNode::read_reply(Calls calls, const HttpReply& reply) co
     return {.answers = {*result}};
 }
 
-RemoteNode::Trial RemoteNode::read_batch(size_t count, const json::array& items) const {
+RemoteNode::Trial RemoteNode::read_batch(Calls calls, const json::array& items) const {
+    const size_t count = calls.size();
     const RemoteError none{{errc::malformed, name() + ": no answer to a call"}, {}};
     Trial trial{.answers = Answers(count, std::unexpected(none))};
     for (const json::value& item : items) {
@@ -146,7 +156,8 @@ RemoteNode::Trial RemoteNode::read_batch(size_t count, const json::array& items)
         boost::system::error_code problem;
         const size_t index = id != nullptr ? id->to_number<size_t>(problem) : count;
         if (const json::value* error = error_in(item)) {
-            if (is_temporary(*error)) return {.problem = message_of(*error), .is_temporary = true};
+            if (is_temporary(*error, calls[problem ? 0 : index % count].method))
+                return {.problem = message_of(*error), .is_temporary = true};
             if (!problem && index < count) trial.answers[index] = std::unexpected(refusal(*error));
         } else if (result != nullptr && !problem && index < count) {
             trial.answers[index] = *result;

@@ -82,7 +82,7 @@ class RemoteNode {
     Trial try_once(Calls calls);
     [[nodiscard]] Trial read_reply(Calls calls, const HttpReply& reply) const;
     [[nodiscard]] RemoteError refusal(const boost::json::value& error) const;
-    [[nodiscard]] Trial read_batch(size_t count, const boost::json::array& items) const;
+    [[nodiscard]] Trial read_batch(Calls calls, const boost::json::array& items) const;
     /// No answers: the node refuses a batch of this size.
     Result<Answers> ask_some(Calls calls);
 

@@ -126,6 +126,29 @@ TEST(RemoteNode, DividesBatchesThatTheNodeRefuses) {
     EXPECT_EQ(server.sizes, (std::vector<size_t>{2, 2}));
 }
 
+TEST(RemoteNode, KnowsTheLimitsOfGethAndBesu) {
+    const auto limited = [](std::string_view words) {
+        return HttpReply{
+            .status = 200,
+            .body = fmt::format(R"({{"error":{{"code":-32005,"message":"{}"}}}})", words)};
+    };
+    FakeServer server;
+    server.prepared = {
+        HttpReply{.status = 200,
+                  .body = R"([{"id":0,"error":{"code":-32600,"message":"batch too large"}}])"},
+        limited("Number of requests exceeds max batch size"), limited("no"), limited("no")};
+    EXPECT_EQ(server.node().ask(calls(16)).value().back().value(), json::value(15));
+    server.sizes.resize(5);
+    EXPECT_EQ(server.sizes, (std::vector<size_t>{16, 8, 4, 4, 2}));
+    EXPECT_EQ(server.waits.size(), 1U);
+
+    server.prepared = {limited("Requested range exceeds maximum RPC range limit"),
+                       limited("project ID request rate exceeded")};
+    EXPECT_TRUE(server.node().ask("eth_getLogs", {7}).error().json.contains("range exceeds"));
+    EXPECT_TRUE(server.node().ask("eth_getLogs", {7}));
+    EXPECT_EQ(server.waits.size(), 2U);
+}
+
 TEST(PublicUrl, LeavesOutWhatCanBeAKey) {
     EXPECT_EQ(PublicUrl("http://127.0.0.1:8545").text(), "http://127.0.0.1:8545");
     EXPECT_EQ(PublicUrl("http://127.0.0.1:8545/").text(), "http://127.0.0.1:8545");
