@@ -139,6 +139,18 @@ std::optional<Result<std::string>> passphrase_in_file() {
     return first_line_of(file);
 }
 
+/// ethers converts a passphrase to Unicode's form NFKC. geth and this program use its bytes.
+std::string as_ethers_has_it(std::string_view passphrase) {
+    utf8proc_uint8_t* converted = nullptr;
+    const auto options =
+        static_cast<utf8proc_option_t>(UTF8PROC_STABLE | UTF8PROC_COMPOSE | UTF8PROC_COMPAT);
+    const auto size =
+        utf8proc_map(view_of(passphrase).data(), std::ssize(passphrase), &converted, options);
+    const std::unique_ptr<utf8proc_uint8_t, void (*)(void*)> owned(converted, std::free);
+    return std::string(size < 0 ? passphrase
+                                : text_of(ByteView(converted, static_cast<size_t>(size))));
+}
+
 }  // namespace
 
 Result<std::string> typed_secret(const std::string& question) {
@@ -173,7 +185,10 @@ Result<Bytes> decrypt_key(std::string_view text, std::string_view passphrase) {
     if (error || !encrypted)
         return fail(errc::key_unreadable,
                     "this is neither a key nor an encrypted one of Web3 Secret Storage 3");
-    Bytes key = TRY(crypto::decrypt(*encrypted, passphrase));
+    auto key = crypto::decrypt(*encrypted, passphrase);
+    if (const std::string other = as_ethers_has_it(passphrase); !key && other != passphrase)
+        key = crypto::decrypt(*encrypted, other);
+    if (!key) return key;
     // From now on it is in memory, and no core file may take it to the disk.
     ::prctl(PR_SET_DUMPABLE, 0);
     return key;
@@ -245,6 +260,12 @@ Result<std::string> new_passphrase() {
         passphrase = typed_twice;
     }
     if (passphrase.empty()) return fail(errc::key_locked, "the passphrase is empty");
+    static bool has_warned = false;
+    if (as_ethers_has_it(passphrase) != passphrase && !std::exchange(has_warned, true))
+        fmt::print(stderr,
+                   "holdfast: the passphrase has characters that ethers replaces (Unicode's NFKC), "
+                   "such as full-width ones. geth opens the file; ethers only with the "
+                   "passphrase as bytes: toUtf8Bytes(passphrase)\n");
     return passphrase;
 }
 

@@ -55,6 +55,11 @@ TEST_F(EncryptedKeys, OfOtherToolsAreRead) {
     EXPECT_EQ(decrypt_key(by_pbkdf2, "testpasswords").error().code, crypto::errc::wrong_passphrase);
 }
 
+TEST_F(EncryptedKeys, OpenWithAPassphraseThatEthersHasConverted) {
+    EXPECT_EQ(to_hex(decrypt_key(by_pbkdf2, "\uff54estpassword").value()), secret);  // full width
+    EXPECT_EQ(decrypt_key(by_pbkdf2, "\xff").error().code, crypto::errc::wrong_passphrase);
+}
+
 TEST_F(EncryptedKeys, ThatAreDamagedAreRefusedQuickly) {
     const auto code = [](const std::string& text) {
         return decrypt_key(text, "testpassword").error().code;
