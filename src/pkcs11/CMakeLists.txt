@@ -1,2 +1,3 @@
-pkg_check_modules(HOLDFAST_P11_KIT REQUIRED IMPORTED_TARGET p11-kit-1)
-holdfast_module(pkcs11 DEPS base crypto LIBRARIES PkgConfig::HOLDFAST_P11_KIT EXCEPTIONS COLD)
+pkg_check_modules(HOLDFAST_P11_KIT REQUIRED p11-kit-1)  # only its headers: see p11_kit.h
+include_directories(SYSTEM ${HOLDFAST_P11_KIT_INCLUDE_DIRS})
+holdfast_module(pkcs11 DEPS base crypto LIBRARIES ${CMAKE_DL_LIBS} EXCEPTIONS COLD)

@@ -139,11 +139,20 @@ TEST_F(DeviceKeys, MissingTokenIsNamed) {
     EXPECT_NE(key.error().detail.find("token=another"), std::string::npos);
 }
 
+TEST_F(DeviceKeys, EachPartOfAUriSelects) {
+    ASSERT_TRUE(create_voting_key(uri("object=parts"), pin("1234")));
+    EXPECT_TRUE(open_voting_key(uri("library-manufacturer=SoftHSM;object=parts"), pin("1234")));
+    for (const std::string part :
+         {"slot-description", "slot-manufacturer", "library-manufacturer", "library-description"})
+        EXPECT_FALSE(open_voting_key(uri(part + "=other;object=parts"), pin("1234"))) << part;
+}
+
 TEST(KeyUri, NamesOneKeyAndNoPin) {
     const auto refused = [](std::string text) { return !KeyUri::parse(std::move(text)); };
     EXPECT_TRUE(refused("pkcs11:token=a"));
     EXPECT_TRUE(refused("pkcs11:token=a;object=b;colour=red"));
     EXPECT_TRUE(refused("pkcs11:token=a;object=b?pin-value=1234"));
+    EXPECT_TRUE(refused("pkcs11:token=a;object=b c"));
     EXPECT_TRUE(refused("keys/voting.key"));
     const auto found = KeyUri::parse("pkcs11:token=a;object=b%20c?pin-source=file:/etc/pin");
     ASSERT_TRUE(found);

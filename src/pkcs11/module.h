@@ -15,8 +15,10 @@ namespace holdfast::pkcs11 {
 
 class Module {
   public:
-    explicit Module(CK_FUNCTION_LIST* functions) : functions_(functions) {}
+    explicit Module(CK_FUNCTION_LIST* functions);
 
+    /// As it is registered with p11-kit; empty: it is not.
+    [[nodiscard]] const std::string& name() const { return name_; }
     /// Calls one of its functions: `call(&CK_FUNCTION_LIST::C_Sign, ...)`.
     template <class Function, class... Arguments>
     CK_RV call(Function CK_FUNCTION_LIST::* function, Arguments... arguments) {
@@ -31,6 +33,7 @@ class Module {
 
   private:
     CK_FUNCTION_LIST* functions_ GUARDED_BY(mutex_);
+    std::string name_;
     SharedMutex mutex_;
     std::atomic<uint64_t> starts_{0};
 };

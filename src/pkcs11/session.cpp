@@ -6,10 +6,10 @@
 #include <set>
 
 #include <fmt/format.h>
-#include <p11-kit/uri.h>
 
 #include "base/mutex.h"
 #include "crypto/ed25519.h"
+#include "pkcs11/p11_kit.h"
 
 namespace holdfast::pkcs11 {
 namespace {
@@ -32,14 +32,23 @@ CK_ATTRIBUTE attribute(CK_ATTRIBUTE_TYPE type, const std::string& text) {
 
 std::string label_of(const CK_TOKEN_INFO& token) {
     return {reinterpret_cast<const char*>(token.label),
-            p11_kit_space_strlen(token.label, sizeof token.label)};
+            p11::space_strlen(token.label, sizeof token.label)};
 }
 
-bool is_in(const KeyUri& uri, const CK_TOKEN_INFO& token, CK_SLOT_ID slot) {
+bool is_in(const KeyUri& uri, Module& module, const CK_TOKEN_INFO& token, CK_SLOT_ID slot) {
+    // What a library does not report matches only a URI that does not ask for it.
+    CK_INFO library{};
+    CK_SLOT_INFO place{};
+    module.call(&CK_FUNCTION_LIST::C_GetInfo, &library);
+    module.call(&CK_FUNCTION_LIST::C_GetSlotInfo, slot, &place);
+    const char* name = p11::uri_get_module_name(uri.parsed());
+    if (name != nullptr && uri.module_path().empty() && name != module.name()) return false;
     constexpr auto any_slot = static_cast<CK_SLOT_ID>(-1);
-    const CK_SLOT_ID wanted = p11_kit_uri_get_slot_id(uri.parsed());
+    const CK_SLOT_ID wanted = p11::uri_get_slot_id(uri.parsed());
     return (wanted == any_slot || wanted == slot) &&
-           p11_kit_uri_match_token_info(uri.parsed(), &token) != 0;
+           p11::uri_match_module_info(uri.parsed(), &library) != 0 &&
+           p11::uri_match_slot_info(uri.parsed(), &place) != 0 &&
+           p11::uri_match_token_info(uri.parsed(), &token) != 0;
 }
 
 /// For a message. `parameters` is an object identifier or a printable string, in DER.
@@ -151,7 +160,8 @@ Status Session::open(bool with_key) {
         for (size_t i = 0; i < count; ++i) {
             CK_TOKEN_INFO token{};
             if (module->call(&CK_FUNCTION_LIST::C_GetTokenInfo, slots.at(i), &token) != CKR_OK ||
-                (token.flags & CKF_TOKEN_INITIALIZED) == 0 || !is_in(uri_, token, slots.at(i)))
+                (token.flags & CKF_TOKEN_INITIALIZED) == 0 ||
+                !is_in(uri_, *module, token, slots.at(i)))
                 continue;
             found = open_in(*module, slots.at(i), token, with_key);
             if (found) return {};
@@ -193,7 +203,9 @@ Result<CK_OBJECT_HANDLE> Session::find(CK_OBJECT_CLASS of, const std::string& id
     if (code != CKR_OK) return std::unexpected(failure(uri_.name(), code));
     if (count == 0) return fail(errc::not_in_device, uri_.name());
     if (count > 1)
-        return fail(errc::bad_uri, uri_.name() + " names several keys: add id=NUMBER to it");
+        return fail(
+            errc::bad_uri,
+            uri_.name() + " names several keys: add the id of one in bytes, such as id=%02");
     return found.front();
 }
 
