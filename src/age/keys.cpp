@@ -78,8 +78,8 @@ Result<Recipient> parse_recipient(std::string_view text) {
                     "this is an identity, which is secret; `age-keygen -y` prints its recipient");
     if (text.starts_with("ssh-") || (text.starts_with("age1") && text.substr(4).contains('1')))
         return fail(errc::bad_recipient,
-                    fmt::format("{}: only recipients as `age-keygen` prints them are supported, "
-                                "without plugins and SSH keys",
+                    fmt::format("{}: only X25519 recipients are supported, no plugins, SSH keys or "
+                                "post-quantum keys; from age 1.3 on: age-keygen -pq=false",
                                 text.substr(0, 80)));
     // Anything else may be a secret key.
     const std::string_view shown = text.starts_with("age1") ? text.substr(0, 80) : "no recipient";

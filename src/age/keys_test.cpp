@@ -47,6 +47,7 @@ TEST(AgeKeys, NameTheMistakeAndShowNoSecret) {
     EXPECT_FALSE(recipient_error(example_identity).contains("GFPYY"));
     EXPECT_TRUE(recipient_error("ssh-ed25519 AAAA").contains("SSH"));
     EXPECT_TRUE(recipient_error("age1yubikey1qqqq").contains("plugins"));
+    EXPECT_TRUE(recipient_error("age1pq1qqqq").contains("-pq=false"));
     const auto identity_error = [](std::string_view text) {
         const auto parsed = parse_identities(text);
         EXPECT_EQ(parsed.error().code, errc::bad_identity);
