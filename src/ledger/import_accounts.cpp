@@ -73,7 +73,7 @@ void AccountImport::add(const AccountFromElsewhere& given) {
         put(Column::code, to_bytes(account.code_hash.view()), given.code);
     }
     // Empty accounts are not stored. [EIP-161]
-    if (account.is_empty()) return;
+    if (account.is_empty()) return empty_.push_back(given.key);
     ++added_;
     if (supply_) supply_ = checked_add(*supply_, given.balance);
     put(Column::accounts, to_bytes(given.key.view()), stored_form(account));
@@ -127,6 +127,22 @@ Result<chain::ImportedAccounts> AccountImport::finish() {
     write();
     store_.flush();
     return chain::ImportedAccounts{.root = root, .supply = *supply_};
+}
+
+Hash32 AccountImport::root_with_empty_accounts() {
+    std::ranges::sort(empty_);
+    empty_.erase(std::ranges::unique(empty_).begin(), empty_.end());
+    SortedTrie accounts(KeptNodes::with_many_keys, [](const Bytes&, const Bytes&) {});
+    const Bytes nothing = chain::encode_account(chain::new_account());
+    auto next = empty_.begin();
+    each_in(store_, Column::accounts, [&](const Bytes& key, const Bytes& stored) {
+        const Hash32 hash = hash_at(key, 0);
+        for (; next != empty_.end() && *next <= hash; ++next)
+            if (*next != hash) accounts.add(*next, nothing);
+        accounts.add(hash, stored);
+    });
+    for (; next != empty_.end(); ++next) accounts.add(*next, nothing);
+    return accounts.finish();
 }
 
 Status take_import(env::StateStore& store, const chain::Genesis& genesis, const Rules& rules) {

@@ -26,6 +26,9 @@ class AccountImport {
     /// Builds the tries. Then the store is ready for Ledger::create. Errors:
     /// chain::errc::genesis_invalid if an account occurs twice, or the balances exceed 256 bits.
     Result<chain::ImportedAccounts> finish();
+    /// After `finish`: the root of a client that also keeps the empty accounts, as geth does for
+    /// those of its genesis.
+    [[nodiscard]] Hash32 root_with_empty_accounts();
 
   private:
     void put(env::Column column, Bytes key, std::optional<Bytes> value);
@@ -34,6 +37,7 @@ class AccountImport {
 
     env::StateStore& store_;
     env::Batch batch_;
+    std::vector<Hash32> empty_;  ///< their keys
     uint64_t added_ = 0;
     std::optional<U256> supply_ = U256{};
 };

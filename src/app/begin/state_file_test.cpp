@@ -64,6 +64,21 @@ TEST_F(StateFile, IsReadInEachForm) {
     EXPECT_EQ(*object, *wanted);
 }
 
+// The root is that of @ethereumjs/mpt.
+TEST_F(StateFile, MayHaveARootThatCoversEmptyAccounts) {
+    std::string lines =
+        R"({"root":"0x4d23496cc734e3321178bc5328ce2b8d3be1f3cb79d825b3bd330391e8848a86"})";
+    EXPECT_TRUE(import(lines + "\n").error().detail.contains("--cache.preimages"));
+    for (const int i : {1, 2, 3, 4, 5})
+        lines +=
+            fmt::format("\n{{\"balance\":\"{}\",\"address\":\"0x{:040x}\"}}", i == 3 ? 7 : 0, i);
+    const auto imported = import(lines);
+    ASSERT_TRUE(imported) << describe(imported.error());
+    EXPECT_EQ(imported->accounts, 1U);
+    EXPECT_TRUE(
+        import(lines.substr(0, lines.rfind('\n'))).error().detail.contains("--cache.preimages"));
+}
+
 TEST_F(StateFile, SaysWhatIsWrongWithIt) {
     const auto words = [&](std::string_view text) {
         const auto imported = import(text);

@@ -20,6 +20,8 @@ using chain::Json;
 
 constexpr size_t piece_bytes = 1 << 20;
 constexpr size_t first_line_bytes_max = 4096;
+constexpr std::string_view preimages =
+    " (geth dumps everything only if it has run with --cache.preimages from `geth init` on)";
 
 /// Imports accounts up to the first error.
 class AccountReader {
@@ -157,16 +159,19 @@ Result<ImportedState> import_state_file(const std::filesystem::path& file, env::
         if (import.accounts() == 0)
             return wrong({chain::errc::genesis_malformed,
                           "has no account with a balance, a nonce or code: give a genesis with "
-                          "\"alloc\", or the output of `geth dump`"});
+                          "\"alloc\", or the output of `geth dump`" +
+                              std::string(preimages)});
     }
     const auto imported = import.finish();
     if (!imported) return wrong(imported.error());
     const Json* root = top->find("root");
-    if (root != nullptr && fixed_from_hex<Hash32>(root->text) != imported->root)
-        return wrong({chain::errc::genesis_invalid,
-                      fmt::format("says that its root is {}, and the accounts have {}: was it made "
-                                  "without storage, or of a part?",
-                                  root->text.substr(0, 80), to_hex0x(imported->root.view()))});
+    if (const auto named = root == nullptr ? imported->root : fixed_from_hex<Hash32>(root->text);
+        named != imported->root && named != import.root_with_empty_accounts())
+        return wrong(
+            {chain::errc::genesis_invalid,
+             fmt::format("says that its root is {}, and the accounts have {}: was it made "
+                         "without storage, or of a part?{}",
+                         root->text.substr(0, 80), to_hex0x(imported->root.view()), preimages)});
     return ImportedState{.in_genesis = *imported, .accounts = import.accounts()};
 }
 
