@@ -26,6 +26,9 @@ class Subscriber {
     /// this never calls back into the hub.
     virtual void push(std::shared_ptr<const std::string> message) = 0;
 
+    /// The server stops.
+    virtual void go_away() {}
+
     size_t held = 0;  ///< subscriptions and filters, counted by the hub
 };
 

@@ -92,6 +92,7 @@ class RealServer final : public Server {
 
     void stop() override {
         if (loop_ == nullptr) return;
+        say_goodbye();
         loop_->stop();
         // Sockets, timers and pending work use the loop's context, so they are destroyed before it.
         service_->abandon();
@@ -101,6 +102,31 @@ class RealServer final : public Server {
     }
 
   private:
+    /// Returns the port; 0 if `where` is empty.
+    Result<uint16_t> listen(const std::string& where, Trust trust, const Logger& logger) {
+        if (where.empty()) return 0;
+        const auto endpoint = sockets::parse_endpoint(where);
+        if (!endpoint) return fail(errc::cannot_listen, endpoint.error().detail);
+        auto open = sockets::listen_at(
+            loop_->context(), *endpoint,
+            trust == Trust::operators ? sockets::OwnName::as_found : sockets::OwnName::everywhere);
+        if (!open)
+            return fail(errc::cannot_listen, fmt::format("{}: {}", where, open.error().detail));
+        if (!open->meaning.empty()) logger.info("api", "{} stands for {}", where, open->meaning);
+        for (tcp::acceptor& one : open->acceptors)
+            listeners_.push_back(std::make_shared<Listener>(service_, std::move(one), trust));
+        return open->port;
+    }
+
+    /// Without a close frame, a client takes the end for a broken network. [RFC 6455 §7.4.1]
+    void say_goodbye() {
+        constexpr Duration patience = 500ms, pause = 5ms;
+        service_->post([service = service_] { service->close_websockets(); });
+        for (Duration waited{}; waited < patience && service_->metrics().websockets_open > 0;
+             waited += pause)
+            std::this_thread::sleep_for(pause);
+    }
+
     void tick() {
         ticker_->expires_after(tick_interval);
         ticker_->async_wait([this](boost::system::error_code error) {

@@ -79,6 +79,17 @@ void Service::tick() {
     }
 }
 
+void Service::add_websocket(std::weak_ptr<Subscriber> one) {
+    if (websockets_.size() > 2 * static_cast<size_t>(metrics_.websockets_open))
+        std::erase_if(websockets_, [](const auto& other) { return other.expired(); });
+    websockets_.push_back(std::move(one));
+}
+
+void Service::close_websockets() {
+    for (const auto& weak : std::exchange(websockets_, {}))
+        if (const auto one = weak.lock()) one->go_away();
+}
+
 void Service::abandon() {
     // Moved out first: the destructors may use the lists.
     const Live abandoned = std::move(live_);

@@ -87,6 +87,10 @@ class Service : public std::enable_shared_from_this<Service> {
     /// Whether any client follows the pool. On any thread.
     [[nodiscard]] bool has_pending_listeners() const { return hub_.pending_listeners() > 0; }
 
+    /// For each WebSocket once it is open. Like the next, only on the loop's thread.
+    void add_websocket(std::weak_ptr<Subscriber> one);
+    void close_websockets();
+
     /// Exchanges in flight, oldest first. Only on the loop's thread.
     using Live = std::list<std::pair<Instant, std::shared_ptr<Exchange>>>;
     [[nodiscard]] Live& live() { return live_; }
@@ -112,6 +116,7 @@ class Service : public std::enable_shared_from_this<Service> {
     std::string client_version_;
     std::atomic<WallMillis> head_time_ms_;
     Live live_;
+    std::vector<std::weak_ptr<Subscriber>> websockets_;
     std::deque<std::move_only_function<void()>> turns_;
     std::multimap<Instant, std::function<void()>> delayed_;
     Duration brief_left_ = brief_reads_max;

@@ -55,6 +55,7 @@ class WebsocketSession : public Subscriber, public std::enable_shared_from_this<
         stream_.text(true);
         stream_.async_accept(request_, [self = shared_from_this()](beast::error_code error) {
             if (error) return;
+            self->service_->add_websocket(self);
             self->read();
             self->await_pulse();
         });
@@ -62,6 +63,9 @@ class WebsocketSession : public Subscriber, public std::enable_shared_from_this<
 
     void push(std::shared_ptr<const std::string> message) override {
         if (!end_if_no_reader()) send(std::move(message));
+    }
+    void go_away() override {
+        if (!closing_) close(websocket::close_code::going_away, "the node is stopping");
     }
 
   private:
