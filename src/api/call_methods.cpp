@@ -5,8 +5,10 @@
 #include "api/json.h"
 #include "api/methods.h"
 #include "api/revert_reason.h"
+#include "api/sendable.h"
 #include "evm/frame.h"
 #include "ledger/senders.h"
+#include "ledger/simulate/ethereum_rules.h"
 #include "ledger/simulate/simulate.h"
 
 namespace holdfast::api {
@@ -49,8 +51,9 @@ struct Simulation {
 std::expected<Simulation, RpcError> read_simulation(
     Service& service, const Call& call, const ledger::Reader& reader,
     BlockRef::Kind otherwise = BlockRef::Kind::latest) {
-    auto request = call.params().call(0);
+    auto request = call.params().call(0, service.tx_rules().chain_id);
     if (!request) return std::unexpected(request.error());
+    if (auto refused = refuse_blobs(*request, reader)) return std::unexpected(*refused);
     auto overrides = call.params().overrides(2);
     if (!overrides) return std::unexpected(overrides.error());
     request->call.overrides = std::move(*overrides);
@@ -121,8 +124,10 @@ Answer eth_call(Service& service, const Call& call, const ledger::Reader& reader
     return json_data(result->output);
 }
 
-std::expected<uint64_t, RpcError> estimated_gas(Service& service, const Call& call,
-                                                const ledger::Reader& reader) {
+namespace {
+
+std::expected<uint64_t, RpcError> search_gas(Service& service, const Call& call,
+                                             const ledger::Reader& reader) {
     auto simulation = read_simulation(service, call, reader, BlockRef::Kind::pending);
     if (!simulation) return std::unexpected(simulation.error());
     simulation->call.is_estimate = true;
@@ -146,6 +151,8 @@ std::expected<uint64_t, RpcError> estimated_gas(Service& service, const Call& ca
                 reverted(ledger::abi::encode_revert(message_of(may.error())), {}));
 
     uint64_t high = std::min(header->gas_limit, service.tx_rules().gas_limit_max);
+    if (!call.params().absent(3))
+        high = std::min(high, simulation->call.block.gas_limit.value_or(high));
     if (simulation->call.gas_limit != 0) high = std::min(high, simulation->call.gas_limit);
     simulation->call.gas_limit = high;
     auto result = run(service, reader, *simulation);
@@ -174,6 +181,22 @@ std::expected<uint64_t, RpcError> estimated_gas(Service& service, const Call& ca
         guess = 2 * low;  // nearly always much less than the limit
     }
     return high;
+}
+
+}  // namespace
+
+std::expected<uint64_t, RpcError> estimated_gas(Service& service, const Call& call,
+                                                const ledger::Reader& reader) {
+    const auto gas = search_gas(service, call, reader);
+    // With overrides, or for an old block, the client asks about something else than sending.
+    const bool is_for_sending = gas && call.params().absent(2) && call.params().absent(3) &&
+                                state_height(call, 1, reader).value_or(Height{}) == reader.head() &&
+                                !ledger::forks_in(reader.view());
+    if (!is_for_sending) return gas;
+    const auto request = call.params().call(0, service.tx_rules().chain_id);
+    if (Status may = check_sendable(service, reader, *request, *gas); !may)
+        return rpc_fail(may.error());
+    return gas;
 }
 
 Answer estimate_gas(Service& service, const Call& call, const ledger::Reader& reader) {

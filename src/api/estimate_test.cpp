@@ -76,6 +76,48 @@ TEST_F(Estimates, CountTheListsOfAPayment) {
 }
 
 // To write the time that is there already would cost 2,800 less.
+TEST_F(Estimates, AreRefusedAsSendingWouldBe) {
+    const std::string rich = hex(led::account_address(1)), other = hex(led::plain_address(5));
+    const auto zeros = [](size_t bytes) {
+        return fmt::format(R"("data":"0x{}")", std::string(2 * bytes, '0'));
+    };
+    const std::pair<std::string, std::string_view> cases[] = {
+        {zeros(49'153), "init_code_too_large"},
+        {fmt::format(R"("to":"{}",{})", other, zeros(140'000)), "transaction.too_large"},
+        {fmt::format(R"("from":"{}","to":"{}","maxFeePerGas":"0x1")", rich, other), "underpriced"},
+        {fmt::format(R"("from":"{}","to":"{}","gasPrice":"0x400")", other, rich),
+         "insufficient_funds"},
+        {fmt::format(R"("to":"{}","chainId":"0x1")", other), "chainId does not match"},
+        {R"("data":"0x00","authorizationList":[{}])", "\"to\" field is missing"}};
+    for (const auto& [fields, words] : cases)
+        for (const auto& [method, gas] : {std::pair{"eth_estimateGas", ""},
+                                          {"eth_fillTransaction", ""},
+                                          {"eth_fillTransaction", R"(,"gas":"0x200000")"}}) {
+            const std::string found = error(method, fmt::format("[{{{}{}}}]", fields, gas));
+            EXPECT_TRUE(found.contains(words)) << method << gas << ": " << found.substr(0, 200);
+        }
+    EXPECT_TRUE(error("eth_fillTransaction", fmt::format(R"([{{"to":"{}","gas":"0x64"}}])", other))
+                    .contains("intrinsic gas too low"));
+}
+
+TEST_F(Estimates, NameTheOptionsThatTheyCannotFollow) {
+    const std::string call = fmt::format(R"({{"to":"{}"}})", hex(teller()));
+    const auto simulated = [this](std::string_view overrides) {
+        return error(
+            "eth_simulateV1",
+            fmt::format(R"([{{"blockStateCalls":[{{"blockOverrides":{{{}}}}}]}}])", overrides));
+    };
+    EXPECT_TRUE(simulated(R"("withdrawals":[])").starts_with("no error"));
+    EXPECT_TRUE(simulated(R"("withdrawals":[{}])").contains("this ledger has none"));
+    EXPECT_TRUE(error("debug_traceCall", fmt::format(R"([{},"latest",{{"txIndex":"0x0"}}])", call))
+                    .contains("txIndex"));
+    EXPECT_TRUE(error("debug_traceCall", fmt::format(R"([{},"latest",{{"limit":"0x2"}}])", call))
+                    .contains("limit"));
+    EXPECT_TRUE(
+        error("eth_estimateGas", fmt::format(R"([{},"latest",{{}},{{"gasLimit":"0x5209"}}])", call))
+            .contains("exceeds allowance"));
+}
+
 TEST_F(Estimates, AreForABlockAfterTheNewest) {
     for (const char* block : {"", R"(,"latest")", R"(,"pending")"})
         EXPECT_EQ(

@@ -10,7 +10,7 @@ namespace holdfast::api {
 struct ToFill {
     std::optional<Address> from;
     chain::Transaction transaction;
-    std::optional<uint64_t> nonce;
+    std::optional<uint64_t> nonce, type;
     std::optional<U256> price, cap, tip;
 };
 

@@ -5,31 +5,54 @@
 #include "api/fill.h"
 #include "api/methods.h"
 #include "api/params_scalar.h"
+#include "api/sendable.h"
 #include "chain/rlp.h"
 #include "crypto/hash.h"
+#include "ledger/senders.h"
 
 namespace holdfast::api {
 
+namespace {
+
+using chain::TxType;
+
+bool names_type(const ToFill& fill, TxType type) {
+    return fill.type == static_cast<uint64_t>(type);
+}
+
+bool has_one_price(const ToFill& fill) {
+    return names_type(fill, TxType::legacy) || names_type(fill, TxType::access_list) ||
+           (!fill.type && fill.price);
+}
+
+std::string refusal_of_type(const ToFill& fill, const ledger::Call& call) {
+    if (names_type(fill, TxType::blob) || fill.type > static_cast<uint64_t>(TxType::set_code))
+        return fmt::format("type: {} is not supported", *fill.type);
+    if (call.authorizations.empty() || !has_one_price(fill)) return {};
+    return fill.price ? "both gasPrice and authorizationList specified"
+                      : "authorizationList needs type 4";
+}
+
+}  // namespace
+
 std::expected<ToFill, RpcError> read_to_fill(const Params& params, uint64_t chain_id) {
-    auto request = params.call(0);
+    auto request = params.call(0, chain_id);
     if (!request) return std::unexpected(request.error());
     const boost::json::object& object = params.at(0)->get_object();
     ledger::Call& asked = request->call;
     ToFill fill;
     if (request->has_from) fill.from = asked.from;
-    std::optional<uint64_t> wanted_chain;
     std::string problem;
     const auto read = [&](std::string_view name, auto reader, auto& into) {
         if (problem.empty()) problem = scalar::read_field(object, name, reader, into);
     };
-    read("chainId", &scalar::quantity, wanted_chain);
+    read("type", &scalar::quantity, fill.type);
     read("nonce", &scalar::quantity, fill.nonce);
     read("gasPrice", &scalar::amount, fill.price);
     read("maxFeePerGas", &scalar::amount, fill.cap);
     read("maxPriorityFeePerGas", &scalar::amount, fill.tip);
-    if (problem.empty() && wanted_chain.value_or(chain_id) != chain_id)
-        problem = fmt::format("chainId does not match node's (have={}, want={})", *wanted_chain,
-                              chain_id);
+    if (request->has_blobs) problem = no_blobs;
+    if (problem.empty()) problem = refusal_of_type(fill, asked);
     // Otherwise a misspelt "to" would burn the value.
     if (problem.empty() && !asked.to && asked.data.empty())
         problem = "contract creation without any data provided";
@@ -47,12 +70,15 @@ std::expected<ToFill, RpcError> read_to_fill(const Params& params, uint64_t chai
 
 void fill_fees(ToFill& fill, const U256& base_fee, const U256& usual_tip) {
     chain::Transaction& transaction = fill.transaction;
-    if (fill.price) {
-        transaction.type =
-            transaction.access_list.empty() ? chain::TxType::legacy : chain::TxType::access_list;
-        transaction.max_fee_per_gas = transaction.max_priority_fee_per_gas = *fill.price;
+    if (has_one_price(fill)) {
+        const bool has_list =
+            !transaction.access_list.empty() || names_type(fill, TxType::access_list);
+        transaction.type = has_list ? TxType::access_list : TxType::legacy;
+        transaction.max_fee_per_gas = transaction.max_priority_fee_per_gas =
+            fill.price.value_or(fill.cap.value_or(base_fee + fill.tip.value_or(usual_tip)));
         return;
     }
+    if (fill.price) fill.cap = fill.tip = fill.price;
     transaction.type =
         transaction.authorizations.empty() ? chain::TxType::dynamic_fee : chain::TxType::set_code;
     const U256 tip = fill.tip.value_or(std::min(usual_tip, fill.cap.value_or(usual_tip)));
@@ -88,6 +114,13 @@ Answer filled(Service& service, const Call& call, const ledger::Reader& reader, 
         const auto gas = estimated_gas(service, call, reader);
         if (!gas) return std::unexpected(gas.error());
         fill.transaction.gas_limit = *gas;
+    } else {
+        const auto request = call.params().call(0, service.tx_rules().chain_id);
+        Status may = check_sendable(service, reader, *request, fill.transaction.gas_limit);
+        if (may && fill.from)
+            may = ledger::may_send(reader, service.backend().genesis(), *fill.from,
+                                   fill.transaction.to);
+        if (!may) return rpc_fail(may.error());
     }
     chain::RecoveredTransaction unsigned_one{.transaction = std::move(fill.transaction),
                                              .sender = fill.from.value_or(Address{}),
@@ -106,14 +139,6 @@ Answer filled(Service& service, const Call& call, const ledger::Reader& reader, 
 void fill_transaction(Service& service, const Call& call) {
     auto fill = read_to_fill(call.params(), service.tx_rules().chain_id);
     if (!fill) return call.reply(std::unexpected(fill.error()));
-    if (!fill->transaction.authorizations.empty()) {
-        if (fill->price)
-            return call.reply(bad_param(0, "both gasPrice and authorizationList specified"));
-        if (!fill->transaction.to)
-            return call.reply(bad_param(0,
-                                        "authorizationList provided for contract creation, but "
-                                        "\"to\" field is missing"));
-    }
     const Address from = fill->from.value_or(Address{});
     service.backend().next_nonce(from, [self = service.shared_from_this(), call,
                                         fill = *fill](const Result<uint64_t>& next) mutable {

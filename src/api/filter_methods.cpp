@@ -31,6 +31,15 @@ Height reported_up_to(const Filter& filter, const ledger::Reader& reader) {
     return to && to->kind == BlockRef::Kind::finalized ? reader.finalized() : reader.head();
 }
 
+/// With true, geth sends whole transactions.
+std::expected<void, RpcError> refuse_whole_transactions(const Call& call, size_t index) {
+    const auto is_whole = call.params().boolean(index, false);
+    if (!is_whole) return std::unexpected(is_whole.error());
+    if (!*is_whole) return {};
+    return bad_param(index,
+                     "only hashes are sent: leave this out, and use eth_getTransactionByHash");
+}
+
 Answer add_filter(Service& service, const Call& call, Topic topic, LogFilter logs) {
     Filter filter;
     filter.topic = topic;
@@ -59,8 +68,15 @@ Answer subscribe(Service& service, const Call& call) {
     if (known->topic == Topic::logs) {
         auto wanted = call.params().log_filter(1);
         if (!wanted) return std::unexpected(wanted.error());
+        if (wanted->to && wanted->to->kind == BlockRef::Kind::finalized &&
+            service.backend().genesis().is_pow())
+            return bad_param(
+                1, "toBlock: a subscription does not wait for finality; use eth_newFilter");
         subject.logs = std::move(*wanted);
     }
+    if (known->topic == Topic::pending_transactions)
+        if (auto may = refuse_whole_transactions(call, 1); !may)
+            return std::unexpected(may.error());
     if (known->topic == Topic::receipts) {
         auto wanted = call.params().transaction_hashes(1);
         if (!wanted) return std::unexpected(wanted.error());
@@ -91,6 +107,7 @@ Answer new_block_filter(Service& service, const Call& call) {
 }
 
 Answer new_pending_filter(Service& service, const Call& call) {
+    if (auto may = refuse_whole_transactions(call, 0); !may) return std::unexpected(may.error());
     return add_filter(service, call, Topic::pending_transactions, {});
 }
 

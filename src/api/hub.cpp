@@ -163,6 +163,12 @@ void Hub::push_logs(const std::string& id, const Subscription& subscription,
                     const chain::Block& block, const std::vector<chain::Receipt>& receipts,
                     bool removed) {
     if (!subscription.blooms.may_match(block.header.logs_bloom)) return;
+    const auto number_in = [&](const std::optional<BlockRef>& bound) {
+        return bound && bound->kind == BlockRef::Kind::number ? bound->height : block.header.number;
+    };
+    const LogFilter& wanted = subscription.subject.logs;
+    if (block.header.number < number_in(wanted.from) || block.header.number > number_in(wanted.to))
+        return;
     size_t log_index = 0;
     for (size_t i = 0; i < receipts.size(); ++i) {
         for (const chain::Log& log : receipts[i].logs) {

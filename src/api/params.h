@@ -51,7 +51,13 @@ class Document {
 struct CallRequest {
     ledger::Call call;        ///< its price is the most that the client would pay
     std::optional<U256> tip;  ///< null: the price does not depend on the base fee
+    U256 fee_cap;             ///< as the client has named it; zero: none
     bool has_from = false;
+    std::optional<uint64_t> chain_id;
+    bool has_blobs = false;
+
+    /// Why it is no call for this chain; empty: it is one.
+    [[nodiscard]] std::string refusal(uint64_t own_chain_id) const;
 };
 
 struct SlotKey {
@@ -90,7 +96,7 @@ class Params {
     [[nodiscard]] std::expected<std::vector<SlotKey>, RpcError> slot_keys(size_t index) const;
     /// Number, tag, hash or the object of [EIP-1898]. Absent: latest.
     [[nodiscard]] std::expected<BlockRef, RpcError> block(size_t index) const;
-    [[nodiscard]] std::expected<CallRequest, RpcError> call(size_t index) const;
+    [[nodiscard]] std::expected<CallRequest, RpcError> call(size_t index, uint64_t chain_id) const;
     /// Changes to accounts for a simulation. Absent: none.
     [[nodiscard]] std::expected<std::vector<ledger::AccountOverride>, RpcError> overrides(
         size_t index) const;

@@ -26,6 +26,7 @@ std::string read_fees(const json::object& object, CallRequest& request) {
         problem = fmt::format("maxFeePerGas ({}) < maxPriorityFeePerGas ({})", cap->to_decimal(),
                               tip->to_decimal());
     request.call.gas_price = price.value_or(cap.value_or(tip ? U256{} - U256(1) : U256{}));
+    request.fee_cap = price.value_or(cap.value_or(U256{}));
     if (!price) request.tip = tip.value_or(U256{});
     return problem;
 }
@@ -83,7 +84,22 @@ std::string read_authorizations(const json::object& object,
     return {};
 }
 
+/// Clients send an empty list for none.
+bool is_filled(const json::object& object, std::string_view name) {
+    const json::value* list = field(object, name);
+    return list != nullptr && !(list->is_array() && list->get_array().empty());
+}
+
 }  // namespace
+
+std::string CallRequest::refusal(uint64_t own_chain_id) const {
+    if (chain_id.value_or(own_chain_id) != own_chain_id)
+        return fmt::format("chainId does not match node's (have={}, want={})", *chain_id,
+                           own_chain_id);
+    if (!call.to && !call.authorizations.empty())
+        return "authorizationList provided for contract creation, but \"to\" field is missing";
+    return {};
+}
 
 std::string read_call(const json::object& object, CallRequest& request) {
     ledger::Call& call = request.call;
@@ -110,6 +126,9 @@ std::string read_call(const json::object& object, CallRequest& request) {
     } else if (data) {
         call.data = std::move(*data);
     }
+    if (problem.empty())
+        problem = read_field(object, "chainId", &scalar::quantity, request.chain_id);
+    request.has_blobs = is_filled(object, "blobVersionedHashes") || is_filled(object, "blobs");
     if (problem.empty()) problem = read_access_list(object, call.access_list);
     if (problem.empty()) problem = read_authorizations(object, call.authorizations);
     return problem.empty() ? read_fees(object, request) : problem;
@@ -178,11 +197,11 @@ std::expected<ledger::BlockOverride, RpcError> read_block_override(size_t index,
     if (value == nullptr) return block;
     if (!value->is_object()) return bad_param(index, "expected an object of block overrides");
     const json::object& object = value->get_object();
-    std::string problem =
-        scalar::check_names(object,
-                            {"number", "time", "gasLimit", "feeRecipient", "coinbase", "prevRandao",
-                             "random", "baseFeePerGas", "baseFee", "blobBaseFee", "difficulty"},
-                            scalar::Others::refused);
+    std::string problem = scalar::check_names(
+        object,
+        {"number", "time", "gasLimit", "feeRecipient", "coinbase", "prevRandao", "random",
+         "baseFeePerGas", "baseFee", "blobBaseFee", "difficulty", "withdrawals", "beaconRoot"},
+        scalar::Others::refused);
     const auto read = [&](std::string_view name, auto reader, auto& target) {
         if (problem.empty()) problem = read_field(object, name, reader, target);
     };
@@ -197,6 +216,11 @@ std::expected<ledger::BlockOverride, RpcError> read_block_override(size_t index,
     read("baseFee", &scalar::amount, block.base_fee);
     read("baseFeePerGas", &scalar::amount, block.base_fee);
     read("blobBaseFee", &scalar::amount, block.blob_base_fee);
+    Hash32 beacon_root;
+    read("beaconRoot", &scalar::fixed<Hash32>, beacon_root);
+    if (!beacon_root.is_zero()) problem = "beaconRoot: this ledger has no beacon chain";
+    if (is_filled(object, "withdrawals"))
+        problem = "withdrawals: this ledger has none; override the balances instead";
     if (!problem.empty()) return bad_param(index, problem);
     return block;
 }
@@ -209,12 +233,13 @@ std::string read_flag(const json::object& object, std::string_view name, bool& i
     return {};
 }
 
-std::expected<CallRequest, RpcError> Params::call(size_t index) const {
+std::expected<CallRequest, RpcError> Params::call(size_t index, uint64_t chain_id) const {
     const json::value* value = at(index);
     if (value == nullptr || !value->is_object())
         return bad_param(index, "expected a transaction call object");
     CallRequest request;
-    const std::string problem = read_call(value->get_object(), request);
+    std::string problem = read_call(value->get_object(), request);
+    if (problem.empty()) problem = request.refusal(chain_id);
     if (!problem.empty()) return bad_param(index, problem);
     return request;
 }

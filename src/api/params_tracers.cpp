@@ -115,8 +115,11 @@ std::string read_step_tracer(const json::object& object, StepTracerOptions& step
     read("disableStack", steps.stack, false);
     read("disableStorage", steps.storage, false);
     read("enableReturnData", steps.return_data, true);
-    if (const json::value* limit = field(object, "limit"); limit != nullptr && limit->is_int64())
-        steps.steps_max = static_cast<uint64_t>(std::max<int64_t>(0, limit->get_int64()));
+    read("disableMemory", steps.memory, false);  // Hardhat's name
+    const json::value* limit = field(object, "limit");
+    if (limit == nullptr || limit->is_uint64()) return problem;
+    if (!limit->is_int64()) return "limit: expected an integer";
+    steps.steps_max = static_cast<uint64_t>(std::max<int64_t>(0, limit->get_int64()));
     return problem;
 }
 
@@ -139,6 +142,8 @@ std::expected<TraceOptions, RpcError> Params::trace_options(size_t index) const 
     const json::value* value = at(index);
     if (value == nullptr) return options;
     if (!value->is_object()) return bad_param(index, "expected an object of options");
+    if (field(value->get_object(), "txIndex") != nullptr)
+        return bad_param(index, "txIndex is not supported: a call runs after a whole block");
     const std::string problem = read_tracers(value->get_object(), options);
     if (!problem.empty()) return bad_param(index, problem);
     auto accounts = read_overrides(index, field(value->get_object(), "stateOverrides"));

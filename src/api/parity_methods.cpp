@@ -9,6 +9,7 @@
 #include "api/params_scalar.h"
 #include "api/parity_traces.h"
 #include "api/replay_up_to.h"
+#include "api/sendable.h"
 #include "api/state_difference.h"
 
 namespace holdfast::api {
@@ -263,8 +264,9 @@ Answer parity_replay_block(Service& service, const Call& call, const ledger::Rea
 }
 
 Answer parity_call(Service& service, const Call& call, const ledger::Reader& reader) {
-    auto request = call.params().call(0);
+    auto request = call.params().call(0, service.tx_rules().chain_id);
     if (!request) return std::unexpected(request.error());
+    if (auto refused = refuse_blobs(*request, reader)) return std::unexpected(*refused);
     const auto wanted = wanted_in(call, 1);
     if (!wanted) return std::unexpected(wanted.error());
     const auto height = state_height(call, 2, reader);
@@ -291,6 +293,8 @@ Answer parity_call_many(Service& service, const Call& call, const ledger::Reader
         CallRequest request;
         Wanted wanted;
         std::string problem = read_call((*pair)[0].get_object(), request);
+        if (problem.empty()) problem = request.refusal(service.tx_rules().chain_id);
+        if (auto refused = refuse_blobs(request, reader)) return std::unexpected(*refused);
         if (problem.empty()) problem = read_wanted(&(*pair)[1], wanted);
         if (!problem.empty()) return bad_param(0, problem);
         const auto done = calls.next(std::move(request), wanted, out);

@@ -3,6 +3,7 @@
 #include "api/methods.h"
 #include "api/params_calls.h"
 #include "api/params_scalar.h"
+#include "api/sendable.h"
 #include "chain/errors.h"
 #include "ledger/simulate/ethereum_rules.h"
 #include "ledger/simulate/simulate_blocks.h"
@@ -85,10 +86,10 @@ std::string read_blobs(const json::object& object, chain::Transaction& into) {
 
 std::string read_transaction(const json::object& object, const Chain& chain,
                              ledger::SimulatedTransaction& into) {
-    if (field(object, "blobVersionedHashes") != nullptr && !chain.has_blobs)
-        return "blobVersionedHashes: nobody here keeps blobs";
     CallRequest request;
     std::string problem = read_call(object, request);
+    if (request.has_blobs && !chain.has_blobs) return std::string(no_blobs);
+    if (problem.empty()) problem = request.refusal(chain.id);
     chain::Transaction& transaction = into.transaction;
     const auto read = [&](std::string_view name, auto reader, auto& target) {
         if (problem.empty()) problem = scalar::read_field(object, name, reader, target);

@@ -30,6 +30,30 @@ class Ws : public ServerTest {
     const Hash32 topic = crypto::sha256(to_bytes(std::string_view("topic")));
 };
 
+TEST_F(Ws, says_that_it_goes_away_when_the_server_stops) {
+    WebSocket client(server->port());
+    ASSERT_EQ(client.rpc("eth_chainId", "[]").at("result"), "0x1092");
+    const std::jthread stopping([this] { server->stop(); });
+    EXPECT_EQ(client.receive(), "");
+    EXPECT_EQ(client.close_code, 1001);
+}
+
+TEST_F(Ws, ignores_no_option_of_a_subscription) {
+    WebSocket client(server->port());
+    EXPECT_TRUE(error_of(client.rpc("eth_subscribe", R"(["newPendingTransactions",true])"))
+                    .contains("only hashes"));
+    EXPECT_TRUE(error("eth_newPendingTransactionFilter", "[true]").contains("only hashes"));
+    const auto subscribe = [&](std::string_view range) {
+        return client.rpc("eth_subscribe", fmt::format(R"(["logs",{{{}}}])", range)).at("result");
+    };
+    subscribe(R"("fromBlock":"0x0","toBlock":"0x0")");
+    subscribe(R"("fromBlock":"0x100")");
+    const json::value open = subscribe(R"("fromBlock":"0x0")");
+    backend.announce(block_with_log(1));
+    EXPECT_EQ(json::parse(client.receive()).at("params").at("subscription"), open);
+    EXPECT_EQ(client.rpc("eth_chainId", "[]").at("result"), "0x1092");
+}
+
 TEST_F(Ws, serves_the_same_methods_and_keeps_many_in_flight) {
     WebSocket client(server->port());
     ASSERT_EQ(client.upgraded.status, 101);

@@ -11,19 +11,35 @@ namespace {
 
 namespace json = boost::json;
 
-/// Reads {jsonRpcUrl, blockNumber} into `options`. Returns the problem; empty: none.
+std::string read_headers(const json::value& given, std::vector<std::string>& headers) {
+    if (!given.is_object()) return "httpHeaders: not an object";
+    headers.clear();
+    for (const auto& [name, value] : given.get_object()) {
+        if (!value.is_string()) return "httpHeaders: a value is not a string";
+        headers.push_back(std::string(name) + ": " + std::string(value.get_string()));
+        if (headers.back().find_first_of("\r\n") != std::string::npos)
+            return "httpHeaders: a header has a line break";
+    }
+    return {};
+}
+
+/// Reads {jsonRpcUrl, blockNumber, httpHeaders} into `options`. Returns the problem; empty: none.
 std::string read_wish(const json::object& wish, fork::Options& options) {
     options.block.reset();
     std::string problem =
         api::scalar::read_field(wish, "blockNumber", &api::scalar::quantity, options.block);
     const json::value* url = api::scalar::field(wish, "jsonRpcUrl");
-    if (url == nullptr || !problem.empty()) return problem;
-    if (!url->is_string()) return "jsonRpcUrl: not a string";
-    // Headers can contain a password, which is not for another server.
-    const std::string text(api::scalar::view_of(url->get_string()));
-    if (text != options.http.url) options.http.headers.clear();
-    options.http.url = text;
-    return {};
+    if (!problem.empty()) return problem;
+    if (url != nullptr) {
+        if (!url->is_string()) return "jsonRpcUrl: not a string";
+        // Headers can contain a password, which is not for another server.
+        const std::string text(api::scalar::view_of(url->get_string()));
+        if (text != options.http.url) options.http.headers.clear();
+        options.http.url = text;
+    }
+    if (options.block && options.http.url.empty()) return "blockNumber needs jsonRpcUrl";
+    const json::value* headers = api::scalar::field(wish, "httpHeaders");
+    return headers == nullptr ? "" : read_headers(*headers, options.http.headers);
 }
 
 }  // namespace
@@ -34,6 +50,10 @@ Answer reset(const Request& request) {
     const json::value* field = wish != nullptr && wish->is_object()
                                    ? api::scalar::field(wish->get_object(), "forking")
                                    : nullptr;
+    // anvil also takes these fields without "forking" around them.
+    if (field == nullptr && wish != nullptr && wish->is_object() &&
+        (wish->get_object().contains("jsonRpcUrl") || wish->get_object().contains("blockNumber")))
+        field = wish;
     fork::Forking* forking = request.desk.forking;
     fork::RemotePtr remote;
     if (field != nullptr && field->is_object()) {

@@ -180,8 +180,10 @@ Answer increase_time(const Request& request) {
 Answer set_time(const Request& request) {
     const auto timestamp = request.params.quantity(0);
     if (!timestamp) return std::unexpected(timestamp.error());
+    constexpr uint64_t milliseconds_above = 1'000'000'000'000;  // as anvil reads Ganache's unit
+    const uint64_t seconds = *timestamp > milliseconds_above ? *timestamp / 1000 : *timestamp;
     const auto moved =
-        request.desk.network.with_chain([&](Chain& chain) { return chain.set_time(*timestamp); });
+        request.desk.network.with_chain([&](Chain& chain) { return chain.set_time(seconds); });
     if (!moved) return api::rpc_fail(moved.error());
     return std::to_string(std::max<int64_t>(*moved, 0));
 }

@@ -24,11 +24,17 @@ constexpr auto state_reads = std::to_array<StateRead>({
     {.name = call_name},
     {.name = "eth_createAccessList"},
     {.name = estimate_name, .otherwise = Kind::pending},
+    {.name = "debug_traceCall"},
+    {.name = "eth_getAccount"},
+    {.name = "eth_getAccountInfo"},
     {.name = "eth_getBalance"},
     {.name = "eth_getCode"},
     {.name = "eth_getProof", .block_at = 2},
     {.name = "eth_getStorageAt", .block_at = 2},
     {.name = "eth_getStorageValues"},
+    {.name = "eth_simulateV1"},
+    {.name = "trace_call", .block_at = 2},
+    {.name = "trace_callMany"},
 });
 
 /// Whether it asks for a block that only the pool makes different.
@@ -46,8 +52,8 @@ ledger::Reader reader_for(Network& network, const api::Call& call, const StateRe
 
 /// An estimate may send more than the sender has, as with anvil and Hardhat: test suites ask what a
 /// contract will need before they pay it.
-ledger::Reader with_money(ledger::Reader reader, const api::Call& call) {
-    const auto asked = call.params().call(0);
+ledger::Reader with_money(ledger::Reader reader, const api::Call& call, uint64_t chain_id) {
+    const auto asked = call.params().call(0, chain_id);
     if (!asked || asked->call.value.bit_length() > balance_bits_max) return reader;
     const Address& from = asked->call.from;
     const U256& value = asked->call.value;
@@ -62,7 +68,7 @@ ledger::Reader with_money(ledger::Reader reader, const api::Call& call) {
 void report_call(Network& network, const api::Call& call, const StateRead& read,
                  const ledger::Reader& reader, const Answer& answer) {
     Report& report = network.report();
-    auto asked = call.params().call(0);
+    auto asked = call.params().call(0, network.genesis().chain_id);
     auto overrides = call.params().overrides(2);
     if (!asked || !overrides) return;
     report.look_at(asked->call.data);
@@ -130,7 +136,7 @@ Answer checked(Answer answer) {
 // Test suites expect many failures, so only the test that fails asks for its lines.
 Answer failing_lines(const Request& request) {
     Network& network = request.desk.network;
-    const auto asked = request.params.call(0);
+    const auto asked = request.params.call(0, network.genesis().chain_id);
     if (!asked) return std::unexpected(asked.error());
     const ledger::Reader reader = network.reader();
     ConsoleTracer tracer(network.report().compilations);
@@ -154,7 +160,8 @@ void add_reads(api::OwnMethods& methods, Desk& desk) {
         add(read.name, [&network, read, run = api::read_method(*api::find_method(read.name))](
                            api::Service& service, const api::Call& call) {
             ledger::Reader reader = reader_for(network, call, read);
-            if (read.name == estimate_name) reader = with_money(std::move(reader), call);
+            if (read.name == estimate_name)
+                reader = with_money(std::move(reader), call, network.genesis().chain_id);
             Answer answer = run(service, call, reader);
             // Hardhat's matcher `reverted` wants to see what a failed call has returned.
             if (!answer && answer.error().halted) answer.error().data_json = R"("0x")";

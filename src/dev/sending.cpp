@@ -38,10 +38,6 @@ std::expected<Filled, RpcError> fill(const Request& request) {
     const chain::TxRules& rules = request.service.tx_rules();
     auto wish = api::read_to_fill(request.params, rules.chain_id);
     if (!wish) return std::unexpected(wish.error());
-    std::optional<uint64_t> type;
-    const std::string problem = api::scalar::read_field(request.params.at(0)->get_object(), "type",
-                                                        &api::scalar::quantity, type);
-    if (!problem.empty()) return api::bad_param(0, problem);
     const Address from = wish->from.value_or(request.desk.wallet.first());
     chain::Transaction& transaction = wish->transaction;
     request.desk.network.with_chain([&](Chain& chain) {
@@ -54,8 +50,6 @@ std::expected<Filled, RpcError> fill(const Request& request) {
                     : std::min(next.gas_limit.value_or(UINT64_MAX), rules.gas_limit_max);
         const U256 base_fee = next.base_fee.value_or(U256{});
         const U256 usual_tip = api::suggested_tip(chain.genesis());
-        // Types 0 and 1 have one price.
-        if (!wish->price && type.value_or(2) < 2) wish->price = base_fee + usual_tip;
         api::fill_fees(*wish, base_fee, usual_tip);
     });
     return Filled{.transaction = std::move(transaction), .from = from};

@@ -51,16 +51,17 @@ std::expected<ledger::TransactionPtr, api::RpcError> read_transaction(const Requ
     return std::make_shared<const chain::RecoveredTransaction>(std::move(*recovered));
 }
 
-/// Adds the transactions that are listed for this block.
+bool is_pair_below(const json::value& pair, uint64_t blocks) {
+    return pair.is_array() && pair.get_array().size() == 2 &&
+           api::Params(&pair.get_array()).quantity(1).value_or(blocks) < blocks;
+}
+
+/// Adds the transactions that are listed for this block. The pairs have been checked.
 std::expected<void, api::RpcError> add_transactions(const Request& request, const json::array& list,
                                                     uint64_t block) {
     for (const json::value& pair : list) {
-        if (!pair.is_array() || pair.get_array().size() != 2)
-            return api::bad_param(1, "expected pairs of a transaction and a block's index");
         const api::Params params(&pair.get_array());
-        const auto index = params.quantity(1);
-        if (!index) return std::unexpected(index.error());
-        if (*index != block) continue;
+        if (*params.quantity(1) != block) continue;
         const auto transaction = read_transaction(request, params);
         if (!transaction) return std::unexpected(transaction.error());
         const Status added =
@@ -175,6 +176,10 @@ Answer reorganize(const Request& request) {
     if (!count) return std::unexpected(count.error());
     const json::value* list = request.params.at(1);
     if (list != nullptr && !list->is_array()) return api::bad_param(1, "expected an array");
+    const auto fits = [&](const json::value& pair) { return is_pair_below(pair, *count); };
+    if (list != nullptr && !std::ranges::all_of(list->get_array(), fits))
+        return api::bad_param(
+            1, "expected pairs of a transaction and a block's index below the depth");
     if (Answer removed = remove_blocks(request, *count); !removed) return removed;
     for (uint64_t block = 0; block < *count; ++block) {
         if (list != nullptr)

@@ -56,6 +56,20 @@ Read<Types> read_types(const json::value* given) {
     return types;
 }
 
+/// Clients may leave out the type of the domain: it has those of these fields that are given.
+std::vector<Field> fields_of_domain(const json::value* domain) {
+    std::vector<Field> fields{{"name", "string"},
+                              {"version", "string"},
+                              {"chainId", "uint256"},
+                              {"verifyingContract", "address"},
+                              {"salt", "bytes32"}};
+    const json::object* given = domain == nullptr ? nullptr : domain->if_object();
+    std::erase_if(fields, [&](const Field& field) {
+        return given == nullptr || !given->contains(field.name) || given->at(field.name).is_null();
+    });
+    return fields;
+}
+
 /// The type without its array brackets.
 std::string_view element_of(std::string_view type) {
     return type.substr(0, type.find('['));
@@ -96,6 +110,12 @@ Read<U256> number(const json::value& value) {
     return is_negative ? U256{} - *magnitude : *magnitude;
 }
 
+/// The size at the end of a type such as "uint8". Null: it has none.
+std::optional<uint64_t> last_number_in(std::string_view type) {
+    const auto size = U256::parse(type.substr(type.find_last_not_of("0123456789") + 1));
+    return size && size->fits_u64() ? std::optional(size->low64()) : std::nullopt;
+}
+
 Read<Bytes> atom(std::string_view type, const json::value& value) {
     const auto word = [](const U256& number) { return to_bytes(ByteView(number.to_big_endian())); };
     if (type == "string") {
@@ -110,12 +130,24 @@ Read<Bytes> atom(std::string_view type, const json::value& value) {
     if (type.starts_with("uint") || type.starts_with("int")) {
         const auto read = number(value);
         if (!read) return bad(read.error());
+        const bool is_signed = type.front() == 'i';
+        const bool is_negative =
+            !read->is_zero() && json::serialize(value).substr(0, 2).contains('-');
+        // The most negative number has as many bits as the largest one plus 1.
+        const U256 magnitude = is_negative ? U256{} - *read - U256(1) : *read;
+        if ((is_negative && !is_signed) ||
+            magnitude.bit_length() + (is_signed ? 1U : 0U) > last_number_in(type).value_or(256))
+            return bad(fmt::format("out of the range of {}", type.substr(0, 80)));
         return word(*read);
     }
     auto data = api::scalar::data(value);
     if (!data) return bad(data.error());
     if (type == "bytes") return to_bytes(crypto::keccak256(*data).view());
     if (data->size() > Hash32::size_bytes) return bad("more than 32 bytes");
+    if (data->size() >
+            (type == "address" ? Address::size_bytes : last_number_in(type).value_or(32)) ||
+        (type == "address" && data->size() != Address::size_bytes))
+        return bad(fmt::format("{} bytes do not fit {}", data->size(), type.substr(0, 80)));
     if (type == "address") data->insert(data->begin(), Hash32::size_bytes - data->size(), 0);
     data->resize(Hash32::size_bytes);
     if (type != "address" && !type.starts_with("bytes"))
@@ -131,6 +163,9 @@ Read<Bytes> encode(const Types& types, std::string_view type,  // NOLINT(misc-no
     if (depth > depth_max) return bad("nested too deeply");
     if (type.ends_with(']')) {
         if (!value.is_array()) return bad("expected an array");
+        const auto length = last_number_in(type.substr(0, type.size() - 1));
+        if (length && *length != value.get_array().size())
+            return bad(fmt::format("expected {} items", *length));
         Bytes items;
         for (const json::value& item : value.get_array()) {
             const auto one =
@@ -172,8 +207,9 @@ Read<Hash32> hash_struct(const Types& types, std::string_view name,  // NOLINT(m
 std::expected<Hash32, std::string> typed_data_digest(const json::value& data) {
     if (!data.is_object()) return bad("expected an object");
     const json::object& object = data.get_object();
-    const auto types = read_types(object.if_contains("types"));
+    auto types = read_types(object.if_contains("types"));
     if (!types) return bad(types.error());
+    types->emplace("EIP712Domain", fields_of_domain(object.if_contains("domain")));
     Bytes message{0x19, 0x01};
     const std::string primary = text_or_empty(object.if_contains("primaryType"));
     size_t bytes_left = hashed_bytes_max;

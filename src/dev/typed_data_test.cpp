@@ -12,7 +12,7 @@ namespace json = boost::json;
 
 // [EIP-712]: its example, with the digest that it gives.
 TEST(TypedData, TheStandardsExampleHasItsDigest) {
-    const json::value mail = json::parse(R"({
+    json::value mail = json::parse(R"({
         "types": {
             "EIP712Domain": [{"name": "name", "type": "string"},
                              {"name": "version", "type": "string"},
@@ -32,6 +32,26 @@ TEST(TypedData, TheStandardsExampleHasItsDigest) {
     ASSERT_TRUE(digest) << digest.error();
     EXPECT_EQ(to_hex0x(digest->view()),
               "0xbe609aee343fb3c4b28e1df9e632fca64fcfaede20f02e86244efddf30957bd2");
+    mail.at("types").as_object().erase("EIP712Domain");
+    EXPECT_EQ(typed_data_digest(mail), digest);
+}
+
+TEST(TypedData, ValuesMustFitTheirTypes) {
+    const auto fits = [](std::string_view type, std::string_view value) {
+        return typed_data_digest(
+                   json::parse(fmt::format(
+                       R"({{"types":{{"T":[{{"name":"v","type":"{}"}}]}},"primaryType":"T","domain":{{}},"message":{{"v":{}}}}})",
+                       type, value)))
+            .has_value();
+    };
+    EXPECT_TRUE(fits("uint8", "255") && fits("int8", "-128") && fits("int8", "127") &&
+                fits("uint", R"("-0")"));
+    EXPECT_FALSE(fits("uint8", "256") || fits("int8", "-129") || fits("int8", "128") ||
+                 fits("uint256", R"("-1")"));
+    EXPECT_TRUE(fits("uint8[2]", "[1,2]") && fits("uint8[]", "[1]") &&
+                fits("bytes2", R"("0x1234")"));
+    EXPECT_FALSE(fits("uint8[2]", "[1]") || fits("bytes1", R"("0x1234")") ||
+                 fits("address", R"("0x12")"));
 }
 
 /// Each type has a field of the next one.

@@ -3,6 +3,7 @@
 
 #include "base/sometimes.h"
 #include "chain/errors.h"
+#include "mempool/fee_floor.h"
 #include "mempool/pool.h"
 
 namespace holdfast::mempool {
@@ -57,10 +58,7 @@ Status Mempool::Impl::check(const chain::RecoveredTransaction& recovered,
                     fmt::format("{}, the account is at {} and may be {} ahead", transaction.nonce,
                                 account.nonce, limits.nonce_ahead_max));
     }
-    // A cap below half of the base fee needs some six empty blocks to become valid. Rounded up,
-    // since a cap of 0 never pays a base fee of 1.
-    const U256 floor = base_fee - base_fee / U256(2);
-    if (transaction.max_fee_per_gas < floor) {
+    if (transaction.max_fee_per_gas < lowest_fee_cap(base_fee)) {
         return fail(errc::underpriced,
                     fmt::format("fee cap {}, the base fee is {}",
                                 transaction.max_fee_per_gas.to_decimal(), base_fee.to_decimal()));

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "api/methods.h"
+#include "api/params_calls.h"
 #include "api/sending.h"
 #include "app/gateway/gateway_router.h"
 #include "chain/genesis.h"
@@ -11,6 +12,20 @@
 #include "ledger/contracts/abi.h"
 
 namespace holdfast::app {
+namespace {
+
+/// Only to find the ledger: that one judges the call.
+std::expected<api::CallRequest, api::RpcError> call_in(const api::Params& params) {
+    const boost::json::value* given = params.at(0);
+    api::CallRequest request;
+    const std::string problem = given != nullptr && given->is_object()
+                                    ? api::read_call(given->get_object(), request)
+                                    : "expected a transaction call object";
+    if (!problem.empty()) return api::bad_param(0, problem);
+    return request;
+}
+
+}  // namespace
 
 boost::asio::awaitable<CodePlaces> GatewayRouter::code_of(Address address, bool is_linearizable) {
     if (is_precompiled(address)) co_return CodePlaces{};
@@ -42,7 +57,7 @@ boost::asio::awaitable<std::optional<api::RpcError>> GatewayRouter::refusal(Addr
 
 // If several ledgers have the contract, the one on the caller's home ledger is meant.
 boost::asio::awaitable<api::Answer> GatewayRouter::simulate(Asked asked) {
-    const auto wanted = asked.call.params().call(0);
+    const auto wanted = call_in(asked.call.params());
     if (!wanted) co_return std::unexpected(wanted.error());
     if (block_of(asked) == Block::hashed) co_return co_await by_hash(asked);
     const bool waits = is_linearizable(asked);
@@ -61,7 +76,7 @@ boost::asio::awaitable<api::Answer> GatewayRouter::simulate(Asked asked) {
 }
 
 boost::asio::awaitable<api::Answer> GatewayRouter::estimate_at_home(Asked asked) {
-    const auto wanted = asked.call.params().call(0);
+    const auto wanted = call_in(asked.call.params());
     if (!wanted) co_return std::unexpected(wanted.error());
     if (!wanted->has_from) co_return co_await simulate(asked);
     if (block_of(asked) == Block::hashed) co_return co_await by_hash(asked);

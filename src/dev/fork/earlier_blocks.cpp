@@ -40,6 +40,7 @@ constexpr auto rows = std::to_array<Row>({
     {"eth_call", 1, Names::state},
     {"eth_createAccessList", 1, Names::state},
     {"eth_estimateGas", 1, Names::state},
+    {"eth_getAccountInfo", 1, Names::state},
     {"eth_getBalance", 1, Names::state},
     {"eth_getBlockByHash", 0, Names::block},
     {"eth_getBlockByNumber", 0, Names::block},
@@ -47,6 +48,8 @@ constexpr auto rows = std::to_array<Row>({
     {"eth_getBlockTransactionCountByHash", 0, Names::block},
     {"eth_getBlockTransactionCountByNumber", 0, Names::block},
     {"eth_getCode", 1, Names::state},
+    {"eth_getHeaderByHash", 0, Names::block},
+    {"eth_getHeaderByNumber", 0, Names::block},
     {"eth_getRawTransactionByHash", 0, Names::transaction},
     {"eth_getStorageAt", 2, Names::state},
     {"eth_getTransactionByBlockHashAndIndex", 0, Names::block},
@@ -57,6 +60,13 @@ constexpr auto rows = std::to_array<Row>({
     {"eth_getUncleCountByBlockHash", 0, Names::block},
     {"eth_getUncleCountByBlockNumber", 0, Names::block},
     {"eth_simulateV1", 1, Names::state},
+    {"trace_block", 0, Names::block},
+    {"trace_call", 2, Names::state},
+    {"trace_callMany", 1, Names::state},
+    {"trace_get", 0, Names::transaction},
+    {"trace_replayBlockTransactions", 0, Names::block},
+    {"trace_replayTransaction", 0, Names::transaction},
+    {"trace_transaction", 0, Names::transaction},
 });
 
 json::array copy_of(const api::Params& params) {
