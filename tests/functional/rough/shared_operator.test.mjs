@@ -4,13 +4,15 @@ import { copyFileSync } from "node:fs";
 import path from "node:path";
 import { it } from "node:test";
 import { holdfast } from "../lib/binary.mjs";
-import { Cluster } from "../lib/cluster.mjs";
+import { Cluster, is_bft } from "../lib/cluster.mjs";
 import { member_ids, to_be_out } from "../lib/operators.mjs";
 
 const key_of = (node) => path.join(node.folder, "keys/operator.key");
+/** With bft, members change at the end of an epoch. */
+const init = is_bft ? ["--epoch-blocks", 4] : [];
 
 it("an operator of most members does not decide alone", async (t) => {
-    const cluster = await Cluster.create(t, { nodes: 3, start: false });
+    const cluster = await Cluster.create(t, { nodes: 3, start: false, init });
     const [first, second, third] = cluster.nodes;
     const { members } = cluster.genesis.holdfast;
     members[1].account = members[0].account;
