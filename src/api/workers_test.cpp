@@ -29,8 +29,9 @@ TEST(Workers, ShortReadsDoNotWaitForLongOnes) {
 TEST(Workers, LongReadsHaveTheirTurnAmongShortOnes) {
     std::atomic<bool> is_done = false;
     std::promise<void> read_long;
+    std::function<void()> again;  // before the workers, which copy it until they end
     Workers workers(3);
-    const std::function<void()> again = [&] {
+    again = [&] {
         if (!is_done) std::ignore = workers.run(Work::read, again);
     };
     for (int i = 0; i < 4; ++i) ASSERT_TRUE(workers.run(Work::read, again));

@@ -123,12 +123,12 @@ class TestBackend : public Backend {
 
     /// Makes a block of the pool's ready transactions.
     void mine() {
+        const std::scoped_lock in_order(mining_);  // as a node reports its blocks
         std::shared_ptr<const ledger::Executed> executed;
         {
             const std::scoped_lock lock(mutex_);
             const auto chosen = pool_.select({}, 1 << 20, genesis().gas_limit, next_base_fee());
-            executed =
-                std::make_shared<const ledger::Executed>(chain_.execute(chosen.transactions));
+            executed = std::make_shared<ledger::Executed>(chain_.execute(chosen.transactions));
             pool_.executed(chosen.transactions, next_base_fee());
             for (const auto& left_out : executed->left_out)
                 pool_.drop(left_out.transaction->hash, left_out.reason);
@@ -189,7 +189,7 @@ class TestBackend : public Backend {
         return chain::next_base_fee(chain_.ledger().head_block().header, genesis().fees);
     }
 
-    mutable std::mutex mutex_;
+    mutable std::mutex mining_, mutex_;
     mutable led::TestChain chain_;
     mempool::Mempool pool_;
     BlockListener listener_;
