@@ -105,14 +105,24 @@ class RealServer final : public Server {
     /// Returns the port; 0 if `where` is empty.
     Result<uint16_t> listen(const std::string& where, Trust trust, const Logger& logger) {
         if (where.empty()) return 0;
-        const auto endpoint = sockets::parse_endpoint(where);
+        auto endpoint = sockets::parse_endpoint(where);
         if (!endpoint) return fail(errc::cannot_listen, endpoint.error().detail);
+        if (endpoint->host.empty()) endpoint->host = "localhost";
+        // What has public keys or private data is opened to others only by an address.
+        const chain::Genesis& genesis = service_->backend().genesis();
+        const bool is_for_others = trust == Trust::anyone &&
+                                   !service_->config().config_file.empty() && !genesis.dev &&
+                                   genesis.engine != chain::EngineKind::hosted;
         auto open = sockets::listen_at(
             loop_->context(), *endpoint,
-            trust == Trust::operators ? sockets::OwnName::as_found : sockets::OwnName::everywhere);
+            is_for_others ? sockets::OwnName::everywhere : sockets::OwnName::as_found);
         if (!open)
             return fail(errc::cannot_listen, fmt::format("{}: {}", where, open.error().detail));
-        if (!open->meaning.empty()) logger.info("api", "{} stands for {}", where, open->meaning);
+        if (open->is_own_name_everywhere)
+            logger.warn("api", "{} stands for {}; to choose, write an address in its place", where,
+                        open->meaning);
+        else if (!open->meaning.empty())
+            logger.info("api", "{} stands for {}", where, open->meaning);
         for (tcp::acceptor& one : open->acceptors)
             listeners_.push_back(std::make_shared<Listener>(service_, std::move(one), trust));
         return open->port;

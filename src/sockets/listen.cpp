@@ -26,11 +26,10 @@ Result<Addresses> look_up(const Resolve& resolve, const Endpoint& endpoint) {
     return answer.get();
 }
 
-std::string first_label(std::string_view name) {
-    std::string label(name.substr(0, name.find('.')));
-    for (char& one : label)
+std::string in_small_letters(std::string name) {
+    for (char& one : name)
         if (one >= 'A' && one <= 'Z') one = static_cast<char>(one - 'A' + 'a');
-    return label;
+    return name;
 }
 
 std::string system_name() {
@@ -40,14 +39,15 @@ std::string system_name() {
 
 bool is_own_name_on_loopback(const std::string& host, const Addresses& found, const Names& names) {
     const auto is_loopback = [](const tcp::endpoint& one) { return one.address().is_loopback(); };
-    const std::string label = first_label(host);
+    const std::string name = in_small_letters(host);
+    const std::string own = in_small_letters(names.own.empty() ? system_name() : names.own);
     // "127.1" is an address that only the system's lookup understands.
-    if (!std::ranges::all_of(found, is_loopback) || label == "localhost" || label == "127" ||
-        host.ends_with(".localhost"))
+    if (!std::ranges::all_of(found, is_loopback) || name.contains("localhost") ||
+        name.starts_with("127."))
         return false;
     const ip::address of_debian = ip::make_address_v4("127.0.1.1");
-    return found.front().address() == of_debian ||
-           label == first_label(names.own.empty() ? system_name() : names.own);
+    return found.front().address() == of_debian || name == own ||
+           name == own.substr(0, own.find('.'));
 }
 
 boost::system::error_code open(tcp::acceptor& acceptor, const tcp::endpoint& address,
@@ -96,6 +96,7 @@ Result<Listening> listen_at(boost::asio::io_context& io, const Endpoint& endpoin
     const std::string first = found->front().address().to_string();
     if (own_name == OwnName::everywhere && is_own_name_on_loopback(endpoint.host, *found, names)) {
         Listening listening = TRY(open_all(io, {any, {tcp::v6(), endpoint.port}}));
+        listening.is_own_name_everywhere = true;
         listening.meaning = fmt::format(
             "all addresses, because this machine knows its own name only as the loopback address "
             "{}",

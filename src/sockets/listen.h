@@ -22,6 +22,7 @@ struct Listening {
     uint16_t port = 0;                     ///< of all
     /// For the operator: the addresses that a name stands for. Empty: the host is an address.
     std::string meaning;
+    bool is_own_name_everywhere = false;
 };
 
 struct Names {

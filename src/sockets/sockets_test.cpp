@@ -123,12 +123,12 @@ TEST_F(Dialers, DoNotWaitForTheLookupOfAnotherName) {
 std::string listened(const std::string& host, const std::vector<std::string>& addresses,
                      OwnName own_name = OwnName::everywhere) {
     asio::io_context io;
-    const auto open = listen_at(io, {host, 0}, own_name, {known(addresses), "Bank1"});
+    const auto open = listen_at(io, {host, 0}, own_name, {known(addresses), "Bank1.example"});
     if (!open) return describe(open.error());
     for (const tcp::acceptor& one : open->acceptors)
         EXPECT_EQ(one.local_endpoint().port(), open->port);
     const bool is_everywhere = open->acceptors.front().local_endpoint().address().is_unspecified();
-    EXPECT_EQ(open->meaning.starts_with("all addresses"), is_everywhere);
+    EXPECT_EQ(open->is_own_name_everywhere, is_everywhere);
     return is_everywhere ? "everywhere" : open->meaning;
 }
 
@@ -144,7 +144,8 @@ TEST(Listeners, TakeAllAddressesOnlyForTheMachinesOwnNameOnLoopback) {
     EXPECT_EQ(listened("alias", {"127.0.1.1"}), "everywhere");
     EXPECT_EQ(listened("bank1.example", {"127.0.0.1"}), "everywhere");
     EXPECT_EQ(listened("bank1", {"127.0.1.1"}, OwnName::as_found), "127.0.1.1");
-    EXPECT_EQ(listened("test.example", {"127.0.0.1"}), "127.0.0.1");
+    EXPECT_EQ(listened("bank1", {"127.0.0.1"}), "everywhere");
+    EXPECT_EQ(listened("bank1.test", {"127.0.0.1"}), "127.0.0.1");
     EXPECT_EQ(listened("LocalHost", {"127.0.1.1"}), "127.0.1.1");
     EXPECT_EQ(listened("bank1.localhost", {"127.0.0.1"}), "127.0.0.1");
     EXPECT_EQ(listened("127.257", {"127.0.1.1"}), "127.0.1.1");

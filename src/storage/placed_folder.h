@@ -2,7 +2,7 @@
 // without leaving its disk, so its files move, one by one, and stay below it. A subfolder marks a
 // move until it is complete. So after a crash, the folder has all of its files or none.
 //
-// A folder with the name "journal" has a journal, any other a store. Both may be the same folder.
+// A folder with the name "journal" has a journal, any other a store. Both may link to one folder.
 #pragma once
 
 #include <filesystem>

@@ -337,9 +337,12 @@ void Examination::check_listeners() {
         const auto endpoint = parse_endpoint(where);
         if (!endpoint) continue;  // no listener is configured
         if (is_hosted() && name == "listen.peers") continue;
+        const bool is_for_others =
+            name == "listen.peers" ||
+            (name != "listen.operator" && !is_hosted() && genesis_ && !genesis_->dev);
         const auto& found = open.emplace_back(sockets::listen_at(
             io, *endpoint,
-            name == "listen.operator" ? sockets::OwnName::as_found : sockets::OwnName::everywhere));
+            is_for_others ? sockets::OwnName::everywhere : sockets::OwnName::as_found));
         const bool is_in_use = !found && found.error().code == sockets::errc::address_in_use;
         if (found)
             good(name,

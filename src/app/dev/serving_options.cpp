@@ -25,8 +25,10 @@ std::string problem_with_origin(const std::string& origin) {
 
 // Web pages from this machine may call, on any port.
 api::ServerConfig ServingOptions::config() const {
-    api::ServerConfig config{.listen = fmt::format("{}:{}", host, port),
-                             .origins_allowed = {"http://localhost:*", "http://127.0.0.1:*"}};
+    const bool needs_brackets = host.contains(':') && !host.starts_with('[');
+    api::ServerConfig config{
+        .listen = fmt::format("{}:{}", needs_brackets ? "[" + host + "]" : host, port),
+        .origins_allowed = {"http://localhost:*", "http://127.0.0.1:*"}};
     config.hosts_allowed.insert(config.hosts_allowed.end(), hosts.begin(), hosts.end());
     config.origins_allowed.insert(config.origins_allowed.end(), origins.begin(), origins.end());
     return config;
