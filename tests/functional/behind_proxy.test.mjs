@@ -45,8 +45,8 @@ it("commands reach it, and print no password", async (t) => {
     node.set_config("links", "ledgers", [`other=${url}`]);
     const backup = path.join(cluster.folder, "backup");
     await holdfast_ok(["backup", backup, "--config", node.config]);
-    assert.match(readFileSync(path.join(backup, "config.toml"), "utf8"), /other=http:..desk@127/);
-    assert.match(await holdfast_ok(["config", "--config", node.config]), /desk:\*\*\*@127/);
+    assert.match(readFileSync(path.join(backup, "config.toml"), "utf8"), /other=http:..127/);
+    assert.match(await holdfast_ok(["config", "--config", node.config]), /\/\*\*\*@127/);
 });
 
 it("the console stays below the path", async (t) => {

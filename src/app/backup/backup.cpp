@@ -158,7 +158,7 @@ Result<Manifest> write_parts(const fs::path& folder, BackupOrigin& origin,
 }  // namespace
 
 Config without_passes(Config config) {
-    for (std::string& ledger : config.links.ledgers) {
+    const auto remove_pass = [](std::string& ledger) {
         const size_t question = std::min(ledger.find('?'), ledger.size());
         std::string kept = ledger.substr(0, question);
         char sign = '?';
@@ -169,7 +169,9 @@ Config without_passes(Config config) {
             at = end;
         }
         ledger = std::move(kept);
-    }
+    };
+    std::ranges::for_each(config.links.ledgers, remove_pass);
+    std::ranges::for_each(config.shared.nodes, remove_pass);
     return without_passwords(std::move(config), "");
 }
 

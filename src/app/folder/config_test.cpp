@@ -204,7 +204,7 @@ TEST(AddressOfANode, IsAnyUrlThatCurlOrViemTakes) {
     // [RFC 7617 §2]
     EXPECT_EQ(request("http://Aladdin:open%20sesame@a:1/l?pass=1.ab"),
               "a:1 a:1 /l?pass=1.ab Basic QWxhZGRpbjpvcGVuIHNlc2FtZQ==");
-    EXPECT_EQ(request("f@a:1"), "a:1 a:1 / Basic Zjo=");
+    EXPECT_EQ(request("f@a:1?pass=abab"), "a:1 a:1 / Basic Zjo=");
     for (const char* url : {"ftp://a:1", "a.example", "http://", "http://a:b", "http://u:p@"})
         EXPECT_FALSE(parse_endpoint(node_address(url).endpoint)) << url;
 }
@@ -214,12 +214,13 @@ TEST(AddressOfANode, KeepsItsPasswordOutOfMessages) {
         for (const std::string password :
              {"secret", "se@cret", "se/cret", "se?cret", "s=e:c#ret"}) {
             const std::string url = start + "me:" + password + "@a.example:1/path";
-            EXPECT_EQ(without_password(url), start + "me:***@a.example:1/path");
+            EXPECT_EQ(without_password(url), start + "***@a.example:1/path");
             if (!start.contains('=')) {
                 EXPECT_FALSE(node_address(url).endpoint.contains("ret")) << url;
             }
         }
-    for (const char* same : {"a:1", "http://me@a:1", "a:1?ca=/x:y@z", "bank=a:1/@b"})
+    EXPECT_EQ(without_password("https://token@a"), "https://***@a");
+    for (const char* same : {"a:1", "a:1?ca=/x:y@z", "bank=a:1/@b"})
         EXPECT_EQ(without_password(same), same);
 }
 

@@ -70,8 +70,9 @@ std::string NodeAddress::text() const {
 
 std::string NodeAddress::target() const {
     std::string all = query;
-    // A request has one authorization, and the proxy needs that.
-    if (!user.empty() && !pass.empty()) add_part(all, "pass=" + pass);
+    // A request has one authorization, and the proxy needs that. An operator's token has no dot,
+    // and does not count in a query.
+    if (!user.empty() && pass.contains('.')) add_part(all, "pass=" + pass);
     const std::string typed = (path.empty() ? "/" : path) + (all.empty() ? "" : "?") + all;
     std::string encoded;
     for (const char one : typed)
@@ -116,9 +117,10 @@ std::string without_password(std::string_view typed, std::string_view instead) {
     if (const size_t sign = rest.find_first_of("=:/?"); sign < rest.size() && rest[sign] == '=')
         rest.remove_prefix(sign + 1);
     take_scheme(rest);
-    const size_t start = typed.size() - rest.size(), colon = take_user(rest).find(':');
-    if (colon == std::string_view::npos) return std::string(typed);
-    return fmt::format("{}{}@{}", typed.substr(0, start + colon), instead, rest);
+    const std::string_view start = typed.substr(0, typed.size() - rest.size());
+    // A name without a password is often a token.
+    if (take_user(rest).empty()) return std::string(typed);
+    return fmt::format("{}{}{}", start, instead, rest);
 }
 
 Config without_passwords(Config config, std::string_view instead) {

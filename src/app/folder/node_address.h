@@ -32,11 +32,11 @@ struct NodeAddress {
 /// "host:port", or a URL as curl and viem take it. In its query, "pass=..." and "ca=FILE" are for
 /// this program. A URL with another scheme than http, https, ws or wss has no valid endpoint.
 NodeAddress node_address(std::string_view typed);
-/// For messages: `typed`, with `instead` in place of its password and the colon before that. The
+/// For messages: `typed`, with `instead` in place of its "name:password@". The
 /// address may follow a "NAME=".
-std::string without_password(std::string_view typed, std::string_view instead = ":***");
+std::string without_password(std::string_view typed, std::string_view instead = "***@");
 /// The same for each address in the settings.
-Config without_passwords(Config config, std::string_view instead = ":***");
+Config without_passwords(Config config, std::string_view instead = "***@");
 /// Where this machine reaches a listener of a node with these settings. `listens`: "host:port".
 NodeAddress local_address(const Config& config, const std::string& listens);
 
