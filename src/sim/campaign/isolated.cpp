@@ -116,8 +116,14 @@ void run_one_plan(int socket, const Plan& plan, bool record, const Runner& run) 
 }
 
 std::string signal_name(int signal) {
-    const char* name = ::sigabbrev_np(signal);
-    return name == nullptr ? fmt::format("signal {}", signal) : fmt::format("signal SIG{}", name);
+    // glibc 2.28 has no list of the names.
+    constexpr std::pair<int, std::string_view> names[] = {
+        {SIGABRT, "ABRT"}, {SIGALRM, "ALRM"}, {SIGBUS, "BUS"},   {SIGFPE, "FPE"},
+        {SIGILL, "ILL"},   {SIGINT, "INT"},   {SIGKILL, "KILL"}, {SIGPIPE, "PIPE"},
+        {SIGSEGV, "SEGV"}, {SIGTERM, "TERM"}, {SIGTRAP, "TRAP"}, {SIGXCPU, "XCPU"}};
+    for (const auto& [number, name] : names)
+        if (number == signal) return fmt::format("signal SIG{}", name);
+    return fmt::format("signal {}", signal);
 }
 
 /// The most informative line: a sanitizer's summary, or else the last one.
