@@ -108,6 +108,7 @@ class Progress(InFolder):
 
     def build(self, lines, code=0):
         self.write({"scripts/build": (ROOT / "scripts/build").read_text(), "lines": lines,
+                    "scripts/environment": (ROOT / "scripts/environment").read_text(),
                     "build/release/build.ninja": "", "bin/nproc": "#!/bin/sh\necho 2",
                     "bin/cmake": f'#!/bin/sh\n[ "$1" = --build ] || exit 0; cat lines; exit {code}'
                     })

@@ -8,7 +8,7 @@ from pathlib import Path
 from runner import BUILD, ROOT
 from runner.changes import Tree, is_cpp
 from runner.steps import CORES, NICE, Command, read_log, run_into, step, tail
-from runner.tally import Tally
+from runner.tally import Skip, Tally
 from runner.tidy import tidy
 
 
@@ -60,13 +60,21 @@ def check_text(tally: Tally, cpp_files: list[str]) -> None:
         step(tally, "format", [*NICE, "clang-format-19", "--dry-run", "-Werror", *cpp_files])
 
 
+def has_clang(tally: Tally) -> bool:
+    if (BUILD / "conda" / "chosen").exists():
+        tally.skipped.append(Skip("the packages of conda-forge have no clang", "clang, tidy"))
+        return False
+    return True
+
+
 def lint_all(tree: Tree, is_tidy_for_all: bool) -> Tally:
     tally = Tally()
     check_text(tally, list(filter(is_cpp, tree.files)))
-    if step(tally, "configure-tidy", [*NICE, "cmake", "--preset", "tidy"]):
-        compile_with_clang(tally, tree, tree.not_pushed())
-    compiled = {path for path in tree.files if path.endswith(".cpp")}
-    tidy(tally, None if is_tidy_for_all else sources_for(tree, tree.not_pushed(), compiled))
+    if has_clang(tally):
+        if step(tally, "configure-tidy", [*NICE, "cmake", "--preset", "tidy"]):
+            compile_with_clang(tally, tree, tree.not_pushed())
+        compiled = {path for path in tree.files if path.endswith(".cpp")}
+        tidy(tally, None if is_tidy_for_all else sources_for(tree, tree.not_pushed(), compiled))
     step(tally, "scripts", script("lint_scripts"))
     return tally
 
@@ -76,7 +84,8 @@ def lint_changed(tree: Tree, changed: list[str]) -> Tally:
     tally = Tally()
     cpp_files = [path for path in changed if is_cpp(path) and path in tree.files]
     check_text(tally, cpp_files)
-    if cpp_files and step(tally, "configure-tidy", [*NICE, "cmake", "--preset", "tidy"]):
+    if cpp_files and has_clang(tally) and \
+            step(tally, "configure-tidy", [*NICE, "cmake", "--preset", "tidy"]):
         compile_with_clang(tally, tree, cpp_files)
     if not all(is_cpp(path) or path.endswith(".md") for path in changed):
         step(tally, "scripts", script("lint_scripts"))
