@@ -5,6 +5,7 @@ const { spawn } = require("node:child_process");
 const { existsSync } = require("node:fs");
 const path = require("node:path");
 const from_hardhat = require("./hardhat");
+const { npm_program } = require("./npm_program");
 
 /** @type {typeof import("hardhat/plugins")} */
 const { HardhatPluginError } = from_hardhat("hardhat/plugins");
@@ -17,10 +18,10 @@ const { HardhatPluginError } = from_hardhat("hardhat/plugins");
 /** @param {string} problem */
 const failure = (problem) => new HardhatPluginError("holdfast", problem);
 
-/** The program that this folder was installed with, or the one in PATH. */
+/** The program of npm, or the one that this folder was installed with, or the one in PATH. */
 function usual_program() {
     const installed = path.join(__dirname, "../../../bin/holdfast");
-    return existsSync(installed) ? installed : "holdfast";
+    return npm_program() ?? (existsSync(installed) ? installed : "holdfast");
 }
 
 /** @param {Settings["accounts"]} accounts */
