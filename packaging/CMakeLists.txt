@@ -7,10 +7,16 @@ install(CODE "
     set(HOLDFAST_BINARY \"$<TARGET_FILE:holdfast>\")
     set(HOLDFAST_SOURCE \"${PROJECT_SOURCE_DIR}\")
     set(HOLDFAST_VERSION ${PROJECT_VERSION})
+    set(HOLDFAST_PORTABLE_PARTS \"${HOLDFAST_PORTABLE_PARTS}\")
     set(HOLDFAST_MADE \"${made}\")
     include(\"${CMAKE_CURRENT_SOURCE_DIR}/install.cmake\")")
 
 set(CPACK_GENERATOR DEB TGZ)
+set(CPACK_HOLDFAST_SYSTEM linux)
+if(HOLDFAST_PORTABLE_PARTS)
+    set(CPACK_GENERATOR TGZ)
+    set(CPACK_HOLDFAST_SYSTEM portable-linux)
+endif()
 set(CPACK_PACKAGE_NAME holdfast)
 set(CPACK_PACKAGE_VENDOR Holdfast)
 set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "Ethereum-compatible, fault-tolerant ledger for consortia")
@@ -26,7 +32,7 @@ get_property(CPACK_HOLDFAST_HAS_CHECKER GLOBAL PROPERTY HOLDFAST_HAS_CHECKER)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
-set(CPACK_DEBIAN_PACKAGE_DEPENDS adduser)
+set(CPACK_DEBIAN_PACKAGE_DEPENDS "adduser, libp11-kit0")  # the second is loaded, not linked
 set(CPACK_DEBIAN_PACKAGE_SUGGESTS "bash-completion, logrotate, prometheus")
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 file(WRITE "${made}/conffiles" "/etc/logrotate.d/holdfast\n")
@@ -40,3 +46,9 @@ set(CPACK_SOURCE_OUTPUT_CONFIG_FILE "${CMAKE_CURRENT_BINARY_DIR}/sources.cmake")
 include(CPack)
 add_custom_target(package COMMAND ${CMAKE_CPACK_COMMAND} --config "${CPACK_OUTPUT_CONFIG_FILE}"
                   DEPENDS holdfast holdfast-sim VERBATIM USES_TERMINAL)
+if(HOLDFAST_PORTABLE_PARTS)
+    add_custom_command(TARGET package POST_BUILD VERBATIM
+        COMMAND ${CMAKE_COMMAND} -DHOLDFAST_SOURCE=${PROJECT_SOURCE_DIR}
+                -DHOLDFAST_BUILD=${PROJECT_BINARY_DIR} -DHOLDFAST_VERSION=${PROJECT_VERSION}
+                -P ${CMAKE_CURRENT_SOURCE_DIR}/npm/pack.cmake)
+endif()

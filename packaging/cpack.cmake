@@ -8,8 +8,8 @@ if(CPACK_GENERATOR STREQUAL "DEB")
     set(CPACK_SET_DESTDIR ON)
     set(CPACK_INSTALL_PREFIX /usr)
 else()
-    set(CPACK_PACKAGE_FILE_NAME
-        "${CPACK_PACKAGE_NAME}-${CPACK_PACKAGE_VERSION}-linux-${CMAKE_HOST_SYSTEM_PROCESSOR}")
+    string(JOIN - CPACK_PACKAGE_FILE_NAME ${CPACK_PACKAGE_NAME} ${CPACK_PACKAGE_VERSION}
+           ${CPACK_HOLDFAST_SYSTEM} ${CMAKE_HOST_SYSTEM_PROCESSOR})
 endif()
 # All files get the time of the commit, so that two builds of it give the same packages.
 if(NOT DEFINED ENV{SOURCE_DATE_EPOCH})

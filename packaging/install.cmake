@@ -1,7 +1,7 @@
 # Runs when Holdfast is installed. What names the place is written here, for `cmake --install
 # --prefix` chooses it that late; manual and completions come from the program, which knows them.
 # Given: HOLDFAST_BINARY, the program as built; HOLDFAST_SOURCE; HOLDFAST_MADE, a folder;
-# HOLDFAST_VERSION.
+# HOLDFAST_VERSION; HOLDFAST_PORTABLE_PARTS, which may be empty.
 set(place "${CMAKE_INSTALL_PREFIX}")
 if(place MATCHES "/_CPack_Packages/")
     set(place /usr/local)  # of the archive: docs/install.md unpacks it there
@@ -52,7 +52,10 @@ put(share/holdfast/monitoring ${monitoring})
 file(GLOB kubernetes "${HOLDFAST_SOURCE}/packaging/kubernetes/*")
 put(share/holdfast/kubernetes ${kubernetes})
 
-if(EXISTS /etc/debian_version)
+if(HOLDFAST_PORTABLE_PARTS)
+    put(share/doc/holdfast "${HOLDFAST_PORTABLE_PARTS}/licences")
+endif()
+if(EXISTS /etc/debian_version AND NOT EXISTS "${HOLDFAST_SOURCE}/build/conda/chosen")
     include("${HOLDFAST_SOURCE}/packaging/parts.cmake")
     write_parts("${HOLDFAST_MADE}/holdfast.cdx.json")
     put(share/doc/holdfast "${HOLDFAST_MADE}/holdfast.cdx.json")

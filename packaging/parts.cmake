@@ -1,5 +1,6 @@
 # write_parts(FILE): the list of what the program is built with, in CycloneDX. It has no date and no
-# serial number, so that two builds give the same file. Given: HOLDFAST_SOURCE, HOLDFAST_VERSION.
+# serial number, so that two builds give the same file. Given: HOLDFAST_SOURCE, HOLDFAST_VERSION,
+# and for the portable program HOLDFAST_PORTABLE_PARTS.
 function(write_parts file)
     set(parts "")
     macro(add_part name version purl)
@@ -8,21 +9,30 @@ function(write_parts file)
     endmacro()
 
     # Under the names of their sources, which Debian's security notices use.
-    file(READ "${HOLDFAST_SOURCE}/scripts/setup" setup)
-    string(REGEX MATCH "run_packages=\"[^\"]*\"" setup "${setup}")
-    string(REGEX MATCHALL "lib[a-z0-9.+-]+-dev" packages "${setup}")
-    execute_process(COMMAND dpkg-query -W "-f=\${source:Package} \${source:Version};"
-                            libc6-dev libstdc++6 ${packages}
-                    OUTPUT_VARIABLE sources COMMAND_ERROR_IS_FATAL ANY)
-    set(sources ${sources})
+    if(HOLDFAST_PORTABLE_PARTS)
+        file(STRINGS "${HOLDFAST_PORTABLE_PARTS}/parts.txt" sources)
+    else()
+        execute_process(COMMAND "${HOLDFAST_SOURCE}/scripts/setup" libraries
+                        OUTPUT_VARIABLE packages COMMAND_ERROR_IS_FATAL ANY)
+        separate_arguments(packages UNIX_COMMAND "${packages}")
+        execute_process(COMMAND dpkg-query -W "-f=\${source:Package} \${source:Version} debian;"
+                                libc6-dev libstdc++6 ${packages}
+                        OUTPUT_VARIABLE sources COMMAND_ERROR_IS_FATAL ANY)
+        set(sources ${sources})
+    endif()
     list(REMOVE_DUPLICATES sources)
     list(SORT sources)
     foreach(source ${sources})
-        string(REGEX MATCH "^([^ ]+) (.+)$" source "${source}")
+        string(REGEX MATCH "^([^ ]+) ([^ ]+) (.+)$" source "${source}")
         set(name "${CMAKE_MATCH_1}")
         set(version "${CMAKE_MATCH_2}")
+        set(origin "${CMAKE_MATCH_3}")
         string(REPLACE "+" "%2B" escaped "${name}@${version}")
-        add_part("${name}" "${version}" "pkg:deb/debian/${escaped}?arch=source")
+        if(origin STREQUAL "conda")
+            add_part("${name}" "${version}" "pkg:conda/${escaped}?channel=conda-forge")
+        else()
+            add_part("${name}" "${version}" "pkg:deb/debian/${escaped}?arch=source")
+        endif()
     endforeach()
 
     # The console's checker of proofs.

@@ -34,7 +34,7 @@ def parse_arguments() -> argparse.Namespace:
     add("--engines", action="store_true", help="the functional tests with the other engines and "
         "policies, and those that are too long for every run")
     add("--package", action="store_true",
-        help="the packages on a clean Debian, and the library in another project")
+        help="the packages and the portable archive on a clean Debian, npm, and the library")
     add("--asan", action="store_true", help="the unit tests with the address and undefined "
         "behaviour sanitizers; also compares the simulator's traces with gcc and clang")
     add("--tsan", action="store_true", help="the unit tests that have threads, with that sanitizer")

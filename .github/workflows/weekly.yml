@@ -14,7 +14,7 @@ jobs:
       fail-fast: false
       matrix:
         name: [faults, restore, links, history, endure, console, spec, explore, combinations,
-               drills, restarts, rough, arm64, reproducible]
+               drills, restarts, rough, arm64, reproducible, systems]
     uses: ./.github/workflows/test.yml
     with:
       options: --long ${{ matrix.name }}

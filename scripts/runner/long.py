@@ -130,7 +130,13 @@ def reproducible(tally: Tally, _: list[str]) -> None:
     live_step(tally, "reproducible", ["tests/package/build_twice"])
 
 
+def systems(tally: Tally, _: list[str]) -> None:
+    """./run in a clean Debian 13, as root and without; builds twice"""
+    functional(tally, every_run(tags.read_files("tests/package/systems/*.test.mjs")),
+               Settings(minutes_max=120, is_in_memory=False))
+
+
 TESTS: dict[str, Callable[[Tally, list[str]], None]] = {
     test.__name__: test for test in (faults, restore, links, history, endure, console, spec,
                                      explore, combinations, drills, restarts, rough, arm64,
-                                     reproducible)}
+                                     reproducible, systems)}

@@ -98,9 +98,16 @@ def engines(tally: Tally) -> None:
 
 def package(tally: Tally) -> None:
     build(tally, "release", "package")
+    step(tally, "setup-portable", ["scripts/setup_portable"])
+    build(tally, "portable", "package")
     # A new root gets a /dev/shm of its own, which hides what is mounted below it.
     functional(tally, every_run(tags.read_files("tests/package/*.test.mjs")),
                Settings(is_in_memory=False))
+    again = tags.read_files("tests/functional/stored_ledgers.test.mjs",
+                            "tests/functional/keys_device.test.mjs",
+                            "tests/functional/backup_minio.test.mjs")
+    functional(tally, every_run(again), Settings(BUILD / "portable" / "holdfast"))
+    step(tally, "portable-speed", ["node", "bench/portable.mjs"])
 
 
 def asan(tally: Tally) -> None:

@@ -1,0 +1,36 @@
+// A new user on Debian 13: a fresh clone, and `./run -y tour`. Each test builds the program.
+import assert from "node:assert/strict";
+import * as fs from "node:fs";
+import path from "node:path";
+import { describe, it } from "node:test";
+import { has, run } from "../clean_root.mjs";
+import { PlainRoot, project, skip } from "../plain_root.mjs";
+
+function with_clone(t) {
+    const root = new PlainRoot(t, 13, "apt");
+    run("git", ["clone", "-q", project, path.join(root.folder, "srv/holdfast")]);
+    // It reaches the same servers as this machine does.
+    for (const file of ["/etc/resolv.conf", "/etc/hosts", "/etc/ssl/certs/ca-certificates.crt"])
+        fs.cpSync(file, path.join(root.folder, file), { dereference: true });
+    return root;
+}
+const tour = "cd /srv/holdfast; ./run -y tour";
+
+describe("./run on Debian 13", { skip }, () => {
+    it("as root, with Debian's packages", (t) => {
+        const root = with_clone(t);
+        root.type(tour, { online: true });
+        assert.ok(!fs.existsSync(path.join(root.folder, "srv/holdfast/build/conda")));
+    });
+
+    const no_conda = !has("micromamba") && "micromamba is not installed";
+    it("without root, with conda-forge's", { skip: no_conda }, (t) => {
+        const root = with_clone(t);
+        const as_user = { user: 1000, online: true };
+        root.type("chown -R 1000:1000 /srv/holdfast");
+        assert.match(root.type(`${tour} || true`, as_user), /micromamba is missing/);
+        const micromamba = run("sh", ["-c", "command -v micromamba"]).trim();
+        fs.cpSync(micromamba, path.join(root.folder, "usr/local/bin/micromamba"));
+        root.type(tour, as_user);
+    });
+});
