@@ -77,9 +77,9 @@ class RealServer final : public Server {
     RealServer(const RealServer&) = delete;
     RealServer& operator=(const RealServer&) = delete;
 
-    Status open(const Logger& logger) {
-        port_ = TRY(listen(service_->config().listen, Trust::anyone, logger));
-        operator_port_ = TRY(listen(service_->config().operator_listen, Trust::operators, logger));
+    Status open() {
+        port_ = TRY(listen(service_->config().listen, Trust::anyone));
+        operator_port_ = TRY(listen(service_->config().operator_listen, Trust::operators));
         service_->start();
         for (const auto& listener : listeners_) listener->accept();
         tick();
@@ -103,8 +103,9 @@ class RealServer final : public Server {
 
   private:
     /// Returns the port; 0 if `where` is empty.
-    Result<uint16_t> listen(const std::string& where, Trust trust, const Logger& logger) {
+    Result<uint16_t> listen(const std::string& where, Trust trust) {
         if (where.empty()) return 0;
+        const Logger& logger = service_->logger();
         auto endpoint = sockets::parse_endpoint(where);
         if (!endpoint) return fail(errc::cannot_listen, endpoint.error().detail);
         if (endpoint->host.empty()) endpoint->host = "localhost";
@@ -161,8 +162,8 @@ Result<std::unique_ptr<Server>> Server::start(ServerConfig config, Backend& back
     for (const std::string& entry :
          unmatchable_entries(config.hosts_allowed, config.origins_allowed))
         logger.warn("api", "{}", entry);
-    auto server = std::make_unique<RealServer>(std::move(config), backend, logger);
-    if (auto status = server->open(logger); !status) return std::unexpected(status.error());
+    auto server = std::make_unique<RealServer>(std::move(config), backend, std::move(logger));
+    if (auto status = server->open(); !status) return std::unexpected(status.error());
     return server;
 }
 
