@@ -69,7 +69,8 @@ function(holdfast_program name main library)
     target_compile_options(${name} PRIVATE ${HOLDFAST_WARNINGS})
     target_link_libraries(${name} PRIVATE ${library})
     holdfast_kind(${name} cold)
-    if(NOT HOLDFAST_SANITIZE)
+    # conda-forge's jemalloc leaves aligned_alloc to glibc, and crashes when it frees such memory.
+    if(NOT HOLDFAST_SANITIZE AND NOT "$ENV{PKG_CONFIG_LIBDIR}" MATCHES "/build/conda/")
         # Many small, short-lived byte strings on many threads: a sixth less time than with glibc's.
         pkg_check_modules(HOLDFAST_JEMALLOC REQUIRED IMPORTED_TARGET jemalloc)
         target_link_libraries(${name} PRIVATE PkgConfig::HOLDFAST_JEMALLOC)
