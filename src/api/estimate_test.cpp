@@ -75,7 +75,6 @@ TEST_F(Estimates, CountTheListsOfAPayment) {
     EXPECT_EQ(estimate_payment(signed_by_someone), "0xb3b0");
 }
 
-// To write the time that is there already would cost 2,800 less.
 TEST_F(Estimates, AreRefusedAsSendingWouldBe) {
     const std::string rich = hex(led::account_address(1)), other = hex(led::plain_address(5));
     const auto zeros = [](size_t bytes) {
@@ -118,6 +117,7 @@ TEST_F(Estimates, NameTheOptionsThatTheyCannotFollow) {
             .contains("exceeds allowance"));
 }
 
+// To write the time that is there already would cost 2,800 less.
 TEST_F(Estimates, AreForABlockAfterTheNewest) {
     for (const char* block : {"", R"(,"latest")", R"(,"pending")"})
         EXPECT_EQ(
