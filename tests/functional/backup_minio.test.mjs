@@ -17,7 +17,7 @@ import { until } from "./lib/wait.mjs";
 
 const minio = fileURLToPath(new URL("../../build/conda/minio/bin/minio", import.meta.url));
 const skip = !fs.existsSync(minio) && "MinIO is missing: scripts/setup test needs micromamba";
-const [key, secret] = ["somebody", "something+secret"];
+const [key, secret] = ["operator", "test+password"];
 
 /** With the bucket "locked", which has Object Lock, and keeps each object for a day. */
 async function start_minio(t, folder, authority) {

@@ -44,9 +44,9 @@ async function take_from_example(node, text, key) {
 
 const voting_key = (node) => path.join(node.folder, "keys/voting.key");
 // A user for this process alone: a limit on threads counts those of all its processes.
-const nobody = 10_000 + (process.pid % 50_000);
+const other_uid = 10_000 + (process.pid % 50_000);
 /** Run by another user than the one who made its folder. */
-const as_nobody = ["setpriv", `--reuid=${nobody}`, `--regid=${nobody}`, "--clear-groups"];
+const as_other = ["setpriv", `--reuid=${other_uid}`, `--regid=${other_uid}`, "--clear-groups"];
 function open_to_others(folder) {
     for (let one = folder; one !== tmpdir(); one = path.dirname(one)) chmodSync(one, 0o755);
 }
@@ -108,10 +108,10 @@ export const starts = {
     },
     "key.no_access": {
         skip: process.getuid?.() !== 0 && "only root becomes another user",
-        under: as_nobody,
+        under: as_other,
         happens(node) {
             open_to_others(node.folder);
-            give(node.folder, nobody);
+            give(node.folder, other_uid);
             give(path.join(node.folder, "keys"), 0);
         },
         async mend(node, text) {
@@ -122,10 +122,10 @@ export const starts = {
     },
     "journal.missing, typed by root": {
         skip: process.getuid?.() !== 0 && "only root becomes another user",
-        under: as_nobody,
+        under: as_other,
         happens(node) {
             open_to_others(node.folder);
-            give(node.folder, nobody);
+            give(node.folder, other_uid);
             remove("journal")(node);
         },
         heal: (node) => give(node.folder, 0),
@@ -140,14 +140,14 @@ export const starts = {
     },
     "machine.threads": {
         skip: process.getuid?.() !== 0 && "only root becomes another user",
-        under: ["bash", "-c", `ulimit -u 10 && exec ${as_nobody.join(" ")} "$0" "$@"`],
+        under: ["bash", "-c", `ulimit -u 10 && exec ${as_other.join(" ")} "$0" "$@"`],
         happens(node) {
             open_to_others(node.folder);
-            give(node.folder, nobody);
+            give(node.folder, other_uid);
         },
         async mend(node, text) {
             const [, command] = text.match(/allow more.*?(ulimit -u)/);
-            const shell = `${command} 1000 && exec ${as_nobody.join(" ")} "$0" "$@"`;
+            const shell = `${command} 1000 && exec ${as_other.join(" ")} "$0" "$@"`;
             await node.start({ under: ["bash", "-c", shell] });
         },
         heal: (node) => give(node.folder, 0),
