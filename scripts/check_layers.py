@@ -15,16 +15,16 @@ LEVELS = {
     "consensus": 2, "env": 2, "chain": 2,
     # The host of contracts, which an interpreter will see the ledger through, is below them.
     "ledger_state": 2.1, "evm": 2.2, "ledger_contracts": 2.2,
-    "sealing": 2.1,
+    "private_sealing": 2.1,
     "solidity": 1.1, "solidity_folder": 5.1,  # contracts' interfaces and sources; their files
     "console_explorer": 4.6,
     "ethereum": 2.1,  # how a chain of Ethereum's is written
     "pow_headers": 2.1,  # what a chain of work is judged by, for whoever follows one
     "crash_faults": 2.1,  # what the engines share that trust their members
     "consensus_testing": 2.5,  # what the engines' tests run on; in no program
-    "raft": 3, "paxos": 3, "bft": 3, "pow": 3, "hosted": 3, "ledger": 3, "mempool": 3,
+    "raft": 3, "paxos": 3, "bft": 3, "pow": 3, "private_engine": 3, "ledger": 3, "mempool": 3,
     "session": 3, "journal": 3, "health": 3,
-    "group": 3.1,
+    "private_group": 3.1,
     "ledger_simulate": 3.1, "ledger_queries": 3.1, "ledger_verify": 3.1, "archive": 3.1,
     "ethereum_chain": 3.2, "links": 3.2,
     "node_shared": 4, "node_engines": 4.1, "node_members": 4.1, "node_archive": 4.2, "node": 4.3,
@@ -35,10 +35,10 @@ LEVELS = {
     # Whole clusters, a storey of their own. A model must not see the world that it judges.
     "sim_options": 5.05,
     "sim_plan": 5.1, "sim_world": 5.2, "sim_model": 5.2, "sim_check": 5.3, "sim_run": 5.4,
-    "sim_explore": 5.1, "sim_payments": 5.2, "sim_private": 5.45, "sim_steps": 5.6,
+    "sim_explore": 5.1, "sim_payments": 5.2, "private_sim": 5.45, "sim_steps": 5.6,
     "sim_combined": 5.48, "sim_campaign": 5.5, "sim_report": 5.6,
     # The program around a node, room above room.
-    "app_folder": 6, "app_dev": 6.1, "app_client": 6.1, "app_links": 6.2, "app_private": 6.25,
+    "app_folder": 6, "app_dev": 6.1, "app_client": 6.1, "app_links": 6.2, "private_service": 6.25,
     "app_cli": 6.2, "app_sim": 6.3, "app_gateway": 6.3,
     "app_node": 6.4, "app_backup": 6.5, "app_begin": 6.5, "app_lab": 6.55, "app_commands": 6.6,
     "app": 6.7,

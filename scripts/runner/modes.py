@@ -125,7 +125,7 @@ def asan(tally: Tally) -> None:
 def modules_with_threads(tree: changes.Tree) -> list[str]:
     """Only modules with I/O can have threads, and they say EXCEPTIONS. The simulator has none."""
     found = {tree.tested_module(path) for path in tree.files
-             if re.fullmatch(r"src/(?!sim/).*/CMakeLists\.txt", path)
+             if re.fullmatch(r"src/(?!sim/|private/sim/).*/CMakeLists\.txt", path)
              and "EXCEPTIONS" in tree.text(path)}
     return sorted(module for module in found if module)
 

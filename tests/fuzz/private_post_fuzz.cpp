@@ -3,10 +3,10 @@
 #include <cstdint>
 
 #include "base/check.h"
-#include "sealing/card.h"
-#include "sealing/key_layout.h"
-#include "sealing/payload_post.h"
-#include "sealing/testing/test_group.h"
+#include "private/sealing/card.h"
+#include "private/sealing/key_layout.h"
+#include "private/sealing/payload_post.h"
+#include "private/sealing/testing/test_group.h"
 
 namespace {
 

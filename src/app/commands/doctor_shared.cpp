@@ -5,13 +5,13 @@
 #include "app/client/sender.h"
 #include "app/commands/doctor.h"
 #include "app/folder/keys.h"
-#include "app/private/again_files.h"
-#include "app/private/cards.h"
-#include "app/private/inbox_claims.h"
-#include "app/private/shared_node.h"
 #include "crypto/typed_address.h"
-#include "group/errors.h"
-#include "sealing/post.h"
+#include "private/group/errors.h"
+#include "private/sealing/post.h"
+#include "private/service/again_files.h"
+#include "private/service/cards.h"
+#include "private/service/inbox_claims.h"
+#include "private/service/shared_node.h"
 
 namespace holdfast::app {
 namespace {

@@ -8,11 +8,11 @@
 #include "app/commands/verbs.h"
 #include "app/folder/genesis_file.h"
 #include "app/folder/node_keys.h"
-#include "app/private/again.h"
-#include "app/private/again_files.h"
-#include "app/private/membership.h"
-#include "app/private/publish_card.h"
 #include "crypto/typed_address.h"
+#include "private/service/again.h"
+#include "private/service/again_files.h"
+#include "private/service/membership.h"
+#include "private/service/publish_card.h"
 
 namespace holdfast::app {
 namespace {

@@ -8,8 +8,8 @@
 
 #include "app/begin/new_node.h"
 #include "app/client/rpc_client.h"
-#include "app/private/membership.h"
-#include "app/private/publish_card.h"
+#include "private/service/membership.h"
+#include "private/service/publish_card.h"
 
 namespace holdfast::app {
 namespace {

@@ -1,8 +1,8 @@
 // What a running node does differently for a private ledger.
 #include "app/node/running_node.h"
-#include "app/private/again_files.h"
-#include "app/private/private_network.h"
 #include "ledger/continuations.h"
+#include "private/service/again_files.h"
+#include "private/service/private_network.h"
 
 namespace holdfast::app {
 

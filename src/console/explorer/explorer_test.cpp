@@ -11,7 +11,7 @@
 #include "crypto/typed_address.h"
 #include "ledger/contracts/links.h"
 #include "ledger/testing/test_code.h"
-#include "sealing/post_event.h"
+#include "private/sealing/post_event.h"
 
 namespace holdfast::console::explorer {
 namespace {

@@ -7,7 +7,7 @@
 #include "console/format.h"
 #include "console/picture.h"
 #include "crypto/hash.h"
-#include "sealing/post_event.h"
+#include "private/sealing/post_event.h"
 
 namespace holdfast::console::explorer {
 namespace {

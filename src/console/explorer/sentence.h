@@ -2,7 +2,7 @@
 #pragma once
 
 #include "console/explorer/names.h"
-#include "sealing/post.h"
+#include "private/sealing/post.h"
 
 namespace holdfast::console::explorer {
 

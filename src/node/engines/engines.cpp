@@ -2,10 +2,10 @@
 #include "node/engines/engines.h"
 
 #include "consensus/bft/bft.h"
-#include "consensus/hosted/hosted.h"
 #include "consensus/paxos/paxos.h"
 #include "consensus/pow/pow.h"
 #include "consensus/raft/raft.h"
+#include "private/engine/hosted.h"
 
 namespace holdfast::node {
 namespace {

@@ -5,10 +5,10 @@
 
 #include "ledger/contracts/links.h"
 #include "ledger/contracts/rights.h"
+#include "private/sim/inbox.h"
 #include "sim/combined/extremes.h"
 #include "sim/plan/draw.h"
 #include "sim/plan/fixture.h"
-#include "sim/private/inbox.h"
 
 namespace holdfast::sim {
 namespace {

@@ -6,10 +6,10 @@
 #include <fmt/format.h>
 
 #include "chain/continuation_restart.h"
-#include "group/errors.h"
-#include "group/standing.h"
 #include "ledger/continuations.h"
-#include "sim/private/member_setup.h"
+#include "private/group/errors.h"
+#include "private/group/standing.h"
+#include "private/sim/member_setup.h"
 
 namespace holdfast::sim {
 

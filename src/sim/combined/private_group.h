@@ -9,10 +9,10 @@
 //   old-blocks       a node that has missed nothing needs no old block of the shared ledger
 #pragma once
 
-#include "group/loss.h"
+#include "private/group/loss.h"
+#include "private/sim/room_thread.h"
 #include "sim/combined/governors.h"
 #include "sim/combined/promises.h"
-#include "sim/private/room_thread.h"
 
 namespace holdfast::sim {
 

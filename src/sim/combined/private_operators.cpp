@@ -9,10 +9,10 @@
 #include "ledger/contracts/links.h"
 #include "ledger/queries/link_proof.h"
 #include "ledger/validators_slots.h"
-#include "sealing/key_layout.h"
+#include "private/sealing/key_layout.h"
+#include "private/sim/member_setup.h"
 #include "sim/combined/link_steps.h"
 #include "sim/combined/private_group.h"
-#include "sim/private/member_setup.h"
 
 namespace holdfast::sim {
 

@@ -1,5 +1,0 @@
-find_package(Boost 1.81 REQUIRED COMPONENTS json)
-holdfast_module(app_private DEPS base crypto chain consensus env hosted sealing group session
-                ledger_contracts ledger node_shared storage net app_folder app_client app_links
-                TEST_DEPS ledger_queries ledger_verify ledger_simulate evm
-                LIBRARIES Boost::json Threads::Threads EXCEPTIONS)

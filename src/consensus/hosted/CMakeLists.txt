@@ -1,1 +1,0 @@
-holdfast_module(hosted DEPS base crypto consensus TEST_DEPS consensus_testing)

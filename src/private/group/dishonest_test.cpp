@@ -1,0 +1,263 @@
+// What a member that is or becomes dishonest, and what strangers may post, without harm to others.
+#include <gtest/gtest.h>
+
+#include "private/group/cluster_test.h"
+#include "private/sealing/key_layout.h"
+#include "private/sealing/payload_post.h"
+
+namespace holdfast::group {
+namespace {
+
+using namespace sealing;
+using Written = std::vector<std::string>;
+
+const Address stranger = filled_with<Address>(700);
+
+KeyInForce key_in(const Post& first) {
+    auto verdict =
+        judge_first_key_post(first.data, first.block.time_s,
+                             {.member = {}, .sealing = {sealing_key_of(3)}, .known = {}});
+    return std::get<FirstKey>(verdict).key;
+}
+
+Bytes key_post_by_3(const KeyInForce& now, const Group& group, const GroupKey& key,
+                    std::vector<ReceiverKey> readers = {}) {
+    std::vector<ReceiverKey> to;
+    for (const GroupMember& one : group.members) to.push_back(receiver_key(one.sealing_key));
+    to.insert(to.end(), readers.begin(), readers.end());
+    Bytes post = write_key_post({now.record.post, key.check(), NodeId(3), group.head}, to,
+                                {now.key, std::move(readers), {}}, key);
+    append(post, voting_key_of(3).sign(key_message(now.record.genesis, post)).view());
+    return post;
+}
+
+void replace_key(TestGroup& group, const GroupKey& key, std::vector<ReceiverKey> readers = {}) {
+    group.run(3);
+    group.shared.time_s += 1000;
+    const auto now = key_in(group.shared.posts().front());
+    group.shared.send(stranger, 0,
+                      key_post_by_3(now, {now.record.members, {}, {}}, key, std::move(readers)));
+    group.run(3);
+}
+
+/// Whether the owner of this sealing key can read a post with the word.
+bool can_read(const TestGroup& group, const SealingKey& own, std::string_view word) {
+    for (const Post& from : group.shared.posts()) {
+        const auto key = open_key(from.data, std::vector{own});
+        if (!key) continue;
+        for (const Post& post : group.shared.posts()) {
+            constexpr size_t clear_bytes = 34;
+            if (kind_of(post.data) != PostKind::payload) continue;
+            Writer bound;
+            bound.raw(ByteView(post.data).first(clear_bytes));
+            bound(post.sender, post.nonce);
+            const auto text = key->open(bound.take(), ByteView(post.data).subspan(clear_bytes));
+            if (text && text_of(*text).contains(word)) return true;
+        }
+    }
+    return false;
+}
+
+TEST(dishonest, a_reader_that_a_member_added_leaves_with_it) {
+    TestGroup group{1, 2, 3};
+    replace_key(group, GroupKey(filled_with<Hash32>(5)), {sealing_key_of(33).receiver()});
+    group[1].submit("remove 3");
+    group.run(8);
+    group[1].submit("secret");
+    group.run(8);
+    EXPECT_EQ(group[2].words(), (Written{"remove 3", "secret"}));
+    EXPECT_FALSE(can_read(group, sealing_key_of(33), "secret"));
+}
+
+TEST(dishonest, who_has_left_does_not_get_a_lost_post) {
+    TestGroup group{1, 2, 3};
+    group.run(3);
+    group[1].host.lost = 1;
+    group[1].submit("secret");
+    group.run(1);
+    group[2].submit("remove 3");
+    group.run(20);
+    EXPECT_EQ(group[2].words(), (Written{"remove 3", "secret"}));
+    EXPECT_FALSE(can_read(group, sealing_key_of(3), "secret"));
+}
+
+TEST(dishonest, who_has_left_does_not_get_what_waits_for_the_new_key) {
+    TestGroup group{1, 2, 3};
+    group.run(3);
+    group[2].submit("remove 3");
+    while (group[2].members().members.size() == 3) group.run(1, {1});  // 1 makes the key
+    group[2].submit("secret");
+    group.run(1, {1});
+    group.run(8);
+    EXPECT_EQ(group[1].words(), (Written{"remove 3", "secret"}));
+    EXPECT_FALSE(can_read(group, sealing_key_of(3), "secret"));
+}
+
+// Its key post came too late to count, and contains the key that is still in force.
+TEST(dishonest, who_was_a_member_for_a_moment_reads_nothing_new) {
+    TestGroup group{1, 2};
+    group.run(3);
+    group[1].host.cut_off_after = group.shared.blocks().size() - 1;
+    group[2].submit("add 4");
+    const auto key_posts = [&group] {
+        return std::ranges::count_if(group.shared.posts(), [](const Post& post) {
+            return kind_of(post.data) == PostKind::key;
+        });
+    };
+    group.run(3);  // 2 leaves the first turn to 1
+    group[1].submit("remove 4");
+    group.run(2);
+    ASSERT_EQ(group[2].words(), (Written{"add 4", "remove 4"}));
+    ASSERT_EQ(key_posts(), 2);
+    group[1].host.cut_off_after = SIZE_MAX;
+    group[2].submit("secret");
+    group.run(8);
+    EXPECT_EQ(group[1].words(), (Written{"add 4", "remove 4", "secret"}));
+    EXPECT_EQ(key_posts(), 3);
+    EXPECT_FALSE(can_read(group, sealing_key_of(4), "secret"));
+}
+
+TEST(dishonest, who_has_left_gets_nothing_from_a_member_that_is_cut_off) {
+    TestGroup group{1, 2, 3};
+    group.run(3);
+    group[2].host.cut_off_after = group.shared.blocks().size() - 1;
+    group[1].submit("remove 3");
+    group.run(90);
+    group[2].submit("secret");
+    group.run(8);
+    group[2].host.cut_off_after = SIZE_MAX;
+    group.run(8);
+    EXPECT_EQ(group[1].words(), (Written{"remove 3", "secret"}));
+    EXPECT_FALSE(can_read(group, sealing_key_of(3), "secret"));
+}
+
+/// A payload that member 3 sealed with this key.
+Bytes payload_by_3(const KeyInForce& key, uint64_t nonce, const Written& words) {
+    Writer payload;
+    payload.raw(Bytes(32));
+    payload.list(words, SIZE_MAX, [&](const std::string& word) { payload.text(word); });
+    const auto draft = draft_payload_post(
+        key, {stranger, nonce},
+        {.member = NodeId(3), .type = ContentType::payload, .bytes = payload.take()});
+    return finish_payload_post(*draft, voting_key_of(3).sign(draft->message));
+}
+
+TEST(dishonest, who_has_left_posts_nothing_with_the_former_key) {
+    TestGroup group{1, 2, 3};
+    group.run(3);
+    const auto former = key_in(group.shared.posts().front());
+    group.shared.send(stranger, 0, payload_by_3(former, 0, {"a"}));
+    group[1].submit("remove 3");
+    group.run(8);
+    group.shared.send(stranger, 1, payload_by_3(former, 1, {"b"}));
+    group.run(3);
+    EXPECT_EQ(group[1].words(), (Written{"a", "remove 3"}));
+}
+
+/// Member 3 has left, and writes a second beginning, up to the arrival of member 4.
+void write_a_false_history(TestGroup& group) {
+    auto first = draft_first_key_post(group.genesis, {NodeId(3), sealing_key_of(3), {}});
+    const auto signature = voting_key_of(3).sign(first->message);
+    const Bytes beginning = finish_key_post(std::move(*first), signature);
+    const auto now = key_in({.block = {}, .data = beginning});
+    Group four{now.record.members, Height(1), Height(1)};
+    four.members.push_back({NodeId(4), voting_key_of(4).public_key(), sealing_key_of(4).listed()});
+    group.shared.send(stranger, 0, beginning);
+    group.shared.send(stranger, 1, payload_by_3(now, 1, {"add 4"}));
+    group.shared.send(stranger, 2, key_post_by_3(now, four, GroupKey(filled_with<Hash32>(5))));
+}
+
+TEST(dishonest, a_false_history_misleads_no_later_member) {
+    TestGroup group{1, 2, 3};
+    group[1].submit("add 4");
+    group.run(8);
+    group.join(4);
+    group[1].submit("remove 3");
+    group.run(8);
+    write_a_false_history(group);
+    group.run(3);
+    group[4].lose_disk();
+    group.run(10);
+    group[4].submit("secret");
+    group.run(10);
+    EXPECT_EQ(group[4].blocks(), group[1].blocks());
+    EXPECT_FALSE(can_read(group, sealing_key_of(3), "secret"));
+}
+
+TEST(dishonest, a_new_member_waits_until_others_confirm_its_history) {
+    TestGroup group{1, 2};
+    group[1].submit("add 4");
+    group.run(8);
+    group.join(4);
+    group[4].is_doubted = true;
+    group[4].submit("secret");
+    group.run(10);
+    group[4].start();
+    group.run(10);
+    EXPECT_EQ(group[4].status().leader, std::nullopt);
+    EXPECT_EQ(group[1].words(), Written{"add 4"});
+    group[4].is_doubted = false;
+    group.run(10);
+    EXPECT_EQ(group[1].words(), (Written{"add 4", "secret"}));
+}
+
+TEST(dishonest, a_key_of_zeros_does_not_stop_the_group) {
+    TestGroup group{1, 2, 3};
+    replace_key(group, GroupKey(Hash32{}));
+    group[1].submit("remove 3");
+    group.run(8);
+    group[1].submit("b");
+    group.run(20);
+    EXPECT_EQ(group[2].words(), (Written{"remove 3", "b"}));
+}
+
+TEST(dishonest, many_readers_do_not_stop_the_group) {
+    TestGroup group{1, 2, 3};
+    constexpr size_t as_many_as_fit = 1165;
+    std::vector<ReceiverKey> readers(as_many_as_fit);
+    for (size_t i = 0; i < readers.size(); ++i)
+        readers[i].bytes = {static_cast<uint8_t>(i / 256), static_cast<uint8_t>(i), 9};
+    replace_key(group, GroupKey(filled_with<Hash32>(5)), readers);
+    group[1].submit("add 4");
+    group.run(8);
+    group[1].submit("b");
+    group.run(20);
+    EXPECT_EQ(group[2].words(), (Written{"add 4", "b"}));
+}
+
+TEST(dishonest, a_stranger_does_not_keep_out_a_new_member) {
+    TestGroup group{1, 2};
+    group[1].submit("add 4");
+    group.run(8);
+    // All of this is public: the first key post names the genesis, and member 4 has a card.
+    const auto genesis = *Hash32::from(ByteView(group.shared.posts().front().data).subspan(2, 32));
+    const GroupKey key(filled_with<Hash32>(5));
+    Bytes post = write_key_post({genesis, key.check(), NodeId(1), {}},
+                                std::vector{sealing_key_of(4).receiver()}, {}, key);
+    post.resize(post.size() + crypto::NodeSignature::size_bytes);  // no signature
+    group.shared.send(stranger, 0, post);
+    group.run(2);
+    group.join(4);
+    group.run(60);
+    EXPECT_EQ(group[4].words(), Written{"add 4"});
+}
+
+TEST(dishonest, a_node_without_its_voting_key_posts_nothing) {
+    SharedLedger shared;
+    chain::Genesis genesis = private_genesis({1, 2}, shared);
+    genesis.members.members[1].voting_key = voting_key_of(9).public_key();
+    auto draft = draft_first_key_post(genesis, {NodeId(1), sealing_key_of(1), {}});
+    const auto signature = voting_key_of(1).sign(draft->message);
+    shared.send(stranger, 0, finish_key_post(std::move(*draft), signature));
+    TestMember second(shared, genesis, 2);
+    second.submit("a");
+    for (int i = 0; i < 100; ++i) {
+        shared.add_block();
+        second.work();
+    }
+    EXPECT_EQ(shared.nonce_of(second.host.payer()), 0);
+    EXPECT_TRUE(second.status().note.contains("voting key"));
+}
+
+}  // namespace
+}  // namespace holdfast::group

@@ -1,0 +1,126 @@
+// Nothing here changes the old store.
+#include "private/group/loss.h"
+
+#include <algorithm>
+
+#include "ledger/certificates.h"
+#include "ledger/continuations.h"
+#include "private/group/approvals.h"
+
+namespace holdfast::group {
+namespace {
+
+/// If a block is gone, so are all later ones. Null: all that this node still has are gone.
+Result<std::optional<Height>> newest_kept(const ledger::Reader& reader, Host& shared) {
+    const Height deleted = std::max(reader.lowest_block(), Height(1)).previous();
+    Height kept = deleted, lost = reader.head().next();
+    while (kept.next() < lost) {
+        const Height middle((kept.value + lost.value) / 2);
+        const auto mark = TRY(stored_mark(reader, middle));
+        const auto there = TRY(shared.block(mark.place.block));
+        (there && there->hash == mark.block_hash ? kept : lost) = middle;
+    }
+    if (kept == deleted && deleted != Height{}) return std::nullopt;
+    return kept;
+}
+
+/// Whether the shared ledger has restarted since the private one began, and the private one has
+/// not. Then other members may have lost blocks that this node never had.
+bool has_missed_restart(const ledger::Reader& reader, std::span<const HostRecovery> all,
+                        const Records& records) {
+    const Hash32 cause = newest_restart(all);
+    const auto restart = std::ranges::find(all, cause, &HostRecovery::name);
+    const chain::Continuations own = ledger::continuations(reader.view());
+    if (restart == all.end() || std::ranges::find(own, cause, cause_of) != own.end()) return false;
+    if (const auto first = stored_mark(reader, Height(1)))
+        return first->key.block <= restart->height;
+    return !records.recoveries().value_or(std::set<Hash32>{}).contains(cause);
+}
+
+}  // namespace
+
+Result<Mark> stored_mark(const ledger::Reader& reader, Height height) {
+    return decoded<Mark>(reader.mark(height).value_or(Bytes{}));
+}
+
+// A block writes its own hash, and that of each transaction.
+bool needs_sync(const env::Batch& batch) {
+    return std::ranges::count_if(batch, [](const env::BatchItem& item) {
+               return item.column == env::Column::hashes && item.value.has_value();
+           }) > 1;
+}
+
+bool Loss::is_settled_by(const chain::Continuations& restarts) const {
+    return std::ranges::any_of(restarts, [this](const chain::Continuation& one) {
+        return one.height >= kept && cause_of(one) == cause &&
+               std::ranges::find(earlier, one.name()) == earlier.end();
+    });
+}
+
+Result<Damage> find_damage(const ledger::Reader& reader, NodeId self, const Records& records,
+                           Host& shared, std::span<const HostRecovery> recoveries) {
+    Damage damage;
+    const auto kept = TRY(newest_kept(reader, shared));
+    damage.kept = kept.value_or(Height{});
+    damage.may_lack_transactions = !kept;
+    const bool has_lost = damage.kept < reader.head();
+    const auto members = reader.members(reader.head());
+    const chain::Member* member = members ? members->find(self) : nullptr;
+    damage.is_auditor = member != nullptr && member->weight == 0;
+    const chain::Continuations restarts = ledger::continuations(reader.view());
+    damage.needs_new_store =
+        has_lost || chain::last_before(restarts, damage.kept.next()) != nullptr;
+    if (damage.is_auditor ||
+        (!damage.needs_new_store && !has_missed_restart(reader, recoveries, records)))
+        return damage;
+    damage.loss = Loss{.kept = damage.kept, .cause = newest_restart(recoveries), .earlier = {}};
+    // If the approvals of a restart without a block are still there, it counts again.
+    for (const chain::Continuation& one : restarts)
+        if (one.height < reader.head()) damage.loss->earlier.push_back(one.name());
+    const Height first = std::max(damage.kept.next(), reader.lowest_block());
+    for (Height height = first; height <= reader.head(); ++height)
+        if (auto block = reader.block(height))
+            std::ranges::move(block->transactions, std::back_inserter(damage.transactions));
+    return damage;
+}
+
+// A restart after the last block is left out: its approvals may be lost, and if not, the node reads
+// them again.
+Result<std::optional<Height>> copy_kept_blocks(const ledger::Reader& old, Height kept,
+                                               const chain::Genesis& genesis,
+                                               env::StateStore& store) {
+    const auto copy = TRY(ledger::Ledger::open(store, genesis));
+    const chain::Continuations restarts = ledger::continuations(old.view());
+    for (Height height(1); height <= kept; ++height) {
+        auto block = old.block(height);
+        if (!block) break;  // pruned here: the node reads the rest from the shared ledger
+        if (chain::last_before(restarts, height) != nullptr)
+            TRY(copy->adopt(chain::before(restarts, height)));
+        const auto extra = TRY(chain::extra_of(block->header));
+        const auto executed = copy->execute({.height = height,
+                                             .time_ms = extra.time_ms,
+                                             .fee_recipient = block->header.beneficiary,
+                                             .payload_hash = extra.payload_hash,
+                                             .origin = extra.origin,
+                                             .mark = old.mark(height).value_or(Bytes{}),
+                                             .transactions = std::move(block->transactions),
+                                             .given = {}});
+        if (executed.block.hash != block->hash) return height;
+        if (const auto certificate = old.certificate(height))
+            ledger::put_certificate(store, *certificate);
+    }
+    // A restart that is left out may have covered a change of members without a certificate.
+    Height certified = std::min(old.certified(), copy->head());
+    for (const chain::Continuation& one : restarts)
+        if (one.height >= copy->head()) certified = std::min(certified, one.certified);
+    ledger::vouch(store, certified);
+    store.flush();
+    return std::nullopt;
+}
+
+std::optional<Post> kept_key_post(const ledger::Reader& old, Height kept, const Records& records) {
+    const auto mark = stored_mark(old, kept);
+    return mark ? records.key_post(mark->key) : std::nullopt;
+}
+
+}  // namespace holdfast::group

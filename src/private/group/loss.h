@@ -1,0 +1,58 @@
+// What a member has lost with the shared ledger's newest blocks. The marks in its store show which
+// private blocks the shared ledger still has.
+#pragma once
+
+#include "chain/continuation.h"
+#include "ledger/ledger.h"
+#include "ledger/reader.h"
+#include "private/group/mark.h"
+#include "private/group/records.h"
+
+namespace holdfast::group {
+
+/// Errors: those of the codec, if the store has no such block.
+Result<Mark> stored_mark(const ledger::Reader& reader, Height height);
+
+/// Whether this write has a block with transactions. It must be on the disk before a client sees
+/// it: if the shared ledger loses the post, no other record of the receipts exists.
+bool needs_sync(const env::Batch& batch);
+
+/// Blocks may be lost. Until the ledger has restarted, this node signs no block: it may have signed
+/// another one of the same height.
+struct Loss {
+    Height kept;
+    Hash32 cause;                 ///< see cause_of
+    std::vector<Hash32> earlier;  ///< names of the restarts that the node had before
+    bool was_linked = false;      ///< with the shared ledger, perhaps only in lost blocks
+
+    [[nodiscard]] bool is_settled_by(const chain::Continuations& restarts) const;
+};
+void fields(auto& codec, Like<Loss> auto& it) {
+    codec(it.kept, it.cause);
+    codec.list(it.earlier, chain::continuations_max);
+    codec(it.was_linked);
+}
+
+struct Damage {
+    Height kept;              ///< the newest private block that the shared ledger still has
+    bool is_auditor = false;  ///< which signs and sends nothing
+    /// Null: no member can have lost a block, or this one is an auditor. Without `was_linked`.
+    std::optional<Loss> loss;
+    std::vector<ledger::TransactionPtr> transactions;  ///< of the lost blocks, if there is a loss
+    /// The node has deleted blocks that may be lost. `kept` is then 0: it reads all posts again.
+    bool may_lack_transactions = false;
+    bool needs_new_store = false;  ///< see copy_kept_blocks
+};
+/// For a node that has stopped. `recoveries`: all of the shared ledger. Errors: those of `shared`.
+Result<Damage> find_damage(const ledger::Reader& reader, NodeId self, const Records& records,
+                           Host& shared, std::span<const HostRecovery> recoveries);
+
+/// Executes the kept blocks again, since the shared ledger may have pruned their posts. `store` has
+/// only block 0. Returns a block whose hash is now another one; null: all are the same.
+Result<std::optional<Height>> copy_kept_blocks(const ledger::Reader& old, Height kept,
+                                               const chain::Genesis& genesis,
+                                               env::StateStore& store);
+/// The post with the group key after that block, if `records` have it.
+std::optional<Post> kept_key_post(const ledger::Reader& old, Height kept, const Records& records);
+
+}  // namespace holdfast::group

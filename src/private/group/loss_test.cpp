@@ -1,0 +1,57 @@
+// Which restart lets a node sign blocks again.
+#include "private/group/loss.h"
+
+#include <gtest/gtest.h>
+
+#include "ledger/pruning.h"
+#include "ledger/testing/test_chain.h"
+#include "private/group/errors.h"
+#include "private/group/shared_ledger_test.h"
+
+namespace holdfast::group {
+namespace {
+
+TEST(loss, needs_a_new_restart_with_its_cause_above_the_kept_blocks) {
+    Hash32 cause;
+    cause.bytes[0] = 1;
+    const auto restart_after = [](uint64_t height, const Hash32& why) {
+        chain::Continuation restart;
+        restart.height = Height(height);
+        restart.between = {why};
+        return restart;
+    };
+    const auto earlier = restart_after(10, cause);
+    const Loss loss{.kept = Height(10), .cause = cause, .earlier = {earlier.name()}};
+    EXPECT_FALSE(loss.is_settled_by({}));
+    EXPECT_FALSE(loss.is_settled_by({earlier})) << "the lost blocks had that name";
+    EXPECT_FALSE(loss.is_settled_by({restart_after(9, cause)}));
+    EXPECT_FALSE(loss.is_settled_by({restart_after(11, Hash32{})}));
+    EXPECT_TRUE(loss.is_settled_by({earlier, restart_after(11, cause)}));
+}
+
+TEST(loss, is_found_in_a_pruned_store_or_named_as_unknown) {
+    SharedLedger shared;
+    MemoryHost host(shared, {});
+    ledger::testing::TestChain own;
+    for (int blocks = 0; blocks < 20; ++blocks) {
+        shared.add_block();
+        const HostBlock& block = shared.blocks().back();
+        ledger::OrderedPayload payload = own.payload({});
+        payload.mark = encoded(Mark{.place = {.block = block.number}, .block_hash = block.hash});
+        own.ledger().execute(payload);
+    }
+    ledger::prune_bodies(*own.store, Height(15));
+    const auto after_restart_from = [&](uint64_t backup) {
+        shared.recover(backup, true);
+        return find_damage(own.reader(), NodeId(1), {}, host, shared.recoveries);
+    };
+    EXPECT_EQ(after_restart_from(20).value().kept, Height(20));
+    EXPECT_EQ(after_restart_from(15).value().kept, Height(15));
+    EXPECT_FALSE(after_restart_from(15).value().may_lack_transactions);
+    const Damage beyond = after_restart_from(14).value();
+    EXPECT_TRUE(beyond.may_lack_transactions && beyond.needs_new_store && beyond.loss);
+    EXPECT_EQ(beyond.kept, Height{});
+}
+
+}  // namespace
+}  // namespace holdfast::group

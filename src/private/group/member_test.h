@@ -1,0 +1,196 @@
+// For tests: members with the real engine and room, and with a ledger that only keeps a list.
+#pragma once
+
+#include <memory>
+#include <set>
+
+#include "base/codec.h"
+#include "base/random.h"
+#include "chain/genesis.h"
+#include "private/engine/hosted.h"
+#include "private/group/founding_test.h"
+#include "private/group/room.h"
+#include "private/sealing/key_post.h"
+
+namespace holdfast::group {
+
+/// One member's node. Its words are executed once each. "add 4" and "remove 3" change the members.
+class TestMember {
+  public:
+    TestMember(SharedLedger& shared, const chain::Genesis& genesis, uint64_t id)
+        : shared_(shared),
+          genesis_(genesis),
+          id_(id),
+          host(shared, filled_with<Address>(id)),
+          sets_{{Height{}, genesis.members}} {
+        start();
+    }
+
+    /// As after a crash: all but the ledger is gone.
+    void start() {
+        consensus::Base base{.applied = Height(blocks_.size()),
+                             .mark = marks_.empty() ? Bytes{} : marks_.back(),
+                             .members = voters()};
+        const auto group_after = [this](Height height) -> std::optional<sealing::Group> {
+            if (height.value > blocks_.size()) return std::nullopt;
+            const auto& [since, set] = *std::prev(sets_.upper_bound(height));
+            return sealing::Group{
+                .members = sealing::group_members(set), .changed = since, .head = height};
+        };
+        room_ = std::make_unique<Room>(
+            Room::Setup{.host_ledger = genesis_.hosted.ledger,
+                        .counting = {.genesis = chain::genesis_hash(genesis_),
+                                     .self = NodeId(id_),
+                                     .sealing_keys = {sealing_key_of(id_)},
+                                     .group_after = group_after,
+                                     .rules_after = [this](Height) { return host.rules; }},
+                        .voting_keys = {crypto::VotingKey(voting_key_of(id_).seed())},
+                        .executed = [this] { return Height(blocks_.size()); },
+                        .is_confirmed = [this](Height) { return !is_doubted; },
+                        .random = [this] { return filled_with<Hash32>(++random_ * 1000 + id_); },
+                        .records = host.records(),
+                        .sync_blocks = [this] { ++host.syncs; }},
+            host);
+        ask_.reset();
+        stopped.reset();
+        consensus::Effects effects;
+        engine_ = hosted::restore({.self = NodeId(id_)}, base, now(), effects);
+        carry_out(effects);
+    }
+    void lose_disk() {
+        blocks_.clear();
+        marks_.clear();
+        host.disk.clear();
+        sets_ = {{Height{}, genesis_.members}};
+        start();
+    }
+
+    void submit(const std::string& word) {
+        waiting_.push_back(word);
+        submitted_.insert(word);
+        answer();
+    }
+    [[nodiscard]] bool was_submitted(const std::string& word) const {
+        return submitted_.contains(word);
+    }
+    void say(const std::string& word) { room_->on_word(now(), make_buffer(to_bytes(word))); }
+    void read(uint64_t id) { step(consensus::Read{consensus::ReadId(id)}); }
+
+    void work() {
+        step(consensus::Tick{});
+        Room::Round round = room_->work(now(), shared_.time_s);
+        for (const hosted::FromHost& message : round.to_engine) {
+            if (std::exchange(messages_lost, std::max(messages_lost - 1, 0)) > 0) continue;
+            step(consensus::Received{.from = hosted::host_ledger, .bytes = encode(message)});
+        }
+        for (const auto& [from, word] : round.words)
+            heard.insert(fmt::format("{}: {}", from, text_of(*word)));
+        if (round.stop) stopped = round.stop;
+    }
+
+    [[nodiscard]] const std::vector<Executed>& blocks() const { return blocks_; }
+    [[nodiscard]] std::vector<std::string> words() const {
+        std::vector<std::string> all;
+        for (const Executed& block : blocks_)
+            all.insert(all.end(), block.words.begin(), block.words.end());
+        return all;
+    }
+    [[nodiscard]] consensus::EngineStatus status() const { return engine_->status(); }
+    [[nodiscard]] const chain::MemberSet& members() const { return sets_.rbegin()->second; }
+
+  private:
+    SharedLedger& shared_;
+    chain::Genesis genesis_;
+    uint64_t id_;
+
+  public:
+    MemoryHost host;
+    std::set<std::string> heard;
+    std::map<uint64_t, Height> reads;
+    std::optional<Error> stopped;
+    int messages_lost = 0;    ///< from the room to the engine
+    bool is_doubted = false;  ///< no other member has signed its blocks
+
+  private:
+    [[nodiscard]] Instant now() const { return Instant(shared_.time_s * 1s); }
+    [[nodiscard]] consensus::Members voters() const {
+        consensus::Members result{.epoch = sets_.size(), .voters = {}};
+        for (const chain::Member& member : members().members)
+            result.voters.push_back(
+                {.id = member.id, .weight = member.weight, .voting_key = member.voting_key});
+        return result;
+    }
+    void step(consensus::Input input) {
+        consensus::Effects effects;
+        engine_->step(now(), std::move(input), effects);
+        carry_out(effects);
+    }
+    void carry_out(consensus::Effects& effects) {
+        for (consensus::Effect& effect : effects) {
+            if (const auto* it = std::get_if<consensus::Send>(&effect))
+                room_->on_engine(*hosted::decode_to_host(*it->bytes));
+            if (const auto* it = std::get_if<consensus::NeedPayload>(&effect)) {
+                ask_ = it->ask;
+                std::erase_if(waiting_,
+                              [&](const auto& one) { return one.size() > it->bytes_max; });
+            }
+            if (const auto* it = std::get_if<consensus::Deliver>(&effect)) execute(*it);
+            if (const auto* it = std::get_if<consensus::ReadAt>(&effect))
+                reads.emplace(it->id.value, it->height);
+        }
+        answer();
+    }
+    void answer() {
+        if (!ask_ || waiting_.empty()) return;
+        Writer out;
+        out.u64(0);  // its time
+        out.raw(Bytes(24, 0));
+        out.list(waiting_, SIZE_MAX, [&](const std::string& word) { out.text(word); });
+        const auto ask = *std::exchange(ask_, std::nullopt);
+        step(consensus::PayloadReady{.ask = ask, .payload = make_buffer(out.take())});
+    }
+    void execute(const consensus::Deliver& it) {
+        ASSERT_EQ(it.position.value, blocks_.size() + 1);
+        Reader in(*it.payload);
+        Executed block{.proposer = it.origin.proposer, .time_ms = in.u64()};
+        in.raw(24);
+        const size_t count = in.left() == 0 ? 0 : in.count(1000);
+        const auto before = words();
+        std::set<std::string> known(before.begin(), before.end());
+        chain::MemberSet set = members();
+        for (size_t i = 0; i < count; ++i) {
+            const std::string word = in.text(1000);
+            if (!known.insert(word).second) continue;  // as a used nonce
+            block.words.push_back(word);
+            if (word.starts_with("add ")) {
+                set.members.push_back(member_of(std::stoull(word.substr(4))));
+                set.members.back().weight = word.ends_with("auditor") ? 0 : 1;
+            }
+            if (word.starts_with("remove "))
+                std::erase_if(set.members, [&](const chain::Member& member) {
+                    return member.id.value == std::stoull(word.substr(7));
+                });
+        }
+        std::erase_if(waiting_, [&](const std::string& word) { return known.contains(word); });
+        blocks_.push_back(block);
+        marks_.push_back(it.mark);
+        if (set.members != members().members) {
+            std::ranges::sort(set.members, {}, &chain::Member::id);
+            ++set.epoch;
+            sets_[it.position] = set;
+            step(consensus::MembersChanged{.boundary = it.position, .members = voters()});
+        }
+    }
+
+    std::map<Height, chain::MemberSet> sets_;
+    std::vector<Executed> blocks_;
+    std::vector<Bytes> marks_;
+    std::vector<std::string> waiting_;
+    std::set<std::string> submitted_;
+    std::optional<consensus::AskId> ask_;
+    std::unique_ptr<Room> room_;
+    std::unique_ptr<consensus::Engine> engine_;
+    uint64_t random_ = 0;
+};
+
+}  // namespace holdfast::group

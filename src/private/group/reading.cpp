@@ -1,0 +1,286 @@
+// Finding the place where the private ledger stands on the shared one, and reading on from there.
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/overload.h"
+#include "base/sometimes.h"
+#include "private/group/errors.h"
+#include "private/group/room.h"
+
+namespace holdfast::group {
+namespace {
+
+/// Private blocks that are told but not executed.
+constexpr uint64_t ahead_max = 64;
+/// A node without a key waits for another member to make one.
+constexpr Duration search_again_after = 5s;
+
+/// Posts after this place begin with the one at `place`.
+Place before(const Place& place) {
+    if (place.index > 0) return {.block = place.block, .index = place.index - 1};
+    return {.block = place.block - 1, .index = UINT64_MAX};
+}
+
+Place end_of(uint64_t block) {
+    return {.block = block, .index = UINT64_MAX};
+}
+
+/// The time is that of the shared ledger, so no member can move it.
+Buffer with_time(Bytes payload, uint64_t time_s) {
+    Writer time;
+    time.u64(time_s * 1000);
+    const Bytes bytes = time.take();
+    if (payload.size() >= bytes.size()) std::ranges::copy(bytes, payload.begin());
+    return make_buffer(std::move(payload));
+}
+
+}  // namespace
+
+Status Room::find_place(Instant now) {
+    const auto first = TRY(host_.block(0));
+    if (!first || first->hash != setup_.host_ledger)
+        return fail(errc::other_ledger,
+                    fmt::format("its block 0 is {}, and this private ledger is on the one with {}",
+                                first ? to_hex0x(first->hash.view()) : "unknown",
+                                to_hex0x(setup_.host_ledger.view())));
+    if (follow_->mark.empty()) {
+        counting_.begin();
+        at_ = {};
+        last_ = {.place = {}, .block = *first};
+    } else {
+        const auto mark = TRY(decoded<Mark>(follow_->mark));
+        const bool is_behind = newest_.number < mark.place.block;
+        // Without a record, a recovery before the mark may be one that this node has followed.
+        if (accepted_ || !is_behind)
+            TRY(check_recoveries({.number = mark.place.block, .hash = mark.block_hash}));
+        if (is_behind) return {};  // that node has yet to come there
+        const Post key_post = TRY(key_post_at(mark.key));
+        auto resumed = counting_.resume(mark, follow_->height, key_post);
+        if (!resumed) {
+            TRY(learn_keys(now));
+            resumed = counting_.resume(mark, follow_->height, key_post);
+        }
+        TRY(resumed);
+        at_ = mark.place;
+        last_ = {.place = mark.place,
+                 .block = {.number = mark.place.block, .hash = mark.block_hash}};
+    }
+    seen_ = last_->block;
+    has_caught_up_ = false;
+    mark_ = std::move(follow_->mark);
+    follow_.reset();
+    return {};
+}
+
+Result<Post> Room::key_post_at(const Place& place) {
+    if (auto kept = setup_.records.key_post(place)) return std::move(*kept);
+    const auto posts = TRY(host_.posts(before(place), place.block));
+    if (posts.empty() || posts.front().place() != place)
+        return fail(errc::went_back, "the post with the group key is gone");
+    TRY(setup_.records.keep_key_post(posts.front()));
+    return posts.front();
+}
+
+// A restart from a backup stops even a node that has lost nothing: it may have been down while the
+// others acknowledged payments. A recovery keeps all that the remaining members of the shared
+// ledger had, so it stops only a node that had more.
+Status Room::check_recoveries(const HostBlock& last) {
+    if (checked_at_ == newest_.hash) return {};
+    const auto all = TRY(host_.recoveries());
+    const bool is_new_node = !accepted_ && last.number == 0;
+    bool has_news = !accepted_;
+    for (const HostRecovery& one : all) {
+        if (is_new_node || (accepted_ && accepted_->contains(one.name))) continue;
+        has_news = true;
+        bool went_back = one.is_restart;
+        if (one.height < last.number) {
+            const auto there = TRY(host_.block(last.number));
+            went_back = !there || there->hash != last.hash;
+        }
+        const bool may_lack_approvals = setup_.approvals && setup_.approvals->has_just_restarted();
+        if (went_back || (accepted_ && may_lack_approvals))
+            return fail(errc::went_back,
+                        fmt::format("it {} after its block {}",
+                                    one.is_restart ? "restarted from a backup" : "was recovered",
+                                    one.height));
+    }
+    if (has_news) {
+        TRY(setup_.records.keep_recoveries(all));
+        if (!accepted_) accepted_.emplace();
+        for (const HostRecovery& one : all) accepted_->insert(one.name);
+    }
+    shared_restart_ = newest_restart(all);
+    counting_.set_recoveries(all);
+    recoveries_known_ = all.size();
+    checked_at_ = newest_.hash;
+    return {};
+}
+
+// Blocks can also be replaced without a new instance: by an old copy of a node's data, or by more
+// work. Another history may have posts where this member has read that there are none.
+Result<bool> Room::is_history_the_same() {
+    if (newest_.number >= seen_.number) {
+        const auto there =
+            newest_.number == seen_.number ? newest_ : TRY(host_.block(seen_.number));
+        if (!there || there->hash == seen_.hash) return true;
+    }
+    const HostBlock& last = last_->block;
+    const auto there = TRY(host_.block(last.number));
+    if (there && there->hash != last.hash)
+        return fail(errc::went_back,
+                    fmt::format("its block {} is another one than before", last.number));
+    return false;
+}
+
+bool Room::is_in_doubt() const {
+    return counting_.doubt() && !setup_.is_confirmed(*counting_.doubt());
+}
+
+Status Room::read(Instant now, Round& round) {
+    is_all_read_ = false;
+    if (follow_ || !last_ || has_restarted_) return {};
+    TRY(check_recoveries(last_->block));
+    if (!TRY(is_history_the_same())) {
+        if (newest_.number < seen_.number)
+            return {};  // its node is behind, after a restart perhaps
+        HF_SOMETIMES("group.read_again");
+        pending_.clear();
+        at_ = last_->place;
+    }
+    while (true) {
+        if (pending_.empty()) {
+            if (at_ >= end_of(newest_.number)) break;
+            const auto posts = TRY(host_.posts(at_, newest_.number));
+            if (posts.empty()) {
+                at_ = end_of(newest_.number);
+                break;
+            }
+            // Another node may have answered. Posts after a recovery are sealed for its name.
+            if (TRY(host_.recoveries()).size() != recoveries_known_) {
+                checked_at_ = {};
+                return {};
+            }
+            pending_.assign(posts.begin(), posts.end());
+        }
+        if (counting_.height() - setup_.executed() > ahead_max) return {};
+        if (!TRY(take(now, pending_.front(), round))) return {};
+        at_ = pending_.front().place();
+        last_ = {.place = at_, .block = pending_.front().block};
+        pending_.pop_front();
+    }
+    seen_ = newest_;
+    // At first, clients must not take the old state for the present one.
+    has_caught_up_ = has_caught_up_ || setup_.executed() == counting_.height();
+    is_all_read_ = has_caught_up_ && counting_.key().has_value() && !is_in_doubt();
+    return {};
+}
+
+// A later key may open this one, whether it was made for this node or for a key that it lost.
+Result<Counting::Outcome> Room::judge(Instant now, const Post& post) {
+    const auto no_key = [] {
+        return fail(sealing::errc::no_key,
+                    "no group key was made for this node yet: another member's node makes one as "
+                    "soon as this one is a member");
+    };
+    // To try all boxes takes long, and only a new key post helps.
+    if (post.place() == closed_at_ && now < *searched_at_ + search_again_after) return no_key();
+    closed_at_.reset();
+    auto outcome = counting_.take(post);
+    const auto* stop = std::get_if<Counting::Stop>(&outcome);
+    const bool lacks_key = std::holds_alternative<Counting::NoKey>(outcome) ||
+                           (stop != nullptr && stop->why.code == sealing::errc::no_key);
+    if (!lacks_key) return outcome;
+    if (post.place() > keys_known_) TRY(learn_keys(now));
+    if (post.place() <= keys_known_) return counting_.take(post);
+    if (stop != nullptr) return outcome;
+    closed_at_ = post.place();
+    return no_key();
+}
+
+Result<bool> Room::take(Instant now, const Post& post, Round& round) {
+    auto outcome = TRY(judge(now, post));
+    const bool counts = std::holds_alternative<Counting::Payload>(outcome) ||
+                        std::holds_alternative<Counting::Words>(outcome) ||
+                        std::holds_alternative<Counting::Approval>(outcome) ||
+                        std::holds_alternative<Counting::NewKey>(outcome);
+    if (!carry_out(std::move(outcome), post, round)) return false;
+    note_landed(post, counts);
+    return true;
+}
+
+bool Room::carry_out(Counting::Outcome outcome, const Post& post, Round& round) {
+    return std::visit(Overload{
+                          [&](Counting::Payload& it) {
+                              Bytes mark = encoded(it.mark);
+                              round.to_engine.emplace_back(hosted::Ordered{
+                                  .after = std::exchange(mark_, mark),
+                                  .mark = std::move(mark),
+                                  .proposer = it.proposer,
+                                  .payload = with_time(std::move(it.bytes), post.block.time_s)});
+                              return true;
+                          },
+                          [&](const Counting::Words& it) {
+                              const auto words = Words::read(it.bytes);
+                              // A node that has lost its data needs its own signatures too.
+                              const bool is_own = it.from == setup_.counting.self;
+                              if (words && (!is_own || !has_caught_up_))
+                                  for (const Buffer& word : *words)
+                                      round.words.emplace_back(it.from, word);
+                              return true;
+                          },
+                          [&](const Counting::Approval& it) { return take_approval(it, round); },
+                          [&](const Counting::NewKey&) {
+                              HF_SOMETIMES("group.new_key");
+                              key_differs_since_.reset();
+                              const Status kept = setup_.records.keep_key_post(post);
+                              if (!kept) round.stop = kept.error();
+                              return kept.has_value();
+                          },
+                          [&](const Counting::Skipped& it) {
+                              if (it.why.code != sealing::errc::wrong_boxes) return true;
+                              HF_SOMETIMES("group.wrong_boxes");
+                              round.warnings.push_back(it.why);
+                              return true;
+                          },
+                          [](const Counting::NoKey&) { return true; },  // it did not count
+                          [](const Counting::Later&) { return false; },
+                          [&](Counting::Stop& it) {
+                              round.stop = std::move(it.why);
+                              return false;
+                          },
+                      },
+                      outcome);
+}
+
+bool Room::take_approval(const Counting::Approval& approval, Round& round) {
+    const Height executed = setup_.executed();
+    if (executed < counting_.height()) return false;
+    // With a later block, the post is read for the second time.
+    if (!setup_.approvals || executed > counting_.height()) return true;
+    round.restarts = setup_.approvals->take(approval.from, approval.bytes);
+    has_restarted_ = round.restarts.has_value();
+    return !has_restarted_;
+}
+
+// Of copies, the first may count: those of strangers come later.
+Status Room::learn_keys(Instant now) {
+    if (searched_at_ && now < *searched_at_ + search_again_after) return {};
+    searched_at_ = now;
+    const Place after = key_places_.empty() ? Place{} : key_places_.back();
+    for (Post& post : TRY(host_.key_posts(after, newest_.number))) {
+        if (!key_ids_.insert(sealing::id_of(post.data)).second) continue;
+        key_places_.push_back(post.place());
+        key_posts_.push_back(std::move(post.data));
+    }
+    for (const sealing::Trail& trail : key_search_.find(key_posts_))
+        if (trail.genesis == setup_.counting.genesis) {
+            HF_SOMETIMES("group.learnt_keys");
+            counting_.learn(trail.keys);
+            keys_known_ = key_places_[trail.newest];
+        }
+    return {};
+}
+
+}  // namespace holdfast::group

@@ -1,0 +1,77 @@
+// Each record ends with its hash. A damaged one counts as missing.
+#include "private/group/records.h"
+
+#include <fmt/format.h>
+
+#include "base/codec.h"
+#include "crypto/hash.h"
+
+namespace holdfast::group {
+namespace {
+
+const std::string recoveries_record = "recoveries";
+
+std::string key_post_record(const Place& place) {
+    return fmt::format("key-post-{}-{}", place.block, place.index);
+}
+
+Status write_record(const Records::Write& write, const std::string& name, Bytes record) {
+    if (!write) return {};
+    const Hash32 hash = crypto::sha256(record);
+    append(record, hash.view());
+    return write(name, record);
+}
+
+std::optional<Bytes> read_record(const Records::Read& read, const std::string& name) {
+    auto record = read ? read(name) : std::nullopt;
+    if (!record || record->size() < Hash32::size_bytes) return std::nullopt;
+    const ByteView all = *record;
+    const ByteView content = all.first(all.size() - Hash32::size_bytes);
+    if (!equal(crypto::sha256(content).view(), all.subspan(content.size()))) return std::nullopt;
+    return to_bytes(content);
+}
+
+}  // namespace
+
+std::optional<std::set<Hash32>> Records::recoveries() const {
+    const auto record = read_record(read_, recoveries_record);
+    if (!record) return std::nullopt;
+    std::set<Hash32> names;
+    Reader in(*record);
+    while (in.left() >= Hash32::size_bytes) names.insert(in.fixed<Hash32>());
+    return names;
+}
+
+Status Records::keep_recoveries(std::span<const HostRecovery> all) const {
+    Bytes record;
+    for (const HostRecovery& one : all) append(record, one.name.view());
+    return write_record(write_, recoveries_record, std::move(record));
+}
+
+std::optional<Post> Records::key_post(const Place& place) const {
+    const auto record = read_record(read_, key_post_record(place));
+    if (!record) return std::nullopt;
+    Post post;
+    post.block.number = place.block;
+    post.index = place.index;
+    Reader in(*record);
+    in(post.block.hash, post.block.time_s, post.sender, post.nonce);
+    post.data = in.bytes_copy(record->size());
+    return in.finish() ? std::optional(std::move(post)) : std::nullopt;
+}
+
+Status Records::keep_key_post(const Post& post) const {
+    Writer out;
+    out(post.block.hash, post.block.time_s, post.sender, post.nonce);
+    out.bytes(post.data);
+    return write_record(write_, key_post_record(post.place()), out.take());
+}
+
+Hash32 newest_restart(std::span<const HostRecovery> all) {
+    Hash32 name;
+    for (const HostRecovery& one : all)
+        if (one.is_restart) name = one.name;
+    return name;
+}
+
+}  // namespace holdfast::group

@@ -1,0 +1,123 @@
+// A round reads first and writes last: what is sealed before everything is read may be sealed for a
+// member that has left.
+#include "private/group/room.h"
+
+#include <algorithm>
+#include <utility>
+
+#include <fmt/format.h>
+
+#include "base/overload.h"
+#include "private/group/errors.h"
+
+namespace holdfast::group {
+namespace {
+
+using State = hosted::Condition::State;
+
+constexpr Duration idle_pause = 50ms, busy_pause = 2ms, error_pause = 200ms;
+constexpr Duration tell_every = 1s;
+
+}  // namespace
+
+Room::Room(Setup setup, Host& host)
+    : setup_(std::move(setup)),
+      host_(host),
+      counting_(setup_.counting),
+      accepted_(setup_.records.recoveries()),
+      key_search_(setup_.counting.sealing_keys) {}
+
+void Room::on_engine(hosted::ToHost message) {
+    std::visit(Overload{
+                   [&](hosted::Follow& it) {
+                       follow_ = std::move(it);
+                       pending_.clear();
+                       is_all_read_ = false;
+                   },
+                   [&](const hosted::Post& it) {
+                       if (too_large_ && it.number == too_large_->number) tells_too_large_ = true;
+                       if (it.number <= last_number_) return;  // said again
+                       last_number_ = it.number;
+                       waiting_.push_back({.type = sealing::ContentType::payload,
+                                           .content = *it.payload,
+                                           .number = it.number});
+                   },
+                   [&](const hosted::Ask& it) {
+                       if (std::ranges::find(reads_, it.read) == reads_.end())
+                           reads_.push_back(it.read);
+                   },
+               },
+               message);
+}
+
+Room::Round Room::work(Instant now, uint64_t clock_s) {
+    Round round;
+    const Status done = go_on(now, clock_s, round);
+    if (done && is_all_read_)
+        for (const consensus::ReadId read : std::exchange(reads_, {}))
+            round.to_engine.emplace_back(hosted::Reached{.read = read, .mark = mark_});
+    if (is_all_read_ && counting_.key()->record.post != told_key_) {
+        round.key = counting_.key()->record;
+        told_key_ = round.key->post;
+    }
+    if (std::exchange(tells_too_large_, false)) round.to_engine.emplace_back(*too_large_);
+    tell_condition(now, done, round);
+    round.pause = done ? pause(now) : error_pause;
+    return round;
+}
+
+Duration Room::pause(Instant now) const {
+    if (!is_all_read_) return is_in_doubt() || has_restarted_ ? idle_pause : busy_pause;
+    if (!sent_) return waiting_.empty() || !may_write() ? idle_pause : busy_pause;
+    // The host has usually waited for the block of what was just sent. With proof of work, that
+    // block takes minutes to become final.
+    if (sent_->at == now) return {};
+    return std::clamp((now - sent_->at) / 8, busy_pause, idle_pause);
+}
+
+Status Room::go_on(Instant now, uint64_t clock_s, Round& round) {
+    auto newest = host_.newest(!reads_.empty());
+    if (!newest && !reads_.empty()) {
+        // With proof of work, no node can be sure. The engine lets these reads fail.
+        reads_.clear();
+        newest = host_.newest(false);
+    }
+    newest_ = TRY(newest);
+    if (follow_) TRY(find_place(now));
+    TRY(read(now, round));
+    if (!is_all_read_ || round.stop || !has_to_write(now)) return {};
+    // After a crash, a node must still know which blocks it has signed.
+    if (words_.are_due(now)) setup_.sync_blocks();
+    // Reading may have taken long. What is sealed now must be for the members of now.
+    const bool is_old = TRY(is_newest_old(clock_s));
+    newest_ = TRY(host_.newest(is_old));
+    TRY(read(now, round));
+    return is_all_read_ && !round.stop ? write(now) : Status{};
+}
+
+void Room::tell_condition(Instant now, const Status& done, Round& round) {
+    hosted::Condition condition{.state = State::current, .mark = mark_, .note = {}};
+    if (!done) {
+        const Error& why = done.error();
+        condition.state = State::silent;
+        condition.note = describe(why);
+        if (why.code == errc::went_back || why.code == errc::other_ledger) round.stop = why;
+    } else if (!is_all_read_) {
+        condition.state = State::behind;
+        condition.note =
+            is_in_doubt() ? "waiting until more than half of the members have signed a block that "
+                            "this node has"
+                          : fmt::format("catching up: at block {} of {} of the shared ledger",
+                                        std::min(at_.block, newest_.number), newest_.number);
+    }
+    condition.wants_no_empty = setup_.awaits_operator ||
+                               (setup_.approvals && setup_.approvals->are_open(counting_.height()));
+    const bool is_news = condition.state != told_.state || condition.note != told_.note ||
+                         condition.wants_no_empty != told_.wants_no_empty;
+    if (!is_news && told_at_ && now < *told_at_ + tell_every) return;
+    told_at_ = now;
+    told_ = condition;
+    round.to_engine.emplace_back(std::move(condition));
+}
+
+}  // namespace holdfast::group

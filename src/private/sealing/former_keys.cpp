@@ -1,0 +1,99 @@
+// From the newest key back to the first. Each key is compared with the public value in its own
+// post, so a past that was made up does not fit.
+#include "private/sealing/former_keys.h"
+
+#include <algorithm>
+#include <map>
+
+#include "private/sealing/key_layout.h"
+
+namespace holdfast::sealing {
+namespace {
+
+Result<GroupKey> open_any_box(const KeyPost& post, std::span<const SealingKey> own) {
+    for (size_t place = 0; place < post.box_count(); ++place)
+        for (const SealingKey& key : own) {
+            const auto opened = GroupKey::unbox(post.box(place), key);
+            if (opened && opened->check() == post.facts.check) return *opened;
+        }
+    return fail(errc::no_key, "the key post has no box for the sealing keys of this node");
+}
+
+/// Key posts, and where the key of each leads.
+struct Posts {
+    struct One {
+        KeyPost post;
+        std::optional<Hash32> genesis;  ///< null: not known yet
+    };
+    std::vector<std::optional<One>> all;  ///< null: malformed
+    std::map<Hash32, size_t> by_id;
+
+    /// Follows the former keys until one leads to a genesis, and adds those that are new. Ends: a
+    /// post names the hash of an earlier one, so none comes twice.
+    std::optional<Hash32> walk(size_t place, GroupKey key, std::vector<KnownKey>& found) {
+        std::vector<size_t> way;
+        std::optional<Hash32> genesis;
+        std::vector<KnownKey> keys;
+        while (!genesis) {
+            One& one = *all[place];
+            if (one.genesis) {
+                genesis = one.genesis;
+                break;
+            }
+            const auto inside = open_inside(one.post, key);
+            if (!inside) return std::nullopt;
+            way.push_back(place);
+            keys.push_back({.previous = one.post.facts.previous, .key = key});
+            if (!inside->former) {
+                genesis = one.post.facts.previous;
+                break;
+            }
+            const auto next = by_id.find(one.post.facts.previous);
+            if (next == by_id.end() ||
+                all[next->second]->post.facts.check != inside->former->check())
+                return std::nullopt;
+            place = next->second;
+            key = *inside->former;
+        }
+        for (const size_t passed : way) all[passed]->genesis = genesis;
+        found.insert(found.end(), keys.begin(), keys.end());
+        return genesis;
+    }
+};
+
+}  // namespace
+
+Result<GroupKey> open_key(ByteView post, std::span<const SealingKey> own) {
+    return open_any_box(TRY(read_key_post(post)), own);
+}
+
+std::vector<Trail> KeySearch::find(std::span<const Bytes> posts) {
+    Posts known;
+    std::vector<Hash32> ids;
+    for (const Bytes& post : posts) {
+        ids.push_back(id_of(post));
+        const auto read = read_key_post(post);
+        if (read) known.by_id.emplace(ids.back(), known.all.size());
+        known.all.push_back(read ? std::optional(Posts::One{*read, {}}) : std::nullopt);
+    }
+    std::vector<Trail> trails;
+    for (size_t place = posts.size(); place-- > 0;) {
+        if (!known.all[place] || known.all[place]->genesis || strange_.contains(ids[place]))
+            continue;
+        const auto key = open_any_box(known.all[place]->post, own_);
+        if (!key) {
+            strange_.insert(ids[place]);
+            continue;
+        }
+        std::vector<KnownKey> keys;
+        const auto genesis = known.walk(place, *key, keys);
+        if (!genesis) continue;
+        auto trail = std::ranges::find(trails, *genesis, &Trail::genesis);
+        if (trail == trails.end())
+            trail = trails.insert(trail, {.genesis = *genesis, .keys = {}, .newest = place});
+        trail->keys.insert(trail->keys.end(), keys.begin(), keys.end());
+    }
+    return trails;
+}
+
+}  // namespace holdfast::sealing

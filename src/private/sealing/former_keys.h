@@ -1,0 +1,41 @@
+// Finds group keys again: after a restart, and for a node that was no receiver at first, such as a
+// new member. Each key post contains the former key.
+#pragma once
+
+#include <set>
+#include <span>
+#include <vector>
+
+#include "base/result.h"
+#include "private/sealing/errors.h"
+#include "private/sealing/group.h"
+
+namespace holdfast::sealing {
+
+/// The key in a key post that counted. Does not judge the post. Errors: errc::malformed,
+/// errc::no_key if it has no box for these sealing keys.
+Result<GroupKey> open_key(ByteView post, std::span<const SealingKey> own);
+
+/// Keys that lead back to a genesis. Some may be false: anyone can seal a box for this node. So
+/// give all of them to judge_key_post, as OwnKeys::known, and judge all posts from the beginning.
+struct Trail {
+    Hash32 genesis;  ///< its hash
+    std::vector<KnownKey> keys;
+    size_t newest = 0;  ///< the last post that leads there
+};
+
+class KeySearch {
+  public:
+    explicit KeySearch(std::vector<SealingKey> own) : own_(std::move(own)) {}
+
+    /// One trail for each genesis. `posts`: key posts in the order of the shared ledger, without
+    /// copies, also those of others. Call it again when there are more: to find out that a post
+    /// does not open takes much longer than to remember it.
+    std::vector<Trail> find(std::span<const Bytes> posts);
+
+  private:
+    std::vector<SealingKey> own_;
+    std::set<Hash32> strange_;  ///< ids of posts without a box for this node
+};
+
+}  // namespace holdfast::sealing

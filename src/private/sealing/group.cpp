@@ -1,0 +1,16 @@
+// The members of a private ledger, from its member list.
+#include "private/sealing/group.h"
+
+namespace holdfast::sealing {
+
+std::vector<GroupMember> group_members(const chain::MemberSet& members) {
+    std::vector<GroupMember> result;
+    for (const chain::Member& one : members.members)
+        result.push_back({.id = one.id,
+                          .voting_key = one.voting_key,
+                          .sealing_key = one.transport_key,
+                          .has_vote = one.weight > 0});
+    return result;
+}
+
+}  // namespace holdfast::sealing

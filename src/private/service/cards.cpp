@@ -1,0 +1,122 @@
+// Any account can write such logs, so each card is checked against the members of its block.
+#include "private/service/cards.h"
+
+#include <algorithm>
+
+#include "app/client/json_at.h"
+
+namespace holdfast::app {
+namespace {
+
+namespace json = boost::json;
+
+/// Only the fields that cards depend on.
+Result<std::vector<chain::Member>> signers_in(const json::value& answer) {
+    const json::value* list =
+        answer.is_object() ? answer.get_object().if_contains("members") : nullptr;
+    if (list == nullptr || !list->is_array())
+        return fail(errc::rpc_malformed, "the answer contains no members");
+    std::vector<chain::Member> members;
+    for (const json::value& one : list->get_array()) {
+        const auto key = fixed_from_hex<crypto::NodePublicKey>(text_at(one, "/votingKey"));
+        const auto account = fixed_from_hex<Address>(text_at(one, "/operatorAccount"));
+        const NodeId id(number_at(one, "/id"));
+        if (!key || !account || id == NodeId())
+            return fail(errc::rpc_malformed, "a member lacks its id, key or operator");
+        members.push_back({.id = id, .voting_key = *key, .operator_account = *account});
+    }
+    return members;
+}
+
+}  // namespace
+
+// Headers stay when blocks are deleted. But older releases lack their method, and only blocks are
+// fetched from the archive.
+Result<Hash32> ask_block_hash(RpcClient& shared, uint64_t number) {
+    const std::string name = U256(number).to_hex_quantity();
+    auto answer = shared.call("eth_getHeaderByNumber", {name});
+    if (answer ? answer->is_null() : answer.error().code == errc::rpc_refused)
+        answer = shared.call("eth_getBlockByNumber", {name, false});
+    const json::value block = TRY(std::move(answer));
+    if (block.is_null()) return Hash32{};
+    const auto hash = fixed_from_hex<Hash32>(text_at(block, "/hash"));
+    if (!hash) return fail(errc::rpc_malformed, "the answer is no block");
+    return *hash;
+}
+
+Result<Hash32> ask_first_block(RpcClient& shared) {
+    const Hash32 hash = TRY(ask_block_hash(shared, 0));
+    if (hash.is_zero()) return fail(errc::rpc_malformed, "the answer is no block");
+    return hash;
+}
+
+Result<std::optional<chain::Member>> Cards::member_in(NodeId member,
+                                                      std::optional<uint64_t> block) {
+    if (!members_.contains(block)) {
+        const std::string after =
+            block ? U256(std::max<uint64_t>(*block, 1) - 1).to_hex_quantity() : "latest";
+        const auto answer = TRY(setup_.ask("holdfast_members", {after}));
+        auto members = TRY(signers_in(answer));
+        members_.emplace(block, std::move(members));
+    }
+    const auto& members = members_.at(block);
+    const auto found = std::ranges::find(members, member, &chain::Member::id);
+    if (found == members.end()) return std::nullopt;
+    return *found;
+}
+
+Result<std::vector<PlacedCard>> Cards::signed_by(NodeId member) {
+    std::vector<PlacedCard> cards;
+    for (const FoundPost& found : setup_.posts.all) {
+        const auto card = sealing::read_card(found.post.data);
+        if (!card || card->member != member) continue;
+        const auto then = TRY(member_in(member, found.post.block.number));
+        if (then && sealing::verify_card(found.post.data, setup_.ledger, then->voting_key))
+            cards.push_back({.card = *card,
+                             .place = found.post.place(),
+                             .signer = then->voting_key,
+                             .is_approved = found.post.sender == then->operator_account});
+    }
+    return cards;
+}
+
+// No other account can repeat an operator's transaction, so approved cards need no numbers.
+Result<std::optional<PlacedCard>> Cards::in_force(NodeId member,
+                                                  std::optional<group::Place> before) {
+    auto cards = TRY(signed_by(member));
+    std::erase_if(cards, [&](const PlacedCard& one) { return before && one.place >= *before; });
+    const auto approved = std::ranges::find(cards.rbegin(), cards.rend(), true,  //
+                                            &PlacedCard::is_approved);
+    if (approved != cards.rend()) return *approved;
+    // A deleted block may have an approved card.
+    if (!setup_.has_old_cards || known_from() > 0) return std::nullopt;
+
+    const auto then =
+        TRY(member_in(member, before ? std::optional(before->block) : std::optional<uint64_t>()));
+    std::erase_if(cards,
+                  [&](const PlacedCard& one) { return then && one.signer != then->voting_key; });
+    std::vector<sealing::Card> old;
+    for (const PlacedCard& one : cards) old.push_back(one.card);
+    const sealing::Card* newest = sealing::newest_card(old, member);
+    if (newest == nullptr) return std::nullopt;
+    return cards[static_cast<size_t>(newest - old.data())];
+}
+
+Result<Cards::Match> Cards::compare(const chain::Member& entry, const group::Place& founded) {
+    const auto then = TRY(in_force(entry.id, founded));
+    if (then && sealing::is_on_card(entry, then->card)) return Match::same;
+    for (const PlacedCard& one : TRY(signed_by(entry.id)))
+        if (one.is_approved && one.place > founded && sealing::is_on_card(entry, one.card))
+            return Match::same;
+    return then ? Match::other_keys : Match::no_card;
+}
+
+// If cards may be missing, the height is above their numbers: a command posts one in each block.
+Result<uint64_t> Cards::next_number(NodeId member) {
+    uint64_t highest = known_from();
+    for (const PlacedCard& one : TRY(signed_by(member)))
+        highest = std::max(highest, one.card.number);
+    return highest == UINT64_MAX ? highest : highest + 1;
+}
+
+}  // namespace holdfast::app

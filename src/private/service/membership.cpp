@@ -1,0 +1,423 @@
+// Everything that others need is on the shared ledger, so no files are exchanged.
+#include "private/service/membership.h"
+
+#include <algorithm>
+#include <set>
+
+#include <fmt/format.h>
+
+#include "app/client/command_key.h"
+#include "app/client/contract_client.h"
+#include "app/client/json_at.h"
+#include "app/client/member_changes.h"
+#include "app/folder/chain_ids.h"
+#include "app/folder/data_folder.h"
+#include "app/folder/development.h"
+#include "app/folder/first_store.h"
+#include "app/folder/genesis_file.h"
+#include "app/folder/node_keys.h"
+#include "crypto/typed_address.h"
+#include "ledger/contracts/validators.h"
+#include "private/group/errors.h"
+#include "private/sealing/former_keys.h"
+#include "private/sealing/key_post.h"
+#include "private/sealing/key_verdict.h"
+#include "private/service/again_files.h"
+#include "private/service/cards.h"
+#include "private/service/free_port.h"
+#include "private/service/publish_card.h"
+#include "storage/files.h"
+#include "storage/placed_folder.h"
+
+namespace holdfast::app {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr uint64_t wait_ms = 30'000;
+constexpr size_t name_bytes_max = 32;
+constexpr uint64_t returns_max = 100;  ///< of one member to one ledger
+
+bool is_name(std::string_view name) {
+    return !name.empty() && name.size() <= name_bytes_max && name != "keys" &&
+           std::ranges::all_of(name, [](char c) {
+               return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '-';
+           });
+}
+
+struct Founded {
+    chain::Genesis genesis;
+    group::Place place;  ///< of the first key post
+};
+
+/// The private ledgers that these key posts created, and that the keys open. A later member finds
+/// the first key through its own one.
+std::vector<Founded> founded_in(const std::vector<FoundPost>& posts, NodeId self,
+                                const std::vector<sealing::SealingKey>& own) {
+    std::vector<Bytes> all;
+    for (const FoundPost& one : posts)
+        if (std::ranges::find(all, one.post.data) == all.end()) all.push_back(one.post.data);
+    sealing::OwnKeys keys{.member = self, .sealing = own, .known = {}};
+    for (const sealing::Trail& trail : sealing::KeySearch(own).find(all))
+        keys.known.insert(keys.known.end(), trail.keys.begin(), trail.keys.end());
+    std::vector<Founded> found;
+    std::set<Hash32> seen;
+    for (const FoundPost& one : posts) {
+        auto verdict = sealing::judge_first_key_post(one.post.data, 0, keys);
+        auto* first = std::get_if<sealing::FirstKey>(&verdict);
+        if (first != nullptr && seen.insert(first->key.record.genesis).second)
+            found.push_back({.genesis = std::move(first->genesis), .place = one.post.place()});
+    }
+    return found;
+}
+
+/// The ledgers that have a folder here, by its name.
+std::map<std::string, chain::Genesis> joined_in(const fs::path& folder) {
+    std::map<std::string, chain::Genesis> joined;
+    std::error_code error;
+    for (const auto& entry : fs::directory_iterator(folder, error))
+        if (const auto config = read_config(entry.path() / "config.toml"))
+            if (auto genesis = read_genesis(config->path(config->genesis)))
+                joined.emplace(entry.path().filename().string(), std::move(*genesis));
+    return joined;
+}
+
+/// A member that returns keeps its folder: the blocks in it are still those of the ledger.
+Result<PrivateMember::Joined> change_id(const fs::path& file, std::optional<NodeId> id) {
+    auto config = TRY(read_config(file));
+    if (!id || id->value == config.id) return fail(errc::private_joined, file.string());
+    if (!has_data(config))
+        return fail(errc::private_joined,
+                    fmt::format("{} has no data. If `holdfast install` has moved it, set id = {} "
+                                "in the settings of the service",
+                                file.parent_path().string(), *id));
+    config.id = id->value;
+    TRY(storage::write_file(file, view_of(config_to_toml(config)), 0644));
+    return PrivateMember::Joined{.config = file, .api = config.listen.api};
+}
+
+}  // namespace
+
+std::string name_by_hash(const chain::Genesis& genesis) {
+    return to_hex(chain::genesis_hash(genesis).view()).substr(0, 16);
+}
+
+PrivateMember::PrivateMember(Config config)
+    : config_(std::move(config)),
+      id_(config_.id),
+      keys_(config_),
+      shared_(std::make_unique<RpcClient>(config_.listen.api)) {}
+
+Result<PrivateMember> PrivateMember::find(const fs::path& config, const std::string& history) {
+    PrivateMember member(TRY(read_config(config)));
+    member.history_address_ = history;
+    if (!history.empty()) member.history_ = std::make_unique<RpcClient>(history);
+    auto members = ask_members(*member.shared_);
+    // The account that pays must be a reader anyway, for the nodes of private ledgers.
+    if (!members && asks_for_pass(members.error())) {
+        const auto reader = TRY(read_account_key(member.payer()));
+        member.shared_->read_as(reader);
+        if (member.history_) member.history_->read_as(reader);
+        members = ask_members(*member.shared_);
+    }
+    member.members_ = TRY(std::move(members));
+    member.ledger_ = TRY(ask_first_block(*member.shared_));
+    if (member.history_ && TRY(ask_first_block(*member.history_)) != member.ledger_)
+        return fail(group::errc::other_ledger, "--rpc " + member.history_->url());
+    const auto genesis = TRY(read_genesis(member.config_.path(member.config_.genesis)));
+    member.is_dev_ = genesis.dev;
+    member.is_pow_ = genesis.is_pow();
+    member.has_old_cards_ = !genesis.rules.needs_approved_cards();
+    return member;
+}
+
+std::string PrivateMember::payer() const {
+    // With proof of work there are no reports.
+    return config_.key_source(config_.report_key.empty() ? "keys/operator.key"
+                                                         : config_.report_key);
+}
+
+Result<chain::Member> PrivateMember::self() const {
+    if (const chain::Member* member = members_.find(id_)) return *member;
+    return fail(
+        errc::not_a_member,
+        fmt::format("the ledger has no member {}: only members can have private ledgers there",
+                    id_));
+}
+
+// Not beyond the blocks of the own node, which has to know their members.
+Result<FoundPosts> PrivateMember::posts(sealing::PostKind kind) {
+    if (!history_) return find_posts(*shared_, kind);
+    const uint64_t upto = TRY(ask_final_block(*shared_));
+    return find_posts(*history_, kind, upto);
+}
+
+// ---------------------------------------------------------------------------------- the ledgers
+
+Result<std::vector<PrivateMember::Found>> PrivateMember::list(
+    const std::optional<Address>& wanted) {
+    const auto own = TRY(keys_.sealing_keys());
+    const auto key_posts = TRY(posts(sealing::PostKind::key));
+    ledgers_known_from_ = key_posts.from;
+    std::map<Address, std::vector<FoundPost>> inboxes;
+    std::vector<Address> order;
+    for (const FoundPost& one : key_posts.all) {
+        if (!one.to) continue;
+        if (!inboxes.contains(*one.to)) order.push_back(*one.to);
+        inboxes[*one.to].push_back(one);
+    }
+    const auto joined = joined_in(folder());
+    std::vector<Found> found;
+    std::set<Hash32> listed;
+    const auto is_listed = [&](const std::string& name) {
+        return std::ranges::find(found, name, &Found::name) != found.end();
+    };
+    for (const Address& inbox : order)
+        for (auto& [genesis, place] : founded_in(inboxes[inbox], id_, own)) {
+            if (genesis.hosted.ledger != ledger_) continue;
+            const auto claims = TRY(find_claims(calls_of(*shared_), key_posts.all, genesis));
+            const auto chosen = choose_inbox(calls_of(*shared_), claims, genesis, wanted);
+            if (!chosen && chosen.error().code != errc::private_no_inbox)
+                return std::unexpected(chosen.error());
+            const Hash32 hash = chain::genesis_hash(genesis);
+            if ((chosen && *chosen != inbox) || !listed.insert(hash).second) continue;
+            const auto is_here = [&](const std::string& name) {
+                return joined.contains(name) && chain::genesis_hash(joined.at(name)) == hash;
+            };
+            // Another member could give a second ledger the same name.
+            std::string name(text_of(genesis.extra_data));
+            const std::string digits = name_by_hash(genesis);
+            if (!is_here(name) &&
+                (!is_name(name) || is_listed(name) || joined.contains(name) || is_here(digits)))
+                name = digits;
+            Found next{.name = name, .genesis = std::move(genesis), .is_joined = is_here(name)};
+            if (inbox != next.genesis.hosted.inbox) next.moved_to = inbox;
+            if (!next.is_joined)
+                next.refusal = chosen ? TRY(refusal_of(next, claims, place)) : chosen.error();
+            found.push_back(std::move(next));
+        }
+    for (const auto& [name, genesis] : joined)
+        if (!is_listed(name))
+            found.push_back({.name = name, .genesis = genesis, .is_joined = true});
+    if (key_posts.from > 0)
+        warnings_.push_back(fmt::format(
+            "the node has deleted blocks before {}. To find older private ledgers that have no "
+            "folder here, give --rpc with a node that keeps all blocks",
+            key_posts.from));
+    return found;
+}
+
+Result<std::optional<Error>> PrivateMember::refusal_of(const Found& ledger,
+                                                       std::span<const InboxClaim> claims,
+                                                       const group::Place& place) {
+    if (!ledger.moved_to) return compare(ledger.genesis, place);
+    if (ledgers_known_from_ > 0)
+        return Error{errc::private_pruned,
+                     fmt::format("the ledger has moved, and may be in another inbox that blocks "
+                                 "before {} name",
+                                 ledgers_known_from_)};
+    // This member had accepted the genesis before. The cards of the others may be lost. A thief may
+    // have its former keys.
+    const chain::Member* own = ledger.genesis.members.find(id_);
+    if (has_moved_to(claims, id_, *ledger.moved_to) && TRY(keys_.fit(*own)) &&
+        TRY(keys_.card(id_)).voting_key == own->voting_key)
+        return std::nullopt;
+    return compare(ledger.genesis, place);
+}
+
+Status PrivateMember::check_free(const std::string& name) const {
+    const fs::path home = folder() / name;
+    std::error_code error;
+    if (!fs::exists(home / "config.toml", error)) return {};
+    return fail(errc::private_exists, fmt::format("{} is there already", home.string()));
+}
+
+// Without such a node, the last copy of a post is deleted, and the keys restore nothing. A member
+// that joins is only warned: its copy adds safety, and it may be restoring its own ledger.
+Status PrivateMember::check_posts_stay() {
+    if (config_.store.blocks_kept == 0) return {};
+    if (!history_ || history_->url() == shared_->url())
+        return fail(errc::private_pruned,
+                    "this member's node would delete the posts (store.blocks_kept), and then its "
+                    "keys could not restore the private ledger");
+    const auto oldest = TRY(history_->call("eth_getBlockByNumber", {"earliest", false}));
+    if (const uint64_t first = quantity_at(oldest, "/number"); first > 0)
+        return fail(errc::private_pruned,
+                    fmt::format("--rpc {} has no block before {}", history_->url(), first));
+    return {};
+}
+
+// A founder sees the first post before it is in a block. If it put a move in front of it, this node
+// would read another inbox than the members that join.
+Status PrivateMember::check_first_claim(const chain::Genesis& genesis) {
+    const auto key_posts = TRY(find_posts(*shared_, sealing::PostKind::key));
+    const auto claims = TRY(find_claims(calls_of(*shared_), key_posts.all, genesis));
+    if (claims.empty() || claims.front().inbox == genesis.hosted.inbox) return {};
+    return fail(errc::private_strange,
+                fmt::format("member {} has moved it to another inbox", claims.front().signer));
+}
+
+Result<PrivateMember::Joined> PrivateMember::create(const Options& options) {
+    if (!is_name(options.name))
+        return fail(errc::private_exists,
+                    fmt::format("\"{}\" cannot be a name: use up to {} small letters, digits and -",
+                                options.name, name_bytes_max));
+    TRY(self());
+    const auto own = TRY(keys_.sealing_keys());
+    TRY(check_free(options.name));
+    TRY(check_posts_stay());
+    for (const Found& one : TRY(list()))
+        if (one.name == options.name)
+            return fail(errc::private_exists,
+                        fmt::format("there is a private ledger \"{}\" of this member", one.name));
+
+    std::vector<NodeId> ids{id_};
+    for (const uint64_t id : options.others) ids.emplace_back(id);
+    std::ranges::sort(ids);
+    ids.erase(std::ranges::unique(ids).begin(), ids.end());
+    chain::Genesis genesis;
+    genesis.chain_id = options.chain_id != 0 ? options.chain_id : free_chain_id();
+    genesis.extra_data = to_bytes(options.name);
+    genesis.rules = chain::final_rules;
+    genesis.engine = chain::EngineKind::hosted;
+    // Its hash is public, and must not let others test who the members are.
+    crypto::random_bytes(genesis.mix_hash.bytes);
+    genesis.dev = is_dev_;
+    genesis.fees.base_fee_initial = genesis.fees.base_fee_min = {};
+    genesis.parameters.empty_interval_ms = 60'000;
+    for (const auto& [account, amount] : options.alloc) genesis.alloc[account].balance = amount;
+    if (genesis.dev)
+        for (const DevelopmentAccount& account : development_accounts())
+            genesis.alloc[account.address].balance = ether(development_ether);
+    std::string missing;
+    for (const NodeId id : ids) {
+        auto member = member_on_card(id);
+        if (member)
+            genesis.members.members.push_back(std::move(*member));
+        else if (member.error().code == errc::private_no_card)
+            missing += (missing.empty() ? "" : ", ") + member.error().detail;
+        else
+            return std::unexpected(member.error());
+    }
+    if (!missing.empty()) return fail(errc::private_no_card, missing);
+
+    // The card may name older keys than the newest ones here.
+    const chain::Member founder = *genesis.members.find(id_);
+    const auto seal = std::ranges::find(own, founder.transport_key, &sealing::SealingKey::listed);
+    if (seal == own.end())
+        return fail(errc::private_off, "the newest card of this member has another key");
+    const auto voting = TRY(keys_.voting_key(founder.voting_key));
+
+    const auto payer_key = TRY(read_account_key(payer()));
+    const Address inbox = options.inbox ? *options.inbox : TRY(create_inbox(*shared_, payer_key));
+    genesis.hosted = {.ledger = ledger_, .inbox = inbox};
+    // As every node will read it.
+    genesis = TRY(chain::parse_genesis(chain::genesis_to_json(genesis)));
+    Hash32 random;
+    crypto::random_bytes(random.bytes);
+    auto draft = TRY(sealing::draft_first_key_post(
+        genesis, {.signer = id_, .sealing_key = *seal, .random = random}));
+    const auto signature = voting.sign(draft.message);
+    TRY(execute(*shared_, payer_key,
+                {.to = genesis.hosted.inbox,
+                 .value = {},
+                 .data = sealing::finish_key_post(std::move(draft), signature),
+                 .wait_ms = wait_ms}));
+    TRY(check_first_claim(genesis));
+    return write_folder(options.name, genesis, {.id = id_, .port = options.port});
+}
+
+Result<PrivateMember::Approval> PrivateMember::invite(std::string_view name, NodeId id,
+                                                      bool only_reads) {
+    const auto config = read_config(folder() / name / "config.toml");
+    if (!config) return fail(errc::private_unknown, fmt::format("\"{}\" is not joined", name));
+    auto member = TRY(member_on_card(id));
+    if (only_reads) member.weight = 0;
+    const auto operator_key = TRY(keys_.operator_key());
+    RpcClient node(config->listen.api);
+    node.read_as(operator_key);
+    const auto changes = TRY(ask_changes(node));
+    // All operators try the same ids in the same order, so they approve the same proposal.
+    for (uint64_t returns = 0;; ++returns, member.id.value += return_id_step) {
+        // A vote cannot be given or taken later, because no id is used twice.
+        if (!doubts_about(changes, {ledger::Action::add, member}).empty())
+            return Approval{.differs = true, .id = member.id};
+        const auto done = execute(node, operator_key,
+                                  {.to = ledger::validators_address(),
+                                   .value = {},
+                                   .data = ledger::encode_add_member(member),
+                                   .wait_ms = wait_ms});
+        if (done) {
+            const auto approval = ledger::read_approval(done->logs());
+            return Approval{.approvals = approval ? approval->approvals : 0,
+                            .needed = approval ? approval->needed : 0,
+                            .id = member.id};
+        }
+        if (!done.error().detail.contains("id was used before") || returns == returns_max)
+            return std::unexpected(done.error());
+        // The last approval may have arrived since the members were read.
+        if (TRY(ask_members(node)).find(member.id) != nullptr)
+            return fail(errc::private_joined,
+                        fmt::format("member {} is in \"{}\", with the id {}", id, name, member.id));
+    }
+}
+
+Result<PrivateMember::Joined> PrivateMember::join(std::string_view name, uint16_t port,
+                                                  std::optional<NodeId> id,
+                                                  const std::optional<Address>& inbox) {
+    for (const Found& one : TRY(list(inbox))) {
+        if (one.name != name) continue;
+        if (one.is_joined) return change_id(folder() / name / "config.toml", id);
+        if (one.refusal) return std::unexpected(*one.refusal);
+        return write_folder(one.name, one.genesis,
+                            {.id = id.value_or(id_),
+                             .port = port,
+                             .needs_history = true,
+                             .moved_to = one.moved_to});
+    }
+    if (ledgers_known_from_ == 0) return fail(errc::private_unknown, fmt::format("\"{}\"", name));
+    return fail(errc::private_pruned, fmt::format("\"{}\" was not created in block {} or later",
+                                                  name, ledgers_known_from_));
+}
+
+Result<PrivateMember::Joined> PrivateMember::write_folder(const std::string& name,
+                                                          const chain::Genesis& genesis,
+                                                          Seat seat) {
+    TRY(check_free(name));
+    const fs::path home = folder() / name;
+    std::error_code error;
+    // The settings are written last. Without them, this is from an attempt that failed.
+    TRY(storage::set_aside(store_folder(home / "data")));
+    TRY(set_aside_all_but_store(home / "data"));
+    const uint16_t port = seat.port != 0 ? seat.port : free_port(id_, folder());
+    TRY(make_folder(home));
+    TRY(storage::write_file(home / "genesis.json", view_of(chain::genesis_to_json(genesis)), 0644));
+    TRY(create_store(home / "data", genesis, {}));
+
+    Config config;
+    config.id = seat.id.value;
+    config.genesis = "genesis.json";
+    config.voting_key = fmt::format("../keys/{}", PrivateKeys::voting_file);
+    config.transport_key = fmt::format("../keys/{}", PrivateKeys::sealing_file);
+    config.listen.api = fmt::format("127.0.0.1:{}", port);
+    config.listen.peers = fmt::format("127.0.0.1:{}", port + 1);
+    config.listen.operators = fmt::format("127.0.0.1:{}", port + 2);
+    config.shared.nodes = {config_.listen.api};
+    if (seat.needs_history && history_)
+        config.shared.nodes.insert(config.shared.nodes.begin(), history_address_);
+    config.shared.key =
+        is_in_device(payer()) ? payer() : fs::relative(payer(), home, error).string();
+    if (seat.moved_to) config.shared.inbox = crypto::with_checksum(*seat.moved_to);
+    config.store.cache_bytes = 16 << 20;
+    config.store.state_cache_bytes = 64 << 20;
+    config.store.write_buffer_bytes = 16 << 20;
+    const fs::path file = home / "config.toml";
+    TRY(storage::write_file(file, view_of(config_to_toml(config)), 0644));
+    if (config_.store.blocks_kept != 0)
+        warnings_.emplace_back(
+            "this member's node deletes old blocks (store.blocks_kept). The private ledger can be "
+            "restored from its keys only while another node keeps all blocks");
+    return Joined{.config = file, .api = config.listen.api};
+}
+
+}  // namespace holdfast::app

@@ -1,0 +1,221 @@
+// One thread asks the shared ledger, and waits for it. The node never does.
+#include "private/service/private_network.h"
+
+#include <chrono>
+
+#include <fmt/ranges.h>
+#include <pthread.h>
+
+#include "app/client/exit_code.h"
+#include "app/folder/keys.h"
+#include "node/shared/messages.h"
+#include "private/group/standing.h"
+#include "private/service/again_files.h"
+#include "private/service/inbox_claims.h"
+#include "storage/files.h"
+
+namespace holdfast::app {
+namespace {
+
+Instant moment_now() {
+    const auto time = std::chrono::steady_clock::now().time_since_epoch();
+    return Instant(std::chrono::duration_cast<Duration>(time));
+}
+
+uint64_t clock_s() {
+    const auto time = std::chrono::system_clock::now().time_since_epoch();
+    return static_cast<uint64_t>(time / std::chrono::seconds(1));
+}
+
+/// A problem begins with the name of its error.
+std::string repair_of_problem(std::string_view problem) {
+    const Advice* advice = advice_on(Errc{problem.substr(0, problem.find(':'))});
+    return advice == nullptr ? "" : fmt::format(". Repair: {}", advice->repair);
+}
+
+}  // namespace
+
+PrivateNetwork::PrivateNetwork(Setup setup, Logger logger)
+    : setup_(std::move(setup)),
+      approvals_(setup_.room.approvals),
+      room_(std::move(setup_.room), *setup_.shared),
+      logger_(std::move(logger)),
+      thread_([this] { work(); }) {
+    ::pthread_setname_np(thread_.native_handle(), "inbox");
+}
+
+PrivateNetwork::~PrivateNetwork() {
+    PrivateNetwork::stop();
+}
+
+void PrivateNetwork::stop() {
+    {
+        const MutexLock lock(mutex_);
+        is_ending_ = true;
+    }
+    wake_.notify_all();
+    if (thread_.joinable()) thread_.join();
+}
+
+// What nodes say to each member is the same for all, so it is taken once.
+void PrivateNetwork::send(NodeId to, env::Priority /*priority*/, Buffer message) {
+    if (to != hosted::host_ledger) {
+        if (!node::is_worth_a_post(*message)) return;
+        const MutexLock lock(mutex_);
+        waiting_.words.push_back(std::move(message));
+        return;
+    }
+    const auto wrapped = node::decode_message(*message);
+    const auto* engine = wrapped ? std::get_if<node::EngineMessage>(&*wrapped) : nullptr;
+    auto said =
+        engine == nullptr ? fail(codec_errc::bad_value) : hosted::decode_to_host(engine->bytes);
+    if (!said) return;
+    {
+        const MutexLock lock(mutex_);
+        waiting_.from_engine.push_back(std::move(*said));
+    }
+    wake_.notify_all();
+}
+
+void PrivateNetwork::work() {
+    Duration pause{};
+    UniqueLock lock(mutex_);
+    while (!is_ending_) {
+        wake_.wait_for(lock.native(), pause, [this]() REQUIRES(mutex_) {
+            return is_ending_ || !waiting_.from_engine.empty();
+        });
+        if (is_ending_) return;
+        Waiting waiting = std::exchange(waiting_, {});
+        lock.unlock();
+        const Instant now = moment_now();
+        for (hosted::ToHost& message : waiting.from_engine) room_.on_engine(std::move(message));
+        for (Buffer& word : waiting.words) room_.on_word(now, std::move(word));
+        if (plan_) pass_approval();
+        group::Room::Round round = room_.work(now, clock_s());
+        for (const hosted::FromHost& message : round.to_engine) {
+            if (const auto* condition = std::get_if<hosted::Condition>(&message))
+                tell_problem(*condition);
+            const Buffer bytes = hosted::encode(message);
+            setup_.node.received(hosted::host_ledger,
+                                 node::encode_message(node::EngineMessage{*bytes}));
+        }
+        for (auto& [from, word] : round.words) setup_.node.received(from, std::move(word));
+        for (const Error& warning : round.warnings)
+            logger_.warn("private", "{}", describe(warning));
+        if (round.key) tell_key(*round.key);
+        if (round.restarts) {
+            logger_.info("private", "the operators have approved a restart after block {}",
+                         round.restarts->back().height);
+            setup_.node.restart(std::move(*round.restarts));
+        }
+        if (room_.is_all_read() && now >= plan_again_at_) offer_plan(now);
+        pause = round.pause;
+        if (round.stop) {
+            setup_.node.stop(std::move(*round.stop));
+            pause = 1s;
+        }
+        lock.lock();
+    }
+}
+
+void PrivateNetwork::offer_plan(Instant now) {
+    constexpr Duration plan_interval = 300ms;
+    plan_again_at_ = now + plan_interval;
+    const bool is_wanted = setup_.needs_restart || approvals_->has_unsigned_change() ||
+                           approvals_->are_open(setup_.node.reader().head());
+    auto plan = is_wanted ? approvals_->plan(room_.shared_restart()) : std::nullopt;
+    if (plan == plan_) return;
+    std::error_code ignored;
+    if (!plan) {
+        std::filesystem::remove(setup_.plan_file, ignored);
+    } else if (auto ok = storage::write_file(setup_.plan_file, encoded(*plan), 0644); !ok) {
+        return setup_.node.stop(ok.error());
+    } else if (!plan->approvals.empty()) {
+        logger_.warn("private",
+                     "blocks may be lost, and {} of the operators have approved a restart after "
+                     "block {}. To approve it: holdfast private again NAME --send",
+                     plan->approvals.size(), plan->height);
+    }
+    plan_ = std::move(plan);
+}
+
+void PrivateNetwork::pass_approval() {
+    constexpr size_t approval_bytes_max = 1024;
+    auto approval = storage::read_file(setup_.approval_file, approval_bytes_max);
+    std::error_code error;
+    if (approval && std::filesystem::remove(setup_.approval_file, error))
+        room_.on_approval(std::move(*approval));
+}
+
+// So that members can compare it by telephone.
+void PrivateNetwork::tell_key(const sealing::KeyRecord& key) {
+    constexpr size_t shown_digits = 16;
+    std::vector<uint64_t> members;
+    for (const sealing::GroupMember& member : key.members) members.push_back(member.id.value);
+    logger_.info("private", "group key {}, for members {}",
+                 to_hex(key.post.view()).substr(0, shown_digits), fmt::join(members, ", "));
+}
+
+void PrivateNetwork::tell_problem(const hosted::Condition& condition) {
+    const std::string problem =
+        condition.state == hosted::Condition::State::silent ? condition.note : "";
+    if (problem == told_) return;
+    told_ = problem;
+    if (problem.empty())
+        logger_.info("private", "the shared ledger takes and shows posts again");
+    else
+        logger_.warn("private", "{}{}", problem, repair_of_problem(problem));
+}
+
+Result<std::unique_ptr<net::Network>> start_private_network(
+    const Config& config, const chain::Genesis& genesis, const NodeKeys& keys, bool needs_restart,
+    PrivateNetwork::Hooks node, const Logger& logger) {
+    if (config.shared.nodes.empty() || config.shared.key.empty())
+        return fail(errc::config_invalid,
+                    "a private ledger needs shared.nodes, a node of the ledger that keeps it, and "
+                    "shared.key, which pays there");
+    const auto payer = TRY(read_account_key(config.key_source(config.shared.key)));
+    std::vector<crypto::VotingKey> voting_keys{keys.voting};
+    voting_keys.insert(voting_keys.end(), keys.other_voting.begin(), keys.other_voting.end());
+    std::vector<sealing::SealingKey> sealing_keys{sealing::SealingKey(keys.transport)};
+    for (const crypto::NodeSeed& seed : keys.other_transport) sealing_keys.emplace_back(seed);
+    const auto random = [] {
+        Hash32 bytes;
+        crypto::random_bytes(bytes.bytes);
+        return bytes;
+    };
+    std::error_code ignored;
+    std::filesystem::remove(restart_plan_file(config), ignored);
+    const auto reader = node.reader;
+    PrivateNetwork::Setup setup{
+        .room = {.host_ledger = genesis.hosted.ledger,
+                 .counting = {.genesis = chain::genesis_hash(genesis),
+                              .self = NodeId(config.id),
+                              .sealing_keys = std::move(sealing_keys),
+                              .group_after =
+                                  [reader](Height height) {
+                                      return group::group_after(reader(), height);
+                                  },
+                              .rules_after =
+                                  [reader](Height height) {
+                                      return group::rules_after(reader(), height);
+                                  }},
+                 .voting_keys = std::move(voting_keys),
+                 .executed = [reader] { return reader().head(); },
+                 .is_confirmed =
+                     [reader](Height height) { return group::is_confirmed(reader(), height); },
+                 .random = random,
+                 .records = records_in(config.path(config.data)),
+                 .sync_blocks = node.flush,
+                 .approvals = std::make_shared<group::Approvals>(reader),
+                 .awaits_operator = needs_restart && has_lost_transactions(config)},
+        .shared =
+            std::make_unique<SharedNode>(config.shared.nodes, inbox_of(config, genesis), payer),
+        .node = std::move(node),
+        .needs_restart = needs_restart,
+        .plan_file = restart_plan_file(config),
+        .approval_file = restart_approval_file(config)};
+    return std::make_unique<PrivateNetwork>(std::move(setup), logger);
+}
+
+}  // namespace holdfast::app

@@ -1,0 +1,77 @@
+// Takes the place of the network in a node of a private ledger: the members have no connections. A
+// thread reads and writes their posts on the shared ledger. What counts is decided by group::Room.
+#pragma once
+
+#include <condition_variable>
+#include <thread>
+
+#include "app/folder/config.h"
+#include "app/folder/node_keys.h"
+#include "base/mutex.h"
+#include "ledger/reader.h"
+#include "net/network.h"
+#include "private/group/room.h"
+#include "private/service/shared_node.h"
+
+namespace holdfast::app {
+
+class PrivateNetwork final : public net::Network {
+  public:
+    /// The node around it.
+    struct Hooks {
+        std::function<ledger::Reader()> reader;
+        std::function<void()> flush;  ///< the store
+        std::function<void(NodeId from, Buffer message)> received;
+        std::function<void(Error reason)> stop;             ///< ends the node
+        std::function<void(chain::Continuations)> restart;  ///< starts it again, with these
+    };
+    struct Setup {
+        group::Room::Setup room;
+        std::unique_ptr<SharedNode> shared;
+        Hooks node;
+        bool needs_restart = false;  ///< see Loss
+        std::filesystem::path plan_file, approval_file;
+    };
+    PrivateNetwork(Setup setup, Logger logger);
+    ~PrivateNetwork() override;
+
+    void send(NodeId to, env::Priority priority, Buffer message) override;
+    void flush() override {}
+    void set_peers(std::vector<net::Peer> /*peers*/) override {}
+    [[nodiscard]] std::vector<net::PeerInfo> peers() const override { return {}; }
+    [[nodiscard]] uint16_t port() const override { return 0; }
+    void stop() override;
+
+  private:
+    struct Waiting {
+        std::vector<hosted::ToHost> from_engine;
+        std::vector<Buffer> words;
+        [[nodiscard]] bool is_empty() const { return from_engine.empty() && words.empty(); }
+    };
+    void work();
+    void offer_plan(Instant now);
+    void pass_approval();
+    void tell_problem(const hosted::Condition& condition);
+    void tell_key(const sealing::KeyRecord& key);
+
+    Setup setup_;
+    std::shared_ptr<const group::Approvals> approvals_;
+    group::Room room_;
+    Logger logger_;
+    std::string told_;                         ///< the last problem in the log
+    std::optional<chain::Continuation> plan_;  ///< in the file
+    Instant plan_again_at_;
+
+    Mutex mutex_;
+    std::condition_variable wake_;
+    Waiting waiting_ GUARDED_BY(mutex_);
+    bool is_ending_ GUARDED_BY(mutex_) = false;
+    std::thread thread_;
+};
+
+/// Errors: errc::config_invalid, those of the key that pays.
+Result<std::unique_ptr<net::Network>> start_private_network(
+    const Config& config, const chain::Genesis& genesis, const NodeKeys& keys, bool needs_restart,
+    PrivateNetwork::Hooks node, const Logger& logger);
+
+}  // namespace holdfast::app

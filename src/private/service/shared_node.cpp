@@ -1,0 +1,305 @@
+// Each answer comes from the member's own node, so nothing is verified but its form. What another
+// node leaves out shows when the other members attest other blocks.
+#include "private/service/shared_node.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "app/client/exit_code.h"
+#include "app/client/json_at.h"
+#include "app/client/recoveries.h"
+#include "app/client/sender.h"
+#include "app/folder/keys.h"
+#include "ledger/contracts/abi.h"
+#include "ledger/contracts/rights.h"
+#include "private/group/errors.h"
+#include "private/service/inbox.h"
+
+namespace holdfast::app {
+namespace {
+
+namespace json = boost::json;
+
+/// A post takes a few milliseconds. After this time, the inbox shows whether it came.
+constexpr uint64_t wait_for_block_ms = 1'000;
+constexpr uint64_t request_timeout_ms = 5'000;
+constexpr size_t posts_at_once = 64;
+constexpr uint64_t gas_of_the_inbox = 5'000;
+
+std::string hex(uint64_t number) {
+    return U256(number).to_hex_quantity();
+}
+
+Result<group::HostBlock> block_from(const json::value& value) {
+    const auto hash = fixed_from_hex<Hash32>(text_at(value, "/hash"));
+    if (!hash) return fail(errc::rpc_malformed, "the answer is no block");
+    const group::HostBlock block{.number = quantity_at(value, "/number"),
+                                 .hash = *hash,
+                                 .time_s = quantity_at(value, "/timestamp")};
+    TRY(check_json_types());
+    return block;
+}
+
+}  // namespace
+
+SharedNode::SharedNode(std::vector<std::string> nodes, const Address& inbox,
+                       const crypto::AccountKey& payer)
+    : nodes_(std::move(nodes)),
+      inbox_(inbox),
+      key_(payer),
+      account_(account_of(payer)),
+      logs_(calls_of(*this), inbox) {}
+
+// If one does not answer, the next one is asked from now on.
+Result<json::value> SharedNode::call(std::string_view method, const json::array& params) {
+    Error last{.code = errc::shared_unreachable, .detail = "shared.nodes is empty"};
+    for (size_t tries = 0; tries < nodes_.size(); ++tries) {
+        if (!client_) {
+            client_ = std::make_unique<RpcClient>(nodes_[used_], request_timeout_ms);
+            client_->read_as(key_);
+        }
+        auto result = client_->call(method, params);
+        if (result || result.error().code != errc::rpc_unreachable) return result;
+        last.detail = result.error().detail;
+        client_.reset();
+        asks_for_headers_ = true;  // the node may come back with a newer program
+        ask_older_node_at_ = {};
+        used_ = (used_ + 1) % nodes_.size();
+    }
+    return std::unexpected(last);
+}
+
+// A block comes with the hashes of all its transactions, which cost both nodes more than the posts.
+// But older releases lack the method for headers, and only blocks are fetched from the archive.
+Result<json::value> SharedNode::header(std::string_view block) {
+    if (asks_for_headers_) {
+        auto answer = call("eth_getHeaderByNumber", {block});
+        if (answer ? !answer->is_null() : answer.error().code != errc::rpc_refused) return answer;
+        asks_for_headers_ = answer || !is_unknown_method(answer.error());
+    }
+    return call("eth_getBlockByNumber", {block, false});
+}
+
+Result<group::HostBlock> SharedNode::newest(bool surely) {
+    if (surely) {
+        // The answer may be late, but then `client_` is there.
+        TRY(call("eth_chainId"));
+        client_->read_surely(true);
+    }
+    auto answer = header("finalized");
+    if (client_) client_->read_surely(false);
+    return block_from(TRY(std::move(answer)));
+}
+
+// An older node sends its whole genesis. So it is asked seldom, and whenever it comes back.
+Result<std::vector<group::HostRecovery>> SharedNode::recoveries() {
+    constexpr std::chrono::seconds interval(10);
+    if (std::chrono::steady_clock::now() < ask_older_node_at_) return recoveries_;
+    const auto names = TRY(ask_recovery_names(calls_of(*this)));
+    if (names.is_of_older_node) ask_older_node_at_ = std::chrono::steady_clock::now() + interval;
+    recoveries_.clear();
+    for (const auto& [name, height, is_restart] : names.all)
+        recoveries_.push_back({.name = name, .height = height, .is_restart = is_restart});
+    return recoveries_;
+}
+
+Result<std::optional<group::HostBlock>> SharedNode::block(uint64_t number) {
+    const auto answer = TRY(header(hex(number)));
+    if (answer.is_null()) return std::nullopt;
+    return TRY(block_from(answer));
+}
+
+Result<std::vector<SharedNode::Log>> SharedNode::read_logs(std::span<const json::value> logs) {
+    std::vector<Log> found;
+    for (const json::value& log : logs) {
+        const auto hash = fixed_from_hex<Hash32>(text_at(log, "/blockHash"));
+        if (!hash) return fail(errc::rpc_malformed, "a log without its block");
+        const Log one{.block = {.number = quantity_at(log, "/blockNumber"),
+                                .hash = *hash,
+                                .time_s = quantity_at(log, "/blockTimestamp")},
+                      .index = quantity_at(log, "/transactionIndex")};
+        if (found.empty() || found.back().place() < one.place()) found.push_back(one);
+    }
+    TRY(check_json_types());
+    return found;
+}
+
+bool SharedNode::is_own(const Log& log) const {
+    return own_ && own_->block == log.block.hash && own_->index == log.index;
+}
+
+// Other contracts may have called the inbox: then the data of the transaction is no post.
+Result<std::vector<group::Post>> SharedNode::read(std::span<const Log> logs) {
+    std::vector<group::Post> posts;
+    for (Log log : logs) {
+        if (is_own(log) && log.block.time_s != 0) {
+            posts.push_back({.block = log.block,
+                             .index = log.index,
+                             .sender = account_,
+                             .nonce = own_->nonce,
+                             .data = own_->data});
+            continue;
+        }
+        const auto answer = TRY(call("eth_getTransactionByBlockNumberAndIndex",
+                                     {hex(log.block.number), hex(log.index)}));
+        const auto sender = fixed_from_hex<Address>(text_at(answer, "/from"));
+        auto data = from_hex(text_at(answer, "/input"));
+        if (!sender || !data)
+            return fail(
+                group::errc::pruned,
+                fmt::format("its block {} has a post, and no longer shows it", log.block.number));
+        if (fixed_from_hex<Address>(text_at(answer, "/to")) != inbox_) continue;
+        // Other clients do not name the time in a log.
+        if (log.block.time_s == 0) {
+            const auto block = TRY(this->block(log.block.number));
+            if (!block || block->hash != log.block.hash)
+                return fail(errc::rpc_malformed, "a log whose block is unknown");
+            log.block = *block;
+        }
+        posts.push_back({.block = log.block,
+                         .index = log.index,
+                         .sender = *sender,
+                         .nonce = quantity_at(answer, "/nonce"),
+                         .data = std::move(*data)});
+    }
+    TRY(check_json_types());
+    return posts;
+}
+
+Result<std::vector<group::Post>> SharedNode::posts(const group::Place& after, uint64_t upto) {
+    // Usually the caller continues where it was. Otherwise the search begins there.
+    const bool continues = after >= read_upto_ && after.block <= found_upto_;
+    if (!continues) {
+        found_.clear();
+        found_upto_ = after.block == 0 ? 0 : after.block - 1;
+    }
+    while (!found_.empty() && found_.front().place() <= after) found_.pop_front();
+    read_upto_ = after;
+    while (true) {
+        while (found_.empty() && found_upto_ < upto) {
+            uint64_t end = upto;
+            const auto logs = TRY(logs_.find(found_upto_ + 1, end, std::nullopt));
+            for (const Log& log : TRY(read_logs(logs)))
+                if (log.place() > after) found_.push_back(log);
+            found_upto_ = end;
+        }
+        if (found_.empty()) return std::vector<group::Post>{};
+        const size_t count = std::min(found_.size(), posts_at_once);
+        const std::vector<Log> next(found_.begin(), found_.begin() + static_cast<ptrdiff_t>(count));
+        auto read_now = TRY(read(next));
+        found_.erase(found_.begin(), found_.begin() + static_cast<ptrdiff_t>(count));
+        if (read_now.empty()) continue;
+        read_upto_ = read_now.back().place();  // who asks for earlier ones again gets them
+        return read_now;
+    }
+}
+
+Result<std::vector<group::Post>> SharedNode::key_posts(const group::Place& after, uint64_t upto) {
+    const auto logs = TRY(logs_.find_all(after.block, upto, sealing::PostKind::key));
+    std::vector<Log> all = TRY(read_logs(logs));
+    std::erase_if(all, [&after](const Log& log) { return log.place() <= after; });
+    return read(all);
+}
+
+Result<uint64_t> SharedNode::latest_time_s() {
+    const auto block = TRY(header("latest"));
+    return quantity_at(block, "/timestamp");
+}
+
+Result<U256> SharedNode::ask(std::string_view method, const json::array& params) {
+    return quantity_of(TRY(call(method, params)));
+}
+
+Result<uint64_t> SharedNode::count_of_transactions(std::string_view block) {
+    const U256 count =
+        TRY(ask("eth_getTransactionCount", {to_hex0x(account_.view()), std::string(block)}));
+    return count.low64();
+}
+
+// If the guess is wrong, the ledger refuses the next post, and is asked then.
+Result<uint64_t> SharedNode::next_nonce() {
+    if (const auto guess = std::exchange(next_nonce_, std::nullopt)) return *guess;
+    return count_of_transactions("pending");
+}
+
+Result<uint64_t> SharedNode::final_nonce() {
+    next_nonce_.reset();  // the guess was wrong
+    return count_of_transactions("finalized");
+}
+
+Status SharedNode::look_at_prices() {
+    const U256 chain_id = TRY(ask("eth_chainId"));
+    price_ = TRY(ask("eth_gasPrice"));
+    chain_id_ = chain_id.low64();
+    return {};
+}
+
+Status SharedNode::send(uint64_t nonce, const Bytes& data) {
+    if (chain_id_ == 0) TRY(look_at_prices());
+    chain::Transaction transaction;
+    transaction.chain_id = chain_id_;
+    transaction.nonce = nonce;
+    transaction.to = inbox_;
+    transaction.data = data;
+    offer_for_gas(transaction, price_);
+    transaction.gas_limit =
+        std::max(chain::floor_gas(transaction), chain::intrinsic_gas(transaction)) +
+        gas_of_the_inbox;
+    auto signed_one = TRY(sign(transaction, key_));
+    if (signed_one.raw.size() > chain::transaction_bytes_max) {
+        // The older form is a little shorter. It has one price, which is what gas costs now.
+        transaction.type = chain::TxType::legacy;
+        transaction.max_fee_per_gas = transaction.max_priority_fee_per_gas = price_;
+        signed_one = TRY(sign(std::move(transaction), key_));
+    }
+    const std::string raw = to_hex0x(signed_one.raw);
+    auto sent = call("eth_sendRawTransactionSync", {raw, wait_for_block_ms});
+    if (!sent && is_unknown_method(sent.error())) sent = call("eth_sendRawTransaction", {raw});
+    if (sent && text_at(*sent, "/status") == "0x0")
+        return fail(errc::shared_refused, "the inbox does not take posts of this account");
+    if (sent) {
+        if (const auto block = fixed_from_hex<Hash32>(text_at(*sent, "/blockHash"))) {
+            own_ = {.block = *block,
+                    .index = quantity_at(*sent, "/transactionIndex"),
+                    .nonce = nonce,
+                    .data = data};
+            next_nonce_ = nonce + 1;
+        }
+        return {};
+    }
+    const Error& why = sent.error();
+    // It may have been accepted. The inbox will tell.
+    if (why.code == errc::shared_unreachable || why.detail.contains("already known") ||
+        why.detail.contains("timeout") || why.detail.contains("not processed"))
+        return {};
+    chain_id_ = 0;  // the price may have risen
+    if (was_outrun(why)) return fail(group::errc::nonce_used, why.detail);
+    return fail(errc::shared_refused, why.detail);
+}
+
+// A ledger without the rights contract answers with no bytes, which are read as zeros.
+Result<size_t> SharedNode::post_bytes_max() {
+    const auto second_word = [this](const Bytes& question) -> Result<uint64_t> {
+        const json::object asked{{"to", to_hex0x(ledger::rights_address().view())},
+                                 {"data", to_hex0x(question)}};
+        const auto answer = TRY(call("eth_call", {asked, "latest"}));
+        const Bytes words = from_hex(text_at(answer, "")).value_or(Bytes{});
+        ledger::abi::Decoder in(words);
+        in.number64();
+        return in.number64();
+    };
+    const uint64_t common_gas = TRY(second_word(ledger::encode_rules_call()));
+    if (common_gas == 0) return SIZE_MAX;
+    const uint64_t own_gas = TRY(second_word(ledger::encode_rights_of(account_)));
+    const uint64_t gas = own_gas != 0 ? own_gas : common_gas;
+    // Sealed bytes are rarely zero, so each counts with the higher price.
+    chain::Transaction post;
+    post.to = inbox_;
+    const uint64_t without_data = chain::floor_gas(post);
+    post.data = {1};
+    const uint64_t byte_gas = chain::floor_gas(post) - without_data;
+    return (gas - std::min(gas, without_data + gas_of_the_inbox)) / byte_gas;
+}
+
+}  // namespace holdfast::app

@@ -1,0 +1,85 @@
+// The shared ledger as the member of a private one reaches it: through its own node there, by
+// Ethereum's usual methods.
+#pragma once
+
+#include <chrono>
+#include <deque>
+
+#include "app/client/rpc_client.h"
+#include "private/group/host.h"
+#include "private/service/post_logs.h"
+
+namespace holdfast::app {
+
+namespace errc {
+/// The shared ledger takes no post of this account.
+inline constexpr Errc shared_refused{"shared.refused"};
+inline constexpr Errc shared_unreachable{"shared.unreachable"};
+}  // namespace errc
+
+class SharedNode final : public group::Host {
+  public:
+    /// `nodes`: addresses as in node_address.h, each trusted like this machine. The first that
+    /// answers is used. `payer` pays for the posts.
+    SharedNode(std::vector<std::string> nodes, const Address& inbox,
+               const crypto::AccountKey& payer);
+
+    Result<group::HostBlock> newest(bool surely) override;
+    Result<std::optional<group::HostBlock>> block(uint64_t number) override;
+    Result<std::vector<group::Post>> posts(const group::Place& after, uint64_t upto) override;
+    Result<std::vector<group::Post>> key_posts(const group::Place& after, uint64_t upto) override;
+    Result<std::vector<group::HostRecovery>> recoveries() override;
+    Result<uint64_t> latest_time_s() override;
+    [[nodiscard]] Address payer() const override { return account_; }
+    Result<uint64_t> next_nonce() override;
+    Result<uint64_t> final_nonce() override;
+    Status send(uint64_t nonce, const Bytes& data) override;
+    Result<size_t> post_bytes_max() override;
+
+    Result<boost::json::value> call(std::string_view method, const boost::json::array& params = {});
+    /// Of the node that answered last.
+    [[nodiscard]] const std::string& address() const { return nodes_.at(used_); }
+
+  private:
+    struct Log {
+        group::HostBlock block;
+        uint64_t index = 0;
+        [[nodiscard]] group::Place place() const { return {.block = block.number, .index = index}; }
+    };
+
+    /// The last post of this node, where the shared ledger has it.
+    struct Own {
+        Hash32 block;
+        uint64_t index = 0, nonce = 0;
+        Bytes data;
+    };
+
+    Result<boost::json::value> header(std::string_view block);
+    static Result<std::vector<Log>> read_logs(std::span<const boost::json::value> logs);
+    Result<std::vector<group::Post>> read(std::span<const Log> logs);
+    [[nodiscard]] bool is_own(const Log& log) const;
+    Result<U256> ask(std::string_view method, const boost::json::array& params = {});
+    Result<uint64_t> count_of_transactions(std::string_view block);
+    Status look_at_prices();
+
+    std::vector<std::string> nodes_;
+    size_t used_ = 0;
+    std::unique_ptr<RpcClient> client_;
+    bool asks_for_headers_ = true;
+    std::vector<group::HostRecovery> recoveries_;              ///< as an older node named them...
+    std::chrono::steady_clock::time_point ask_older_node_at_;  ///< ...until then
+    Address inbox_;
+    crypto::AccountKey key_;
+    Address account_;
+
+    PostLogs logs_;
+    group::Place read_upto_;   ///< where the last search began
+    std::deque<Log> found_;    ///< after that
+    uint64_t found_upto_ = 0;  ///< there are no others up to the end of this block
+    std::optional<Own> own_;
+    std::optional<uint64_t> next_nonce_;  ///< if nothing else uses the account
+    uint64_t chain_id_ = 0;               ///< 0: prices are not known
+    U256 price_;
+};
+
+}  // namespace holdfast::app

@@ -1,0 +1,14 @@
+// What `holdfast private new` and the start of a private node give to src/private/group.
+#pragma once
+
+#include "private/group/room.h"
+#include "sim/world/machine.h"
+
+namespace holdfast::sim {
+
+/// `machine` and `random` must outlive the result.
+group::Room::Setup room_of(Machine& machine, const chain::Genesis& genesis, Random& random);
+/// By the first member.
+Bytes first_key_post(const chain::Genesis& genesis, Random& random);
+
+}  // namespace holdfast::sim

@@ -1,0 +1,72 @@
+// A private ledger in the simulator: its world with production nodes, and for each of them a room
+// (src/private/group) that meets the others on the shared ledger only.
+#pragma once
+
+#include "private/sim/room_thread.h"
+#include "private/sim/secrecy.h"
+
+namespace holdfast::sim {
+
+class PrivateLedger final : public Outside {
+  public:
+    struct Setup {
+        uint64_t number = 0;  ///< from 1 on
+        Plan plan;
+        Run& shared;
+        InboxHistory& history;
+        std::shared_ptr<Secrets> secrets;
+        RunOptions options;
+    };
+    explicit PrivateLedger(Setup setup);
+    ~PrivateLedger() override;
+    PrivateLedger(const PrivateLedger&) = delete;
+    PrivateLedger& operator=(const PrivateLedger&) = delete;
+
+    [[nodiscard]] Run& run() { return *run_; }
+
+    // Outside
+    void complete(chain::Genesis& genesis) override;
+    std::unique_ptr<FaultAtlas> make_atlas(const FaultAtlas::Machines& machines) override;
+    [[nodiscard]] bool takes_messages() const override { return true; }
+    void take(Machine& from, NodeId to, const Buffer& message) override;
+    [[nodiscard]] bool may_heal() const override { return setup_.shared.is_outlasting(); }
+    [[nodiscard]] Duration patience() const override;
+
+  private:
+    struct Life {
+        uint64_t number = 0;
+        std::shared_ptr<RoomThread> thread;
+    };
+    [[nodiscard]] std::shared_ptr<RoomThread> start_room(Machine& machine);
+    [[nodiscard]] SharedView::Setup view_of(NodeId member);
+    void say_nonsense(const Machine& forger, Buffer& word) const;
+    [[nodiscard]] Bytes with_wrong_box(Bytes post);
+
+    void look();
+    void choose_hosts(NodeId member);
+    void found();
+    void lose_everything();
+    void bring_back();
+
+    Setup setup_;
+    Random dice_;
+    std::unique_ptr<Run> run_;
+    std::shared_ptr<InboxReading> reading_;
+    InsideSecrecy* secrecy_ = nullptr;
+    std::map<NodeId, Life> rooms_;
+    /// For each member, the nodes of the shared ledger that its configuration names.
+    std::map<NodeId, std::vector<NodeId>> hosts_;
+    bool are_hosts_well_ = false;
+    std::optional<NodeId> forger_;  ///< it attests blocks that are not there
+    std::optional<NodeId> cheat_;   ///< half of its group keys differ between the receivers
+
+    std::optional<SharedView> founder_;
+    Duration found_again_{};
+    /// At the end, all disks are lost, and this member brings everything back.
+    std::optional<NodeId> survivor_;
+    Height lost_at_;
+    Duration lost_since_{};
+    bool is_back_ = false;
+};
+
+}  // namespace holdfast::sim

@@ -1,0 +1,111 @@
+// The thread waits for one request after another, so each makes its round longer.
+#include "private/sim/room_thread.h"
+
+#include "node/shared/messages.h"
+
+namespace holdfast::sim {
+namespace {
+
+constexpr Duration request_timeout = 5s;
+/// The room asks for a confirmation if the newest block is older than a minute. Then it has one.
+constexpr uint64_t may_be_old_s = 50;
+
+}  // namespace
+
+RoomThread::RoomThread(Schedule& schedule, Machine& machine, group::Room::Setup room,
+                       SharedView::Setup shared)
+    : schedule_(schedule),
+      machine_(machine),
+      life_(machine.lives()),
+      shared_(std::move(shared)),
+      room_(std::move(room), shared_) {}
+
+Duration RoomThread::now() const {
+    return schedule_.now();
+}
+
+void RoomThread::at(Duration when, std::function<void(RoomThread&)> action) {
+    machine_.handle_at(when, [self = weak_from_this(), action = std::move(action)] {
+        if (const auto it = self.lock()) action(*it);
+    });
+}
+
+void RoomThread::take(NodeId to, const Buffer& message) {
+    if (to != hosted::host_ledger) {
+        if (node::is_worth_a_post(*message)) words_.push_back(message);
+        return wake(50ms);
+    }
+    const auto wrapped = node::decode_message(*message);
+    auto said = hosted::decode_to_host(std::get<node::EngineMessage>(wrapped.value()).bytes);
+    from_engine_.push_back(std::move(said.value()));
+    wake(10us);
+}
+
+void RoomThread::wake(Duration after) {
+    if (is_waiting_) return;
+    const Duration when = std::max(busy_until_, now() + after);
+    if (next_ && *next_ <= when) return;
+    next_ = when;
+    at(when, [when](RoomThread& it) {
+        if (it.next_ == when) it.begin();
+    });
+}
+
+void RoomThread::begin() {
+    next_.reset();
+    for (hosted::ToHost& message : std::exchange(from_engine_, {})) {
+        has_reads_ = has_reads_ || std::holds_alternative<hosted::Ask>(message);
+        room_.on_engine(std::move(message));
+    }
+    for (Buffer& word : std::exchange(words_, {}))
+        room_.on_word(machine_.clock().now(), std::move(word));
+    const uint64_t clock_s = machine_.clock().wall_millis() / 1000;
+    if (has_reads_ || clock_s > shared_.newest_s() + may_be_old_s) return confirm();
+    work();
+}
+
+void RoomThread::confirm() {
+    is_waiting_ = true;
+    const uint64_t question = ++question_;
+    const auto go_on = [self = weak_from_this(), question](bool is_confirmed, Duration when) {
+        const auto it = self.lock();
+        if (!it || it->question_ != question || !it->is_waiting_) return;
+        it->at(when, [question, is_confirmed](RoomThread& thread) {
+            if (thread.question_ != question || !thread.is_waiting_) return;
+            thread.is_waiting_ = false;
+            thread.shared_.set_confirmed(is_confirmed);
+            thread.work();
+            thread.shared_.set_confirmed(false);
+        });
+    };
+    go_on(false, now() + request_timeout);
+    shared_.confirm(go_on);
+}
+
+void RoomThread::work() {
+    const uint64_t clock_s = machine_.clock().wall_millis() / 1000;
+    group::Room::Round round = room_.work(machine_.clock().now(), clock_s);
+    const Duration took = shared_.take_duration();
+    busy_until_ = now() + took;
+    for (const hosted::FromHost& message : round.to_engine) {
+        if (std::holds_alternative<hosted::Reached>(message)) has_reads_ = false;
+        const Buffer bytes = hosted::encode(message);
+        hand_over(busy_until_, hosted::host_ledger,
+                  node::encode_message(node::EngineMessage{*bytes}));
+    }
+    for (const auto& [from, word] : round.words) hand_over(busy_until_, from, word);
+    if (round.restarts && on_restart) on_restart(*round.restarts);
+    if (round.stop && on_stop)
+        on_stop(*round.stop);
+    else if (round.stop)
+        at(busy_until_, [why = *round.stop](RoomThread& it) { it.machine_.node()->stop(why); });
+    wake(from_engine_.empty() ? took + round.pause : took);
+}
+
+void RoomThread::hand_over(Duration when, NodeId from, const Buffer& message) {
+    schedule_.at(when, 0, [&machine = machine_, life = life_, from, message] {
+        if (machine.up() && machine.lives() == life) machine.on_message(from, message);
+    });
+}
+
+}  // namespace holdfast::sim

@@ -1,0 +1,51 @@
+// What private/service/private_network.cpp does on a thread of its own, as events of one machine:
+// the node's messages go to its room, and the room's answers back to the node.
+#pragma once
+
+#include <memory>
+
+#include "private/group/room.h"
+#include "private/sim/shared_view.h"
+
+namespace holdfast::sim {
+
+/// For one life of a node.
+class RoomThread : public std::enable_shared_from_this<RoomThread> {
+  public:
+    /// `schedule`: of the private ledger.
+    RoomThread(Schedule& schedule, Machine& machine, group::Room::Setup room,
+               SharedView::Setup shared);
+
+    /// The node sends this.
+    void take(NodeId to, const Buffer& message);
+    [[nodiscard]] group::Room& room() { return room_; }
+
+    /// The room wants the node to stop. Empty: the node is told.
+    std::function<void(const Error&)> on_stop;
+    std::function<void(const chain::Continuations&)> on_restart;
+
+  private:
+    [[nodiscard]] Duration now() const;
+    void at(Duration when, std::function<void(RoomThread&)> action);
+    void wake(Duration after);
+    void begin();
+    void confirm();
+    void work();
+    void hand_over(Duration when, NodeId from, const Buffer& message);
+
+    Schedule& schedule_;
+    Machine& machine_;
+    uint64_t life_;
+    SharedView shared_;
+    group::Room room_;
+
+    std::vector<hosted::ToHost> from_engine_;
+    std::vector<Buffer> words_;
+    std::optional<Duration> next_;  ///< the next round
+    Duration busy_until_{};
+    bool is_waiting_ = false;  ///< for the shared ledger to confirm how far it is
+    uint64_t question_ = 0;    ///< the last one of those
+    bool has_reads_ = false;
+};
+
+}  // namespace holdfast::sim

@@ -1,2 +1,0 @@
-pkg_check_modules(HOLDFAST_SODIUM REQUIRED IMPORTED_TARGET libsodium)
-holdfast_module(sealing DEPS base crypto chain LIBRARIES PkgConfig::HOLDFAST_SODIUM)
