@@ -39,5 +39,5 @@ target_link_libraries(holdfast_evm_speed PRIVATE holdfast_evm PkgConfig::JEMALLO
 
 add_executable(holdfast_long_ledger long_ledger.cpp)
 target_compile_options(holdfast_long_ledger PRIVATE ${HOLDFAST_WARNINGS})
-target_link_libraries(holdfast_long_ledger PRIVATE holdfast_app_folder holdfast_ledger
+target_link_libraries(holdfast_long_ledger PRIVATE holdfast_app_config holdfast_ledger
                       holdfast_storage PkgConfig::JEMALLOC)

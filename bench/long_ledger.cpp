@@ -6,7 +6,7 @@
 // Block 1 has a payment that KEY signs, and then one block in EVERY. The others are empty.
 #include <fmt/format.h>
 
-#include "app/folder/genesis_file.h"
+#include "app/config/genesis_file.h"
 #include "crypto/hash.h"
 #include "ledger/certificates.h"
 #include "ledger/ledger.h"

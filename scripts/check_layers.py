@@ -38,9 +38,9 @@ LEVELS = {
     "sim_explore": 5.1, "sim_payments": 5.2, "private_sim": 5.45, "sim_steps": 5.6,
     "sim_combined": 5.48, "sim_campaign": 5.5, "sim_report": 5.6,
     # The program around a node, room above room.
-    "app_folder": 6, "app_dev": 6.1, "app_client": 6.1, "app_links": 6.2, "private_service": 6.25,
+    "app_config": 6, "app_dev": 6.1, "app_client": 6.1, "app_links": 6.2, "private_service": 6.25,
     "app_cli": 6.2, "app_sim": 6.3, "app_gateway": 6.3,
-    "app_node": 6.4, "app_backup": 6.5, "app_begin": 6.5, "app_lab": 6.55, "app_commands": 6.6,
+    "app_node": 6.4, "app_backup": 6.5, "app_setup": 6.5, "app_lab": 6.55, "app_commands": 6.6,
     "app": 6.7,
 }
 IO_LEVEL = 5  # below it: no threads, clocks, files, sockets, global randomness

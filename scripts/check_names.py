@@ -157,7 +157,7 @@ def check(root: str) -> tuple[Problems, int]:
 
 def self_test() -> Problems:
     good = {
-        "src/app/folder/config_fields.h":
+        "src/app/config/config_fields.h":
             '// Of a file.\nv.section("api");\nv.field("batch_max", 1);\n',
         "src/app/a.cpp": '// See config_fields.h.\nErrc a{"api.full"};\n'
                          'app.add_subcommand("init");\nadd("--out");\nmethod("eth_call");\n',

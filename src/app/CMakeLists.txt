@@ -1,4 +1,4 @@
 holdfast_module(app DEPS app_client app_cli app_commands TEST_DEPS base env chain journal
-                ledger_state ledger storage app_folder app_backup app_begin)
+                ledger_state ledger storage app_config app_backup app_setup)
 
 holdfast_program(holdfast main/main.cpp holdfast_app)

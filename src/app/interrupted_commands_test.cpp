@@ -3,10 +3,10 @@
 #include <CLI/CLI.hpp>
 
 #include "app/backup/backup_origin.h"
-#include "app/begin/founder.h"
-#include "app/begin/init_refound.h"
 #include "app/client/recovery_file.h"
 #include "app/commands/commands.h"
+#include "app/setup/founder.h"
+#include "app/setup/init_refound.h"
 #include "app/testing/stopped_nodes.h"
 
 namespace holdfast::app::test::commands {

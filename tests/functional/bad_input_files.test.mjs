@@ -1,7 +1,7 @@
 // Genesis files and configurations that must be refused at the start: with a name and the repair,
 // at once, and without touching the data. The tables stand in bad_input/files.mjs.
 // @engines voting pow
-// @covers src/app/folder
+// @covers src/app/config
 import assert from "node:assert/strict";
 import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";

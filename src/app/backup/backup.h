@@ -8,7 +8,7 @@
 #include <functional>
 #include <optional>
 
-#include "app/folder/config.h"
+#include "app/config/config.h"
 #include "chain/genesis.h"
 
 namespace holdfast::app {

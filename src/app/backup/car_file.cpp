@@ -2,8 +2,8 @@
 #include "app/backup/car_file.h"
 
 #include "app/backup/new_file.h"
-#include "app/folder/data_folder.h"
-#include "app/folder/genesis_file.h"
+#include "app/config/data_folder.h"
+#include "app/config/genesis_file.h"
 #include "archive/manifest.h"
 #include "crypto/hash.h"
 #include "ledger/state/store_layout.h"

@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "age/keys.h"
-#include "app/folder/config.h"
+#include "app/config/config.h"
 
 namespace holdfast::app {
 

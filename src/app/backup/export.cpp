@@ -6,9 +6,9 @@
 
 #include "app/backup/backup.h"
 #include "app/backup/export_files.h"
-#include "app/folder/data_folder.h"
-#include "app/folder/first_store.h"
-#include "app/folder/genesis_file.h"
+#include "app/config/data_folder.h"
+#include "app/config/first_store.h"
+#include "app/config/genesis_file.h"
 #include "ledger/certificates.h"
 #include "ledger/continuations.h"
 #include "ledger/ledger.h"

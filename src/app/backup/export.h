@@ -7,7 +7,7 @@
 
 #include <boost/json/object.hpp>
 
-#include "app/folder/config.h"
+#include "app/config/config.h"
 
 namespace holdfast::app {
 

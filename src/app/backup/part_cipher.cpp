@@ -10,7 +10,7 @@
 
 #include "age/file.h"
 #include "age/primitives.h"
-#include "app/folder/keys.h"
+#include "app/config/keys.h"
 #include "storage/files.h"
 
 namespace holdfast::app {

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "app/client/json_at.h"
-#include "app/folder/genesis_file.h"
+#include "app/config/genesis_file.h"
 #include "base/writer.h"
 
 namespace holdfast::app {

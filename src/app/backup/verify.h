@@ -2,7 +2,7 @@
 #pragma once
 
 #include "app/backup/backup.h"
-#include "app/folder/config.h"
+#include "app/config/config.h"
 #include "journal/recovery.h"
 #include "ledger/reader.h"
 #include "ledger/verify/verify.h"

@@ -4,7 +4,7 @@
 #include <CLI/CLI.hpp>
 
 #include "api/readers.h"
-#include "app/folder/keys.h"
+#include "app/config/keys.h"
 
 namespace holdfast::app {
 namespace {

@@ -6,9 +6,9 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include "app/folder/cluster_folder.h"
-#include "app/folder/keys.h"
-#include "app/folder/node_address.h"
+#include "app/config/cluster_folder.h"
+#include "app/config/keys.h"
+#include "app/config/node_address.h"
 
 namespace holdfast::app {
 namespace {

@@ -2,7 +2,7 @@
 #include "app/client/contract_client.h"
 
 #include "app/client/json_at.h"
-#include "app/folder/keys.h"
+#include "app/config/keys.h"
 
 namespace holdfast::app {
 namespace {

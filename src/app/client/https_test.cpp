@@ -4,7 +4,7 @@
 #include "api/testing/test_certificates.h"
 #include "app/client/https_caller.h"
 #include "app/client/rpc_client.h"
-#include "app/folder/testing/test_folder.h"
+#include "app/config/testing/test_folder.h"
 #include "storage/files.h"
 
 namespace holdfast::app {

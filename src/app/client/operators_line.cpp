@@ -6,7 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "app/folder/data_folder.h"
+#include "app/config/data_folder.h"
 #include "node/shared/service_unit.h"
 #include "storage/placed_folder.h"
 

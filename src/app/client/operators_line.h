@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "app/client/exit_code.h"
-#include "app/folder/config.h"
+#include "app/config/config.h"
 
 namespace holdfast::app {
 

@@ -8,7 +8,7 @@
 
 #include "app/client/ask_status.h"
 #include "app/client/json_at.h"
-#include "app/folder/keys.h"
+#include "app/config/keys.h"
 #include "chain/genesis.h"
 #include "chain/operators_word.h"
 

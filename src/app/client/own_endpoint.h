@@ -1,7 +1,7 @@
 // Compares a node's listening address with the one that the other members connect to.
 #pragma once
 
-#include "app/folder/config.h"
+#include "app/config/config.h"
 
 namespace holdfast::app {
 

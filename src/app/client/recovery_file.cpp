@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "app/client/operators_words.h"
-#include "app/folder/keys.h"
+#include "app/config/keys.h"
 #include "base/saved_text.h"
 #include "storage/files.h"
 

@@ -11,7 +11,7 @@
 #include "app/client/command_key.h"
 #include "app/client/https_caller.h"
 #include "app/client/json_at.h"
-#include "app/folder/config.h"
+#include "app/config/config.h"
 #include "sockets/dialer.h"
 
 namespace holdfast::app {

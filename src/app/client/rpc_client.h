@@ -11,7 +11,7 @@
 #include <boost/json.hpp>
 
 #include "api/pass.h"
-#include "app/folder/node_address.h"
+#include "app/config/node_address.h"
 #include "base/bytes.h"
 #include "base/result.h"
 #include "base/u256.h"

@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "app/folder/keys.h"
+#include "app/config/keys.h"
 #include "base/retry.h"
 #include "crypto/hash.h"
 #include "mempool/mempool.h"

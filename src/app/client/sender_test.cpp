@@ -7,7 +7,7 @@
 
 #include "api/rpc.h"
 #include "api/testing/test_backend.h"
-#include "app/folder/development.h"
+#include "app/config/development.h"
 #include "crypto/hash.h"
 #include "mempool/mempool.h"
 

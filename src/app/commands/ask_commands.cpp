@@ -6,7 +6,7 @@
 #include "app/client/connection.h"
 #include "app/client/sender.h"
 #include "app/commands/verbs.h"
-#include "app/folder/keys.h"
+#include "app/config/keys.h"
 #include "base/utc.h"
 #include "crypto/typed_address.h"
 

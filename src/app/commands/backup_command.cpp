@@ -16,7 +16,7 @@
 #include "app/backup/vault.h"
 #include "app/backup/verify.h"
 #include "app/commands/verbs.h"
-#include "app/folder/keys.h"
+#include "app/config/keys.h"
 #include "base/utc.h"
 #include "storage/room.h"
 #include "storage/store_copy.h"

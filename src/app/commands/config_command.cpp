@@ -4,8 +4,8 @@
 #include <fmt/format.h>
 
 #include "app/commands/verbs.h"
-#include "app/folder/config.h"
-#include "app/folder/node_address.h"
+#include "app/config/config.h"
+#include "app/config/node_address.h"
 
 namespace holdfast::app {
 

@@ -4,9 +4,9 @@
 
 #include "api/console_access.h"
 #include "app/commands/verbs.h"
-#include "app/folder/config.h"
-#include "app/folder/keys.h"
-#include "app/folder/node_address.h"
+#include "app/config/config.h"
+#include "app/config/keys.h"
+#include "app/config/node_address.h"
 
 namespace holdfast::app {
 namespace {

@@ -10,7 +10,7 @@
 #include <boost/json/value.hpp>
 
 #include "app/commands/other_process.h"
-#include "app/folder/config.h"
+#include "app/config/config.h"
 #include "chain/genesis.h"
 
 namespace holdfast::app {

@@ -6,9 +6,9 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "app/begin/typed.h"
 #include "app/commands/doctor.h"
 #include "app/commands/verbs.h"
+#include "app/setup/typed.h"
 
 namespace holdfast::app {
 namespace {

@@ -5,7 +5,7 @@
 #include <fmt/ranges.h>
 
 #include "app/commands/doctor.h"
-#include "app/folder/node_keys.h"
+#include "app/config/node_keys.h"
 #include "private/service/own_keys.h"
 
 namespace holdfast::app {

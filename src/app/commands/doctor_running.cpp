@@ -13,7 +13,7 @@
 #include "app/commands/doctor.h"
 #include "app/commands/doctor_parameters.h"
 #include "app/commands/rules.h"
-#include "app/folder/node_address.h"
+#include "app/config/node_address.h"
 #include "app/node/restored.h"
 #include "app/node/room_trend.h"
 #include "base/utc.h"

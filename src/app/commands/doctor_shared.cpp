@@ -4,7 +4,7 @@
 
 #include "app/client/sender.h"
 #include "app/commands/doctor.h"
-#include "app/folder/keys.h"
+#include "app/config/keys.h"
 #include "crypto/typed_address.h"
 #include "private/group/errors.h"
 #include "private/sealing/post.h"

@@ -13,12 +13,12 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
-#include "app/begin/init.h"
-#include "app/begin/new_node.h"
 #include "app/client/operators_line.h"
-#include "app/folder/config.h"
-#include "app/folder/first_store.h"
-#include "app/folder/testing/test_folder.h"
+#include "app/config/config.h"
+#include "app/config/first_store.h"
+#include "app/config/testing/test_folder.h"
+#include "app/setup/init.h"
+#include "app/setup/new_node.h"
 #include "storage/files.h"
 
 namespace holdfast::app {

@@ -6,18 +6,18 @@
 
 #include <fmt/format.h>
 
-#include "app/begin/init_refound.h"
-#include "app/begin/new_node.h"
 #include "app/client/contract_client.h"
 #include "app/client/json_at.h"
 #include "app/commands/own_network.h"
-#include "app/folder/data_folder.h"
-#include "app/folder/encrypted_key.h"
-#include "app/folder/first_store.h"
-#include "app/folder/genesis_file.h"
-#include "app/folder/keys.h"
-#include "app/folder/node_keys.h"
+#include "app/config/data_folder.h"
+#include "app/config/encrypted_key.h"
+#include "app/config/first_store.h"
+#include "app/config/genesis_file.h"
+#include "app/config/keys.h"
+#include "app/config/node_keys.h"
 #include "app/lab/scratch.h"
+#include "app/setup/init_refound.h"
+#include "app/setup/new_node.h"
 #include "storage/files.h"
 
 namespace holdfast::app {

@@ -6,8 +6,8 @@
 
 #include "app/commands/commands.h"
 #include "app/commands/stop_signals.h"
+#include "app/config/data_folder.h"
 #include "app/dev/serving_options.h"
-#include "app/folder/data_folder.h"
 #include "ethereum/errors.h"
 #include "ethereum/explore/explorer.h"
 #include "ethereum/explore/methods.h"

@@ -8,7 +8,7 @@
 #include "app/client/parameters_client.h"
 #include "app/client/sender.h"
 #include "app/commands/verbs.h"
-#include "app/folder/genesis_file.h"
+#include "app/config/genesis_file.h"
 #include "chain/genesis_reading.h"
 #include "chain/terms.h"
 #include "chain/tolerance.h"

@@ -7,14 +7,14 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "app/begin/engine_choice.h"
-#include "app/begin/founder.h"
-#include "app/begin/new_genesis.h"
-#include "app/begin/typed.h"
 #include "app/commands/commands.h"
 #include "app/commands/import_report.h"
-#include "app/folder/chain_ids.h"
-#include "app/folder/first_store.h"
+#include "app/config/chain_ids.h"
+#include "app/config/first_store.h"
+#include "app/setup/engine_choice.h"
+#include "app/setup/founder.h"
+#include "app/setup/new_genesis.h"
+#include "app/setup/typed.h"
 #include "crypto/typed_address.h"
 #include "storage/files.h"
 

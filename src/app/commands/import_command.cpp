@@ -7,8 +7,8 @@
 #include <fmt/format.h>
 
 #include "app/commands/commands.h"
-#include "app/folder/data_folder.h"
-#include "app/folder/genesis_file.h"
+#include "app/config/data_folder.h"
+#include "app/config/genesis_file.h"
 #include "ethereum/chain/import.h"
 #include "storage/rocks_store.h"
 

@@ -5,7 +5,7 @@
 #include <fmt/format.h>
 
 #include "app/client/sender.h"
-#include "app/folder/imported_state.h"
+#include "app/config/imported_state.h"
 
 namespace holdfast::app {
 

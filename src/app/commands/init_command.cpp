@@ -9,18 +9,18 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include "app/begin/engine_choice.h"
-#include "app/begin/founder.h"
-#include "app/begin/init.h"
-#include "app/begin/init_refound.h"
-#include "app/begin/new_node.h"
 #include "app/client/operators_line.h"
 #include "app/commands/commands.h"
 #include "app/commands/import_report.h"
 #include "app/commands/other_process.h"
-#include "app/folder/cluster_folder.h"
-#include "app/folder/development.h"
-#include "app/folder/genesis_file.h"
+#include "app/config/cluster_folder.h"
+#include "app/config/development.h"
+#include "app/config/genesis_file.h"
+#include "app/setup/engine_choice.h"
+#include "app/setup/founder.h"
+#include "app/setup/init.h"
+#include "app/setup/init_refound.h"
+#include "app/setup/new_node.h"
 #include "crypto/typed_address.h"
 
 namespace holdfast::app {

@@ -5,8 +5,8 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include "app/begin/install_node.h"
 #include "app/commands/commands.h"
+#include "app/setup/install_node.h"
 
 namespace holdfast::app {
 namespace {

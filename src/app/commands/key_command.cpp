@@ -5,8 +5,8 @@
 #include <fmt/format.h>
 
 #include "app/commands/verbs.h"
-#include "app/folder/config.h"
-#include "app/folder/keys.h"
+#include "app/config/config.h"
+#include "app/config/keys.h"
 
 namespace holdfast::app {
 namespace {

@@ -2,8 +2,8 @@
 #include <CLI/CLI.hpp>
 #include <gtest/gtest.h>
 
-#include "app/begin/init.h"
 #include "app/commands/commands.h"
+#include "app/setup/init.h"
 
 namespace holdfast::app {
 namespace {

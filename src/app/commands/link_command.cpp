@@ -9,7 +9,7 @@
 #include "app/client/contract_client.h"
 #include "app/commands/rules.h"
 #include "app/commands/verbs.h"
-#include "app/folder/keys.h"
+#include "app/config/keys.h"
 #include "app/links/bundle_words.h"
 #include "app/links/difference_text.h"
 #include "app/links/link_arguments.h"

@@ -7,7 +7,7 @@
 
 #include "app/client/contract_client.h"
 #include "app/client/operators_words.h"
-#include "app/folder/keys.h"
+#include "app/config/keys.h"
 #include "app/links/difference_text.h"
 #include "app/links/link_arguments.h"
 #include "crypto/typed_address.h"

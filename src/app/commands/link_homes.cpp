@@ -7,7 +7,7 @@
 #include "app/client/json_at.h"
 #include "app/client/operators_words.h"
 #include "app/commands/verbs.h"
-#include "app/folder/keys.h"
+#include "app/config/keys.h"
 #include "app/links/link_arguments.h"
 #include "app/links/link_transfer.h"
 #include "ledger/contracts/links.h"

@@ -5,12 +5,12 @@
 #include <fmt/format.h>
 #include <pthread.h>
 
-#include "app/begin/init.h"
 #include "app/commands/local_parts.h"
 #include "app/commands/verbs.h"
 #include "app/lab/lab.h"
 #include "app/lab/local_cluster.h"
 #include "app/lab/local_private.h"
+#include "app/setup/init.h"
 
 namespace holdfast::app {
 namespace {

@@ -3,10 +3,10 @@
 
 #include <fmt/format.h>
 
-#include "app/begin/new_node.h"
-#include "app/folder/development.h"
-#include "app/folder/genesis_file.h"
+#include "app/config/development.h"
+#include "app/config/genesis_file.h"
 #include "app/links/link_arguments.h"
+#include "app/setup/new_node.h"
 
 namespace holdfast::app {
 namespace {

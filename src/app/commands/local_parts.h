@@ -3,8 +3,8 @@
 
 #include <memory>
 
-#include "app/begin/init.h"
 #include "app/lab/local_cluster.h"
+#include "app/setup/init.h"
 
 namespace holdfast::app {
 

@@ -5,7 +5,7 @@
 #include "app/client/exit_code.h"
 #include "app/client/version.h"
 #include "app/commands/command_words.h"
-#include "app/folder/config.h"
+#include "app/config/config.h"
 
 namespace holdfast::app {
 namespace {

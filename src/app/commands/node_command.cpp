@@ -14,7 +14,7 @@
 
 #include "app/client/operators_line.h"
 #include "app/commands/commands.h"
-#include "app/folder/data_folder.h"
+#include "app/config/data_folder.h"
 #include "app/node/logging.h"
 #include "app/node/service_manager.h"
 #include "base/mutex.h"

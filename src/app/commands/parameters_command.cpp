@@ -12,7 +12,7 @@
 #include "app/client/parameters_client.h"
 #include "app/client/rights_client.h"
 #include "app/commands/verbs.h"
-#include "app/folder/keys.h"
+#include "app/config/keys.h"
 #include "chain/operators_word.h"
 #include "ledger/contracts/decision_harm.h"
 

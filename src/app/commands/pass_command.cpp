@@ -6,7 +6,7 @@
 #include "app/client/connection.h"
 #include "app/commands/rights_command.h"
 #include "app/commands/verbs.h"
-#include "app/folder/keys.h"
+#include "app/config/keys.h"
 #include "crypto/typed_address.h"
 
 namespace holdfast::app {

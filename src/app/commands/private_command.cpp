@@ -2,12 +2,12 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
-#include "app/begin/typed.h"
 #include "app/client/connection.h"
 #include "app/client/operators_line.h"
 #include "app/commands/verbs.h"
-#include "app/folder/genesis_file.h"
-#include "app/folder/node_keys.h"
+#include "app/config/genesis_file.h"
+#include "app/config/node_keys.h"
+#include "app/setup/typed.h"
 #include "crypto/typed_address.h"
 #include "private/service/again.h"
 #include "private/service/again_files.h"

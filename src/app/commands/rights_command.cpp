@@ -12,7 +12,7 @@
 #include "app/client/operators_words.h"
 #include "app/client/rights_client.h"
 #include "app/commands/verbs.h"
-#include "app/folder/keys.h"
+#include "app/config/keys.h"
 #include "crypto/typed_address.h"
 
 namespace holdfast::app {

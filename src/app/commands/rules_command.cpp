@@ -9,8 +9,8 @@
 #include "app/client/sender.h"
 #include "app/commands/rules.h"
 #include "app/commands/verbs.h"
-#include "app/folder/genesis_file.h"
-#include "app/folder/keys.h"
+#include "app/config/genesis_file.h"
+#include "app/config/keys.h"
 #include "ledger/contracts/contract.h"
 #include "ledger/rules_vote.h"
 

@@ -10,7 +10,7 @@
 #include "app/client/losses.h"
 #include "app/client/member_changes.h"
 #include "app/commands/stake_holdings.h"
-#include "app/folder/genesis_file.h"
+#include "app/config/genesis_file.h"
 #include "ledger/contracts/arrivals.h"
 #include "ledger/contracts/policy_committee.h"
 #include "ledger/contracts/staking.h"

@@ -8,7 +8,7 @@
 #include "app/client/connection.h"
 #include "app/client/parameters_client.h"
 #include "app/commands/verbs.h"
-#include "app/folder/cluster_folder.h"
+#include "app/config/cluster_folder.h"
 #include "base/utc.h"
 
 namespace holdfast::app {

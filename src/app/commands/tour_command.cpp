@@ -8,13 +8,13 @@
 #include <fmt/format.h>
 
 #include "app/backup/verify.h"
-#include "app/begin/init.h"
 #include "app/commands/commands.h"
-#include "app/folder/data_folder.h"
-#include "app/folder/development.h"
+#include "app/config/data_folder.h"
+#include "app/config/development.h"
 #include "app/lab/load.h"
 #include "app/lab/local_cluster.h"
 #include "app/lab/scratch.h"
+#include "app/setup/init.h"
 #include "storage/rocks_store.h"
 
 namespace holdfast::app {

@@ -1,2 +1,2 @@
 holdfast_module(app_dev DEPS base crypto mnemonic chain env ledger api storage dev_fork dev
-                app_folder EXCEPTIONS COLD)
+                app_config EXCEPTIONS COLD)

@@ -1,9 +1,9 @@
 // The genesis of a kept ledger cannot change, so its own values count, not the options.
 #include "app/dev/dev_ledger.h"
 
-#include "app/folder/data_folder.h"
-#include "app/folder/deployer.h"
-#include "app/folder/genesis_file.h"
+#include "app/config/data_folder.h"
+#include "app/config/deployer.h"
+#include "app/config/genesis_file.h"
 #include "base/check.h"
 #include "dev/locked_store.h"
 #include "mnemonic/mnemonic.h"

@@ -3,7 +3,7 @@
 
 #include <memory>
 
-#include "app/folder/development.h"
+#include "app/config/development.h"
 #include "dev/fork/forking.h"
 #include "dev/network.h"
 

@@ -8,7 +8,7 @@
 #include <boost/asio/io_context.hpp>
 
 #include "api/server.h"
-#include "app/folder/config.h"
+#include "app/config/config.h"
 #include "app/gateway/gateway_router.h"
 #include "app/links/link_service.h"
 

@@ -14,8 +14,8 @@
 
 #include "api/json.h"
 #include "api/rpc.h"
-#include "app/folder/config.h"
-#include "app/folder/node_address.h"
+#include "app/config/config.h"
+#include "app/config/node_address.h"
 
 namespace holdfast::app {
 namespace {

@@ -15,7 +15,7 @@
 #include "api/rpc_error.h"
 #include "api/tls_stream.h"
 #include "app/client/https_caller.h"
-#include "app/folder/node_address.h"
+#include "app/config/node_address.h"
 #include "app/links/linked_node.h"
 #include "sockets/dialer.h"
 

@@ -10,7 +10,7 @@
 #include "api/testing/test_backend.h"
 #include "api/testing/test_certificates.h"
 #include "app/client/https_caller.h"
-#include "app/folder/testing/test_folder.h"
+#include "app/config/testing/test_folder.h"
 #include "app/node/api_settings.h"
 #include "ledger/testing/rights_chain.h"
 #include "storage/files.h"

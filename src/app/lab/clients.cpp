@@ -3,8 +3,8 @@
 
 #include <fmt/format.h>
 
-#include "app/folder/development.h"
-#include "app/folder/keys.h"
+#include "app/config/development.h"
+#include "app/config/keys.h"
 #include "crypto/hash.h"
 
 namespace holdfast::app {

@@ -6,10 +6,10 @@
 
 #include <fmt/format.h>
 
-#include "app/begin/new_node.h"
 #include "app/lab/errors.h"
 #include "app/lab/lesson.h"
 #include "app/lab/server.h"
+#include "app/setup/new_node.h"
 #include "base/mutex.h"
 #include "console/resources.h"
 

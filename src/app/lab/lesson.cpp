@@ -3,9 +3,9 @@
 
 #include <fmt/format.h>
 
-#include "app/begin/new_node.h"
 #include "app/lab/errors.h"
 #include "app/lab/local_private.h"
+#include "app/setup/new_node.h"
 
 namespace holdfast::app {
 namespace {

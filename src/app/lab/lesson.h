@@ -2,9 +2,9 @@
 // folder end with it, or with this process. For the same thread as a World.
 #pragma once
 
-#include "app/begin/init.h"
 #include "app/lab/scratch.h"
 #include "app/lab/world.h"
+#include "app/setup/init.h"
 
 namespace holdfast::app {
 

@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include "app/client/contract_client.h"
-#include "app/folder/development.h"
-#include "app/folder/keys.h"
+#include "app/config/development.h"
+#include "app/config/keys.h"
 #include "app/lab/errors.h"
 #include "app/lab/lesson.h"
 #include "app/links/link_service.h"

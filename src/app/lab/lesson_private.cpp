@@ -6,8 +6,8 @@
 
 #include "app/client/contract_client.h"
 #include "app/client/json_at.h"
-#include "app/folder/development.h"
-#include "app/folder/genesis_file.h"
+#include "app/config/development.h"
+#include "app/config/genesis_file.h"
 #include "app/lab/errors.h"
 #include "app/lab/lesson.h"
 

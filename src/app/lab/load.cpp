@@ -6,7 +6,7 @@
 #include <deque>
 
 #include "app/client/json_at.h"
-#include "app/folder/keys.h"
+#include "app/config/keys.h"
 
 namespace holdfast::app {
 namespace {

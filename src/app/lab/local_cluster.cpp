@@ -10,8 +10,8 @@
 #include <fmt/format.h>
 
 #include "app/client/json_at.h"
-#include "app/folder/development.h"
-#include "app/folder/genesis_file.h"
+#include "app/config/development.h"
+#include "app/config/genesis_file.h"
 #include "base/check.h"
 
 namespace holdfast::app {

@@ -6,8 +6,8 @@
 
 #include <fmt/format.h>
 
-#include "app/begin/new_node.h"
 #include "app/client/rpc_client.h"
+#include "app/setup/new_node.h"
 #include "private/service/membership.h"
 #include "private/service/publish_card.h"
 

@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include "app/folder/keys.h"
+#include "app/config/keys.h"
 
 namespace holdfast::app {
 

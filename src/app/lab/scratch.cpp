@@ -7,7 +7,7 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <fmt/format.h>
 
-#include "app/folder/keys.h"
+#include "app/config/keys.h"
 
 namespace holdfast::app {
 namespace {

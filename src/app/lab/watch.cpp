@@ -4,8 +4,8 @@
 #include <fmt/format.h>
 
 #include "app/client/json_at.h"
-#include "app/folder/data_folder.h"
-#include "app/folder/development.h"
+#include "app/config/data_folder.h"
+#include "app/config/development.h"
 #include "chain/block.h"
 
 namespace holdfast::app {

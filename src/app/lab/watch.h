@@ -6,7 +6,7 @@
 #include <thread>
 
 #include "app/client/rpc_client.h"
-#include "app/folder/cluster_folder.h"
+#include "app/config/cluster_folder.h"
 #include "app/lab/audit.h"
 #include "app/lab/run_log.h"
 #include "base/mutex.h"

@@ -7,9 +7,9 @@
 
 #include <fmt/format.h>
 
-#include "app/begin/init.h"
-#include "app/folder/data_folder.h"
+#include "app/config/data_folder.h"
 #include "app/lab/errors.h"
+#include "app/setup/init.h"
 #include "net/detours.h"
 #include "storage/files.h"
 

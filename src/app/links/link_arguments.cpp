@@ -4,7 +4,7 @@
 #include <fmt/format.h>
 
 #include "app/client/contract_client.h"
-#include "app/folder/keys.h"
+#include "app/config/keys.h"
 #include "ledger/contracts/links.h"
 #include "ledger/contracts/links_corrections.h"
 #include "ledger/queries/link_proof.h"

@@ -7,7 +7,7 @@
 #include <pthread.h>
 
 #include "app/client/exit_code.h"
-#include "app/folder/keys.h"
+#include "app/config/keys.h"
 #include "app/links/difference_text.h"
 #include "base/mutex.h"
 

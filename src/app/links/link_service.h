@@ -7,7 +7,7 @@
 #include <memory>
 #include <thread>
 
-#include "app/folder/config.h"
+#include "app/config/config.h"
 #include "app/links/linked_node.h"
 #include "base/log.h"
 #include "links/account_mover.h"

@@ -7,7 +7,7 @@
 #include <fmt/format.h>
 
 #include "app/client/contract_client.h"
-#include "app/folder/keys.h"
+#include "app/config/keys.h"
 #include "app/links/link_service.h"
 #include "crypto/typed_address.h"
 #include "ledger/contracts/links.h"

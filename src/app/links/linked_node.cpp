@@ -11,7 +11,7 @@
 #include "app/client/member_changes.h"
 #include "app/client/recoveries.h"
 #include "app/client/sender.h"
-#include "app/folder/keys.h"
+#include "app/config/keys.h"
 #include "ledger/bundle_logs.h"
 #include "ledger/contracts/links.h"
 #include "ledger/queries/link_proof.h"

@@ -10,7 +10,7 @@
 #include "api/testing/test_backend.h"
 #include "app/client/json_at.h"
 #include "app/client/sender.h"
-#include "app/folder/keys.h"
+#include "app/config/keys.h"
 
 namespace holdfast::app {
 namespace {

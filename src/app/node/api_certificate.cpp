@@ -6,7 +6,7 @@
 #include <pthread.h>
 #include <sys/stat.h>
 
-#include "app/folder/encrypted_key.h"
+#include "app/config/encrypted_key.h"
 #include "app/node/core_loop.h"
 #include "storage/files.h"
 

@@ -5,7 +5,7 @@
 #include <thread>
 
 #include "api/server_tls.h"
-#include "app/folder/config.h"
+#include "app/config/config.h"
 #include "base/log.h"
 #include "base/log_gate.h"
 #include "base/mutex.h"

@@ -5,8 +5,8 @@
 
 #include <fmt/format.h>
 
-#include "app/folder/keys.h"
-#include "app/folder/node_address.h"
+#include "app/config/keys.h"
+#include "app/config/node_address.h"
 #include "console/frame.h"
 
 namespace holdfast::app {

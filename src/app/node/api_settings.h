@@ -2,7 +2,7 @@
 #pragma once
 
 #include "api/server.h"
-#include "app/folder/config.h"
+#include "app/config/config.h"
 
 namespace holdfast::app {
 

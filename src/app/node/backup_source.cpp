@@ -1,7 +1,7 @@
 // Keeps snapshots of the store for clients that copy them.
 #include "app/node/backup_source.h"
 
-#include "app/folder/keys.h"
+#include "app/config/keys.h"
 #include "archive/range.h"
 #include "storage/store_copy.h"
 

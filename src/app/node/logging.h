@@ -2,7 +2,7 @@
 // for machines. No thread that logs waits for the output: above a limit, lines are dropped.
 #pragma once
 
-#include "app/folder/config.h"
+#include "app/config/config.h"
 #include "base/log.h"
 
 namespace holdfast::app {

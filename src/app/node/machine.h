@@ -4,7 +4,7 @@
 
 #include <filesystem>
 
-#include "app/folder/config.h"
+#include "app/config/config.h"
 
 namespace holdfast::app {
 

@@ -5,7 +5,7 @@
 
 #include <gtest/gtest.h>
 
-#include "app/folder/testing/test_folder.h"
+#include "app/config/testing/test_folder.h"
 
 namespace holdfast::app {
 namespace {

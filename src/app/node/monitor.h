@@ -7,7 +7,7 @@
 #include <set>
 
 #include "api/chronicle.h"
-#include "app/folder/config.h"
+#include "app/config/config.h"
 #include "app/node/core_loop.h"
 #include "app/node/ring_file.h"
 

@@ -2,7 +2,7 @@
 #include "app/node/node_adapter.h"
 
 #include "app/client/exit_code.h"
-#include "app/folder/genesis_file.h"
+#include "app/config/genesis_file.h"
 #include "consensus/pow/probability.h"
 
 namespace holdfast::app {

@@ -5,9 +5,9 @@
 
 #include "api/server.h"
 #include "api/testing/test_client.h"
-#include "app/begin/init.h"
-#include "app/folder/genesis_file.h"
-#include "app/folder/testing/test_folder.h"
+#include "app/config/genesis_file.h"
+#include "app/config/testing/test_folder.h"
+#include "app/setup/init.h"
 #include "env/memory_store.h"
 #include "storage/files.h"
 

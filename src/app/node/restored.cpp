@@ -1,9 +1,9 @@
 // Starts a node from the store of a backup.
 #include "app/node/restored.h"
 
-#include "app/folder/data_folder.h"
-#include "app/folder/genesis_file.h"
-#include "app/folder/keys.h"
+#include "app/config/data_folder.h"
+#include "app/config/genesis_file.h"
+#include "app/config/keys.h"
 #include "base/check.h"
 #include "env/memory_device.h"
 

@@ -7,7 +7,7 @@
 
 #include <pthread.h>
 
-#include "app/folder/data_folder.h"
+#include "app/config/data_folder.h"
 #include "storage/room.h"
 
 namespace holdfast::app {

@@ -8,8 +8,8 @@
 #include <set>
 
 #include "api/server.h"
-#include "app/folder/config.h"
-#include "app/folder/node_keys.h"
+#include "app/config/config.h"
+#include "app/config/node_keys.h"
 #include "app/links/link_service.h"
 #include "app/node/api_certificate.h"
 #include "app/node/core_loop.h"

@@ -10,7 +10,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "app/folder/testing/test_folder.h"
+#include "app/config/testing/test_folder.h"
 
 namespace holdfast::app {
 namespace {

@@ -4,10 +4,10 @@
 #include <gtest/gtest.h>
 
 #include "app/backup/verify.h"
-#include "app/begin/init.h"
-#include "app/folder/data_folder.h"
-#include "app/folder/genesis_file.h"
-#include "app/folder/node_keys.h"
+#include "app/config/data_folder.h"
+#include "app/config/genesis_file.h"
+#include "app/config/node_keys.h"
+#include "app/setup/init.h"
 #include "journal/journal.h"
 #include "ledger/certificates.h"
 #include "ledger/ledger.h"

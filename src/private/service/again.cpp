@@ -4,11 +4,11 @@
 
 #include <fmt/format.h>
 
-#include "app/folder/data_folder.h"
-#include "app/folder/first_store.h"
-#include "app/folder/genesis_file.h"
-#include "app/folder/keys.h"
-#include "app/folder/whole_folder.h"
+#include "app/config/data_folder.h"
+#include "app/config/first_store.h"
+#include "app/config/genesis_file.h"
+#include "app/config/keys.h"
+#include "app/config/whole_folder.h"
 #include "crypto/typed_address.h"
 #include "ledger/contracts/links.h"
 #include "private/group/errors.h"

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "app/folder/config.h"
+#include "app/config/config.h"
 #include "base/bytes.h"
 #include "base/number.h"
 

@@ -1,7 +1,7 @@
 // What must outlast a new data folder is next to the settings.
 #include "private/service/again_files.h"
 
-#include "app/folder/first_store.h"
+#include "app/config/first_store.h"
 #include "base/codec.h"
 #include "storage/files.h"
 

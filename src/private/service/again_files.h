@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <optional>
 
-#include "app/folder/config.h"
+#include "app/config/config.h"
 #include "chain/continuation.h"
 #include "private/group/loss.h"
 

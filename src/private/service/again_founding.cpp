@@ -7,7 +7,7 @@
 
 #include "app/client/contract_client.h"
 #include "app/client/json_at.h"
-#include "app/folder/node_keys.h"
+#include "app/config/node_keys.h"
 #include "chain/contract_address.h"
 #include "crypto/typed_address.h"
 #include "private/sealing/key_layout.h"

@@ -5,7 +5,7 @@
 #include <span>
 #include <string>
 
-#include "app/folder/config.h"
+#include "app/config/config.h"
 #include "chain/genesis.h"
 #include "private/group/host.h"
 #include "private/service/again.h"

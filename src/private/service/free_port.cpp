@@ -8,7 +8,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "app/folder/config.h"
+#include "app/config/config.h"
 
 namespace holdfast::app {
 namespace {

@@ -8,7 +8,7 @@
 #include <span>
 #include <vector>
 
-#include "app/folder/config.h"
+#include "app/config/config.h"
 #include "chain/genesis.h"
 #include "private/service/found_posts.h"
 

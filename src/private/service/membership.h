@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "app/client/rpc_client.h"
-#include "app/folder/config.h"
+#include "app/config/config.h"
 #include "chain/genesis.h"
 #include "private/service/cards.h"
 #include "private/service/inbox_claims.h"

@@ -1,8 +1,8 @@
 // The part of PrivateMember that publishes this member's card, and looks up those of the others.
 #include <fmt/format.h>
 
-#include "app/folder/genesis_file.h"
-#include "app/folder/node_keys.h"
+#include "app/config/genesis_file.h"
+#include "app/config/node_keys.h"
 #include "private/service/membership.h"
 #include "private/service/publish_card.h"
 

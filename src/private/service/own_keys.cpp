@@ -7,10 +7,10 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include "app/folder/data_folder.h"
-#include "app/folder/encrypted_key.h"
-#include "app/folder/first_store.h"
-#include "app/folder/node_keys.h"
+#include "app/config/data_folder.h"
+#include "app/config/encrypted_key.h"
+#include "app/config/first_store.h"
+#include "app/config/node_keys.h"
 
 namespace holdfast::app {
 

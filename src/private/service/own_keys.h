@@ -6,8 +6,8 @@
 #include <string_view>
 #include <vector>
 
-#include "app/folder/config.h"
-#include "app/folder/keys.h"
+#include "app/config/config.h"
+#include "app/config/keys.h"
 #include "chain/member.h"
 #include "private/sealing/card.h"
 #include "private/sealing/sealing_key.h"

@@ -7,7 +7,7 @@
 #include <pthread.h>
 
 #include "app/client/exit_code.h"
-#include "app/folder/keys.h"
+#include "app/config/keys.h"
 #include "node/shared/messages.h"
 #include "private/group/standing.h"
 #include "private/service/again_files.h"

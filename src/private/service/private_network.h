@@ -5,8 +5,8 @@
 #include <condition_variable>
 #include <thread>
 
-#include "app/folder/config.h"
-#include "app/folder/node_keys.h"
+#include "app/config/config.h"
+#include "app/config/node_keys.h"
 #include "base/mutex.h"
 #include "ledger/reader.h"
 #include "net/network.h"

@@ -8,7 +8,7 @@
 #include "app/client/json_at.h"
 #include "app/client/member_changes.h"
 #include "app/client/sender.h"
-#include "app/folder/node_keys.h"
+#include "app/config/node_keys.h"
 #include "crypto/typed_address.h"
 #include "private/service/cards.h"
 #include "private/service/inbox.h"

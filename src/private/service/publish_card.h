@@ -5,7 +5,7 @@
 #include <string>
 
 #include "app/client/rpc_client.h"
-#include "app/folder/config.h"
+#include "app/config/config.h"
 #include "chain/member.h"
 
 namespace holdfast::app {

@@ -10,7 +10,7 @@
 #include "app/client/json_at.h"
 #include "app/client/recoveries.h"
 #include "app/client/sender.h"
-#include "app/folder/keys.h"
+#include "app/config/keys.h"
 #include "ledger/contracts/abi.h"
 #include "ledger/contracts/rights.h"
 #include "private/group/errors.h"

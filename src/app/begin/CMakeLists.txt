@@ -1,4 +1,0 @@
-find_package(Boost 1.81 REQUIRED COMPONENTS json)
-holdfast_module(app_begin DEPS base crypto chain ledger_contracts journal ledger node_members
-                storage app_folder app_client TEST_DEPS env app_node app_backup LIBRARIES
-                Boost::headers Boost::json EXCEPTIONS COLD)

@@ -1,0 +1,180 @@
+// Journals and stores as folders.
+#include "app/config/data_folder.h"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include "app/config/first_store.h"
+#include "app/config/genesis_file.h"
+#include "app/config/keys.h"
+#include "app/config/whole_folder.h"
+#include "journal/recovery.h"
+#include "ledger/continuations.h"
+#include "storage/files.h"
+#include "storage/placed_folder.h"
+#include "storage/rocks_store.h"
+
+namespace holdfast::app {
+namespace {
+
+namespace fs = std::filesystem;
+
+Status create_journal_in(const fs::path& folder, const journal::Identity& identity,
+                         journal::Birth birth) {
+    TRY(make_folder(folder));
+    auto device = TRY(storage::open_journal_folder(folder));
+    return journal::Journal::create(*device, identity, birth, random_number());
+}
+
+/// The journal for after a recovery, until the store has followed it.
+fs::path next_journal(const fs::path& data) {
+    return storage::draft_of(journal_folder(data), "next");
+}
+
+bool is_journal_of(const fs::path& folder, const Hash32& instance) {
+    const auto device = storage::open_journal_folder(folder, storage::Use::read);
+    return device && journal::scan(**device, {.genesis = instance, .node = {}}).finding ==
+                         journal::Finding::wrong_node;  // right ledger; the node does not matter
+}
+
+fs::path restart_note(const fs::path& data) {
+    return data / "restart";
+}
+
+}  // namespace
+
+fs::path journal_folder(const fs::path& data) {
+    return data / "journal";
+}
+
+fs::path store_folder(const fs::path& data) {
+    return data / "store";
+}
+
+fs::path archive_folder(const fs::path& data) {
+    return data / "archive";
+}
+
+std::vector<fs::path> written_folders(const fs::path& data) {
+    return {data, store_folder(data), journal_folder(data), archive_folder(data)};
+}
+
+Status check_links(const fs::path& data) {
+    for (const fs::path& folder : written_folders(data)) TRY(storage::check_link(folder));
+    return {};
+}
+
+bool is_restored(const std::filesystem::path& data) {
+    std::error_code error;
+    return std::filesystem::exists(data / manifest_name, error) &&
+           !storage::has_content(journal_folder(data));
+}
+
+Status check_data(const Config& config, const chain::Genesis& genesis) {
+    const auto data = config.path(config.data);
+    for (const auto& folder : written_folders(data)) {
+        TRY(storage::check_link(folder));
+        const int reason = ::access(folder.c_str(), R_OK | W_OK | X_OK) == 0 ? 0 : errno;
+        if (reason == 0 || reason == ENOENT) continue;
+        const std::string owner =
+            fmt::format("; the user who runs this node (number {}) must own it", ::geteuid());
+        return fail(
+            storage::errc::cannot_write,
+            fmt::format("{}: {}{}", folder.string(), std::generic_category().message(reason),
+                        reason == EACCES ? owner : ""));
+    }
+    if (storage::has_content(journal_folder(data)) || storage::has_content(store_folder(data)))
+        return {};
+    // Only the operator knows whether the node is new. Founding it again would forget its votes.
+    const bool founder = genesis.members.find(NodeId(config.id)) != nullptr;
+    return fail(journal::errc::missing,
+                fmt::format("{} has neither journal nor store{}", data.string(),
+                            founder ? "; if this founder has never run, run `holdfast init --found "
+                                      "--config FILE` once, and never again"
+                                    : ""));
+}
+
+Status create_journal(const fs::path& data, const journal::Identity& identity,
+                      journal::Birth birth) {
+    return create_whole(journal_folder(data), [&](const fs::path& folder) {
+        return create_journal_in(folder, identity, birth);
+    });
+}
+
+Status set_aside_all_but_store(const fs::path& data) {
+    TRY(storage::set_aside(journal_folder(data)));
+    for (const std::string_view name : {"shared", "restart-plan", "restart-approval", "restart",
+                                        "log_index", "history", "contracts"})
+        TRY(storage::rename_aside(data / name));
+    return storage::rename_aside(data / manifest_name);
+}
+
+Hash32 instance_of(const fs::path& data, const chain::Genesis& genesis) {
+    const Hash32 hash = chain::genesis_hash(genesis);
+    const auto store = storage::open_rocks_store(store_folder(data), {.read_only = true});
+    return store ? ledger::newest_instance(**store, hash) : hash;
+}
+
+Status prepare_restart(const fs::path& data, const journal::Identity& identity,
+                       const Hash32& instance) {
+    TRY(storage::set_aside(journal_folder(data)));
+    TRY(create_journal(data, identity, journal::Birth::rejoin));
+    return storage::write_file(restart_note(data), view_of(to_hex0x(instance.view())), 0644);
+}
+
+void forget_restart(const fs::path& data) {
+    std::error_code ignored;
+    fs::remove(restart_note(data), ignored);
+}
+
+std::optional<Hash32> prepared_restart(const fs::path& data) {
+    constexpr size_t bytes_max = 100;
+    const auto note = storage::read_file(restart_note(data), bytes_max);
+    return note ? fixed_from_hex<Hash32>(text_of(*note)) : std::nullopt;
+}
+
+Status go_on(const Config& config, const node::Recovery& recovery,
+             std::optional<journal::Birth> birth) {
+    const chain::Genesis genesis =
+        chain::without_accounts(TRY(read_genesis(config.path(config.genesis))));
+    const fs::path data = config.path(config.data);
+    TRY(check_links(data));
+    const auto lock = TRY(storage::FolderLock::take(data));
+    const Hash32 instance = recovery.newest().name();
+    // It was done before: since then, the journal may have votes.
+    const auto stored = [&]() -> Result<Hash32> {
+        const auto store = TRY(storage::open_rocks_store(store_folder(data), {.read_only = true}));
+        return ledger::newest_instance(*store, chain::genesis_hash(genesis));
+    };
+    if (TRY(stored()) == instance) return finish_recovery(data, instance);
+    if (birth && prepared_restart(data) == instance) birth = journal::Birth::newborn;
+    std::error_code ignored;
+    fs::remove_all(next_journal(data), ignored);
+    if (birth)
+        TRY(create_journal_in(next_journal(data), {.genesis = instance, .node = NodeId(config.id)},
+                              *birth));
+    {
+        const auto store = TRY(storage::open_rocks_store(store_folder(data), {}));
+        if (auto ok = node::carry_out(*store, genesis, recovery); !ok) {
+            fs::remove_all(next_journal(data), ignored);
+            return ok;
+        }
+    }
+    forget_restart(data);  // before this node can vote: after a later loss it is no newborn
+    return finish_recovery(data, instance);
+}
+
+Status finish_recovery(const fs::path& data, const Hash32& instance) {
+    std::error_code error;
+    if (!fs::exists(next_journal(data), error)) return {};
+    // A journal that has followed already may have votes.
+    if (!is_journal_of(next_journal(data), instance) ||
+        is_journal_of(journal_folder(data), instance)) {
+        fs::remove_all(next_journal(data), error);
+        return {};
+    }
+    TRY(storage::set_aside(journal_folder(data)));
+    return storage::put_in_place(next_journal(data), journal_folder(data));
+}
+
+}  // namespace holdfast::app

@@ -1,0 +1,58 @@
+// The content of a node's data folder. Folders are created, set aside and replaced so that a crash
+// in between leaves either the old or the new one.
+#pragma once
+
+#include <filesystem>
+
+#include "app/config/config.h"
+#include "chain/genesis.h"
+#include "journal/journal.h"
+#include "node/members/recovery.h"
+
+namespace holdfast::app {
+
+/// Where journal and store of a data folder are.
+std::filesystem::path journal_folder(const std::filesystem::path& data);
+std::filesystem::path store_folder(const std::filesystem::path& data);
+std::filesystem::path archive_folder(const std::filesystem::path& data);  ///< pieces of old blocks
+/// These three and `data`. Each may be on a disk of its own (storage/placed_folder.h).
+std::vector<std::filesystem::path> written_folders(const std::filesystem::path& data);
+/// Refuses links that lead nowhere, before a repair changes anything.
+Status check_links(const std::filesystem::path& data);
+
+/// The file next to the store that describes the backup.
+inline constexpr std::string_view manifest_name = "backup.json";
+
+/// There is a backup's store, and no journal.
+bool is_restored(const std::filesystem::path& data);
+
+/// Whether this node has a data folder in which it may have worked before, and may write there.
+/// Errors: journal::errc::missing, storage::errc::cannot_write.
+Status check_data(const Config& config, const chain::Genesis& genesis);
+
+/// A new journal in `data`.
+Status create_journal(const std::filesystem::path& data, const journal::Identity& identity,
+                      journal::Birth birth);
+/// For a private ledger that gets another store: sets aside what followed from the old one.
+Status set_aside_all_but_store(const std::filesystem::path& data);
+
+/// The name of the newest recovery in this folder's store. If there is none, the hash of genesis.
+Hash32 instance_of(const std::filesystem::path& data, const chain::Genesis& genesis);
+
+/// Applies a recovery to a stopped node (node/members/recovery.h). Without `birth`, the node gets
+/// no journal, so it has no vote. Errors: those of node::carry_out, genesis and files.
+Status go_on(const Config& config, const node::Recovery& recovery,
+             std::optional<journal::Birth> birth);
+/// For a ledger that lost all disks: prepares this node to restart as `instance`. Until enough
+/// operators have approved that, its journal has no vote. Once other members report the restart,
+/// the node takes part in it as a newborn.
+Status prepare_restart(const std::filesystem::path& data, const journal::Identity& identity,
+                       const Hash32& instance);
+void forget_restart(const std::filesystem::path& data);
+/// The restart that this node is prepared for; null: none.
+std::optional<Hash32> prepared_restart(const std::filesystem::path& data);
+
+/// Finishes a recovery that a crash interrupted. Call it at each start, before opening the journal.
+Status finish_recovery(const std::filesystem::path& data, const Hash32& instance);
+
+}  // namespace holdfast::app

@@ -1,0 +1,24 @@
+// The store that a node starts with: block 0, with the accounts that genesis lists, or with
+// imported ones.
+#pragma once
+
+#include <filesystem>
+
+#include "app/config/imported_state.h"
+#include "chain/genesis.h"
+
+namespace holdfast::app {
+
+/// Creates parent folders too. Errors: storage::errc::cannot_write.
+Status make_folder(const std::filesystem::path& folder);
+
+/// `state` has the accounts that genesis names but does not list: a file, or a folder into which
+/// they were imported. Errors: those of ledger::Ledger::create, storage and import_state_file.
+Status create_store(const std::filesystem::path& data, const chain::Genesis& genesis,
+                    const std::filesystem::path& state);
+
+/// Imports once for several new nodes. Deletes what an interrupted `init` left in `folder`.
+Result<ImportedState> import_once(const std::filesystem::path& file,
+                                  const std::filesystem::path& folder);
+
+}  // namespace holdfast::app

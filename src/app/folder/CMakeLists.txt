@@ -1,3 +1,0 @@
-pkg_check_modules(HOLDFAST_UTF8PROC REQUIRED IMPORTED_TARGET libutf8proc)
-holdfast_module(app_folder DEPS base crypto chain journal ledger node_members console api net
-                sockets storage pkcs11 LIBRARIES PkgConfig::HOLDFAST_UTF8PROC EXCEPTIONS COLD)

@@ -1,0 +1,315 @@
+// `holdfast init`: creates a ledger, a future member or a founder, and repairs a lost disk.
+#include "app/setup/init.h"
+
+#include <algorithm>
+
+#include <fmt/format.h>
+
+#include "app/client/bootstrap.h"
+#include "app/config/data_folder.h"
+#include "app/config/development.h"
+#include "app/config/first_store.h"
+#include "app/config/genesis_file.h"
+#include "app/config/keys.h"
+#include "app/setup/founder.h"
+#include "app/setup/init_refound.h"
+#include "app/setup/install_node.h"
+#include "app/setup/new_genesis.h"
+#include "app/setup/new_node.h"
+#include "app/setup/typed.h"
+#include "journal/journal.h"
+#include "journal/recovery.h"
+#include "ledger/ledger.h"
+#include "storage/files.h"
+#include "storage/placed_folder.h"
+#include "storage/posix.h"
+#include "storage/rocks_store.h"
+
+namespace holdfast::app {
+namespace {
+
+namespace fs = std::filesystem;
+
+/// What a node starts with, in addition to its keys.
+struct Start {
+    fs::path state;  ///< as create_store takes it
+    Config::Bootstrap bootstrap;
+    Config::Mining mining;
+    std::string fee_recipient;
+    std::vector<std::string> links;
+};
+
+Status write_node(const fs::path& folder, const std::string& genesis_path, const NewNode& node,
+                  const chain::Genesis& genesis, Start start) {
+    TRY(write_keys(folder, node));
+    Config config;
+    node.fill(config);
+    config.genesis = genesis_path;
+    config.bootstrap = std::move(start.bootstrap);
+    config.mining = start.mining;
+    config.fee_recipient = std::move(start.fee_recipient);
+    if (!start.links.empty()) config.listen.gateway = node.endpoint(3);
+    config.links.ledgers = std::move(start.links);
+    if (!genesis.is_pow()) config.report_key = operator_key_file;
+    TRY(create_store(folder / config.data, genesis, start.state));
+    const journal::Identity identity{.genesis = chain::genesis_hash(genesis), .node = node.id};
+    TRY(create_journal(folder / config.data, identity, journal::Birth::newborn));
+    return write_config(folder, config);
+}
+
+fs::path folder_of(const InitOptions& options, NodeId id) {
+    return options.out / fmt::format("node{}", id);
+}
+
+/// A ledger is complete once its genesis exists.
+Status check_unused(const InitOptions& options) {
+    const fs::path genesis = options.out / "genesis.json";
+    const fs::path key = folder_of(options, NodeId(1)) / Config{}.voting_key;
+    std::error_code error;
+    if (fs::exists(genesis, error))
+        return fail(errc::init_exists, fmt::format("{} belongs to an existing ledger; nothing was "
+                                                   "changed: give another folder with --out",
+                                                   genesis.string()));
+    if (fs::exists(key, error))
+        return fail(errc::init_exists,
+                    fmt::format("{} is there, and no {}: what an `init` left that was broken off. "
+                                "Remove the nodes' folders there, or give another place with "
+                                "--out",
+                                key.string(), genesis.string()));
+    return {};
+}
+
+}  // namespace
+
+Status init_ledger(const InitOptions& options, ImportedState* imported) {
+    const size_t count = options.node_count();
+    if (count == 0 || count > nodes_max)
+        return fail(errc::init_invalid, fmt::format("--nodes: from 1 to {}", nodes_max));
+    // Genesis names only rules newer than 1, so 0 would silently become 1.
+    if (options.rules == 0) return fail(errc::init_invalid, "--rules 0: the first rules are 1");
+    TRY(check_ports(options.port_base, count));
+    const auto host = TRY(typed_host(options.host));
+    TRY(check_unused(options));
+    std::vector<NewNode> nodes;
+    std::vector<chain::Member> members;
+    for (size_t i = 0; i < count; ++i) {
+        NewNode node{.id = NodeId(i + 1),
+                     .host = host,
+                     .port = static_cast<uint16_t>(options.port_base + i * ports_per_node)};
+        if (options.dev)
+            node.operator_key = development_accounts()[i % development_accounts().size()].key;
+        members.push_back(node.member());
+        nodes.push_back(std::move(node));
+    }
+    // Before any file is written, and before the slow import: so a mistake costs nothing.
+    auto genesis = TRY(make_genesis(options, members, std::nullopt));
+    TRY(make_out(options.out.string()));
+    Start start{.state = options.state.empty() ? fs::path() : options.out / "imported",
+                .links = options.links};
+    if (!options.state.empty()) {
+        const auto found = TRY(import_once(options.state, start.state));
+        genesis = TRY(make_genesis(options, std::move(members), found.in_genesis));
+        if (imported != nullptr) *imported = found;
+    }
+    uint64_t hashes_per_second = options.hashes_per_second;
+    if (options.dev && hashes_per_second == 0) hashes_per_second = development_hashes_per_second;
+    if (genesis.is_pow())
+        start.mining = {.on = true, .threads = 1, .hashes_per_second_max = hashes_per_second};
+    for (const NewNode& node : nodes)
+        TRY(write_node(folder_of(options, node.id), "../genesis.json", node, genesis, start));
+    std::error_code ignored;
+    if (!start.state.empty()) fs::remove_all(start.state, ignored);
+    // Last: once genesis.json exists, the ledger is complete.
+    return storage::write_file(options.out / "genesis.json",
+                               view_of(chain::genesis_to_json(genesis)), 0644);
+}
+
+namespace {
+
+/// Writes the original text: with another format, it could exceed the size limit of a genesis.
+Result<Joined> write_joined(const JoinOptions& options, ByteView text,
+                            const chain::Genesis& genesis, const NewNode& node, Start start) {
+    if (fs::exists(options.out / "config.toml"))
+        return fail(errc::init_exists, fmt::format("{} belongs to an existing node; nothing was "
+                                                   "changed: give another folder with --out",
+                                                   (options.out / "config.toml").string()));
+    // Next to the configuration, so that the folder can be moved to another machine as a whole.
+    TRY(make_out(options.out.string()));
+    TRY(storage::write_file(options.out / "genesis.json", text, 0644));
+    TRY(write_node(options.out, "genesis.json", node, genesis, std::move(start)));
+    Joined joined{.member = node.member(), .config = options.out / "config.toml"};
+    joined.is_unreachable =
+        is_near(joined.member.endpoint) &&
+        std::ranges::none_of(genesis.members.members, is_near, &chain::Member::endpoint);
+    if (genesis.has_stakes()) joined.stake = genesis.bft.stake_min;
+    return joined;
+}
+
+/// Needs no approval: the id follows from the key, and one address is enough.
+Result<Joined> join_open(const JoinOptions& options, ByteView text, const chain::Genesis& genesis,
+                         NewNode node) {
+    if (options.id != 0)
+        return fail(errc::init_invalid,
+                    "--id: with proof of work, the id follows from the key; leave it out");
+    node.id = net::number_of(crypto::NodeKey(node.transport).public_key());
+    Start start{.state = options.state,
+                .fee_recipient = to_hex0x(account_of(node.operator_key).view())};
+    if (!options.peer.empty())
+        start.bootstrap.addresses.push_back(TRY(typed_endpoint("--peer", options.peer)));
+    return write_joined(options, text, genesis, node, std::move(start));
+}
+
+/// The current members, if --rpc names a node that knows them.
+Result<Config::Bootstrap> ask_members(const JoinOptions& options, const chain::Genesis& genesis) {
+    if (options.rpc.empty()) return Config::Bootstrap{};
+    const auto endpoint = TRY(typed_endpoint("--rpc", options.rpc));
+    RpcClient client(endpoint);
+    auto asked = ask_bootstrap(client, chain::genesis_hash(genesis));
+    if (asked && std::ranges::find(asked->members, NodeId(options.id), &net::Peer::id) !=
+                     asked->members.end())
+        return fail(
+            errc::init_invalid,
+            fmt::format("--id {}: a member has it; give one that no member ever had", options.id));
+    return asked;
+}
+
+}  // namespace
+
+Result<Joined> init_join(const JoinOptions& options) {
+    TRY(check_ports(options.port_base, 1));
+    auto host = TRY(typed_host(options.host));
+    const auto text = TRY(read_genesis_text(options.genesis));
+    const auto genesis = TRY(parse_genesis(text, options.genesis));
+    NewNode node{.id = NodeId(options.id), .host = std::move(host), .port = options.port_base};
+    if (genesis.is_pow()) return join_open(options, text, genesis, std::move(node));
+    TRY(check_id(options.id));
+    if (genesis.members.find(node.id) != nullptr)
+        return fail(errc::init_invalid,
+                    fmt::format("--id {}: a member of genesis has it, and ids are never used again",
+                                options.id));
+    auto bootstrap = TRY(ask_members(options, genesis));
+    return write_joined(options, text, genesis, node,
+                        {.state = options.state, .bootstrap = std::move(bootstrap)});
+}
+
+namespace {
+
+/// A node that is founded again forgets its votes.
+std::unexpected<Error> fail_founded(const fs::path& data) {
+    return fail(errc::init_exists,
+                fmt::format("this node was founded already, and {} was not changed; start it: "
+                            "holdfast node --config FILE. Only if genesis was corrected and no "
+                            "node has ever run: remove that folder, and found again",
+                            data.string()));
+}
+
+/// Creates a newborn's journal, unless an interrupted founding already did.
+Status begin_journal(const fs::path& data, const journal::Identity& identity) {
+    journal::Scan found;
+    if (const auto device = storage::open_journal_folder(journal_folder(data), storage::Use::read))
+        found = journal::scan(**device, identity);
+    if (found.finding == journal::Finding::intact && found.records.empty() &&
+        found.newest_header.birth == journal::Birth::newborn && found.last == consensus::Token{})
+        return {};
+    // An empty folder may be a disk that is not mounted. Only a node that has run has a history.
+    std::error_code error;
+    const bool has_run =
+        fs::exists(store_folder(data), error) && fs::exists(data / "history", error);
+    if (found.finding != journal::Finding::missing || storage::has_content(store_folder(data)) ||
+        has_run)
+        return fail_founded(data);
+    return create_journal(data, identity, journal::Birth::newborn);
+}
+
+/// Copies the founders' common file to where the configuration expects it.
+Status place_genesis(const fs::path& from, const fs::path& place) {
+    std::error_code error;
+    if (from.empty() || fs::equivalent(from, place, error)) return {};
+    const auto text = TRY(storage::read_file(from, chain::genesis_bytes_max));
+    return storage::write_file(place, text, 0644);
+}
+
+/// With --genesis, the configured file may be missing, but must not be another genesis.
+Result<chain::Genesis> read_founding(const fs::path& given, const fs::path& place) {
+    std::error_code error;
+    const bool is_there = fs::exists(place, error);
+    if (given.empty() && !is_there)
+        return fail(
+            Errc{"genesis.unreadable"},
+            fmt::format(
+                "{} does not exist; give the file that the founders agreed on: --genesis FILE",
+                place.string()));
+    auto genesis = read_first_genesis(given.empty() ? place : given);
+    if (!genesis || given.empty() || !is_there) return genesis;
+    const auto present = read_genesis(place);
+    if (present && chain::genesis_hash(*present) == chain::genesis_hash(*genesis)) return genesis;
+    return fail(errc::init_exists,
+                fmt::format("{} already exists, and is another genesis; nothing was changed. If no "
+                            "node has ever run with it, delete it, and repeat this command",
+                            place.string()));
+}
+
+}  // namespace
+
+// Each founder runs this on its own machine, which its keys never leave. The journal comes first:
+// while it has no promises and there is no ledger next to it, there was only an interrupted
+// founding here, which can be repeated.
+Result<Hash32> init_found(const Config& config, const fs::path& state, const fs::path& given) {
+    const fs::path place = config.path(config.genesis);
+    const auto genesis = TRY(read_founding(given, place));
+    TRY(check_no_well_known(genesis));
+    const auto keys = TRY(read_keys(config, genesis));
+    TRY(check_listed(NodeId(config.id), keys, genesis));
+
+    const fs::path data = config.path(config.data);
+    const fs::path left = left_by_interrupted_move(data);
+    if (!left.empty() && !storage::has_content(journal_folder(data)))
+        return fail(errc::init_exists,
+                    fmt::format("{} is left from an interrupted `holdfast install`, and may have "
+                                "this node's votes: repeat that command instead",
+                                left.string()));
+    TRY(check_links(data));
+    TRY(make_folder(data));
+    const auto lock = TRY(storage::FolderLock::take(data));
+    const journal::Identity identity{.genesis = chain::genesis_hash(genesis),
+                                     .node = NodeId(config.id)};
+    TRY(begin_journal(data, identity));
+    TRY(place_genesis(given, place));
+    const auto created = create_store(data, genesis, state);
+    if (!created && created.error().code == ledger::errc::already_exists) return fail_founded(data);
+    if (!created) return std::unexpected(created.error());
+    return identity.genesis;
+}
+
+Result<std::string> init_rejoin(const Config& config, Discard discard, const fs::path& state) {
+    const auto genesis = TRY(read_genesis(config.path(config.genesis)));
+    // A node that only shows a backup has no keys, and cannot rejoin.
+    TRY(read_keys(config, genesis));
+    const fs::path data = config.path(config.data);
+    TRY(check_links(data));
+    TRY(make_folder(data));
+    const auto lock = TRY(storage::FolderLock::take(data));
+
+    TRY(storage::finish_move(store_folder(data)));
+    const bool has_store = store_is_there(data) && discard == Discard::nothing;
+    const journal::Identity identity{
+        .genesis = has_store ? instance_of(data, genesis) : chain::genesis_hash(genesis),
+        .node = NodeId(config.id)};
+    if (has_store && TRY(journal_is_whole(data, identity)))
+        return fail(journal::errc::exists, "neither journal nor store is missing");
+    // A journal is useless without its store, because its older records are deleted. So both start
+    // again, and the node does not vote until it is safely past its promises.
+    if (!has_store) TRY(storage::set_aside(store_folder(data)));
+    TRY(storage::set_aside(journal_folder(data)));
+    if (!has_store) TRY(create_store(data, genesis, state));
+    TRY(create_journal(data, identity, journal::Birth::rejoin));
+    forget_restart(data);
+    remove_manifest(data);
+    return std::string(has_store ? "the journal is marked as lost; the store stays"
+                                 : "the journal is marked as lost; the store begins at genesis and "
+                                   "will be fetched from the other members. (A ledger that never "
+                                   "ran begins otherwise: remove the data folders, and let every "
+                                   "founder run `holdfast init --found`)");
+}
+
+}  // namespace holdfast::app

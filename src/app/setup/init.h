@@ -1,0 +1,93 @@
+// Creates a ledger with its nodes, or a new member of a running ledger, and repairs a member that
+// lost its disk.
+#pragma once
+
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "app/config/config.h"
+#include "app/config/genesis_file.h"
+#include "app/config/imported_state.h"
+
+namespace holdfast::app {
+
+namespace errc {
+inline constexpr Errc init_exists{"init.exists"};
+inline constexpr Errc init_invalid{"init.invalid"};  ///< an option has an invalid value
+}  // namespace errc
+
+inline constexpr size_t nodes_max = 100;
+
+struct InitOptions {
+    std::filesystem::path out;
+    std::optional<size_t> nodes;  ///< null: the fewest that survive one loss: 4 with bft, else 3
+    std::string engine = "bft";
+    uint64_t rules = chain::final_rules.number;
+    std::string family;        ///< genesis hash of the ledger that issued its money; empty: itself
+    uint64_t part = 0;         ///< see chain::Parameters
+    bool is_gas_free = false;  ///< gas costs nothing until the members decide otherwise
+    std::vector<std::string> links;  ///< NAME=HOST:PORT of ledgers to which its nodes relay proofs
+    std::string policy;              ///< of bft; empty: poa
+    uint64_t epoch_blocks = 0;       ///< of bft; 0: genesis' default
+    uint64_t stake_ether = 0;        ///< of each founder, if seats depend on stake; 0: 1
+    /// Of pow; 0: the default of genesis, or for development a value with fast and cheap blocks.
+    uint64_t interval_ms = 0;        ///< between blocks
+    uint64_t hashes_per_second = 0;  ///< limit for each node
+    uint64_t final_depth = 0;
+    uint64_t chain_id = 31337;
+    bool dev = false;  ///< the well-known accounts are funded and are the operators
+    std::string host = "127.0.0.1";
+    uint16_t port_base = 8545;       ///< node i uses the ports from port_base + 10 (i - 1) on
+    std::vector<std::string> alloc;  ///< "ADDRESS=ETHER"
+    /// "create2", or "ADDRESS=FILE" with its code in hex: there from block 0
+    std::vector<std::string> contracts;
+    std::filesystem::path state;  ///< accounts of another network: app/config/state_file.h
+
+    [[nodiscard]] size_t node_count() const { return nodes.value_or(engine == "bft" ? 4 : 3); }
+};
+/// genesis.json and node1 .. nodeN, each with config.toml, keys/ and a data folder that holds block
+/// 0 and a newborn's journal. With `options.state`, `imported` gets what that file had.
+Status init_ledger(const InitOptions& options, ImportedState* imported = nullptr);
+
+struct JoinOptions {
+    std::filesystem::path out;
+    std::filesystem::path genesis;
+    uint64_t id = 0;
+    std::string host = "127.0.0.1";
+    uint16_t port_base = 8545;
+    std::string rpc;   ///< API of a running node, to get the current members; empty: do not ask
+    std::string peer;  ///< with pow: "host:port" of any node; empty: the members of genesis
+    std::filesystem::path state;  ///< needed if genesis names accounts that it does not list
+};
+struct Joined {
+    chain::Member member;
+    std::filesystem::path config;
+    bool is_unreachable = false;  ///< only this machine can reach it, and the members are elsewhere
+    std::optional<U256> stake;    ///< if seats depend on stake: the least that a candidate needs
+};
+/// Creates the folder of a future member, to be proposed with `holdfast member add`. Errors: also
+/// errc::init_other_ledger, errc rpc.*.
+Result<Joined> init_join(const JoinOptions& options);
+
+/// For a founder whose folder has configuration and keys: creates block 0 and a newborn's journal.
+/// `genesis` is the founders' common file, which is copied to where the configuration expects it;
+/// empty: it is there. Returns its hash, which is the same for all founders. Errors:
+/// errc::init_exists if the data folder already has either, those of check_listed.
+Result<Hash32> init_found(const Config& config, const std::filesystem::path& state = {},
+                          const std::filesystem::path& genesis = {});
+
+enum class Discard : uint8_t { nothing, everything };
+/// Creates a journal that is marked as the replacement of a lost one. A missing store restarts from
+/// genesis. Returns what was done, in one line. Errors: journal.exists if nothing is missing.
+Result<std::string> init_rejoin(const Config& config, Discard discard,
+                                const std::filesystem::path& state = {});
+
+/// For a ledger that lost the journals of all members: restarts it from the store, which must be
+/// the same for each member, with a newborn's journal. Blocks after the store's head are given up.
+/// Returns that head. Errors: journal.exists if the journal still has its promises and is not to be
+/// discarded; ledger.missing without a store.
+Result<Height> init_refound(const Config& config, Discard discard);
+
+}  // namespace holdfast::app

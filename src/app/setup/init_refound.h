@@ -1,0 +1,35 @@
+// `holdfast init --refound`: all disks are lost, and every member restarts from the same store. The
+// operators approve that as a recovery (chain/continuation_restart.h).
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "app/setup/init.h"
+#include "journal/journal.h"
+
+namespace holdfast::app {
+
+struct RefoundOptions {
+    Discard discard = Discard::nothing;
+    std::string key;  ///< of this member's operator; empty: keys/operator.key, if it is there
+    std::vector<std::string> addresses;  ///< "ID=HOST:PORT" of members that have moved
+};
+struct Refounded {
+    Height head;                 ///< the last block that stays
+    std::filesystem::path file;  ///< empty with proof of work, which needs no approval
+    std::string endpoint;        ///< where the other members will reach this one
+    std::string missing;         ///< which approvals are missing; empty: none
+};
+/// Errors: those of init_refound, init_invalid, recovery.impossible, recovery.no_operator.
+Result<Refounded> refound(const Config& config, const RefoundOptions& options);
+
+// What `init` finds in a data folder.
+bool store_is_there(const std::filesystem::path& data);
+/// Whether this node's journal still has its promises.
+Result<bool> journal_is_whole(const std::filesystem::path& data, const journal::Identity& identity);
+/// Deletes the description of the backup: with a journal, the store is a node's again.
+void remove_manifest(const std::filesystem::path& data);
+
+}  // namespace holdfast::app
