@@ -6,6 +6,8 @@
 
 #include <fmt/format.h>
 
+#include "api/readers.h"
+
 namespace holdfast::api {
 
 namespace {
@@ -125,14 +127,6 @@ std::string_view bearer_token(std::string_view authorization) {
     constexpr std::string_view scheme = "bearer ";
     if (!starts_with_name(authorization, scheme)) return {};
     return authorization.substr(scheme.size());
-}
-
-bool is_same_secret(std::string_view given, std::string_view secret) {
-    if (given.size() != secret.size()) return false;
-    uint8_t difference = 0;
-    for (size_t i = 0; i < secret.size(); ++i)
-        difference |= static_cast<uint8_t>(given[i] ^ secret[i]);
-    return difference == 0;
 }
 
 bool token_allowed(std::string_view authorization, std::string_view token) {

@@ -23,8 +23,6 @@ bool is_extension(std::string_view origin);
 
 /// The text after "Bearer"; empty if there is none.
 std::string_view bearer_token(std::string_view authorization);
-/// Compared in constant time.
-bool is_same_secret(std::string_view given, std::string_view secret);
 /// Checks "Bearer <token>". An empty token allows everything.
 bool token_allowed(std::string_view authorization, std::string_view token);
 

@@ -11,22 +11,16 @@
 
 #include <boost/unordered/unordered_flat_map.hpp>
 
+#include "api/placed_transaction.h"
 #include "base/mutex.h"
 #include "ledger/ledger.h"
 
 namespace holdfast::api {
 
-using BlockPtr = std::shared_ptr<const ledger::Executed>;
-
 inline constexpr size_t recent_blocks_max = 1024;
 inline constexpr size_t recent_transactions_max = 131'072;
 inline constexpr size_t older_blocks_max = 4'096;
 inline constexpr size_t older_transactions_max = 16'384;
-
-struct PlacedTransaction {
-    BlockPtr block;
-    size_t index = 0;
-};
 
 /// Older blocks that were requested recently.
 class OlderBlocks {

@@ -1,5 +1,6 @@
 // Blocks, their transactions, receipts and logs.
 #include "api/eth_values.h"
+#include "api/log_query.h"
 #include "api/methods.h"
 #include "chain/receipt.h"
 

@@ -3,7 +3,7 @@
 
 #include <array>
 
-#include "api/log_query.h"
+#include "api/log_filter.h"
 
 namespace holdfast::api {
 

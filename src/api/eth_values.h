@@ -2,8 +2,8 @@
 // execution-apis specification.
 #pragma once
 
-#include "api/block_cache.h"
 #include "api/json.h"
+#include "api/placed_transaction.h"
 
 namespace holdfast::api {
 

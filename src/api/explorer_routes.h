@@ -22,9 +22,4 @@ void get_ledgers_page(Service& service, const RestRequest& request, std::string_
 void get_contract(Service& service, const RestRequest& request, std::string_view address,
                   const RestReply& reply);
 
-namespace method {
-/// holdfast_keepSource, for the operator: the node has no compiler, and trusts the record.
-Answer keep_source(Service& service, const Call& call, const ledger::Reader& reader);
-}  // namespace method
-
 }  // namespace holdfast::api

@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "api/json.h"
+#include "api/log_query.h"
 #include "api/methods.h"
 
 namespace holdfast::api {

@@ -1,5 +1,6 @@
 // Refusals of eth_getLogs, in the words by which indexers know that they should ask for less.
 #include "api/log_places.h"
+#include "api/log_query.h"
 #include "api/testing/test_server.h"
 #include "chain/contract_address.h"
 #include "ledger/testing/test_code.h"

@@ -1,7 +1,7 @@
 // Finds the blocks that have certain logs. An index of logs implements it.
 #pragma once
 
-#include "api/log_query.h"
+#include "api/log_filter.h"
 
 namespace holdfast::ledger {
 class AccountIndex;

@@ -1,4 +1,4 @@
-// Matching and finding logs.
+// Finds logs.
 #include "api/log_query.h"
 
 #include <algorithm>
@@ -10,16 +10,6 @@
 #include "ledger/ledger.h"
 
 namespace holdfast::api {
-
-bool LogFilter::matches(const chain::Log& log) const {
-    if (!addresses.empty() && std::ranges::find(addresses, log.address) == addresses.end())
-        return false;
-    if (topics.size() > log.topics.size()) return false;
-    for (size_t i = 0; i < topics.size(); ++i)
-        if (!topics[i].empty() && std::ranges::find(topics[i], log.topics[i]) == topics[i].end())
-            return false;
-    return true;
-}
 
 namespace {
 

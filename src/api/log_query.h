@@ -1,37 +1,17 @@
-// A client's filter for logs, and the search: by the index if there is one (log_places.h),
-// otherwise by the blooms in headers. Receipts are read only if they may match.
+// The search for logs: by the index if there is one (log_places.h), otherwise by the blooms in
+// headers. Receipts are read only if they may match.
 #pragma once
 
-#include <optional>
-#include <vector>
-
-#include "api/block_ref.h"
+#include "api/log_filter.h"
 #include "api/rpc_error.h"
-#include "chain/block.h"
-#include "chain/receipt.h"
 #include "ledger/reader.h"
 
 namespace holdfast::api {
 
 class Service;
 
-inline constexpr size_t log_addresses_max = 1000;
-inline constexpr size_t log_topics_max = 4;
-inline constexpr size_t log_topic_choices_max = 1000;
 inline constexpr uint64_t log_range_blocks_max = 10'000;  ///< only those that are not indexed
 inline constexpr size_t logs_max = 20'000;
-
-/// An empty list of addresses or topics matches any.
-struct LogFilter {
-    std::vector<Address> addresses;
-    std::vector<std::vector<Hash32>> topics;
-    // The range of blocks. Tags are resolved when the query runs.
-    std::optional<Hash32> block_hash;
-    std::optional<BlockRef> from;  ///< absent: latest
-    std::optional<BlockRef> to;    ///< absent: latest
-
-    [[nodiscard]] bool matches(const chain::Log& log) const;
-};
 
 struct BlockRange {
     Height from, to;

@@ -2,10 +2,10 @@
 #include <algorithm>
 #include <unordered_map>
 
-#include "api/explorer_routes.h"
 #include "api/methods.h"
 #include "api/overview_methods.h"
 #include "api/parity_methods.h"
+#include "base/check.h"
 
 namespace holdfast::api {
 
@@ -163,6 +163,7 @@ const std::vector<Method>& table() {
             {"web3_clientVersion", 0, &method::client_version, other, anyone},
             {"web3_sha3", 1, &method::sha3, other, anyone},
         };
+        CHECK(all.size() <= Metrics::methods_max, "each method has a counter");
         std::ranges::sort(all, {}, &Method::name);
         return all;
     }();

@@ -146,6 +146,9 @@ Answer parts(Service& service, const Call& call, const ledger::Reader& reader);
 Answer home(Service& service, const Call& call, const ledger::Reader& reader);
 Answer astray(Service& service, const Call& call, const ledger::Reader& reader);
 
+// source_method.cpp
+Answer keep_source(Service& service, const Call& call, const ledger::Reader& reader);
+
 // proof_methods.cpp
 Answer account_proof(Service& service, const Call& call, const ledger::Reader& reader);
 Answer slot_proof(Service& service, const Call& call, const ledger::Reader& reader);
@@ -174,8 +177,6 @@ void set_price(CallRequest& request, const ledger::Reader& reader, Height height
 RpcError reverted(ByteView output, std::string reason);
 /// `tls`: as in ServerConfig.
 std::string status_json(const node::NodeStatus& status, const ServerTls* tls, bool is_reader);
-/// What subscribers to `syncing` get. [geth eth/downloader/api.go]
-std::string sync_notice(const node::NodeStatus& status);
 /// Whether to send clients to this node.
 bool is_ready(const node::NodeStatus& status);
 std::string health_json(const node::NodeStatus& status);

@@ -1,4 +1,4 @@
-// Counters, and the text for Prometheus.
+// The name, help text and value of each metric.
 #include "api/metrics.h"
 
 #include <algorithm>
@@ -222,23 +222,8 @@ void render_histogram(Text& text, std::string_view name, std::string_view help,
 
 }  // namespace
 
-Metrics::Metrics() : per_method_(std::make_unique<PerMethod[]>(methods().size() + 1)) {}
-Metrics::~Metrics() = default;
-
-void Metrics::count_request(const Method* method, Outcome outcome, Duration took) {
-    const size_t index =
-        method == nullptr ? methods().size() : static_cast<size_t>(method - methods().data());
-    per_method_[index].by_outcome[static_cast<size_t>(outcome)].fetch_add(
-        1, std::memory_order_relaxed);
-    if (method == nullptr) return;
-    const auto us = static_cast<uint64_t>(std::max<Duration::rep>(took.count(), 0));
-    const auto bucket = std::ranges::lower_bound(latency_buckets_us, us);
-    latency_[static_cast<size_t>(bucket - latency_buckets_us.begin())].fetch_add(
-        1, std::memory_order_relaxed);
-    latency_sum_us_.fetch_add(us, std::memory_order_relaxed);
-}
-
-std::string Metrics::render(Service& service, const node::NodeStatus& status) const {
+std::string render_metrics(Service& service, const node::NodeStatus& status) {
+    const Metrics& counts = service.metrics();
     Text text;
     render_condition(text, status, service.client_version());
     // Prometheus would take a zero for a restart, and count all of a counter again.
@@ -251,17 +236,18 @@ std::string Metrics::render(Service& service, const node::NodeStatus& status) co
     if (const auto differences = service.backend().link_differences())
         render_link_debts(text, *differences, service.backend().genesis_hash());
 
-    text.counter("http_requests_total", "HTTP requests", http_requests);
-    text.counter("websocket_messages_total", "WebSocket messages received", websocket_messages);
-    text.counter("connections_accepted_total", "client connections", connections_accepted);
-    text.counter("connections_refused_total", "refused: too many", connections_refused);
+    text.counter("http_requests_total", "HTTP requests", counts.http_requests);
+    text.counter("websocket_messages_total", "WebSocket messages received",
+                 counts.websocket_messages);
+    text.counter("connections_accepted_total", "client connections", counts.connections_accepted);
+    text.counter("connections_refused_total", "refused: too many", counts.connections_refused);
     text.counter("requests_forbidden_total", "refused by Host, Origin or token",
-                 requests_forbidden);
+                 counts.requests_forbidden);
     text.counter("subscribers_dropped_total", "WebSocket clients that did not keep up",
-                 subscribers_dropped);
+                 counts.subscribers_dropped);
     if (const auto& tls = service.config().tls) render_tls(text, *tls);
-    text.gauge("connections_open", "client connections open", connections_open);
-    text.gauge("websockets_open", "of these, WebSocket", websockets_open);
+    text.gauge("connections_open", "client connections open", counts.connections_open);
+    text.gauge("websockets_open", "of these, WebSocket", counts.websockets_open);
     text.gauge("rpc_in_flight", "bodies of requests being answered", service.live().size());
     text.gauge("rpc_receipt_waiters", "eth_sendRawTransactionSync waiting",
                service.hub().waiters());
@@ -274,9 +260,10 @@ std::string Metrics::render(Service& service, const node::NodeStatus& status) co
 
     text.metric("rpc_requests_total", "counter", "JSON-RPC requests by method and outcome");
     for (size_t i = 0; i <= methods().size(); ++i) {
-        const std::string_view name = i < methods().size() ? methods()[i].name : "unknown";
+        const bool is_known = i < methods().size();
+        const std::string_view name = is_known ? methods()[i].name : "unknown";
         for (const auto outcome : {Outcome::ok, Outcome::error}) {
-            const uint64_t count = per_method_[i].by_outcome[static_cast<size_t>(outcome)];
+            const uint64_t count = counts.requests(is_known ? i : Metrics::unknown_method, outcome);
             if (count == 0) continue;
             text.value(label("method", name) + "," +
                            label("outcome", outcome == Outcome::ok ? "ok" : "error"),
@@ -285,7 +272,7 @@ std::string Metrics::render(Service& service, const node::NodeStatus& status) co
     }
 
     render_histogram(text, "rpc_duration_seconds", "from the body's arrival to the answer",
-                     latency_, latency_sum_us_);
+                     counts.latency(), counts.latency_sum_us());
     if (const auto& chronicle = service.config().chronicle)
         render_histogram(text, "acknowledged_seconds",
                          "from a transaction's admission at this node to its receipt",

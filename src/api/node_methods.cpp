@@ -4,6 +4,7 @@
 #include "api/methods.h"
 #include "api/node_status.h"
 #include "api/server_tls.h"
+#include "api/status_replies.h"
 #include "chain/continuation_restart.h"
 #include "crypto/hash.h"
 #include "ledger/continuations.h"
@@ -45,17 +46,6 @@ void write_members(JsonOut& out, const chain::MemberSet& set, const ledger::Read
 }
 
 namespace {
-
-/// As eth_syncing returns it.
-void write_sync_progress(JsonOut& out, const node::NodeStatus& status) {
-    if (status.state != node::NodeState::syncing) {
-        out.boolean(false);
-        return;
-    }
-    out.object().key("startingBlock").quantity(status.head);
-    out.key("currentBlock").quantity(status.head);
-    out.key("highestBlock").quantity(std::max(status.sync_target, status.head)).end_object();
-}
 
 void write_counters(JsonOut& out, const node::Counters& counters) {
     out.object();
@@ -159,13 +149,6 @@ std::string health_json(const node::NodeStatus& status) {
     if (!status.trouble.empty()) out.key("reason").text(status.trouble);
     if (!status.agreement.note.empty()) out.key("note").text(status.agreement.note);
     write_contact(out, status);
-    return out.end_object().take();
-}
-
-std::string sync_notice(const node::NodeStatus& status) {
-    if (status.state != node::NodeState::syncing) return "false";
-    JsonOut out;
-    write_sync_progress(out.object().key("syncing").boolean(true).key("status"), status);
     return out.end_object().take();
 }
 

@@ -1,8 +1,7 @@
 // A blank status has no engine: see NodeAdapter::status.
 #include "api/node_status.h"
 
-#include "api/service.h"
-#include "console/overview.h"
+#include <algorithm>
 
 namespace holdfast::api {
 
@@ -21,18 +20,21 @@ void with_status(Service& service, std::function<void(Service&, const node::Node
         });
 }
 
-void reply_from_status(Service& service, const Call& call,
-                       std::string (*write)(const node::NodeStatus& status)) {
-    service.backend().status([call, write](const node::NodeStatus& status) {
-        call.reply(is_blank(status) ? Answer(rpc_fail(no_status())) : Answer(write(status)));
-    });
+void write_sync_progress(JsonOut& out, const node::NodeStatus& status) {
+    if (status.state != node::NodeState::syncing) {
+        out.boolean(false);
+        return;
+    }
+    out.object().key("startingBlock").quantity(status.head);
+    out.key("currentBlock").quantity(status.head);
+    out.key("highestBlock").quantity(std::max(status.sync_target, status.head)).end_object();
 }
 
-node::NodeStatus status_for(const Caller& caller, node::NodeStatus status) {
-    if (!caller.refusal) return status;
-    for (std::string* text : {&status.trouble, &status.agreement.note})
-        *text = console::without_details(*text);
-    return status;
+std::string sync_notice(const node::NodeStatus& status) {
+    if (status.state != node::NodeState::syncing) return "false";
+    JsonOut out;
+    write_sync_progress(out.object().key("syncing").boolean(true).key("status"), status);
+    return out.end_object().take();
 }
 
 }  // namespace holdfast::api

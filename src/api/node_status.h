@@ -2,7 +2,8 @@
 // zeros must not reach a client as facts.
 #pragma once
 
-#include "api/rpc.h"
+#include "api/json.h"
+#include "api/service.h"
 
 namespace holdfast::api {
 
@@ -16,12 +17,10 @@ Error no_status();
 /// Calls `use` on the loop's thread, unless the service has ended. The status comes on the node's
 /// own thread, which has more urgent work.
 void with_status(Service& service, std::function<void(Service&, const node::NodeStatus&)> use);
-/// Replies with the result of `write`, which runs on the node's own thread, or with `no_status`.
-void reply_from_status(Service& service, const Call& call,
-                       std::string (*write)(const node::NodeStatus& status));
 
-/// For a client that may not read the ledger: errors keep their names, and lose their details,
-/// which may name files and devices.
-node::NodeStatus status_for(const Caller& caller, node::NodeStatus status);
+/// As eth_syncing returns it.
+void write_sync_progress(JsonOut& out, const node::NodeStatus& status);
+/// What subscribers to `syncing` get. [geth eth/downloader/api.go]
+std::string sync_notice(const node::NodeStatus& status);
 
 }  // namespace holdfast::api

@@ -13,7 +13,7 @@
 #include <boost/json/fwd.hpp>
 
 #include "api/block_ref.h"
-#include "api/log_query.h"
+#include "api/log_filter.h"
 #include "api/rpc_error.h"
 #include "base/bytes.h"
 #include "base/number.h"

@@ -1,7 +1,6 @@
 // Recovers the signer once for each pass, and reads its rights once after each change of rights.
 #include "api/readers.h"
 
-#include "api/access.h"
 #include "api/bloom_query.h"
 #include "api/pass.h"
 #include "crypto/typed_address.h"
@@ -83,6 +82,14 @@ std::optional<Error> Readers::refuse(Account& account) {
     // A pass for another ledger gives an unknown account: so the error names it.
     return Error{ledger::errc::role_missing,
                  fmt::format("reader ({})", crypto::with_checksum(account.address))};
+}
+
+bool is_same_secret(std::string_view given, std::string_view secret) {
+    if (given.size() != secret.size()) return false;
+    uint8_t difference = 0;
+    for (size_t i = 0; i < secret.size(); ++i)
+        difference |= static_cast<uint8_t>(given[i] ^ secret[i]);
+    return difference == 0;
 }
 
 }  // namespace holdfast::api

@@ -6,13 +6,9 @@
 #include <map>
 
 #include "api/backend.h"
+#include "api/errors.h"
 
 namespace holdfast::api {
-
-namespace errc {
-/// The pass is missing, invalid or expired.
-inline constexpr Errc pass_needed{"api.pass_needed"};
-}  // namespace errc
 
 class Readers {
   public:
@@ -60,5 +56,8 @@ class Readers {
     std::map<std::string, Account, std::less<>> accounts_;  ///< by token
     std::map<Address, Account> by_certificate_;             ///< as many as the settings name
 };
+
+/// Compared in constant time.
+bool is_same_secret(std::string_view given, std::string_view secret);
 
 }  // namespace holdfast::api

@@ -7,7 +7,8 @@
 #include <unordered_map>
 #include <vector>
 
-#include "api/metrics.h"
+#include "api/counters.h"
+#include "base/bytes.h"
 #include "base/seeded_hasher.h"
 
 namespace holdfast::api {

@@ -5,10 +5,12 @@
 #include "api/eth_values.h"
 #include "api/explorer_routes.h"
 #include "api/methods.h"
+#include "api/metrics.h"
 #include "api/node_status.h"
 #include "api/params_scalar.h"
 #include "api/rest.h"
 #include "api/sending.h"
+#include "api/status_replies.h"
 #include "mempool/mempool.h"
 
 namespace holdfast::api {
@@ -65,7 +67,7 @@ void get_live(Service& service, const RestRequest&, std::string_view, const Rest
 void get_metrics(Service& service, const RestRequest&, std::string_view, const RestReply& reply) {
     with_status(service, [reply](Service& self, const node::NodeStatus& status) {
         reply({.status = 200,
-               .body = self.metrics().render(self, status),
+               .body = render_metrics(self, status),
                .content_type = "text/plain; version=0.0.4; charset=utf-8"});
     });
 }

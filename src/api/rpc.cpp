@@ -51,6 +51,11 @@ RpcError unknown_method(std::string_view name, const Method* hidden) {
     return error;
 }
 
+size_t counter_index(const Method* method) {
+    return method == nullptr ? Metrics::unknown_method
+                             : static_cast<size_t>(method - methods().data());
+}
+
 }  // namespace
 
 std::string rpc_error_body(int code, std::string_view message) {
@@ -85,7 +90,7 @@ Exchange::Exchange(Service& service, Caller caller, std::function<void(std::stri
       started_(service.now()) {}
 
 void Exchange::refuse_body(int code, std::string_view message) {
-    service_->metrics().count_request(nullptr, Outcome::error, Duration{});
+    service_->metrics().count_request(Metrics::unknown_method, Outcome::error, Duration{});
     done_(rpc_error_body(code, message));
 }
 
@@ -204,7 +209,7 @@ void Exchange::run_one(size_t index) {
     Slot& slot = slots_[index];
     if (slot.answered.load()) return;
     if (slot.method == nullptr) {
-        service_->metrics().count_request(nullptr, Outcome::error, Duration{});
+        service_->metrics().count_request(Metrics::unknown_method, Outcome::error, Duration{});
         if (!slot.answered.exchange(true)) count_down();
         return;
     }
@@ -254,8 +259,8 @@ void Exchange::answer(size_t index, Answer answer) {
     if (slot.answered.exchange(true)) return;
     // A server's own method counts as the one that it replaces.
     const bool may_be_own = service_->config().own_methods != nullptr;
-    service_->metrics().count_request(may_be_own ? find_method(slot.method->name) : slot.method,
-                                      answer ? Outcome::ok : Outcome::error,
+    const Method* counted = may_be_own ? find_method(slot.method->name) : slot.method;
+    service_->metrics().count_request(counter_index(counted), answer ? Outcome::ok : Outcome::error,
                                       service_->now() - started_);
     if (answer && response_bytes_.fetch_add(answer->size()) + answer->size() > response_bytes_max)
         answer = rpc_fail(rpc_code::server_error, too_large);

@@ -108,16 +108,14 @@ void serve_rpc(Service& service, std::string_view body, Caller caller,
 std::string rpc_error_body(int code, std::string_view message);
 
 /// One body in flight.
-class Exchange : public std::enable_shared_from_this<Exchange> {
+class Exchange final : public PendingRequests, public std::enable_shared_from_this<Exchange> {
   public:
     Exchange(Service& service, Caller caller, std::function<void(std::string)> done);
 
     /// On the loop's thread: parses and runs the requests. Calls `done` at the end.
     void start(std::string_view body);
-    /// Ends all unfinished requests with errc::timeout.
-    void expire();
-    /// The loop has stopped, and its clients are disconnected: releases the session.
-    void abandon();
+    void expire() override;
+    void abandon() override;
 
   private:
     friend class Call;

@@ -4,9 +4,8 @@
 
 #include <array>
 
+#include "api/errors.h"
 #include "api/json.h"
-#include "api/readers.h"
-#include "api/server.h"
 #include "chain/errors.h"
 #include "ledger/ledger.h"
 #include "ledger/senders.h"

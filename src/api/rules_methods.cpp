@@ -2,6 +2,7 @@
 #include "api/json.h"
 #include "api/methods.h"
 #include "api/node_status.h"
+#include "api/status_replies.h"
 
 namespace holdfast::api::method {
 

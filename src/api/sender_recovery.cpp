@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "api/server.h"
+#include "api/errors.h"
 #include "api/workers.h"
 #include "chain/recover_transactions.h"
 #include "crypto/lanes.h"

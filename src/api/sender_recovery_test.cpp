@@ -2,7 +2,7 @@
 // each caller, and that no item is left waiting.
 #include "api/sender_recovery.h"
 
-#include "api/server.h"
+#include "api/errors.h"
 #include "api/workers.h"
 #include "ledger/testing/test_chain.h"
 

@@ -3,63 +3,13 @@
 #pragma once
 
 #include <memory>
-#include <string>
-#include <vector>
 
 #include "api/backend.h"
+#include "api/errors.h"
+#include "api/server_config.h"
 #include "base/log.h"
 
-namespace holdfast::solidity {
-class Sources;
-}
-
 namespace holdfast::api {
-
-namespace errc {
-inline constexpr Errc cannot_listen{"api.cannot_listen"};
-inline constexpr Errc timeout{"node.timeout"};  ///< no answer within the time allowed
-inline constexpr Errc too_old{
-    "api.too_old"};  ///< it needs more of the archive than one request may read
-inline constexpr Errc overloaded{"api.overloaded"};
-inline constexpr Errc not_found_so_far{
-    "api.not_found_so_far"};  ///< in the blocks that one request may search
-inline constexpr Errc pool_too_large{"api.pool_too_large"};  ///< for one response
-}  // namespace errc
-
-struct OwnMethods;
-class Chronicle;
-class LogPlaces;
-class ServerTls;
-
-struct ServerConfig {
-    std::string listen = "127.0.0.1:8545";  ///< empty: none
-    std::string operator_listen;            ///< empty: none
-    std::vector<std::string> hosts_allowed{"localhost", "127.0.0.1",
-                                           "::1"};  ///< Host header; "*": any
-    std::vector<std::string> origins_allowed;       ///< Origin header of browsers; "*": any
-    std::string operator_token;  ///< bearer token of the operator's listener; empty: none
-    /// A token with which this process may always read from its own listener.
-    std::string own_token;
-    size_t connections_max = 4096;
-    size_t request_bytes_max = 2 * 1024 * 1024;
-    size_t batch_max = 1000;
-    size_t subscriptions_max = 64;  ///< subscriptions and filters of one connection
-    size_t filters_max = 4096;      ///< over HTTP, all clients together
-    uint64_t request_timeout_ms = 30'000;
-    uint64_t receive_timeout_ms = 30'000;  ///< for the body of a request to arrive
-    /// Between pings of a WebSocket: half of what strict proxies allow a silent connection.
-    uint64_t websocket_ping_ms = 15'000;
-    /// There is only one client, which waits for each response. Its reads delay no others, and
-    /// waking a worker would only take longer.
-    bool is_for_one = false;
-    const OwnMethods* own_methods = nullptr;  ///< outlives the server; null: none [rpc.h]
-    const LogPlaces* log_places = nullptr;    ///< the same [log_places.h]
-    solidity::Sources* sources = nullptr;     ///< the same: of verified contracts
-    std::string config_file;  ///< the node's settings, as commands name them; empty: none
-    std::shared_ptr<ServerTls> tls = {};  ///< null: plain HTTP for all [server_tls.h]
-    bool has_console = true;
-    std::shared_ptr<Chronicle> chronicle = {};  ///< null: no past is kept [chronicle.h]
-};
 
 /// Has its own threads: one for sockets, and workers.
 class Server {

@@ -1,7 +1,6 @@
 // Everything that the methods share.
 #include "api/service.h"
 
-#include "api/methods.h"
 #include "api/node_status.h"
 
 namespace holdfast::api {

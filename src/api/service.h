@@ -9,18 +9,28 @@
 
 #include "api/backend.h"
 #include "api/block_cache.h"
+#include "api/counters.h"
+#include "api/errors.h"
 #include "api/hub.h"
 #include "api/loop.h"
-#include "api/metrics.h"
 #include "api/old_blocks.h"
 #include "api/readers.h"
 #include "api/rolled_back_blocks.h"
 #include "api/sender_recovery.h"
-#include "api/server.h"
+#include "api/server_config.h"
+#include "base/log.h"
 
 namespace holdfast::api {
 
-class Exchange;
+/// Requests in flight, which the service ends at their deadline or when it stops.
+class PendingRequests {
+  public:
+    virtual ~PendingRequests() = default;
+    /// Ends all unfinished requests with errc::timeout.
+    virtual void expire() = 0;
+    /// The loop has stopped, and its clients are disconnected: releases the session.
+    virtual void abandon() = 0;
+};
 
 /// The most time that the loop's thread spends on brief reads between two ticks: a quarter. If one
 /// takes longer, the next ones have less.
@@ -92,7 +102,7 @@ class Service : public std::enable_shared_from_this<Service> {
     void close_websockets();
 
     /// Exchanges in flight, oldest first. Only on the loop's thread.
-    using Live = std::list<std::pair<Instant, std::shared_ptr<Exchange>>>;
+    using Live = std::list<std::pair<Instant, std::shared_ptr<PendingRequests>>>;
     [[nodiscard]] Live& live() { return live_; }
 
   private:

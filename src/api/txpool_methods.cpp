@@ -3,6 +3,7 @@
 #include "api/eth_values.h"
 #include "api/methods.h"
 #include "api/node_status.h"
+#include "api/status_replies.h"
 #include "crypto/typed_address.h"
 
 namespace holdfast::api::method {

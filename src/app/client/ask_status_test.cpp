@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include "api/rpc.h"
+#include "api/server.h"
 #include "api/testing/test_backend.h"
 
 namespace holdfast::app {

@@ -3,7 +3,7 @@
 
 #include <CLI/CLI.hpp>
 
-#include "api/readers.h"
+#include "api/errors.h"
 #include "app/config/keys.h"
 
 namespace holdfast::app {

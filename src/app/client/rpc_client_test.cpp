@@ -5,8 +5,9 @@
 
 #include <gtest/gtest.h>
 
-#include "api/readers.h"
+#include "api/errors.h"
 #include "api/rpc.h"
+#include "api/server.h"
 #include "api/testing/test_backend.h"
 #include "ledger/testing/rights_chain.h"
 

@@ -6,6 +6,7 @@
 #include <gtest/gtest.h>
 
 #include "api/rpc.h"
+#include "api/server.h"
 #include "api/testing/test_backend.h"
 #include "app/config/development.h"
 #include "crypto/hash.h"

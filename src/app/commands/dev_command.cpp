@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "api/number_forms.h"
+#include "api/server.h"
 #include "app/commands/commands.h"
 #include "app/commands/fork_options.h"
 #include "app/commands/stop_signals.h"

@@ -7,6 +7,7 @@
 
 #include "api/json.h"
 #include "api/pass.h"
+#include "api/server.h"
 #include "api/testing/test_backend.h"
 #include "api/testing/test_certificates.h"
 #include "app/client/https_caller.h"

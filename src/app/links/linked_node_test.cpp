@@ -7,6 +7,7 @@
 #include <gtest/gtest.h>
 
 #include "api/rpc.h"
+#include "api/server.h"
 #include "api/testing/test_backend.h"
 #include "app/client/json_at.h"
 #include "app/client/sender.h"

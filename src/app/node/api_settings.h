@@ -1,8 +1,9 @@
 // The settings of a node's listeners for clients, from its configuration.
 #pragma once
 
-#include "api/server.h"
+#include "api/server_config.h"
 #include "app/config/config.h"
+#include "chain/genesis.h"
 
 namespace holdfast::app {
 
