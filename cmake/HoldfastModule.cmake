@@ -3,6 +3,7 @@
 # Makes the static library holdfast_NAME of every *.cpp in the calling folder, and the test program
 # NAME_test of every *_test.cpp beside it. DEPS are the only modules whose headers it may include
 # (scripts/check_layers.py holds it to that), TEST_DEPS those that its tests may include besides.
+# Modules in subfolders can share this program: their tests are then in tests/SUBFOLDER.
 # LIBRARIES are from outside, private to the module.
 # Only modules that do I/O say EXCEPTIONS: everywhere else an exception is a crash, by intent.
 # APART are the sources that include Beast or Asio: they form one unit, so that the others do
@@ -12,9 +13,8 @@ include(HoldfastUnits)
 function(holdfast_module name)
     cmake_parse_arguments(ARG "EXCEPTIONS;COLD" "" "DEPS;TEST_DEPS;LIBRARIES;APART" ${ARGN})
     file(GLOB sources CONFIGURE_DEPENDS *.cpp)
-    set(tests ${sources})
+    file(GLOB tests CONFIGURE_DEPENDS *_test.cpp tests/*/*_test.cpp)
     list(FILTER sources EXCLUDE REGEX "_test\\.cpp$")
-    list(FILTER tests INCLUDE REGEX "_test\\.cpp$")
 
     set(target holdfast_${name})
     if(sources)

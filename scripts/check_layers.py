@@ -29,6 +29,8 @@ LEVELS = {
     "ethereum_chain": 3.2, "links": 3.2,
     "node_shared": 4, "node_engines": 4.1, "node_members": 4.1, "node_archive": 4.2, "node": 4.3,
     "console": 4.5, "sockets": 5, "storage": 5, "pkcs11": 5, "api": 5.02, "net": 5.02,
+    "api_wire": 5, "api_trace": 5.001, "api_service": 5.002, "api_methods": 5.003,
+    "api_rest": 5.004, "api_http": 5.005,
     "dev_fork": 5.05,
     "dev_stack_trace": 5.05, "dev": 5.1, "log_index": 5.1,
     "ethereum_explore": 5.1,

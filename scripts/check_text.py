@@ -142,6 +142,8 @@ def check_built(root: str, files: list[str]) -> list[str]:
             continue
         folder, name = os.path.split(path)
         if folder.startswith("src/"):
+            if name.endswith("_test.cpp"):
+                folder = re.sub(r"/tests/\w+$", "", folder)
             if folder[4:] not in subdirs and not is_named(root, path):
                 problems.append(f"{path}: its folder is not in src/CMakeLists.txt")
         elif folder in ("bench", "library", "tests/clock", "tests/device", "tests/evm",
@@ -211,6 +213,7 @@ def self_test() -> list[str]:
         "unfinished": {"src/base/a.cpp": "// TO" "DO: A.\n"},
         "machine path": {"src/base/a.cpp": "// see /ro" "ot/x\n"},
         "not built": {"src/attic/x.cpp": "// A.\n"},
+        "no test among tests": {"src/base/tests/part/x.cpp": "// A.\n"},
         "odd fuzzer": {"tests/fuzz/x.cpp": "// A.\n"},
         "no newline": {"src/base/a.cpp": "// A."},
         "a person": {"docs/x.md": "Whoever reads this.\n"},

@@ -176,6 +176,16 @@ class Changes(InFolder):
         return " ".join([*sorted(choice.modules), *(f"fuzz.{one}" for one in choice.fuzzers),
                          *(one.name for one in choice.functional)])
 
+    def test_modules_that_share_a_test_program(self):
+        self.commit({"src/whole/CMakeLists.txt": "holdfast_module(whole DEPS whole_part)",
+                     "src/whole/part/CMakeLists.txt": "holdfast_module(whole_part EXCEPTIONS)",
+                     "src/whole/tests/part/c_test.cpp": "",
+                     "src/high/part/CMakeLists.txt": "holdfast_module(high_part)"})
+        self.assertEqual(self.chosen("src/whole/part/c.cpp"), "whole")
+        self.assertEqual(self.chosen("src/whole/tests/part/c_test.cpp"), "whole")
+        self.assertEqual(self.chosen("src/high/part/c.cpp"), "")
+        self.assertEqual(modes.modules_with_threads(changes.Tree(self.folder)), ["whole"])
+
     def test_each_kind_of_file(self):
         for path, expected in {
                 "src/low/a.cpp": "low fuzz.a covering", "src/low/deleted.cpp": "low covering",

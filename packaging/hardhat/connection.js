@@ -5,7 +5,7 @@
 const net = require("node:net");
 
 const head_end = "\r\n\r\n";
-/** The server closes a connection that was idle for 75 seconds. [src/api/sessions.h] */
+/** The server closes a connection that was idle for 75 seconds. [src/api/http/sessions.h] */
 const idle_ms_max = 60_000;
 
 /** @typedef {{ resolve: (body: string) => void, reject: (error: Error) => void }} Waiting */

@@ -13,6 +13,7 @@ from pathlib import Path
 from runner.tags import TestFile
 
 MODULE = re.compile(r"^holdfast_module\((\w+)|add_executable\((\w+)_test ", re.M)
+SHARED_TESTS = "tests/*/*_test.cpp"
 INCLUDE = re.compile(r'^#include "([^"]+)"', re.M)
 FILE_NAME = re.compile(r"[\w./-]+\.\w+")
 COMMENT = re.compile(r"^\s*(//|/?\*).*$", re.M)
@@ -89,11 +90,14 @@ class Tree:
         return [path for path in found if path.endswith(".cpp")]
 
     def tested_module(self, path: str) -> str | None:
+        """Its own module, or else one around it that has the tests of its subfolders."""
+        patterns = ["*_test.cpp", SHARED_TESTS]
         for folder in Path(path).parents:
             if (self.root / folder / "CMakeLists.txt").is_file():
                 name = MODULE.search(self.text(str(folder / "CMakeLists.txt")))
-                has_tests = any((self.root / folder).glob("*_test.cpp"))
-                return (name[1] or name[2]) if name and has_tests else None
+                if name and any(any((self.root / folder).glob(one)) for one in patterns):
+                    return name[1] or name[2]
+                patterns = [SHARED_TESTS]
         return None
 
     @functools.cached_property

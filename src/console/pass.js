@@ -15,7 +15,7 @@ function say(what) {
 }
 
 /**
- * The text is that of api/pass.cpp.
+ * The text is that of api/wire/pass.cpp.
  * @param {Wallet} signer
  */
 async function signed_pass(signer) {

@@ -1,7 +1,7 @@
 // Starting over, on another network or on none, and what is told about that network.
 #include <boost/json.hpp>
 
-#include "api/params_scalar.h"
+#include "api/wire/params_scalar.h"
 #include "base/check.h"
 #include "crypto/ed25519.h"
 #include "dev/request.h"

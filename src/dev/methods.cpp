@@ -4,9 +4,9 @@
 
 #include <boost/json.hpp>
 
-#include "api/json.h"
-#include "api/methods.h"
-#include "api/params_scalar.h"
+#include "api/methods/methods.h"
+#include "api/wire/json.h"
+#include "api/wire/params_scalar.h"
 #include "dev/fork/earlier_blocks.h"
 
 namespace holdfast::dev {

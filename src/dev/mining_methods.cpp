@@ -1,9 +1,9 @@
 // Methods about blocks and time.
 #include <boost/json.hpp>
 
-#include "api/eth_values.h"
-#include "api/json.h"
-#include "api/params_scalar.h"
+#include "api/wire/eth_values.h"
+#include "api/wire/json.h"
+#include "api/wire/params_scalar.h"
 #include "dev/request.h"
 
 namespace holdfast::dev {

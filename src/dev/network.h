@@ -6,7 +6,7 @@
 #include <set>
 #include <thread>
 
-#include "api/backend.h"
+#include "api/service/backend.h"
 #include "base/mutex.h"
 #include "dev/chain.h"
 #include "dev/fork/failure.h"

@@ -1,9 +1,9 @@
 // Methods of nodes that answer a little more here: `pending` is the block that would be made now,
 // and the terminal shows what a call logs.
-#include "api/eth_values.h"
-#include "api/json.h"
-#include "api/methods.h"
-#include "api/read_method.h"
+#include "api/methods/methods.h"
+#include "api/methods/read_method.h"
+#include "api/wire/eth_values.h"
+#include "api/wire/json.h"
 #include "dev/request.h"
 
 namespace holdfast::dev {

@@ -6,8 +6,8 @@
 
 #include <fmt/format.h>
 
-#include "api/json.h"
-#include "api/revert_reason.h"
+#include "api/wire/json.h"
+#include "api/wire/revert_reason.h"
 #include "chain/contract_address.h"
 #include "ledger/simulate/replay.h"
 

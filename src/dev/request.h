@@ -1,8 +1,8 @@
 // The arguments of a method for developers, and the methods by the file that has them.
 #pragma once
 
-#include "api/json.h"
-#include "api/rpc.h"
+#include "api/methods/rpc.h"
+#include "api/wire/json.h"
 #include "dev/fork/forking.h"
 #include "dev/network.h"
 #include "dev/wallet.h"

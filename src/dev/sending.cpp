@@ -1,11 +1,11 @@
 // Signs and sends for accounts whose keys are known here.
 #include <boost/json.hpp>
 
-#include "api/eth_values.h"
-#include "api/fill.h"
-#include "api/json.h"
-#include "api/methods.h"
-#include "api/params_scalar.h"
+#include "api/methods/fill.h"
+#include "api/methods/methods.h"
+#include "api/wire/eth_values.h"
+#include "api/wire/json.h"
+#include "api/wire/params_scalar.h"
 #include "crypto/hash.h"
 #include "dev/request.h"
 #include "dev/typed_data.h"

@@ -5,8 +5,8 @@
 
 #include <boost/json.hpp>
 
-#include "api/json.h"
-#include "api/params_scalar.h"
+#include "api/wire/json.h"
+#include "api/wire/params_scalar.h"
 #include "dev/gzip.h"
 #include "ledger/block_records.h"
 #include "ledger/contracts/block_hashes.h"

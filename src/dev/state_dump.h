@@ -2,7 +2,7 @@
 // neither blocks nor transactions.
 #pragma once
 
-#include "api/rpc_error.h"
+#include "api/wire/rpc_error.h"
 #include "dev/chain.h"
 
 namespace holdfast::dev {

@@ -1,8 +1,8 @@
 // Methods that change state, or go back to an earlier one.
 #include <boost/json.hpp>
 
-#include "api/json.h"
-#include "api/params_scalar.h"
+#include "api/wire/json.h"
+#include "api/wire/params_scalar.h"
 #include "crypto/ed25519.h"
 #include "dev/request.h"
 #include "dev/state_dump.h"

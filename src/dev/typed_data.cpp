@@ -8,7 +8,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "api/params_scalar.h"
+#include "api/wire/params_scalar.h"
 #include "crypto/hash.h"
 
 namespace holdfast::dev {

@@ -3,7 +3,7 @@
 
 #include <map>
 
-#include "api/log_places.h"
+#include "api/service/log_places.h"
 #include "base/mutex.h"
 #include "ledger/queries/account_history.h"
 #include "ledger/reader.h"

@@ -1,7 +1,7 @@
 // Members that know each other by name, on machines with their own hosts files: Debian's line for
 // the own name, an address that is silent, and a name server that never answers.
 // @engines none
-// @covers src/sockets/ src/net/link src/net/listener src/api/server
+// @covers src/sockets/ src/net/link src/net/listener src/api/http/server src/api/service/server
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import path from "node:path";

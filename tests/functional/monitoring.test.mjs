@@ -77,7 +77,7 @@ it("a node reports each metric and label that a rule or a panel uses", async (t)
         const all = [...(await node.metrics()).keys()];
         return all.includes("holdfast_disk_free_bytes") && all;
     });
-    const source = readFileSync(here("../../src/api/metrics.cpp"), "utf8");
+    const source = readFileSync(here("../../src/api/rest/metrics.cpp"), "utf8");
     for (const name of late_metrics)
         if (source.includes(`gauge("${name}"`)) series.push(`holdfast_${name}`);
     const of = (name) => series.filter((one) => one.split("{")[0] === name);

@@ -5,7 +5,7 @@
 
 #include <boost/json.hpp>
 
-#include "api/rpc.h"
+#include "api/methods/rpc.h"
 #include "chain/genesis.h"
 #include "env/memory_store.h"
 #include "ledger/ledger.h"

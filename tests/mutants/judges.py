@@ -193,6 +193,8 @@ class Trial:
         """Those with the bug: of its own module, then the ones that link the fewest modules."""
         links = self.workshop.recipes.links
         own = {unit.target.removeprefix("holdfast_") + "_test" for unit in self.bug.units}
+        # A module without a program of its own, such as api_http, has that of its folder.
+        own = {name if name in links else name.split("_")[0] + "_test" for name in own}
         return sorted((name for name in links if name.endswith("_test") and self.bug.reaches(name)),
                       key=lambda name: (name not in own, len(links[name]), name))
 

@@ -4,7 +4,7 @@
 
 #include <mutex>
 
-#include "api/backend.h"
+#include "api/service/backend.h"
 #include "api/testing/test_locked_view.h"
 #include "ledger/certificates.h"
 #include "ledger/testing/test_chain.h"

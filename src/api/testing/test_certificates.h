@@ -8,7 +8,7 @@
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
 
-#include "api/server_tls.h"
+#include "api/service/server_tls.h"
 #include "api/testing/test_client.h"
 
 namespace holdfast::api::testing {

@@ -1,7 +1,7 @@
 // For tests: a running server with its own backend, and short functions to call it.
 #pragma once
 
-#include "api/server.h"
+#include "api/http/server.h"
 #include "api/testing/test_backend.h"
 #include "api/testing/test_client.h"
 

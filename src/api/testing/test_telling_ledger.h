@@ -4,8 +4,8 @@
 
 #include <map>
 
-#include "api/pass.h"
 #include "api/testing/test_server.h"
+#include "api/wire/pass.h"
 #include "chain/contract_address.h"
 #include "chain/fault_report.h"
 #include "ledger/contracts/arrivals.h"

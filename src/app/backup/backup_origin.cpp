@@ -5,7 +5,7 @@
 
 #include <fmt/format.h>
 
-#include "api/backend.h"
+#include "api/service/backend.h"
 #include "app/client/json_at.h"
 #include "app/client/rpc_client.h"
 #include "app/config/cluster_folder.h"

@@ -1,4 +1,4 @@
-// A blank status has no engine: see api/node_status.h.
+// A blank status has no engine: see api/service/node_status.h.
 #include "app/client/ask_status.h"
 
 #include "app/client/json_at.h"

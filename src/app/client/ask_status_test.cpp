@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "api/rpc.h"
-#include "api/server.h"
+#include "api/http/server.h"
+#include "api/methods/rpc.h"
 #include "api/testing/test_backend.h"
 
 namespace holdfast::app {

@@ -3,7 +3,7 @@
 
 #include <CLI/CLI.hpp>
 
-#include "api/errors.h"
+#include "api/wire/errors.h"
 #include "app/config/keys.h"
 
 namespace holdfast::app {

@@ -4,7 +4,7 @@
 #include <memory>
 #include <string>
 
-#include "api/tls_session.h"
+#include "api/service/tls_session.h"
 #include "base/result.h"
 
 namespace CLI {  // NOLINT(readability-identifier-naming)

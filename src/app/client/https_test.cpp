@@ -1,6 +1,6 @@
 // The client at a node with HTTPS: whom it trusts, and what it says if it cannot.
-#include "api/rpc.h"
-#include "api/server.h"
+#include "api/http/server.h"
+#include "api/methods/rpc.h"
 #include "api/testing/test_backend.h"
 #include "api/testing/test_certificates.h"
 #include "app/client/https_caller.h"

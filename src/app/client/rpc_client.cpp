@@ -7,7 +7,7 @@
 #include <boost/beast/http.hpp>
 #include <fmt/format.h>
 
-#include "api/tls_stream.h"
+#include "api/http/tls_stream.h"
 #include "app/client/command_key.h"
 #include "app/client/https_caller.h"
 #include "app/client/json_at.h"

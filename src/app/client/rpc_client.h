@@ -10,7 +10,7 @@
 
 #include <boost/json.hpp>
 
-#include "api/pass.h"
+#include "api/wire/pass.h"
 #include "app/config/node_address.h"
 #include "base/bytes.h"
 #include "base/result.h"

@@ -5,10 +5,10 @@
 
 #include <gtest/gtest.h>
 
-#include "api/errors.h"
-#include "api/rpc.h"
-#include "api/server.h"
+#include "api/http/server.h"
+#include "api/methods/rpc.h"
 #include "api/testing/test_backend.h"
+#include "api/wire/errors.h"
 #include "ledger/testing/rights_chain.h"
 
 namespace holdfast::app {

@@ -5,8 +5,8 @@
 
 #include <gtest/gtest.h>
 
-#include "api/rpc.h"
-#include "api/server.h"
+#include "api/http/server.h"
+#include "api/methods/rpc.h"
 #include "api/testing/test_backend.h"
 #include "app/config/development.h"
 #include "crypto/hash.h"

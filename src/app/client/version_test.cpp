@@ -22,7 +22,7 @@ TEST(Version, IsThatOfTheBuildAndOfTheApi) {
     std::smatch found;
     ASSERT_TRUE(std::regex_search(build, found, std::regex("VERSION (\\d+\\.\\d+\\.\\d+)")));
     EXPECT_EQ(version_line, "holdfast " + found[1].str());
-    EXPECT_NE(text_of_file("src/api/service.cpp").find("Holdfast/v" + found[1].str()),
+    EXPECT_NE(text_of_file("src/api/service/service.cpp").find("Holdfast/v" + found[1].str()),
               std::string::npos);
 }
 

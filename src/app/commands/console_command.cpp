@@ -2,7 +2,7 @@
 // browsers send to no server.
 #include "app/commands/console_command.h"
 
-#include "api/console_access.h"
+#include "api/http/console_access.h"
 #include "app/commands/verbs.h"
 #include "app/config/config.h"
 #include "app/config/keys.h"

@@ -4,8 +4,8 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include "api/number_forms.h"
-#include "api/server.h"
+#include "api/http/server.h"
+#include "api/wire/number_forms.h"
 #include "app/commands/commands.h"
 #include "app/commands/fork_options.h"
 #include "app/commands/stop_signals.h"

@@ -4,7 +4,7 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include "api/server.h"
+#include "api/http/server.h"
 #include "app/commands/commands.h"
 #include "app/commands/stop_signals.h"
 #include "app/config/data_folder.h"

@@ -10,7 +10,7 @@
 #include <fmt/ranges.h>
 #include <toml++/toml.h>
 
-#include "api/server_tls.h"
+#include "api/service/server_tls.h"
 #include "app/config/config_fields.h"
 #include "app/config/node_address.h"
 #include "base/loopback.h"

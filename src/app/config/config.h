@@ -73,7 +73,7 @@ struct Config {
         std::string key;
         bool local_http = true;
         std::string client_ca;             ///< file; empty: clients have no certificates
-        std::vector<std::string> clients;  ///< "name=right" [api/server_tls.h]
+        std::vector<std::string> clients;  ///< "name=right" [api/service/server_tls.h]
         bool client_required = false;
     } tls;
 

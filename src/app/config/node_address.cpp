@@ -3,7 +3,7 @@
 
 #include <fmt/format.h>
 
-#include "api/pass.h"
+#include "api/wire/pass.h"
 #include "app/config/config.h"
 #include "base/web_text.h"
 

@@ -10,7 +10,7 @@ struct Config;
 
 struct NodeAddress {
     std::string endpoint;  ///< "host:port", but not checked
-    std::string pass;      ///< for nodes that answer only readers (api/pass.h); empty: none
+    std::string pass;      ///< for nodes that answer only readers (api/wire/pass.h); empty: none
     bool is_https = false;
     /// File with certificates that this connection also trusts; empty: none. If the node's own is
     /// among them, its name does not matter.

@@ -4,7 +4,7 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
-#include "api/access.h"
+#include "api/http/access.h"
 
 namespace holdfast::app {
 namespace {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "api/server_config.h"
+#include "api/service/server_config.h"
 
 namespace CLI {  // NOLINT(readability-identifier-naming)
 class App;

@@ -7,7 +7,7 @@
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
 
-#include "api/server.h"
+#include "api/http/server.h"
 #include "app/config/config.h"
 #include "app/gateway/gateway_router.h"
 #include "app/links/link_service.h"

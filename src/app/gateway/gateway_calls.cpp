@@ -2,9 +2,9 @@
 // sender gets an error before anything is lost.
 #include <fmt/format.h>
 
-#include "api/methods.h"
-#include "api/params_calls.h"
-#include "api/sending.h"
+#include "api/methods/methods.h"
+#include "api/service/sending.h"
+#include "api/wire/params_calls.h"
 #include "app/gateway/gateway_router.h"
 #include "chain/genesis.h"
 #include "chain/transaction.h"

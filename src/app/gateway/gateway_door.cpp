@@ -12,8 +12,8 @@
 #include <fmt/format.h>
 #include <sys/socket.h>
 
-#include "api/json.h"
-#include "api/rpc.h"
+#include "api/methods/rpc.h"
+#include "api/wire/json.h"
 #include "app/config/config.h"
 #include "app/config/node_address.h"
 

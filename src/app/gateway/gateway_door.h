@@ -12,8 +12,8 @@
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/io_context.hpp>
 
-#include "api/rpc_error.h"
-#include "api/tls_stream.h"
+#include "api/http/tls_stream.h"
+#include "api/wire/rpc_error.h"
 #include "app/client/https_caller.h"
 #include "app/config/node_address.h"
 #include "app/links/linked_node.h"

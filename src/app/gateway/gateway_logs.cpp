@@ -4,7 +4,7 @@
 
 #include <boost/json.hpp>
 
-#include "api/json.h"
+#include "api/wire/json.h"
 #include "app/gateway/gateway_router.h"
 #include "app/gateway/gateway_together.h"
 #include "crypto/ed25519.h"

@@ -6,8 +6,8 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "api/json.h"
-#include "api/sending.h"
+#include "api/service/sending.h"
+#include "api/wire/json.h"
 #include "app/client/json_at.h"
 #include "app/gateway/gateway_together.h"
 #include "chain/genesis.h"

@@ -4,7 +4,7 @@
 
 #include <atomic>
 
-#include "api/rpc.h"
+#include "api/methods/rpc.h"
 #include "app/gateway/gateway_ledgers.h"
 #include "app/gateway/gateway_memory.h"
 #include "app/gateway/gateway_rules.h"

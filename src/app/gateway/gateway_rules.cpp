@@ -7,7 +7,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "api/params_scalar.h"
+#include "api/wire/params_scalar.h"
 
 namespace holdfast::app {
 namespace {

@@ -5,11 +5,11 @@
 #include <boost/json.hpp>
 #include <gtest/gtest.h>
 
-#include "api/json.h"
-#include "api/pass.h"
-#include "api/server.h"
+#include "api/http/server.h"
 #include "api/testing/test_backend.h"
 #include "api/testing/test_certificates.h"
+#include "api/wire/json.h"
+#include "api/wire/pass.h"
 #include "app/client/https_caller.h"
 #include "app/config/testing/test_folder.h"
 #include "app/node/api_settings.h"

@@ -6,8 +6,8 @@
 
 #include <gtest/gtest.h>
 
-#include "api/rpc.h"
-#include "api/server.h"
+#include "api/http/server.h"
+#include "api/methods/rpc.h"
 #include "api/testing/test_backend.h"
 #include "app/client/json_at.h"
 #include "app/client/sender.h"

@@ -4,7 +4,7 @@
 #include <condition_variable>
 #include <thread>
 
-#include "api/server_tls.h"
+#include "api/service/server_tls.h"
 #include "app/config/config.h"
 #include "base/log.h"
 #include "base/log_gate.h"

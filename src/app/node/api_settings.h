@@ -1,7 +1,7 @@
 // The settings of a node's listeners for clients, from its configuration.
 #pragma once
 
-#include "api/server_config.h"
+#include "api/service/server_config.h"
 #include "app/config/config.h"
 #include "chain/genesis.h"
 

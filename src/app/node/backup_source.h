@@ -7,7 +7,7 @@
 #include <map>
 #include <memory>
 
-#include "api/backend.h"
+#include "api/service/backend.h"
 #include "base/mutex.h"
 #include "env/clock.h"
 #include "env/lanes.h"

@@ -1,7 +1,7 @@
 // Files are written on the bulk lane, so a slow disk delays no vote.
 #include "app/node/monitor.h"
 
-#include "api/overview_methods.h"
+#include "api/methods/overview_methods.h"
 
 namespace holdfast::app {
 namespace {

@@ -6,7 +6,8 @@
 #include <atomic>
 #include <set>
 
-#include "api/chronicle.h"
+#include "api/service/backend.h"
+#include "api/service/chronicle.h"
 #include "app/config/config.h"
 #include "app/node/core_loop.h"
 #include "app/node/ring_file.h"

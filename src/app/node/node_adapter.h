@@ -4,8 +4,8 @@
 
 #include <atomic>
 
-#include "api/backend.h"
-#include "api/receipt_times.h"
+#include "api/service/backend.h"
+#include "api/service/receipt_times.h"
 #include "app/client/bootstrap.h"
 #include "app/links/link_service.h"
 #include "app/node/backup_source.h"

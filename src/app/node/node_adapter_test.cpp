@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "api/server.h"
+#include "api/http/server.h"
 #include "api/testing/test_client.h"
 #include "app/config/genesis_file.h"
 #include "app/config/testing/test_folder.h"

@@ -7,7 +7,7 @@
 #include <optional>
 #include <set>
 
-#include "api/server.h"
+#include "api/http/server.h"
 #include "app/config/config.h"
 #include "app/config/node_keys.h"
 #include "app/links/link_service.h"

@@ -3,9 +3,9 @@
 
 #include <boost/json.hpp>
 
-#include "api/json.h"
-#include "api/log_query.h"
-#include "api/read_method.h"
+#include "api/methods/read_method.h"
+#include "api/service/log_query.h"
+#include "api/wire/json.h"
 #include "dev/fork/failure.h"
 #include "dev/fork/remote_values.h"
 

@@ -1,7 +1,7 @@
 // Requests about blocks before the fork, which the other network answers.
 #pragma once
 
-#include "api/rpc.h"
+#include "api/methods/rpc.h"
 #include "dev/fork/forked_store.h"
 
 namespace holdfast::dev::fork {

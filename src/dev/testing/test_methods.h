@@ -1,9 +1,9 @@
 // For tests: a development network behind a real socket.
 #pragma once
 
-#include "api/number_forms.h"
-#include "api/server.h"
+#include "api/http/server.h"
 #include "api/testing/test_client.h"
+#include "api/wire/number_forms.h"
 #include "dev/methods.h"
 #include "dev/testing/test_chain.h"
 

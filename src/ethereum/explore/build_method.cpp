@@ -1,8 +1,8 @@
 // Request and answer have the form that proposers use with a node. [execution-apis engine]
 #include "ethereum/explore/build_method.h"
 
-#include "api/json.h"
-#include "api/params_scalar.h"
+#include "api/wire/json.h"
+#include "api/wire/params_scalar.h"
 #include "ethereum/explore/block_builder.h"
 #include "ethereum/explore/withdrawals.h"
 #include "ledger/simulate/ethereum_rules.h"

@@ -1,7 +1,7 @@
 // testing_buildBlockV1: builds the block with these transactions. [execution-apis]
 #pragma once
 
-#include "api/rpc.h"
+#include "api/methods/rpc.h"
 
 namespace holdfast::ethereum {
 

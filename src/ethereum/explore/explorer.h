@@ -1,7 +1,7 @@
 // An imported chain in place of a node. It refuses every change.
 #pragma once
 
-#include "api/backend.h"
+#include "api/service/backend.h"
 #include "ethereum/forks.h"
 
 namespace holdfast::ethereum {

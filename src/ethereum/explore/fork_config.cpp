@@ -1,8 +1,8 @@
 // The newest block shows which rules are in force.
 #include "ethereum/explore/fork_config.h"
 
-#include "api/json.h"
-#include "api/methods.h"
+#include "api/methods/methods.h"
+#include "api/wire/json.h"
 #include "ledger/simulate/ethereum_rules.h"
 
 namespace holdfast::ethereum {

@@ -1,7 +1,7 @@
 // The rules of an imported chain: those in force, the next ones, and the last known. [EIP-7910]
 #pragma once
 
-#include "api/rpc.h"
+#include "api/methods/rpc.h"
 
 namespace holdfast::ethereum {
 

@@ -1,8 +1,8 @@
 // Returns the same fields as geth for the same blocks.
 #include "ethereum/explore/methods.h"
 
-#include "api/eth_values.h"
-#include "api/methods.h"
+#include "api/methods/methods.h"
+#include "api/wire/eth_values.h"
 #include "crypto/hash.h"
 #include "ethereum/block.h"
 #include "ethereum/explore/build_method.h"

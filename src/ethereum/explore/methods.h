@@ -1,7 +1,7 @@
 // Methods that return what our blocks lack. Each replaces the method with the same name.
 #pragma once
 
-#include "api/rpc.h"
+#include "api/methods/rpc.h"
 
 namespace holdfast::ethereum {
 

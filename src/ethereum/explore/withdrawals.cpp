@@ -1,7 +1,7 @@
 // The names are those of the execution APIs.
 #include "ethereum/explore/withdrawals.h"
 
-#include "api/params_scalar.h"
+#include "api/wire/params_scalar.h"
 
 namespace holdfast::ethereum {
 

@@ -3,7 +3,7 @@
 
 #include <boost/json/fwd.hpp>
 
-#include "api/json.h"
+#include "api/wire/json.h"
 #include "ethereum/block.h"
 
 namespace holdfast::ethereum {

@@ -1,7 +1,7 @@
 // For tests: the chain of the public suite of execution-apis, behind the API.
 #pragma once
 
-#include "api/server.h"
+#include "api/http/server.h"
 #include "api/testing/test_client.h"
 #include "chain/testing/test_vectors.h"
 #include "env/memory_store.h"

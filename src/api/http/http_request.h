@@ -1,0 +1,52 @@
+// What the head of a request shows without its body: host, path, and whether its framing can be
+// trusted. Also the header fields of responses.
+#pragma once
+
+#include <ctime>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include <boost/beast/http/message.hpp>
+#include <boost/beast/http/string_body.hpp>
+
+#include "api/rest/rest.h"
+#include "api/service/server_tls.h"
+
+namespace holdfast::api {
+
+using HttpRequest = boost::beast::http::request<boost::beast::http::string_body>;
+using RequestHead = boost::beast::http::request_header<>;
+
+std::string_view field(const RequestHead& head, boost::beast::http::field name);
+
+/// The views are valid as long as the head.
+struct Target {
+    std::string_view host;   ///< "name:8545", as in the request; empty: none
+    std::string_view path;   ///< "/" at least, or "*"
+    std::string_view query;  ///< after '?'
+};
+/// Some clients of proxies name the host in the request line. Then that one counts, not the Host
+/// header. [RFC 9112 §3.2.2]
+Target target_of(const RequestHead& head);
+
+/// The client's pass: `pass` in the URL, which every program supports, or a bearer token.
+std::string_view pass_in(const RequestHead& head);
+/// Why the client may not read the ledger; null: it may.
+std::optional<Error> refuse_reader(Service& service, const RequestHead& head, Trust trust,
+                                   const ClientProof& proof);
+
+/// Null: a proxy before this node sees the same end of the request as this node does.
+std::optional<RestResponse> refuse_framing(const RequestHead& head);
+
+/// GET, or HEAD, which is GET without the body of the response.
+bool is_get(const RequestHead& head);
+
+/// The value of Allow. `listed` has the methods of the REST API; the server adds those that it
+/// supports on each path.
+std::string allow_header(std::string_view path, std::string_view listed);
+
+/// "Sun, 06 Nov 1994 08:49:37 GMT"
+std::string http_date(std::time_t time);
+
+}  // namespace holdfast::api

@@ -1,0 +1,451 @@
+// HTTP/1.1: one request at a time per connection, in order; pipelined ones wait in the buffer.
+#include <boost/asio/dispatch.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/beast/core/flat_buffer.hpp>
+#include <boost/beast/http.hpp>
+#include <boost/beast/websocket/rfc6455.hpp>
+
+#include "api/http/caller_rules.h"
+#include "api/http/http_response.h"
+#include "api/http/sessions.h"
+#include "api/rest/rest.h"
+
+namespace holdfast::api {
+
+namespace beast = boost::beast;
+namespace http = beast::http;
+namespace asio = boost::asio;
+
+namespace {
+
+constexpr size_t usual_request_bytes = 4096;
+
+class HttpSession : public std::enable_shared_from_this<HttpSession> {
+  public:
+    HttpSession(std::shared_ptr<Service> service, asio::ip::tcp::socket socket, Trust trust,
+                bool is_refused)
+        : service_(std::move(service)),
+          stream_(std::move(socket)),
+          timer_(stream_.get_executor()),
+          trust_(trust),
+          is_refused_(is_refused) {
+        // With an empty buffer, the first read would get only a few hundred bytes.
+        buffer_.reserve(usual_request_bytes);
+        ++service_->metrics().connections_open;
+    }
+    ~HttpSession() {
+        if (!handed_over_) --service_->metrics().connections_open;
+    }
+    HttpSession(const HttpSession&) = delete;
+    HttpSession& operator=(const HttpSession&) = delete;
+
+    void start();
+
+  private:
+    void greet();
+    void on_handshake(beast::error_code error);
+    void read();
+    void read_head();
+    void on_head(beast::error_code error);
+    void read_body();
+    void on_body(beast::error_code error);
+    bool skip_empty_lines();
+    void refuse_head(RestResponse refusal);
+    void refuse_read(beast::error_code error);
+    /// The rules for this client.
+    [[nodiscard]] CallerRules rules() const { return {*service_, trust_, proof_, stream_}; }
+    void route();
+    void route_rest(Consistency consistency);
+    void upgrade();
+    void answer_options();
+    void answer_rpc(std::string text);
+    void answer_rest(RestResponse response);
+    HttpResponse make_response(unsigned status, std::string_view content_type, std::string body);
+    std::string_view date();
+    void send(HttpResponse response);
+    void on_sent(beast::error_code error, bool close);
+    void linger();
+    void await_rest_deadline();
+    void wait_at_most(std::chrono::milliseconds patience);
+    void stop_waiting();
+
+    std::shared_ptr<Service> service_;
+    ClientStream stream_;
+    asio::steady_timer timer_;  ///< for a request, then for its response
+    beast::flat_buffer buffer_{http_header_bytes_max + 64 * 1024};
+    std::optional<http::request_parser<http::string_body>> parser_;
+    HttpRequest request_;
+    std::optional<HttpResponse> response_;
+    std::string date_;
+    std::time_t date_at_ = 0;  ///< the time in `date_`
+    std::array<char, 4096> discarded_{};
+    size_t lingering_reads_ = 0;
+    uint64_t sequence_ = 0;  ///< of the present request: late responses have an older one
+    uint64_t waits_ = 0;     ///< tells the present wait from one that has just ended
+    Trust trust_;
+    ClientProof proof_;  ///< the client's certificate
+    bool is_refused_;
+    bool is_late_ = false;  ///< the client took too long for its request
+    bool answered_ = false;
+    bool close_ = false;
+    bool handed_over_ = false;
+};
+
+// Not a recursion: each handler runs from the event loop, after its call has returned.
+// NOLINTBEGIN(misc-no-recursion)
+
+/// Waits for the first byte, which shows whether the client uses TLS.
+void HttpSession::start() {
+    if (service_->config().tls == nullptr) return read();
+    wait_at_most(is_refused_ ? refused_connection_timeout : idle_timeout);
+    stream_.socket().async_wait(asio::ip::tcp::socket::wait_read,
+                                [self = shared_from_this()](beast::error_code error) {
+                                    if (!error) self->greet();
+                                });
+}
+
+void HttpSession::greet() {
+    stop_waiting();
+    if (!stream_.offers_tls()) return read();
+    stream_.expires_after(is_refused_ ? refused_connection_timeout : handshake_timeout);
+    // A handshake costs as much as many requests, so these have their turns in between.
+    stream_.handshake(
+        service_->config().tls->certificate()->answer(),
+        [service = service_](TlsStream::Step step) { service->take_turn(std::move(step)); },
+        [self = shared_from_this()](beast::error_code e, size_t) { self->on_handshake(e); });
+}
+
+void HttpSession::on_handshake(beast::error_code error) {
+    ServerTls& tls = *service_->config().tls;
+    ++(error ? tls.handshakes_failed : tls.handshakes);
+    if (error) return;
+    proof_ = tls.proof_of(stream_.tls());
+    read();
+}
+
+void HttpSession::read() {
+    ++sequence_;
+    answered_ = false;
+    is_late_ = false;
+    // Not the stream's own timer, which closes the socket: half a request should get a response.
+    stream_.expires_never();
+    wait_at_most(is_refused_ ? refused_connection_timeout : idle_timeout);
+    read_head();
+}
+
+void HttpSession::read_head() {
+    parser_.emplace();
+    parser_->header_limit(http_header_bytes_max);
+    parser_->body_limit(service_->config().request_bytes_max);
+    http::async_read_header(
+        stream_, buffer_, *parser_,
+        [self = shared_from_this()](beast::error_code error, size_t) { self->on_head(error); });
+}
+
+void HttpSession::wait_at_most(std::chrono::milliseconds patience) {
+    timer_.expires_after(patience);
+    // The read keeps the session alive. The timer must not, in case the client has gone.
+    timer_.async_wait([weak = weak_from_this(), wait = ++waits_](beast::error_code error) {
+        const auto self = weak.lock();
+        if (error || self == nullptr || wait != self->waits_) return;
+        self->is_late_ = true;
+        self->stream_.cancel();
+    });
+}
+
+void HttpSession::stop_waiting() {
+    ++waits_;
+    timer_.cancel();
+}
+
+void HttpSession::on_head(beast::error_code error) {
+    if (error == http::error::bad_method && skip_empty_lines()) return read_head();
+    if (error) return refuse_read(error);
+    const RequestHead& head = parser_->get();
+    // A node must not be restarted only because other clients use all connections.
+    const bool is_liveness_check = is_get(head) && target_of(head).path == "/live";
+    if (is_refused_ && !is_liveness_check) {
+        RestResponse refusal =
+            rest_error(503, "api.too_many_connections",
+                       fmt::format("{} connections are open, as many as api.connections_max allows",
+                                   service_->config().connections_max));
+        return refuse_head(std::move(refusal));
+    }
+    if (auto refusal = rules().refuse_connection(head)) return refuse_head(std::move(*refusal));
+    if (auto refusal = refuse_framing(head)) return refuse_head(std::move(*refusal));
+    if (parser_->is_done()) return on_body({});
+    wait_at_most(std::chrono::milliseconds(service_->config().receive_timeout_ms));
+    // curl and others wait for permission before they send a large body, so a refused client learns
+    // it now. HTTP/1.0 has no such wait. [RFC 9112 §9.3]
+    const bool expects_continue = head.version() >= 11 && buffer_.size() == 0 &&
+                                  beast::iequals(head[http::field::expect], "100-continue");
+    if (!expects_continue) return read_body();
+    if (auto refusal = rules().refuse_caller(head)) return refuse_head(std::move(*refusal));
+    static constexpr std::string_view go_on = "HTTP/1.1 100 Continue\r\n\r\n";
+    asio::async_write(stream_, asio::buffer(go_on),
+                      [self = shared_from_this()](beast::error_code failed, size_t) {
+                          if (!failed) self->read_body();
+                      });
+}
+
+void HttpSession::read_body() {
+    http::async_read(
+        stream_, buffer_, *parser_,
+        [self = shared_from_this()](beast::error_code error, size_t) { self->on_body(error); });
+}
+
+// Old clients end a body with an empty line that is not in its length. [RFC 9112 §2.2]
+bool HttpSession::skip_empty_lines() {
+    const auto data = buffer_.data();
+    const std::string_view text(static_cast<const char*>(data.data()), data.size());
+    const size_t end = std::min(text.find_first_not_of("\r\n"), text.size());
+    buffer_.consume(end);
+    return end > 0;
+}
+
+/// The rest after this head is not read, so the connection ends with the response.
+void HttpSession::refuse_head(RestResponse refusal) {
+    close_ = true;
+    request_ = parser_->release();
+    request_.body().clear();
+    answer_rest(std::move(refusal));
+}
+
+// Responds to an invalid request with the error, if the client may still read it.
+void HttpSession::refuse_read(beast::error_code error) {
+    const size_t limit = service_->config().request_bytes_max;
+    if (error == http::error::body_limit) {
+        const std::string why = fmt::format("request body of more than {} bytes", limit);
+        if (target_of(parser_->get()).path != "/")
+            return refuse_head(rest_error(413, "api.body_too_large", why));
+        // Clients that ignore the reason would retry after a 413. (docs/api.md, errors)
+        close_ = true;
+        request_ = parser_->release();
+        request_.body().clear();
+        return answer_rpc(rpc_error_body(rpc_code::invalid_request, why));
+    }
+    if (error == http::error::header_limit)
+        return refuse_head(rest_error(431, "api.header_too_large", "headers of more than 16 KiB"));
+    if (is_late_ && parser_->got_some())
+        return refuse_head(
+            rest_error(408, "api.request_timeout", "the rest of the request did not come in time"));
+    const bool gone = error == http::error::end_of_stream ||
+                      error == http::error::partial_message ||
+                      error.category() == asio::error::get_system_category() ||
+                      error.category() == asio::error::get_misc_category();
+    if (!gone) return refuse_head(rest_error(400, "api.bad_http", error.message()));
+    stop_waiting();
+    stream_.end_sending();
+}
+
+void HttpSession::on_body(beast::error_code error) {
+    if (error) return refuse_read(error);
+    stop_waiting();
+    request_ = parser_->release();
+    ++service_->metrics().http_requests;
+    close_ = is_refused_ || !request_.keep_alive();
+    if (auto refusal = rules().refuse_caller(request_)) return answer_rest(std::move(*refusal));
+    route();
+}
+
+void HttpSession::route() {
+    if (request_.method() == http::verb::options) return answer_options();
+    const auto consistency = consistency_of(request_);
+    if (!consistency)
+        return answer_rest(rest_error(400, "api.bad_consistency",
+                                      "Holdfast-Consistency is latest or linearizable"));
+    if (beast::websocket::is_upgrade(request_)) return upgrade();
+    if (request_.method() != http::verb::post || target_of(request_).path != "/")
+        return route_rest(*consistency);
+
+    const Caller caller{.trust = rules().trust_of(request_),
+                        .consistency = *consistency,
+                        .subscriber = nullptr,
+                        .refusal = refuse_reader(*service_, request_, trust_, proof_),
+                        .has_gone = [weak = weak_from_this()] {
+                            const auto self = weak.lock();
+                            return self == nullptr || self->stream_.has_ended();
+                        }};
+    // The response comes on the loop's thread, perhaps long after the client has disconnected.
+    serve_rpc(*service_, request_.body(), caller,
+              [self = shared_from_this()](std::string text) { self->answer_rpc(std::move(text)); });
+}
+
+void HttpSession::route_rest(Consistency consistency) {
+    const Target target = target_of(request_);
+    RestRequest request;
+    request.method = is_get(request_) ? "GET" : std::string(request_.method_string());
+    request.path = target.path;
+    request.query = target.query;
+    request.body = std::move(request_.body());
+    request.host = target.host;
+    request.language = field(request_, http::field::accept_language);
+    request.wants_page = service_->config().has_console &&
+                         field(request_, http::field::accept).contains("text/html");
+    request.caller = {.trust = trust_,
+                      .consistency = consistency,
+                      .subscriber = nullptr,
+                      .refusal = refuse_reader(*service_, request_, trust_, proof_)};
+    // The timer keeps this session alive. The reply does not: the backend may keep it after the
+    // loop has ended, and a socket must not exist longer than the loop.
+    await_rest_deadline();
+    serve_rest(
+        *service_, std::move(request),
+        [service = service_, weak = weak_from_this(), sequence = sequence_](RestResponse response) {
+            service->dispatch([weak, sequence, response = std::move(response)]() mutable {
+                const auto self = weak.lock();
+                if (self != nullptr && sequence == self->sequence_)
+                    self->answer_rest(std::move(response));
+            });
+        });
+}
+
+void HttpSession::await_rest_deadline() {
+    timer_.expires_after(std::chrono::milliseconds(service_->config().request_timeout_ms) +
+                         expiry_grace);
+    timer_.async_wait([self = shared_from_this(), sequence = sequence_](beast::error_code error) {
+        if (error || sequence != self->sequence_) return;
+        self->answer_rest(rest_error(503, errc::timeout.name, "no answer within the time allowed"));
+    });
+}
+
+void HttpSession::upgrade() {
+    const std::string_view path = target_of(request_).path;
+    if (path != "/" && path != "/ws")
+        return answer_rest(rest_error(404, "api.no_such_route", "WebSocket is at / and at /ws"));
+    handed_over_ = true;
+    const Consistency consistency = consistency_of(request_).value_or(Consistency::latest);
+    start_websocket_session(service_, std::move(stream_), std::move(request_), trust_,
+                            std::move(proof_), consistency);
+}
+
+// A browser's preflight request, or any client's question for the methods. The origin is allowed,
+// or the request would have failed earlier. [Fetch standard §3.2.2]
+void HttpSession::answer_options() {
+    HttpResponse response = make_response(204, "", {});
+    response.set("Access-Control-Allow-Methods", "GET, POST, OPTIONS");
+    // All headers are allowed: tracers and libraries add their own, and none can do harm here.
+    std::string headers = "Content-Type, Authorization, Holdfast-Consistency";
+    const auto asked = field(request_, http::field::access_control_request_headers);
+    if (!asked.empty()) headers.append(", ").append(asked);
+    response.set("Access-Control-Allow-Headers", headers);
+    response.set("Access-Control-Max-Age", "600");
+    // Some browsers ask before a public page may access a private address.
+    if (request_.count("Access-Control-Request-Private-Network") > 0)
+        response.set("Access-Control-Allow-Private-Network", "true");
+    RestRequest question;
+    question.method = "OPTIONS";
+    question.path = target_of(request_).path;
+    question.caller.trust = trust_;
+    // No route has this method, so the reply comes at once, with the methods that exist.
+    serve_rest(*service_, std::move(question), [&](const RestResponse& refusal) {
+        response.set("Allow", allow_header(target_of(request_).path, refusal.allow));
+    });
+    send(std::move(response));
+}
+
+// JSON-RPC errors have status 200: clients retry after other statuses.
+void HttpSession::answer_rpc(std::string text) {
+    if (text.empty()) return send(make_response(204, "", {}));
+    send(make_response(200, "application/json", std::move(text)));
+}
+
+void HttpSession::answer_rest(RestResponse answer) {
+    HttpResponse response =
+        make_response(answer.status, answer.content_type, std::move(answer.body));
+    if (!answer.allow.empty())
+        response.set("Allow", allow_header(target_of(request_).path, answer.allow));
+    if (!answer.policy.empty()) {
+        response.set("Content-Security-Policy", answer.policy);
+        response.set("X-Content-Type-Options", "nosniff");
+        response.set("Referrer-Policy", "no-referrer");
+        response.set("Cache-Control",
+                     answer.content_type.starts_with("text/html") ? "no-store" : "no-cache");
+    }
+    if (answer.status == 401) response.set("WWW-Authenticate", "Bearer");
+    if (answer.status == 503) response.set("Retry-After", "1");
+    send(std::move(response));
+}
+
+HttpResponse HttpSession::make_response(unsigned status, std::string_view content_type,
+                                        std::string body) {
+    HttpResponse response(status);
+    response.set("Date", date());
+    if (!content_type.empty()) response.set("Content-Type", content_type);
+    // Also for errors: a page that may call the API may also read why it was refused.
+    const std::string_view origin = field(request_, http::field::origin);
+    if (!origin.empty() && rules().may_call(request_)) {
+        response.set("Access-Control-Allow-Origin", origin);
+        response.set("Access-Control-Expose-Headers", "Holdfast-Head-Age-Ms, Retry-After");
+    }
+    response.set("Vary", "Origin");
+    response.set("Holdfast-Head-Age-Ms", std::to_string(service_->head_age_ms()));
+    // HTTP/1.0 closes the connection by default. [RFC 9112 §9.3]
+    if (close_)
+        response.set("Connection", "close");
+    else if (request_.version() < 11)
+        response.set("Connection", "keep-alive");
+    if (status != 204) response.set_body(std::move(body), request_.method() != http::verb::head);
+    return response;
+}
+
+std::string_view HttpSession::date() {
+    if (const std::time_t now = std::time(nullptr); now != date_at_) {
+        date_at_ = now;
+        date_ = http_date(now);
+    }
+    return date_;
+}
+
+void HttpSession::send(HttpResponse response) {
+    if (answered_) return;
+    answered_ = true;
+    stop_waiting();
+    response_.emplace(std::move(response));
+    stream_.expires_after(send_timeout);
+    asio::async_write(stream_, response_->finish(),
+                      [self = shared_from_this()](beast::error_code e, size_t) {
+                          self->on_sent(e, self->close_);
+                      });
+}
+
+void HttpSession::on_sent(beast::error_code error, bool close) {
+    response_.reset();
+    if (error) return;
+    if (!close) return read();
+    stream_.end_sending();
+    stream_.expires_after(std::chrono::seconds(2));
+    linger();
+}
+
+// Closing with unread bytes would send a reset, which can overtake the response. [RFC 9112 §9.6]
+void HttpSession::linger() {
+    constexpr size_t lingering_reads_max = 2048;
+    if (++lingering_reads_ > lingering_reads_max) return;
+    stream_.async_read_some(asio::buffer(discarded_),
+                            [self = shared_from_this()](beast::error_code error, size_t) {
+                                if (!error) self->linger();
+                            });
+}
+
+// NOLINTEND(misc-no-recursion)
+}  // namespace
+
+std::optional<Consistency> consistency_of(const HttpRequest& request) {
+    const auto wish = request["Holdfast-Consistency"];
+    if (wish.empty() || beast::iequals(wish, "latest")) return Consistency::latest;
+    if (beast::iequals(wish, "linearizable")) return Consistency::linearizable;
+    return std::nullopt;
+}
+
+void start_http_session(const std::shared_ptr<Service>& service, asio::ip::tcp::socket socket,
+                        Trust trust) {
+    std::make_shared<HttpSession>(service, std::move(socket), trust, false)->start();
+}
+
+void refuse_connection(const std::shared_ptr<Service>& service, asio::ip::tcp::socket socket,
+                       Trust trust) {
+    std::make_shared<HttpSession>(service, std::move(socket), trust, true)->start();
+}
+
+}  // namespace holdfast::api

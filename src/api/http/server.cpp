@@ -1,0 +1,170 @@
+// Listening, starting and stopping the server.
+#include "api/http/server.h"
+
+#include <boost/asio/ip/tcp.hpp>
+#include <boost/asio/steady_timer.hpp>
+
+#include "api/http/access.h"
+#include "api/http/asio_loop.h"
+#include "api/http/sessions.h"
+#include "sockets/listen.h"
+
+namespace holdfast::api {
+
+namespace asio = boost::asio;
+using asio::ip::tcp;
+
+namespace {
+
+class Listener : public std::enable_shared_from_this<Listener> {
+  public:
+    Listener(std::shared_ptr<Service> service, tcp::acceptor acceptor, Trust trust)
+        : service_(std::move(service)),
+          acceptor_(std::move(acceptor)),
+          retry_(acceptor_.get_executor()),
+          trust_(trust) {}
+
+    void accept() {
+        acceptor_.async_accept(
+            [self = shared_from_this()](boost::system::error_code error, tcp::socket socket) {
+                if (error == asio::error::operation_aborted) return;
+                self->on_accept(error, std::move(socket));
+            });
+    }
+
+  private:
+    void on_accept(boost::system::error_code error, tcp::socket socket) {
+        Metrics& metrics = service_->metrics();
+        if (error) {
+            // Probably no free file descriptors: retrying at once would use a whole core.
+            retry_.expires_after(std::chrono::milliseconds(100));
+            retry_.async_wait([self = shared_from_this()](boost::system::error_code stopped) {
+                if (!stopped) self->accept();
+            });
+            return;
+        }
+        boost::system::error_code ignored;
+        static_cast<void>(socket.set_option(tcp::no_delay(true), ignored));
+        const size_t open = metrics.connections_open;
+        // Operators can always connect, even if clients use all connections.
+        constexpr size_t kept_for_operators = 16;
+        const size_t limit = service_->config().connections_max +
+                             (trust_ == Trust::operators ? kept_for_operators : 0);
+        if (open < limit) {
+            ++metrics.connections_accepted;
+            start_http_session(service_, std::move(socket), trust_);
+        } else {
+            ++metrics.connections_refused;
+            if (open < limit + refused_connections_max)
+                refuse_connection(service_, std::move(socket), trust_);
+        }
+        accept();
+    }
+
+    std::shared_ptr<Service> service_;
+    tcp::acceptor acceptor_;
+    asio::steady_timer retry_;
+    Trust trust_;
+};
+
+class RealServer final : public Server {
+  public:
+    RealServer(ServerConfig config, Backend& backend, Logger logger)
+        : loop_(std::make_shared<AsioLoop>(worker_count())),
+          service_(std::make_shared<Service>(std::move(config), backend, std::move(logger), loop_)),
+          ticker_(std::make_unique<asio::steady_timer>(loop_->context())) {}
+    ~RealServer() override { stop(); }
+    RealServer(const RealServer&) = delete;
+    RealServer& operator=(const RealServer&) = delete;
+
+    Status open() {
+        port_ = TRY(listen(service_->config().listen, Trust::anyone));
+        operator_port_ = TRY(listen(service_->config().operator_listen, Trust::operators));
+        service_->start();
+        for (const auto& listener : listeners_) listener->accept();
+        tick();
+        loop_->start();
+        return {};
+    }
+
+    [[nodiscard]] uint16_t port() const override { return port_; }
+    [[nodiscard]] uint16_t operator_port() const override { return operator_port_; }
+
+    void stop() override {
+        if (loop_ == nullptr) return;
+        say_goodbye();
+        loop_->stop();
+        // Sockets, timers and pending work use the loop's context, so they are destroyed before it.
+        service_->abandon();
+        ticker_.reset();
+        listeners_.clear();
+        loop_.reset();
+    }
+
+  private:
+    /// Returns the port; 0 if `where` is empty.
+    Result<uint16_t> listen(const std::string& where, Trust trust) {
+        if (where.empty()) return 0;
+        const Logger& logger = service_->logger();
+        auto endpoint = sockets::parse_endpoint(where);
+        if (!endpoint) return fail(errc::cannot_listen, endpoint.error().detail);
+        if (endpoint->host.empty()) endpoint->host = "localhost";
+        // What has public keys or private data is opened to others only by an address.
+        const chain::Genesis& genesis = service_->backend().genesis();
+        const bool is_for_others = trust == Trust::anyone &&
+                                   !service_->config().config_file.empty() && !genesis.dev &&
+                                   genesis.engine != chain::EngineKind::hosted;
+        auto open = sockets::listen_at(
+            loop_->context(), *endpoint,
+            is_for_others ? sockets::OwnName::everywhere : sockets::OwnName::as_found);
+        if (!open)
+            return fail(errc::cannot_listen, fmt::format("{}: {}", where, open.error().detail));
+        if (open->is_own_name_everywhere)
+            logger.warn("api", "{} stands for {}; to choose, write an address in its place", where,
+                        open->meaning);
+        else if (!open->meaning.empty())
+            logger.info("api", "{} stands for {}", where, open->meaning);
+        for (tcp::acceptor& one : open->acceptors)
+            listeners_.push_back(std::make_shared<Listener>(service_, std::move(one), trust));
+        return open->port;
+    }
+
+    /// Without a close frame, a client takes the end for a broken network. [RFC 6455 §7.4.1]
+    void say_goodbye() {
+        constexpr Duration patience = 500ms, pause = 5ms;
+        service_->post([service = service_] { service->close_websockets(); });
+        for (Duration waited{}; waited < patience && service_->metrics().websockets_open > 0;
+             waited += pause)
+            std::this_thread::sleep_for(pause);
+    }
+
+    void tick() {
+        ticker_->expires_after(tick_interval);
+        ticker_->async_wait([this](boost::system::error_code error) {
+            if (error) return;
+            service_->tick();
+            tick();
+        });
+    }
+
+    std::shared_ptr<AsioLoop> loop_;
+    std::shared_ptr<Service> service_;
+    std::unique_ptr<asio::steady_timer> ticker_;
+    std::vector<std::shared_ptr<Listener>> listeners_;
+    uint16_t port_ = 0;
+    uint16_t operator_port_ = 0;
+};
+
+}  // namespace
+
+Result<std::unique_ptr<Server>> Server::start(ServerConfig config, Backend& backend,
+                                              Logger logger) {
+    for (const std::string& entry :
+         unmatchable_entries(config.hosts_allowed, config.origins_allowed))
+        logger.warn("api", "{}", entry);
+    auto server = std::make_unique<RealServer>(std::move(config), backend, std::move(logger));
+    if (auto status = server->open(); !status) return std::unexpected(status.error());
+    return server;
+}
+
+}  // namespace holdfast::api

@@ -1,0 +1,27 @@
+// The listeners: Ethereum JSON-RPC over HTTP and WebSocket, a small REST API, health and metrics;
+// and a second listener for the operator's methods.
+#pragma once
+
+#include <memory>
+
+#include "api/service/backend.h"
+#include "api/service/server_config.h"
+#include "api/wire/errors.h"
+#include "base/log.h"
+
+namespace holdfast::api {
+
+/// Has its own threads: one for sockets, and workers.
+class Server {
+  public:
+    virtual ~Server() = default;
+    /// Errors: errc::cannot_listen.
+    static Result<std::unique_ptr<Server>> start(ServerConfig config, Backend& backend,
+                                                 Logger logger);
+    [[nodiscard]] virtual uint16_t port() const = 0;
+    [[nodiscard]] virtual uint16_t operator_port() const = 0;
+    /// After it returns, the server does not use the backend.
+    virtual void stop() = 0;
+};
+
+}  // namespace holdfast::api

@@ -1,0 +1,169 @@
+// Blocks, their transactions, receipts and logs.
+#include "api/methods/methods.h"
+#include "api/service/log_query.h"
+#include "api/wire/eth_values.h"
+#include "chain/receipt.h"
+
+namespace holdfast::api::method {
+
+namespace {
+
+/// Null: no such block, which is not an error.
+std::expected<BlockPtr, RpcError> named_block(Service& service, const Call& call,
+                                              const ledger::Reader& reader) {
+    if (call.params().absent(0))
+        return rpc_fail(rpc_code::invalid_params, "missing value for required argument 0");
+    const auto block = call.params().block(0);
+    if (!block) return std::unexpected(block.error());
+    const auto height = block->resolve(reader);
+    if (!height) return nullptr;
+    return service.blocks().load(reader, *height);
+}
+
+constexpr std::string_view null_json = "null";
+
+}  // namespace
+
+Answer block_number(Service& service, const Call&) {
+    // A block's notification may come shortly after the store has it, never before.
+    return json_quantity(service.backend().reader().head().value);
+}
+
+Answer get_block(Service& service, const Call& call, const ledger::Reader& reader) {
+    const auto whole = call.params().boolean(1, false);
+    if (!whole) return std::unexpected(whole.error());
+    const auto block = named_block(service, call, reader);
+    if (!block) return std::unexpected(block.error());
+    if (*block == nullptr) return std::string(null_json);
+    return block_json((*block)->block, *whole ? Transactions::whole : Transactions::hashes);
+}
+
+Answer get_header(Service&, const Call& call, const ledger::Reader& reader) {
+    if (call.params().absent(0))
+        return rpc_fail(rpc_code::invalid_params, "missing value for required argument 0");
+    const auto block = call.params().block(0);
+    if (!block) return std::unexpected(block.error());
+    const auto height = block->resolve(reader);
+    const auto header = height ? reader.header(*height) : std::nullopt;
+    if (!header) return std::string(null_json);
+    JsonOut out;
+    write_header_fields(out.object(), *header, reader.block_hash(*height).value_or(Hash32{}));
+    return out.end_object().take();
+}
+
+Answer get_block_transaction_count(Service& service, const Call& call,
+                                   const ledger::Reader& reader) {
+    const auto block = named_block(service, call, reader);
+    if (!block) return std::unexpected(block.error());
+    if (*block == nullptr) return std::string(null_json);
+    return json_quantity((*block)->block.transactions.size());
+}
+
+Answer get_uncle_count(Service& service, const Call& call, const ledger::Reader& reader) {
+    const auto block = named_block(service, call, reader);
+    if (!block) return std::unexpected(block.error());
+    if (*block == nullptr) return std::string(null_json);
+    return json_quantity(uint64_t{0});
+}
+
+Answer get_uncle(Service& service, const Call& call, const ledger::Reader& reader) {
+    const auto block = named_block(service, call, reader);
+    if (!block) return std::unexpected(block.error());
+    const auto index = call.params().quantity(1);
+    if (!index) return std::unexpected(index.error());
+    return std::string(null_json);
+}
+
+Answer get_block_receipts(Service& service, const Call& call, const ledger::Reader& reader) {
+    const auto block = named_block(service, call, reader);
+    if (!block) return std::unexpected(block.error());
+    if (*block == nullptr) return std::string(null_json);
+    return receipts_json(**block);
+}
+
+namespace {
+
+/// The transaction at a place in a block, as parameters 0 and 1 name it. Null block: there is none.
+std::expected<PlacedTransaction, RpcError> transaction_at(Service& service, const Call& call,
+                                                          const ledger::Reader& reader) {
+    const auto index = call.params().quantity(1);
+    if (!index) return std::unexpected(index.error());
+    const auto block = named_block(service, call, reader);
+    if (!block) return std::unexpected(block.error());
+    if (*block == nullptr || *index >= (*block)->block.transactions.size())
+        return PlacedTransaction{};
+    return PlacedTransaction{.block = *block, .index = *index};
+}
+
+}  // namespace
+
+Answer get_transaction_in_block(Service& service, const Call& call, const ledger::Reader& reader) {
+    const auto placed = transaction_at(service, call, reader);
+    if (!placed) return std::unexpected(placed.error());
+    return placed->block == nullptr ? std::string(null_json) : transaction_json(*placed);
+}
+
+Answer get_raw_transaction_in_block(Service& service, const Call& call,
+                                    const ledger::Reader& reader) {
+    const auto placed = transaction_at(service, call, reader);
+    if (!placed) return std::unexpected(placed.error());
+    if (placed->block == nullptr) return std::string(null_json);
+    return json_data(placed->block->block.transactions[placed->index]->raw);
+}
+
+// For routers between clients and nodes: which blocks and states this node has.
+Answer capabilities(Service&, const Call&, const ledger::Reader& reader) {
+    const Height head = reader.head();
+    JsonOut out;
+    out.object().key("head").object().key("number").quantity(head);
+    out.key("hash").data(reader.block_hash(head).value_or(Hash32{})).end_object();
+    const Height states = reader.oldest_state(), proofs = reader.oldest_proof();
+    for (const auto& [name, oldest] : {std::pair{"state", states}, {"stateproofs", proofs}}) {
+        out.key(name).object().key("disabled").boolean(false);
+        out.key("oldestBlock").quantity(oldest);
+        if (oldest == proofs) {
+            out.key("deleteStrategy").object().key("type").text("window");
+            out.key("retentionBlocks").quantity(ledger::history_blocks).end_object();
+        }
+        out.end_object();
+    }
+    for (const auto name : {"blocks", "tx", "receipts", "logs"}) {
+        out.key(name).object().key("disabled").boolean(false);
+        out.key("oldestBlock").quantity(reader.lowest_block()).end_object();
+    }
+    return out.end_object().take();
+}
+
+Answer get_raw_header(Service&, const Call& call, const ledger::Reader& reader) {
+    const auto height = state_height(call, 0, reader);
+    if (!height) return std::unexpected(height.error());
+    const auto header = reader.header(*height);
+    if (!header) return rpc_fail(rpc_code::server_error, "header not found");
+    return json_data(chain::ethereum_header(*header));
+}
+
+Answer get_raw_block(Service& service, const Call& call, const ledger::Reader& reader) {
+    const auto block = named_block(service, call, reader);
+    if (!block) return std::unexpected(block.error());
+    if (*block == nullptr) return rpc_fail(rpc_code::server_error, "block not found");
+    return json_data(encode_block((*block)->block));
+}
+
+Answer get_raw_receipts(Service& service, const Call& call, const ledger::Reader& reader) {
+    const auto block = named_block(service, call, reader);
+    if (!block) return std::unexpected(block.error());
+    if (*block == nullptr) return rpc_fail(rpc_code::server_error, "block not found");
+    JsonOut out;
+    out.array();
+    for (const chain::Receipt& receipt : (*block)->receipts)
+        out.data(chain::encode_receipt(receipt));
+    return out.end_array().take();
+}
+
+Answer get_logs(Service& service, const Call& call, const ledger::Reader& reader) {
+    const auto filter = call.params().log_filter(0);
+    if (!filter) return std::unexpected(filter.error());
+    return find_logs(service, reader, *filter);
+}
+
+}  // namespace holdfast::api::method

@@ -1,0 +1,83 @@
+// Which of Ethereum's rules contracts run by. [EIP-7910]
+#include <boost/crc.hpp>
+
+#include "api/methods/methods.h"
+#include "api/wire/json.h"
+#include "evm/precompiles.h"
+#include "ledger/contracts/block_hashes.h"
+#include "ledger/rules_vote.h"
+
+namespace holdfast::api::method {
+namespace {
+
+struct Named {
+    std::string_view name;
+    uint16_t address;
+};
+constexpr std::array precompiles{Named{"BLAKE2F", 0x09},
+                                 Named{"BLS12_G1ADD", 0x0b},
+                                 Named{"BLS12_G1MSM", 0x0c},
+                                 Named{"BLS12_G2ADD", 0x0d},
+                                 Named{"BLS12_G2MSM", 0x0e},
+                                 Named{"BLS12_MAP_FP2_TO_G2", 0x11},
+                                 Named{"BLS12_MAP_FP_TO_G1", 0x10},
+                                 Named{"BLS12_PAIRING_CHECK", 0x0f},
+                                 Named{"BN254_ADD", 0x06},
+                                 Named{"BN254_MUL", 0x07},
+                                 Named{"BN254_PAIRING", 0x08},
+                                 Named{"ECREC", 0x01},
+                                 Named{"ID", 0x04},
+                                 Named{"KZG_POINT_EVALUATION", 0x0a},
+                                 Named{"MODEXP", 0x05},
+                                 Named{"P256VERIFY", 0x100},
+                                 Named{"RIPEMD160", 0x03},
+                                 Named{"SHA256", 0x02}};
+
+/// From the hash of block 0, since all forks are active from there on. [EIP-6122]
+std::array<uint8_t, 4> fork_id(const ledger::Reader& reader) {
+    const Hash32 first = reader.block_hash(Height(0)).value_or(Hash32{});
+    boost::crc_32_type crc;
+    crc.process_bytes(first.bytes.data(), first.bytes.size());
+    const uint32_t sum = crc.checksum();
+    return {static_cast<uint8_t>(sum >> 24), static_cast<uint8_t>(sum >> 16),
+            static_cast<uint8_t>(sum >> 8), static_cast<uint8_t>(sum)};
+}
+
+}  // namespace
+}  // namespace holdfast::api::method
+
+namespace holdfast::api {
+
+void write_precompiles(JsonOut& out, chain::Revision revision) {
+    for (const auto& [name, number] : method::precompiles) {
+        Address address;
+        address.bytes[18] = static_cast<uint8_t>(number >> 8);
+        address.bytes[19] = static_cast<uint8_t>(number);
+        if (evm::find_precompile(address, revision) != nullptr) out.key(name).data(address);
+    }
+}
+
+}  // namespace holdfast::api
+
+namespace holdfast::api::method {
+
+Answer config(Service& service, const Call& /*call*/, const ledger::Reader& reader) {
+    const chain::Genesis& genesis = service.backend().genesis();
+    const bool runs_contracts =
+        ledger::rules_after(reader.head(), reader, genesis).runs_contracts();
+    JsonOut out;
+    out.object().key("current").object();
+    out.key("activationTime").number(uint64_t{0});
+    // Blobs are not supported.
+    out.key("blobSchedule").object().key("baseFeeUpdateFraction").number(uint64_t{1});
+    out.key("max").number(uint64_t{0}).key("target").number(uint64_t{0}).end_object();
+    out.key("chainId").quantity(genesis.chain_id).key("forkId").data(fork_id(reader));
+    out.key("precompiles").object();
+    if (runs_contracts) write_precompiles(out, chain::Revision::osaka);
+    out.end_object().key("systemContracts").object();
+    if (runs_contracts) out.key("HISTORY_STORAGE_ADDRESS").data(ledger::block_hashes_address());
+    out.end_object().end_object();
+    return out.key("next").null().key("last").null().end_object().take();
+}
+
+}  // namespace holdfast::api::method

@@ -1,0 +1,158 @@
+// eth_fillTransaction: completes a transaction for a client that signs it.
+#include <boost/json.hpp>
+
+#include "api/methods/fill.h"
+#include "api/methods/methods.h"
+#include "api/methods/sendable.h"
+#include "api/wire/eth_values.h"
+#include "api/wire/params_scalar.h"
+#include "chain/rlp.h"
+#include "crypto/hash.h"
+#include "ledger/senders.h"
+
+namespace holdfast::api {
+
+namespace {
+
+using chain::TxType;
+
+bool names_type(const ToFill& fill, TxType type) {
+    return fill.type == static_cast<uint64_t>(type);
+}
+
+bool has_one_price(const ToFill& fill) {
+    return names_type(fill, TxType::legacy) || names_type(fill, TxType::access_list) ||
+           (!fill.type && fill.price);
+}
+
+std::string refusal_of_type(const ToFill& fill, const ledger::Call& call) {
+    if (names_type(fill, TxType::blob) || fill.type > static_cast<uint64_t>(TxType::set_code))
+        return fmt::format("type: {} is not supported", *fill.type);
+    if (call.authorizations.empty() || !has_one_price(fill)) return {};
+    return fill.price ? "both gasPrice and authorizationList specified"
+                      : "authorizationList needs type 4";
+}
+
+}  // namespace
+
+std::expected<ToFill, RpcError> read_to_fill(const Params& params, uint64_t chain_id) {
+    auto request = params.call(0, chain_id);
+    if (!request) return std::unexpected(request.error());
+    const boost::json::object& object = params.at(0)->get_object();
+    ledger::Call& asked = request->call;
+    ToFill fill;
+    if (request->has_from) fill.from = asked.from;
+    std::string problem;
+    const auto read = [&](std::string_view name, auto reader, auto& into) {
+        if (problem.empty()) problem = scalar::read_field(object, name, reader, into);
+    };
+    read("type", &scalar::quantity, fill.type);
+    read("nonce", &scalar::quantity, fill.nonce);
+    read("gasPrice", &scalar::amount, fill.price);
+    read("maxFeePerGas", &scalar::amount, fill.cap);
+    read("maxPriorityFeePerGas", &scalar::amount, fill.tip);
+    if (request->has_blobs) problem = no_blobs;
+    if (problem.empty()) problem = refusal_of_type(fill, asked);
+    // Otherwise a misspelt "to" would burn the value.
+    if (problem.empty() && !asked.to && asked.data.empty())
+        problem = "contract creation without any data provided";
+    if (!problem.empty()) return bad_param(0, problem);
+    chain::Transaction& transaction = fill.transaction;
+    transaction.chain_id = chain_id;
+    transaction.gas_limit = asked.gas_limit;
+    transaction.to = asked.to;
+    transaction.value = asked.value;
+    transaction.data = std::move(asked.data);
+    transaction.access_list = std::move(asked.access_list);
+    transaction.authorizations = std::move(asked.authorizations);
+    return fill;
+}
+
+void fill_fees(ToFill& fill, const U256& base_fee, const U256& usual_tip) {
+    chain::Transaction& transaction = fill.transaction;
+    if (has_one_price(fill)) {
+        const bool has_list =
+            !transaction.access_list.empty() || names_type(fill, TxType::access_list);
+        transaction.type = has_list ? TxType::access_list : TxType::legacy;
+        transaction.max_fee_per_gas = transaction.max_priority_fee_per_gas =
+            fill.price.value_or(fill.cap.value_or(base_fee + fill.tip.value_or(usual_tip)));
+        return;
+    }
+    if (fill.price) fill.cap = fill.tip = fill.price;
+    transaction.type =
+        transaction.authorizations.empty() ? chain::TxType::dynamic_fee : chain::TxType::set_code;
+    const U256 tip = fill.tip.value_or(std::min(usual_tip, fill.cap.value_or(usual_tip)));
+    transaction.max_priority_fee_per_gas = tip;
+    transaction.max_fee_per_gas = fill.cap.value_or(base_fee * U256(2) + tip);
+}
+
+namespace method {
+namespace {
+
+/// With zeros as the signature. In a legacy transaction, the chain's id is next to them. [EIP-155]
+Bytes encode_unsigned(const chain::Transaction& transaction) {
+    if (transaction.type != chain::TxType::legacy) return chain::encode_transaction(transaction);
+    chain::rlp::Encoder out;
+    out.begin_list();
+    out.number(transaction.nonce);
+    out.number(transaction.max_fee_per_gas);
+    out.number(transaction.gas_limit);
+    out.string(transaction.to ? transaction.to->view() : ByteView{});
+    out.number(transaction.value);
+    out.string(transaction.data);
+    out.number(transaction.chain_id.value_or(0));
+    out.number(uint64_t{0});
+    out.number(uint64_t{0});
+    out.end_list();
+    return out.take();
+}
+
+Answer filled(Service& service, const Call& call, const ledger::Reader& reader, ToFill fill) {
+    fill_fees(fill, upcoming_base_fee(service, reader, reader.head()).value_or(U256{}),
+              suggested_tip(service.backend().genesis()));
+    if (fill.transaction.gas_limit == 0) {
+        const auto gas = estimated_gas(service, call, reader);
+        if (!gas) return std::unexpected(gas.error());
+        fill.transaction.gas_limit = *gas;
+    } else {
+        const auto request = call.params().call(0, service.tx_rules().chain_id);
+        Status may = check_sendable(service, reader, *request, fill.transaction.gas_limit);
+        if (may && fill.from)
+            may = ledger::may_send(reader, service.backend().genesis(), *fill.from,
+                                   fill.transaction.to);
+        if (!may) return rpc_fail(may.error());
+    }
+    chain::RecoveredTransaction unsigned_one{.transaction = std::move(fill.transaction),
+                                             .sender = fill.from.value_or(Address{}),
+                                             .hash = {},
+                                             .raw = {}};
+    unsigned_one.raw = encode_unsigned(unsigned_one.transaction);
+    unsigned_one.hash = crypto::keccak256(unsigned_one.raw);
+    JsonOut out;
+    out.object().key("raw").data(unsigned_one.raw).key("tx");
+    write_transaction(out, unsigned_one, nullptr, 0);
+    return out.end_object().take();
+}
+
+}  // namespace
+
+void fill_transaction(Service& service, const Call& call) {
+    auto fill = read_to_fill(call.params(), service.tx_rules().chain_id);
+    if (!fill) return call.reply(std::unexpected(fill.error()));
+    const Address from = fill->from.value_or(Address{});
+    service.backend().next_nonce(from, [self = service.shared_from_this(), call,
+                                        fill = *fill](const Result<uint64_t>& next) mutable {
+        if (!next) return call.reply(rpc_fail(next.error()));
+        fill.transaction.nonce = fill.nonce.value_or(*next);
+        self->read(
+            [self, call, fill](const ledger::Reader& reader) -> Service::Tell {
+                if (call.is_over()) return [] {};
+                return [call, answer = filled(*self, call, reader, fill)] { call.reply(answer); };
+            },
+            [call](const Error& error) { call.reply(rpc_fail(error)); }, Work::long_read);
+    });
+}
+
+}  // namespace method
+
+}  // namespace holdfast::api

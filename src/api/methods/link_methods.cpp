@@ -1,0 +1,190 @@
+// What relayers submit to other ledgers, already encoded: see docs/links.md.
+#include "api/methods/methods.h"
+#include "api/wire/json.h"
+#include "chain/genesis_encoding.h"
+#include "ledger/queries/link_proof.h"
+#include "ledger/queries/pow_link_proof.h"
+#include "ledger/validators_slots.h"
+#include "links/local_ledger.h"
+
+namespace holdfast::api::method {
+
+namespace {
+
+constexpr size_t bundles_shown_max = 256;
+constexpr size_t names_shown_max = 4096;
+
+void put_moves(JsonOut& out, const chain::Bundle& bundle) {
+    out.key("deadline").number(bundle.deadline);
+    out.key("moves").array();
+    for (const chain::Move& move : bundle.moves)
+        out.object()
+            .key("fromLedger")
+            .data(move.from_ledger)
+            .key("from")
+            .data(move.from)
+            .key("toLedger")
+            .data(move.to_ledger)
+            .key("to")
+            .data(move.to)
+            .key("asset")
+            .data(move.asset)
+            .key("amount")
+            .quantity(move.amount)
+            .end_object();
+    out.end_array();
+    out.key("bundle").data(ByteView(chain::encode(bundle)));
+}
+
+void put_part(JsonOut& out, const ledger::BundlePart& part, Height height) {
+    out.key("fate").text(chain::to_string(part.record.fate));
+    out.key("heard").number(part.record.heard);
+    out.key("awaited").number(part.record.awaited);
+    out.key("kept").boolean(part.record.is_kept);
+    out.key("height").number(height.value);
+    out.key("time").number(part.time);
+}
+
+void put_trail(JsonOut& out, const ledger::Trail& trail) {
+    out.key("work").quantity(trail.work);
+    out.key("finalDepth").number(trail.pow.final_depth);
+    out.key("intervalMs").number(trail.pow.interval_ms);
+    out.key("trialSeconds").number(trail.trial_s());
+    out.key("milestones").array();
+    for (const ledger::Milestone& one : trail.milestones)
+        out.object()
+            .key("height")
+            .number(one.height.value)
+            .key("since")
+            .number(one.since)
+            .key("mark")
+            .data(one.mark)
+            .end_object();
+    out.end_array();
+}
+
+void put_debts(JsonOut& out, const std::vector<links::Difference>& all, const Hash32& ledger) {
+    out.key("debts").array();
+    for (const links::Difference& one : all) {
+        if (one.payer.ledger != ledger && one.receiver.ledger != ledger) continue;
+        out.object().key("kind").text(to_string(one.kind));
+        out.key("payer").data(one.payer.ledger).key("receiver").data(one.receiver.ledger);
+        out.key("asset").data(one.money.ledger).key("amount").quantity(one.amount).end_object();
+    }
+    out.end_array();
+}
+
+}  // namespace
+
+// With proof of work, the proof is for a block that the other ledger regards as final, so the
+// client names that block. Later changes may still be rolled back.
+Answer bundle(Service& service, const Call& call, const ledger::Reader& reader) {
+    const auto name = call.params().hash(0);
+    if (!name) return std::unexpected(name.error());
+    std::optional<Height> height;
+    if (reader.is_pow()) {
+        const Height final = reader.final();
+        const auto asked =
+            call.params().quantity_or(1, final == Height{} ? 0 : final.previous().value);
+        if (!asked) return std::unexpected(asked.error());
+        height = Height(*asked);
+    }
+    const auto report = links::report_on(reader, *name, height);
+    if (!report) return rpc_fail(report.error());
+    JsonOut out;
+    out.object();
+    out.key("ledger").data(service.backend().genesis_hash());
+    put_part(out, report->part, height.value_or(report->statement.block.header.number));
+    if (!height || *height < reader.final())
+        out.key("word").data(ByteView(chain::encode(report->statement)));
+    if (!height) return out.end_object().take();
+    out.key("newest").object();
+    put_part(out, report->newest, reader.head());
+    return out.end_object().end_object().take();
+}
+
+Answer open_bundles(Service&, const Call& call, const ledger::Reader& reader) {
+    const auto from = call.params().quantity_or(0, 0);
+    if (!from) return std::unexpected(from.error());
+    const auto is_brief = call.params().boolean(1, false);
+    if (!is_brief) return std::unexpected(is_brief.error());
+    const auto open =
+        *is_brief ? ledger::open_bundles(reader, *from, names_shown_max, ledger::Told::names)
+                  : ledger::open_bundles(reader, *from, bundles_shown_max);
+    JsonOut out;
+    out.array();
+    for (const ledger::OpenBundle& one : open) {
+        out.object();
+        out.key("name").data(one.name);
+        out.key("fate").text(chain::to_string(one.record.fate));
+        out.key("since").number(one.record.since.value);
+        if (one.bundle) put_moves(out, *one.bundle);
+        out.end_object();
+    }
+    return out.end_array().take();
+}
+
+Answer linked_ledgers(Service& service, const Call&, const ledger::Reader& reader) {
+    const auto differences = service.backend().link_differences();
+    const auto all = links::followed_by(reader);
+    JsonOut out;
+    out.array();
+    for (const Hash32& ledger : ledger::read_linked_ledgers(ledger::links_slots(reader))) {
+        const auto followed = all.find(ledger);
+        if (followed == all.end()) continue;
+        const auto& [link, trail] = followed->second;
+        out.object();
+        out.key("ledger").data(ledger);
+        out.key("engine").text(chain::to_string(link.engine));
+        out.key("rule").text(trail ? "work" : chain::to_string(chain::quorum_rule_of(link.engine)));
+        out.key("height").number(link.height.value);
+        out.key("members").data(link.members);
+        if (trail) put_trail(out, *trail);
+        if (differences) put_debts(out, *differences, ledger);
+        out.end_object();
+    }
+    return out.end_array().take();
+}
+
+Answer member_steps(Service&, const Call& call, const ledger::Reader& reader) {
+    const auto after = call.params().quantity(0);
+    if (!after) return std::unexpected(after.error());
+    const auto steps = ledger::member_steps(reader, Height(*after));
+    if (!steps) return rpc_fail(steps.error());
+    JsonOut out;
+    out.array();
+    for (const ledger::StepAt& one : *steps)
+        out.object()
+            .key("height")
+            .number(one.height.value)
+            .key("step")
+            .data(ByteView(chain::encode(one.step)))
+            .end_object();
+    return out.end_array().take();
+}
+
+Answer encoded_genesis(Service& service, const Call&) {
+    const auto genesis = service.backend().whole_genesis();
+    if (!genesis) return rpc_fail(genesis.error());
+    JsonOut out;
+    return out.data(ByteView(chain::encode_genesis(*genesis))).take();
+}
+
+Answer work_on_top(Service&, const Call& call, const ledger::Reader& reader) {
+    const auto height = call.params().quantity(0);
+    if (!height) return std::unexpected(height.error());
+    const auto headers = call.params().quantity_or(1, pow::run_headers_max);
+    if (!headers) return std::unexpected(headers.error());
+    const auto found = ledger::work_on_top(reader, Height(*height),
+                                           std::min<uint64_t>(*headers, pow::run_headers_max));
+    if (!found) return rpc_fail(found.error());
+    JsonOut out;
+    out.object();
+    out.key("mark").data(found->block);
+    out.key("head").number(found->head.value);
+    out.key("work").quantity(found->work);
+    if (!found->run.headers.empty()) out.key("run").data(ByteView(encode(found->run)));
+    return out.end_object().take();
+}
+
+}  // namespace holdfast::api::method

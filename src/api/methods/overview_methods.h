@@ -1,0 +1,23 @@
+// The JSON-RPC methods with what the console's first page shows.
+#pragma once
+
+#include "api/methods/rpc.h"
+#include "console/overview.h"
+
+namespace holdfast::api {
+
+/// What this node knows of its peers and of itself.
+std::vector<console::Contact> contacts_of(Service& service);
+/// For each present member, how often it was proven dishonest.
+std::map<NodeId, uint64_t> proven_lies(const ledger::Reader& reader, const chain::Genesis& genesis);
+
+/// The most steps in one answer of holdfast_history.
+inline constexpr size_t history_steps_max = 1000;
+
+namespace method {
+void overview(Service& service, const Call& call);
+Answer history(Service& service, const Call& call, const ledger::Reader& reader);
+Answer events(Service& service, const Call& call, const ledger::Reader& reader);
+}  // namespace method
+
+}  // namespace holdfast::api

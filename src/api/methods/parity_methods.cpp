@@ -1,0 +1,309 @@
+// All except trace_filter, which is in parity_filter.cpp.
+#include "api/methods/parity_methods.h"
+
+#include <boost/json.hpp>
+
+#include "api/methods/methods.h"
+#include "api/methods/parity_traces.h"
+#include "api/methods/replay_up_to.h"
+#include "api/methods/sendable.h"
+#include "api/trace/flat_calls.h"
+#include "api/trace/state_difference.h"
+#include "api/wire/params_calls.h"
+#include "api/wire/params_scalar.h"
+
+namespace holdfast::api {
+
+bool trace_each(ledger::Replay& replay, const std::function<bool(const TracedCalls&)>& visit) {
+    const chain::Block& block = replay.block();
+    for (size_t i = 0; i < block.transactions.size(); ++i) {
+        CallTracer tracer({});
+        replay.next(&tracer);
+        const TracedTransaction where{.logs = {}, .block = &block, .index = i};
+        if (tracer.is_full() || !visit({.calls = tracer.finish(), .where = where})) return false;
+    }
+    return true;
+}
+
+namespace method {
+namespace {
+
+namespace json = boost::json;
+
+constexpr std::string_view no_trace = "null";
+
+// ------------------------------------------------------------------------- with their place
+
+/// The calls of the transaction that parameter 0 names. False: there is no such transaction.
+std::expected<bool, RpcError> visit_transaction(
+    Service& service, const Call& call, const ledger::Reader& reader,
+    const std::function<void(const FlatCall&, const TracedTransaction&)>& visit) {
+    const auto hash = call.params().hash(0);
+    if (!hash) return std::unexpected(hash.error());
+    if (!reader.place_of(*hash)) return false;
+    const auto before = replay_up_to(service, reader, *hash);
+    if (!before) return std::unexpected(before.error());
+    CallTracer tracer({});
+    before->replay->next(&tracer);
+    if (tracer.is_full()) return trace_too_large();
+    const TracedTransaction where{
+        .logs = {}, .block = &before->replay->block(), .index = before->index};
+    visit_flat_calls(tracer.finish(), {}, [&](const FlatCall& flat) {
+        visit(flat, where);
+        return true;
+    });
+    return true;
+}
+
+// --------------------------------------------------------------------------- without a place
+
+/// What a client wants to see of a transaction.
+struct Wanted {
+    bool calls = false, state = false;
+};
+
+std::string read_wanted(const json::value* value, Wanted& wanted) {
+    if (value == nullptr || !value->is_array()) return "expected an array of trace types";
+    for (const json::value& item : value->get_array()) {
+        const std::string_view name =
+            item.is_string() ? scalar::view_of(item.get_string()) : std::string_view();
+        if (name == "trace")
+            wanted.calls = true;
+        else if (name == "stateDiff")
+            wanted.state = true;
+        else if (name == "vmTrace")
+            return "vmTrace is not supported: debug_traceTransaction and debug_traceCall show "
+                   "every step";
+        else
+            return "the trace types are trace and stateDiff";
+    }
+    return {};
+}
+
+std::expected<Wanted, RpcError> wanted_in(const Call& call, size_t index) {
+    Wanted wanted;
+    const std::string problem = read_wanted(call.params().at(index), wanted);
+    if (!problem.empty()) return bad_param(index, problem);
+    return wanted;
+}
+
+/// Sees one transaction, and writes what is wanted of it.
+class Look {
+  public:
+    explicit Look(const Wanted& wanted) : wanted_(wanted) {}
+
+    evm::Tracer* tracer() { return &calls_; }
+    ledger::LookAtChanges at_changes() {
+        if (!wanted_.state) return {};
+        return [this](const ledger::JournaledState& state, ledger::StateSource& before) {
+            JsonOut out;
+            write_state_difference(out, state, before);
+            state_ = out.take();
+        };
+    }
+    /// False: too large. `hash` may be null.
+    [[nodiscard]] bool write(JsonOut& out, const Hash32* hash) {
+        if (calls_.is_full() || state_.size() > trace_bytes_max) return false;
+        const auto& calls = calls_.finish();
+        out.object().key("output").data(calls.empty() ? Bytes{} : calls.front().output);
+        out.key("stateDiff").raw(state_).key("trace").array();
+        if (wanted_.calls)
+            visit_flat_calls(calls, {}, [&](const FlatCall& flat) {
+                write_flat_call(out, flat, true, nullptr);
+                return out.size() <= trace_bytes_max;
+            });
+        out.end_array().key("vmTrace").null();
+        if (hash != nullptr) out.key("transactionHash").data(*hash);
+        out.end_object();
+        return out.size() <= trace_bytes_max;
+    }
+
+  private:
+    Wanted wanted_;
+    CallTracer calls_{{}};
+    std::string state_{no_trace};
+};
+
+/// Simulated calls, each on the state that the one before left.
+class CallsInARow {
+  public:
+    CallsInARow(Service& service, const ledger::Reader& reader, Height height)
+        : service_(service), reader_(reader), height_(height) {}
+
+    std::expected<void, RpcError> next(CallRequest request, const Wanted& wanted, JsonOut& out) {
+        set_price(request, reader_, height_);
+        ledger::Call& call = request.call;
+        if (call.gas_limit == 0)
+            call.gas_limit = reader_.header(height_).value_or(chain::Header{}).gas_limit;
+        if (gas_left_ == 0)
+            return rpc_fail(rpc_code::server_error,
+                            "the calls before have used the gas of a request");
+        call.gas_limit = std::min(call.gas_limit, gas_left_);
+        for (const auto& [address, account] : changed_) call.overrides.push_back(account);
+        Look look(wanted);
+        const ledger::LookAtChanges at_changes = look.at_changes();
+        const auto result =
+            ledger::simulate(reader_, service_.backend().genesis(), height_, call, look.tracer(),
+                             [&](const ledger::JournaledState& state, ledger::StateSource& before) {
+                                 if (at_changes) at_changes(state, before);
+                                 keep_changes(state);
+                             });
+        if (!result) return rpc_fail(result.error());
+        gas_left_ -= std::min(gas_left_, result->gas_used);
+        if (!look.write(out, nullptr)) return trace_too_large();
+        return {};
+    }
+
+  private:
+    void keep_changes(const ledger::JournaledState& state) {
+        // Any order: into a map.
+        for (const auto& [address, entry] : state.accounts()) {
+            if (entry.now == entry.before) continue;
+            ledger::AccountOverride& account = of(address);
+            account.balance = entry.now.balance;
+            account.nonce = entry.now.nonce;
+            if (entry.now.code_hash == entry.before.code_hash) continue;
+            const auto code = state.new_code().find(entry.now.code_hash);
+            account.code = code == state.new_code().end() ? Bytes{} : code->second;
+        }
+        for (const auto& [address, slots] : state.slots())
+            for (const auto& [key, slot] : slots)
+                if (slot.now != slot.before) of(address).slots[key] = slot.now;
+    }
+    ledger::AccountOverride& of(const Address& address) {
+        return changed_.try_emplace(address, ledger::AccountOverride{.address = address})
+            .first->second;
+    }
+
+    Service& service_;
+    const ledger::Reader& reader_;
+    Height height_;
+    uint64_t gas_left_ = call_gas_max;  ///< for all together
+    std::map<Address, ledger::AccountOverride> changed_;
+};
+
+}  // namespace
+
+Answer parity_transaction(Service& service, const Call& call, const ledger::Reader& reader) {
+    JsonOut out;
+    out.array();
+    const auto is_there = visit_transaction(
+        service, call, reader, [&](const FlatCall& flat, const TracedTransaction& where) {
+            if (out.size() <= trace_bytes_max) write_flat_call(out, flat, true, &where);
+        });
+    if (!is_there) return std::unexpected(is_there.error());
+    if (out.size() > trace_bytes_max) return trace_too_large();
+    return *is_there ? out.end_array().take() : std::string(no_trace);
+}
+
+Answer parity_trace_at(Service& service, const Call& call, const ledger::Reader& reader) {
+    const json::value* named = call.params().at(1);
+    if (named == nullptr || !named->is_array()) return bad_param(1, "expected an array of indices");
+    std::vector<size_t> place;
+    for (const json::value& item : named->get_array()) {
+        const auto index = scalar::quantity(item);
+        if (!index) return bad_param(1, index.error());
+        place.push_back(*index);
+    }
+    JsonOut out;
+    const auto is_there = visit_transaction(
+        service, call, reader, [&](const FlatCall& flat, const TracedTransaction& where) {
+            if (std::ranges::equal(flat.place, place)) write_flat_call(out, flat, true, &where);
+        });
+    if (!is_there) return std::unexpected(is_there.error());
+    return out.size() > 0 ? out.take() : std::string(no_trace);
+}
+
+Answer parity_block(Service& service, const Call& call, const ledger::Reader& reader) {
+    const auto named = call.params().block(0);
+    if (!named) return std::unexpected(named.error());
+    const auto height = named->resolve(reader);
+    if (!height) return std::string(no_trace);
+    if (height->value == 0) return "[]";
+    const auto replay = ledger::Replay::begin(reader, service.backend().genesis(), *height);
+    if (!replay) return rpc_fail(replay.error());
+    JsonOut out;
+    out.array();
+    const bool is_whole = trace_each(**replay, [&](const TracedCalls& traced) {
+        return write_flat_calls(out, traced.calls, {.has_parity_words = true}, traced.where);
+    });
+    if (!is_whole) return trace_too_large();
+    return out.end_array().take();
+}
+
+Answer parity_replay_transaction(Service& service, const Call& call, const ledger::Reader& reader) {
+    const auto hash = call.params().hash(0);
+    if (!hash) return std::unexpected(hash.error());
+    const auto wanted = wanted_in(call, 1);
+    if (!wanted) return std::unexpected(wanted.error());
+    const auto before = replay_up_to(service, reader, *hash);
+    if (!before) return std::unexpected(before.error());
+    Look look(*wanted);
+    before->replay->next(look.tracer(), look.at_changes());
+    JsonOut out;
+    if (!look.write(out, nullptr)) return trace_too_large();
+    return out.take();
+}
+
+Answer parity_replay_block(Service& service, const Call& call, const ledger::Reader& reader) {
+    const auto height = state_height(call, 0, reader);
+    if (!height) return std::unexpected(height.error());
+    const auto wanted = wanted_in(call, 1);
+    if (!wanted) return std::unexpected(wanted.error());
+    if (height->value == 0) return "[]";
+    const auto replay = ledger::Replay::begin(reader, service.backend().genesis(), *height);
+    if (!replay) return rpc_fail(replay.error());
+    JsonOut out;
+    out.array();
+    for (const auto& transaction : (*replay)->block().transactions) {
+        Look look(*wanted);
+        (*replay)->next(look.tracer(), look.at_changes());
+        if (!look.write(out, &transaction->hash)) return trace_too_large();
+    }
+    return out.end_array().take();
+}
+
+Answer parity_call(Service& service, const Call& call, const ledger::Reader& reader) {
+    auto request = call.params().call(0, service.tx_rules().chain_id);
+    if (!request) return std::unexpected(request.error());
+    if (auto refused = refuse_blobs(*request, reader)) return std::unexpected(*refused);
+    const auto wanted = wanted_in(call, 1);
+    if (!wanted) return std::unexpected(wanted.error());
+    const auto height = state_height(call, 2, reader);
+    if (!height) return std::unexpected(height.error());
+    JsonOut out;
+    const auto done = CallsInARow(service, reader, *height).next(std::move(*request), *wanted, out);
+    if (!done) return std::unexpected(done.error());
+    return out.take();
+}
+
+Answer parity_call_many(Service& service, const Call& call, const ledger::Reader& reader) {
+    const json::value* asked = call.params().at(0);
+    if (asked == nullptr || !asked->is_array())
+        return bad_param(0, "expected an array of calls, each with its trace types");
+    const auto height = state_height(call, 1, reader);
+    if (!height) return std::unexpected(height.error());
+    CallsInARow calls(service, reader, *height);
+    JsonOut out;
+    out.array();
+    for (const json::value& item : asked->get_array()) {
+        const json::array* const pair = item.if_array();
+        if (pair == nullptr || pair->size() != 2 || !(*pair)[0].is_object())
+            return bad_param(0, "expected an array of calls, each with its trace types");
+        CallRequest request;
+        Wanted wanted;
+        std::string problem = read_call((*pair)[0].get_object(), request);
+        if (problem.empty()) problem = request.refusal(service.tx_rules().chain_id);
+        if (auto refused = refuse_blobs(request, reader)) return std::unexpected(*refused);
+        if (problem.empty()) problem = read_wanted(&(*pair)[1], wanted);
+        if (!problem.empty()) return bad_param(0, problem);
+        const auto done = calls.next(std::move(request), wanted, out);
+        if (!done) return std::unexpected(done.error());
+        if (call.is_over()) return rpc_fail(Error{node::errc::read_timeout, {}});
+    }
+    return out.end_array().take();
+}
+
+}  // namespace method
+
+}  // namespace holdfast::api

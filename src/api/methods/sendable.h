@@ -1,0 +1,20 @@
+// Wallets estimate or fill a transaction before they sign it. What the node would refuse afterwards
+// is refused then already, with the same error.
+#pragma once
+
+#include "api/wire/params.h"
+
+namespace holdfast::api {
+
+class Service;
+
+/// Only an imported chain has had them.
+std::optional<RpcError> refuse_blobs(const CallRequest& request, const ledger::Reader& reader);
+inline constexpr std::string_view no_blobs = "blobVersionedHashes: this ledger keeps no blobs";
+
+/// Checks the rules that need no state. If the client has named a fee, a node also checks that this
+/// is high enough, and that the sender can pay it. Nonces and quotas are not checked.
+Status check_sendable(Service& service, const ledger::Reader& reader, const CallRequest& request,
+                      uint64_t gas);
+
+}  // namespace holdfast::api

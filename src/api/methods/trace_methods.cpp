@@ -1,0 +1,132 @@
+// Traces of real and simulated transactions: debug_traceTransaction, debug_traceCall, and the same
+// for whole blocks.
+#include "api/methods/methods.h"
+#include "api/methods/replay_up_to.h"
+#include "api/methods/sendable.h"
+#include "api/trace/tracing.h"
+
+namespace holdfast::api {
+
+std::expected<BeforeTransaction, RpcError> replay_up_to(Service& service,
+                                                        const ledger::Reader& reader,
+                                                        const Hash32& transaction) {
+    const auto place = reader.place_of(transaction);
+    if (!place) return rpc_fail(rpc_code::server_error, "transaction not found");
+    auto replay = ledger::Replay::begin(reader, service.backend().genesis(), place->height);
+    if (!replay) return rpc_fail(replay.error());
+    size_t logs = 0;
+    for (uint32_t before = 0; before < place->index; ++before)
+        logs += (*replay)->next().logs.size();
+    return BeforeTransaction{
+        .replay = std::move(*replay), .index = place->index, .logs_before = logs};
+}
+
+std::unexpected<RpcError> trace_too_large() {
+    return rpc_fail(rpc_code::server_error,
+                    fmt::format("the trace takes more than {} MiB", trace_bytes_max >> 20));
+}
+
+namespace method {
+namespace {
+
+/// Executes and traces the next transaction of a block, and writes its trace. Errors: too large.
+std::expected<size_t, RpcError> trace_next(ledger::Replay& replay, const TraceOptions& options,
+                                           size_t index, size_t logs_before, JsonOut& out) {
+    const chain::Block& block = replay.block();
+    const chain::RecoveredTransaction& transaction = *block.transactions[index];
+    Tracing tracing(options);
+    tracing.begin(block.header.beneficiary, transaction.sender,
+                  transaction.transaction.authorizations);
+    const ledger::Applied applied = replay.next(&tracing.tracer(), tracing.look());
+    if (!tracing.write(out, {.gas = transaction.transaction.gas_limit,
+                             .gas_used = applied.gas_used,
+                             .logs = applied.logs,
+                             .logs_before = logs_before,
+                             .block = &block,
+                             .index = index}))
+        return trace_too_large();
+    return applied.logs.size();
+}
+
+/// The block that parameter 0 names.
+std::expected<std::unique_ptr<ledger::Replay>, RpcError> begin_replay(
+    Service& service, const Call& call, const ledger::Reader& reader) {
+    const auto named = call.params().block(0);
+    if (!named) return std::unexpected(named.error());
+    const auto height = named->resolve(reader);
+    if (!height) {
+        const std::string name = named->kind == BlockRef::Kind::hash
+                                     ? to_hex0x(named->hash.view())
+                                     : fmt::format("#{}", named->height);
+        return rpc_fail(rpc_code::server_error, fmt::format("block {} not found", name));
+    }
+    if (height->value == 0) return rpc_fail(rpc_code::server_error, "genesis is not traceable");
+    auto replay = ledger::Replay::begin(reader, service.backend().genesis(), *height);
+    if (!replay) return rpc_fail(replay.error());
+    return std::move(*replay);
+}
+
+}  // namespace
+
+Answer trace_transaction(Service& service, const Call& call, const ledger::Reader& reader) {
+    const auto hash = call.params().hash(0);
+    if (!hash) return std::unexpected(hash.error());
+    const auto options = call.params().trace_options(1);
+    if (!options) return std::unexpected(options.error());
+    const auto before = replay_up_to(service, reader, *hash);
+    if (!before) return std::unexpected(before.error());
+    JsonOut out;
+    const auto traced =
+        trace_next(*before->replay, *options, before->index, before->logs_before, out);
+    if (!traced) return std::unexpected(traced.error());
+    return out.take();
+}
+
+Answer trace_block(Service& service, const Call& call, const ledger::Reader& reader) {
+    const auto options = call.params().trace_options(1);
+    if (!options) return std::unexpected(options.error());
+    const auto replay = begin_replay(service, call, reader);
+    if (!replay) return std::unexpected(replay.error());
+    JsonOut out;
+    out.array();
+    const auto& transactions = (*replay)->block().transactions;
+    for (size_t i = 0, logs = 0; i < transactions.size(); ++i) {
+        out.object().key("txHash").data(transactions[i]->hash).key("result");
+        const auto traced = trace_next(**replay, *options, i, logs, out);
+        if (!traced) return std::unexpected(traced.error());
+        if (out.size() > trace_bytes_max) return trace_too_large();
+        logs += *traced;
+        out.end_object();
+    }
+    return out.end_array().take();
+}
+
+Answer trace_call(Service& service, const Call& call, const ledger::Reader& reader) {
+    auto request = call.params().call(0, service.tx_rules().chain_id);
+    if (!request) return std::unexpected(request.error());
+    if (auto refused = refuse_blobs(*request, reader)) return std::unexpected(*refused);
+    const auto height = state_height(call, 1, reader);
+    if (!height) return std::unexpected(height.error());
+    auto options = call.params().trace_options(2);
+    if (!options) return std::unexpected(options.error());
+    request->call.overrides = std::move(options->accounts);
+    request->call.block = options->block;
+    set_price(*request, reader, *height);
+    request->call.gas_limit = std::min(request->call.gas_limit, call_gas_max);
+    Tracing tracing(*options);
+    const chain::Header header = reader.header(*height).value_or(chain::Header{});
+    tracing.begin(options->block.beneficiary.value_or(header.beneficiary), request->call.from,
+                  request->call.authorizations);
+    const auto result = ledger::simulate(reader, service.backend().genesis(), *height,
+                                         request->call, &tracing.tracer(), tracing.look());
+    if (!result) return rpc_fail(result.error());
+    const uint64_t gas = request->call.gas_limit != 0 ? request->call.gas_limit : header.gas_limit;
+    JsonOut out;
+    if (!tracing.write(out, {.gas = gas, .gas_used = result->gas_used, .logs = result->logs}))
+        return trace_too_large();
+    return out.take();
+}
+
+}  // namespace method
+
+}  // namespace holdfast::api

@@ -1,0 +1,127 @@
+// The JSON-RPC methods that send and find transactions.
+#include <algorithm>
+
+#include "api/methods/methods.h"
+#include "api/service/sending.h"
+#include "api/wire/eth_values.h"
+
+namespace holdfast::api::method {
+
+void send_raw_transaction(Service& service, const Call& call) {
+    auto raw = call.params().data(0, raw_bytes_max);
+    if (!raw) return call.reply(std::unexpected(raw.error()));
+    send(service, std::move(*raw), [call](const Result<Hash32>& hash) {
+        call.reply(hash ? Answer(json_data(hash->view())) : rpc_fail(hash.error()));
+    });
+}
+
+// [EIP-7966]
+void send_raw_transaction_sync(Service& service, const Call& call) {
+    auto raw = call.params().data(0, raw_bytes_max);
+    if (!raw) return call.reply(std::unexpected(raw.error()));
+    uint64_t timeout_ms = service.config().request_timeout_ms;
+    // "If the timeout is invalid, the handler function MUST use the default" [EIP-7966]
+    if (const auto wanted = call.params().quantity(1); wanted && *wanted > 0)
+        timeout_ms = std::min(timeout_ms, *wanted);
+    send_and_wait(service, std::move(*raw), service.now() + std::chrono::milliseconds(timeout_ms),
+                  [call, weak = service.weak_from_this()](const Awaited& awaited) {
+                      const auto self = weak.lock();
+                      if (!awaited.receipt || !call.caller().refusal || self == nullptr)
+                          return call.reply(awaited.receipt);
+                      const auto placed =
+                          self->blocks().load_transaction(self->backend().reader(), awaited.hash);
+                      call.reply(placed ? outcome_json(*placed) : "null");
+                  });
+}
+
+void get_transaction_receipt(Service& service, const Call& call) {
+    const auto hash = call.params().hash(0);
+    if (!hash) return call.reply(std::unexpected(hash.error()));
+    // Clients poll mostly for recent receipts.
+    if (const auto placed = service.blocks().recent_transaction(*hash))
+        return call.reply(receipt_json(*placed));
+    service.read(
+        [self = service.shared_from_this(), call, hash = *hash](const ledger::Reader& reader) {
+            const auto placed = self->blocks().load_transaction(reader, hash);
+            return [call, answer = placed ? receipt_json(*placed) : std::string("null")] {
+                call.reply(answer);
+            };
+        },
+        [call](const Error& error) { call.reply(rpc_fail(error)); });
+}
+
+void get_transaction(Service& service, const Call& call) {
+    const auto hash = call.params().hash(0);
+    if (!hash) return call.reply(std::unexpected(hash.error()));
+    look_up(
+        service, *hash,
+        [call](const std::optional<PlacedTransaction>& placed, const PendingTransaction& pending) {
+            if (placed) return call.reply(transaction_json(*placed));
+            if (pending.transaction == nullptr) return call.reply("null");
+            JsonOut out;
+            write_transaction(out, *pending.transaction, nullptr, 0);
+            call.reply(out.take());
+        },
+        [call](const Error& error) { call.reply(rpc_fail(error)); });
+}
+
+void get_raw_transaction(Service& service, const Call& call) {
+    const auto hash = call.params().hash(0);
+    if (!hash) return call.reply(std::unexpected(hash.error()));
+    look_up(
+        service, *hash,
+        [call](const std::optional<PlacedTransaction>& placed, const PendingTransaction& pending) {
+            const ledger::TransactionPtr found =
+                placed ? placed->block->block.transactions[placed->index] : pending.transaction;
+            call.reply(found == nullptr ? std::string("null") : json_data(found->raw));
+        },
+        [call](const Error& error) { call.reply(rpc_fail(error)); });
+}
+
+void transaction_fate(Service& service, const Call& call) {
+    const auto hash = call.params().hash(0);
+    if (!hash) return call.reply(std::unexpected(hash.error()));
+    look_up(
+        service, *hash,
+        [call, self = service.shared_from_this()](const std::optional<PlacedTransaction>& placed,
+                                                  const PendingTransaction& pending) {
+            JsonOut out;
+            out.object().key("status");
+            if (placed) {
+                const auto& receipt = placed->block->receipts[placed->index];
+                out.text(receipt.success ? "executed" : "reverted");
+                out.key("blockNumber").quantity(placed->block->block.header.number);
+                out.key("transactionIndex").quantity(placed->index);
+                out.key("final").boolean(placed->block->block.header.number <=
+                                         self->backend().reader().finalized());
+            } else if (pending.transaction != nullptr) {
+                out.text("pending");
+            } else if (pending.dropped_because) {
+                write_drop_reason(out.text("dropped").key("reason"), *pending.dropped_because);
+            } else {
+                out.text("unknown");
+            }
+            call.reply(out.end_object().take());
+        },
+        [call](const Error& error) { call.reply(rpc_fail(error)); });
+}
+
+// Only the tag `pending` needs the pool.
+void get_transaction_count(Service& service, const Call& call) {
+    const auto block = call.params().block(1);
+    if (block && block->kind == BlockRef::Kind::pending) {
+        const auto address = call.params().address(0);
+        if (!address) return call.reply(std::unexpected(address.error()));
+        return service.backend().next_nonce(*address, [call](const Result<uint64_t>& nonce) {
+            call.reply(nonce ? Answer(json_quantity(*nonce)) : rpc_fail(nonce.error()));
+        });
+    }
+    service.read_briefly(
+        [self = service.shared_from_this(), call](const ledger::Reader& reader) {
+            return
+                [call, answer = get_transaction_count(*self, call, reader)] { call.reply(answer); };
+        },
+        [call](const Error& error) { call.reply(rpc_fail(error)); });
+}
+
+}  // namespace holdfast::api::method

@@ -1,0 +1,115 @@
+// The pool in geth's form: `pending` transactions could be executed now, and `queued` ones wait for
+// an earlier nonce.
+#include "api/methods/methods.h"
+#include "api/methods/status_replies.h"
+#include "api/service/node_status.h"
+#include "api/wire/eth_values.h"
+#include "crypto/typed_address.h"
+
+namespace holdfast::api::method {
+namespace {
+
+using mempool::BySender;
+using mempool::Mempool;
+
+constexpr size_t pool_bytes_max = 48 * 1024 * 1024;  ///< of one response
+
+using Write = void (*)(JsonOut& out, const chain::RecoveredTransaction& transaction);
+
+void write_content(JsonOut& out, const chain::RecoveredTransaction& transaction) {
+    write_transaction(out, transaction, nullptr, 0);
+}
+
+void write_summary(JsonOut& out, const chain::RecoveredTransaction& recovered) {
+    const chain::Transaction& transaction = recovered.transaction;
+    out.text(
+        fmt::format("{}: {} wei + {} gas × {} wei",
+                    transaction.to ? crypto::with_checksum(*transaction.to) : "contract creation",
+                    transaction.value.to_decimal(), transaction.gas_limit,
+                    transaction.max_fee_per_gas.to_decimal()));
+}
+
+/// {nonce: what `write` writes}
+void write_by_nonce(JsonOut& out, std::span<const mempool::TransactionPtr> some, Write write) {
+    out.object();
+    for (const auto& transaction : some) {
+        write(out.key(std::to_string(transaction->transaction.nonce)), *transaction);
+        if (out.size() > pool_bytes_max) break;
+    }
+    out.end_object();
+}
+
+std::span<const mempool::TransactionPtr> part_of(const Mempool::OfSender& of, bool is_ready) {
+    const std::span all(of.transactions);
+    return is_ready ? all.first(of.ready) : all.subspan(of.ready);
+}
+
+// All or nothing: with only a part, a client would think that the other transactions are gone.
+Answer whole_pool(const BySender& senders, Write write) {
+    JsonOut out;
+    out.object();
+    for (const bool is_ready : {true, false}) {
+        out.key(is_ready ? "pending" : "queued").object();
+        for (const Mempool::OfSender& of : senders) {
+            const auto some = part_of(of, is_ready);
+            if (some.empty()) continue;
+            write_by_nonce(out.key(crypto::with_checksum(some.front()->sender)), some, write);
+            if (out.size() > pool_bytes_max)
+                return rpc_fail(
+                    {errc::pool_too_large, fmt::format("more than {} MiB: ask for one sender with "
+                                                       "txpool_contentFrom",
+                                                       pool_bytes_max >> 20)});
+        }
+        out.end_object();
+    }
+    return out.end_object().take();
+}
+
+void answer_whole_pool(Service& service, const Call& call, Write write) {
+    service.backend().pooled(
+        [call, write, self = service.shared_from_this()](Result<BySender> found) {
+            if (!found) return call.reply(rpc_fail(found.error()));
+            // Not on the backend's thread, which has more important work.
+            const auto senders = std::make_shared<const BySender>(std::move(*found));
+            const bool accepted = self->run(
+                Work::read, [call, write, senders] { call.reply(whole_pool(*senders, write)); });
+            if (!accepted) call.reply(rpc_fail({errc::overloaded, "reads"}));
+        });
+}
+
+}  // namespace
+
+void pool_status(Service& service, const Call& call) {
+    reply_from_status(service, call, [](const node::NodeStatus& status) {
+        JsonOut out;
+        out.object().key("pending").quantity(status.ready_transactions);
+        out.key("queued")
+            .quantity(status.pending_transactions - status.ready_transactions)
+            .end_object();
+        return out.take();
+    });
+}
+
+void pool_content(Service& service, const Call& call) {
+    answer_whole_pool(service, call, &write_content);
+}
+
+void pool_inspect(Service& service, const Call& call) {
+    answer_whole_pool(service, call, &write_summary);
+}
+
+void pool_content_from(Service& service, const Call& call) {
+    const auto address = call.params().address(0);
+    if (!address) return call.reply(std::unexpected(address.error()));
+    service.backend().pooled_of(*address, [call](const Result<Mempool::OfSender>& found) {
+        if (!found) return call.reply(rpc_fail(found.error()));
+        JsonOut out;
+        out.object();
+        for (const bool is_ready : {true, false})
+            write_by_nonce(out.key(is_ready ? "pending" : "queued"), part_of(*found, is_ready),
+                           &write_content);
+        call.reply(out.end_object().take());
+    });
+}
+
+}  // namespace holdfast::api::method

@@ -1,0 +1,115 @@
+// The first page shows nothing about accounts, as /health, so it needs no pass. All others do where
+// the ledger demands one.
+#include "api/rest/console_routes.h"
+
+#include <array>
+
+#include "api/methods/overview_methods.h"
+#include "api/service/chronicle.h"
+#include "api/service/node_status.h"
+#include "console/explorer/pages.h"
+#include "console/page.h"
+#include "console/resources.h"
+
+namespace holdfast::api {
+namespace {
+
+/// "lang=zh" in the query counts more than what the browser prefers.
+const console::Words& words_for(const RestRequest& request, const console::Links& links) {
+    return console::Words::in(links.language().empty() ? request.language : links.language());
+}
+
+constexpr std::string_view html_type = "text/html; charset=utf-8";
+
+RestResponse refusal_response(const console::Frame& frame, const console::Words& words,
+                              const console::Links& links) {
+    return {.status = 401,
+            .body = console::framed(frame, words, links),
+            .content_type = html_type,
+            .policy = std::string(console::plain_policy)};
+}
+
+RestResponse health_response(console::HealthPage page) {
+    return {
+        .body = std::move(page.html), .content_type = html_type, .policy = std::move(page.policy)};
+}
+
+/// Without the parts that would only cause the page to be written again.
+RestRequest with_plain_query(Service& service, RestRequest request) {
+    const auto& chronicle = service.config().chronicle;
+    const bool has_pass = service.readers().are_required() && !request.caller.refusal;
+    request.query = console::health_query(console::Links(request.query), has_pass,
+                                          chronicle ? chronicle->closed_until() : 0);
+    return request;
+}
+
+/// All that the first page depends on in a request.
+std::string variant_of(const RestRequest& request) {
+    const std::string code = words_for(request, console::Links(request.query)).say("code");
+    return fmt::format("{} {} {} {}", code, !request.caller.refusal, request.query, request.host);
+}
+
+console::HealthPage write_health_page(Service& service, const RestRequest& request,
+                                      const node::NodeStatus& status) {
+    const console::Links links(request.query, request.path);
+    const auto& chronicle = service.config().chronicle;
+    console::PageFacts facts{.status = status,
+                             .genesis = service.backend().genesis(),
+                             .version = service.client_version(),
+                             .config = service.config().config_file,
+                             .api = request.host,
+                             .contacts = contacts_of(service),
+                             .is_for_reader = !request.caller.refusal};
+    if (chronicle) facts.past = chronicle->past(console::plot_range(links.range()));
+    console::HealthPage page = console::health_page(facts, words_for(request, links), links);
+    if (chronicle) chronicle->pages().keep(variant_of(request), page);
+    return page;
+}
+
+}  // namespace
+
+void get_console(Service& service, const RestRequest& request, std::string_view /*argument*/,
+                 const RestReply& reply) {
+    const RestRequest plain = with_plain_query(service, request);
+    if (const auto& chronicle = service.config().chronicle)
+        if (auto page = chronicle->pages().find(variant_of(plain)))
+            return reply(health_response(std::move(*page)));
+    with_status(service, [plain, reply](Service& self, const node::NodeStatus& status) {
+        reply(health_response(write_health_page(self, plain, status)));
+    });
+}
+
+void get_console_file(Service& /*service*/, const RestRequest& /*request*/, std::string_view name,
+                      const RestReply& reply) {
+    struct Type {
+        std::string_view end, name;
+    };
+    static constexpr std::array types{Type{".css", "text/css; charset=utf-8"},
+                                      Type{".js", "text/javascript; charset=utf-8"},
+                                      Type{".svg", "image/svg+xml"}};
+    for (const console::Resource& file : console::resources())
+        for (const Type& type : types)
+            if (file.name == name && name.ends_with(type.end))
+                return reply({.body = std::string(file.text),
+                              .content_type = type.name,
+                              .policy = "default-src 'none'"});
+    reply(rest_error(404, "api.no_such_route", "the console has no such file"));
+}
+
+RestResponse console_refusal(const RestRequest& request) {
+    const console::Links links(request.query, request.path);
+    const console::Words& words = words_for(request, links);
+    console::Frame frame = console::explorer::refusal_page(words, links).frame;
+    console::offer_wallet(frame, words);
+    return refusal_response(frame, words, links);
+}
+
+RestResponse console_key_refusal(std::string_view path, std::string_view query,
+                                 std::string_view language) {
+    const console::Links links(query, path);
+    const console::Words& words =
+        console::Words::in(links.language().empty() ? language : links.language());
+    return refusal_response(console::operator_page(words), words, links);
+}
+
+}  // namespace holdfast::api

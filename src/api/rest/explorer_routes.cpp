@@ -1,0 +1,140 @@
+// Each page is written on a worker, from one view of the ledger. If it needs archived blocks, it is
+// written again after they have arrived.
+#include "api/rest/explorer_routes.h"
+
+#include <charconv>
+
+#include "api/service/log_places.h"
+#include "api/service/node_status.h"
+#include "api/service/sending.h"
+#include "console/explorer/pages.h"
+#include "console/page.h"
+
+namespace holdfast::api {
+namespace {
+
+namespace explorer = console::explorer;
+
+using MakeExplorerPage = std::function<explorer::Page(const explorer::Context& context)>;
+
+/// What a page needs of its request, for any thread.
+struct Visit {
+    Visit(const RestRequest& request, RestReply to_client)
+        : links(request.query, request.path),
+          words(
+              &console::Words::in(links.language().empty() ? request.language : links.language())),
+          asked(explorer::asked_in(request.query)),
+          reply(std::move(to_client)) {}
+
+    [[nodiscard]] RestResponse response(const explorer::Page& page) const {
+        return {.status = page.status,
+                .body = console::framed(page.frame, *words, links),
+                .content_type = "text/html; charset=utf-8",
+                .policy = std::string(console::plain_policy)};
+    }
+    void fail(const Error& error) const {
+        reply(response(explorer::failure_page(error, *words, links)));
+    }
+
+    console::Links links;
+    const console::Words* words;
+    explorer::Asked asked;
+    RestReply reply;
+    bool may_replay = false;  ///< the page of a failed transaction executes its block again
+};
+
+/// Call it on the loop's thread.
+void write_page(Service& service, const Visit& visit, MakeExplorerPage make) {
+    service.read(
+        [self = service.shared_from_this(), visit,
+         make = std::move(make)](const ledger::Reader& reader) {
+            const LogPlaces* places = self->config().log_places;
+            const explorer::Context context{
+                .reader = reader,
+                .genesis = self->backend().genesis(),
+                .words = *visit.words,
+                .links = visit.links,
+                .asked = visit.asked,
+                .here_from = self->backend().reader().lowest_block(),
+                .is_node = !self->config().config_file.empty(),
+                .accounts = places == nullptr ? nullptr : places->accounts(),
+                .sources = self->config().sources,
+                .was_replaced = [&self](Height height) { return self->rolled_back().has(height); }};
+            return [reply = visit.reply, response = visit.response(make(context))] {
+                reply(response);
+            };
+        },
+        [visit](const Error& error) { visit.fail(error); },
+        visit.asked.shows_calls || visit.may_replay ? Work::long_read : Work::read);
+}
+
+/// The same from any thread.
+void write_page_soon(const std::weak_ptr<Service>& weak, const Visit& visit,
+                     const MakeExplorerPage& make) {
+    const auto service = weak.lock();
+    if (service == nullptr) return;
+    service->dispatch([weak, visit, make] {
+        if (const auto late = weak.lock()) write_page(*late, visit, make);
+    });
+}
+
+}  // namespace
+
+void get_blocks_page(Service& service, const RestRequest& request, std::string_view upto,
+                     const RestReply& reply) {
+    std::optional<Height> top;
+    uint64_t number = 0;
+    const auto [end, error] = std::from_chars(upto.data(), upto.data() + upto.size(), number);
+    if (error == std::errc{} && end == upto.data() + upto.size()) top = Height(number);
+    write_page(service, {request, reply},
+               [top](const auto& context) { return explorer::blocks_page(context, top); });
+}
+
+void get_found_page(Service& service, const RestRequest& request, std::string_view name,
+                    const RestReply& reply) {
+    Visit visit(request, reply);
+    const std::string typed = name.empty() ? visit.asked.typed : explorer::url_decoded(name);
+    const auto hash = explorer::hash_in(typed);
+    visit.may_replay = !hash && !fixed_from_hex<Address>(typed);  // it may be the start of a hash
+    if (!hash)
+        return write_page(service, visit, [typed](const auto& context) {
+            return explorer::search_page(context, typed, {});
+        });
+    look_up(
+        service, *hash,
+        [weak = service.weak_from_this(), visit, typed, hash](
+            const std::optional<PlacedTransaction>& placed, const PendingTransaction& pooled) {
+            const auto self = weak.lock();
+            if (self == nullptr) return;
+            const explorer::Unconfirmed known{pooled.transaction, pooled.dropped_because,
+                                              self->rolled_back().find(*hash)};
+            Visit found = visit;
+            found.may_replay = placed && !placed->block->receipts[placed->index].success;
+            write_page_soon(weak, found, [typed, known](const auto& context) {
+                return explorer::search_page(context, typed, known);
+            });
+        },
+        [visit](const Error& error) { visit.fail(error); });
+}
+
+void get_contract_page(Service& service, const RestRequest& request, std::string_view address,
+                       const RestReply& reply) {
+    const auto contract = fixed_from_hex<Address>(address);
+    if (!contract) return get_found_page(service, request, address, reply);
+    write_page(service, {request, reply}, [contract](const auto& context) {
+        return explorer::contract_page(context, *contract);
+    });
+}
+
+void get_ledgers_page(Service& service, const RestRequest& request, std::string_view /*argument*/,
+                      const RestReply& reply) {
+    const Visit visit(request, reply);
+    with_status(service, [visit](Service& self, const node::NodeStatus& status) {
+        if (is_blank(status)) return visit.fail(no_status());
+        write_page(self, visit, [archive = status.archive](const auto& context) {
+            return explorer::ledgers_page(context, archive);
+        });
+    });
+}
+
+}  // namespace holdfast::api

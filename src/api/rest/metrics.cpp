@@ -1,0 +1,283 @@
+// The name, help text and value of each metric.
+#include "api/rest/metrics.h"
+
+#include <algorithm>
+
+#include "api/methods/methods.h"
+#include "api/methods/rpc.h"
+#include "api/rest/process_metrics.h"
+#include "api/service/chronicle.h"
+#include "api/service/node_status.h"
+#include "api/service/server_tls.h"
+
+namespace holdfast::api {
+
+namespace {
+
+/// One metric after another, each with its HELP and TYPE.
+class Text {
+  public:
+    Text& metric(std::string_view name, std::string_view type, std::string_view help) {
+        name_ = name;
+        fmt::format_to(out(), "# HELP holdfast_{0} {1}\n# TYPE holdfast_{0} {2}\n", name, help,
+                       type);
+        return *this;
+    }
+    Text& value(uint64_t value) {
+        fmt::format_to(out(), "holdfast_{} {}\n", name_, value);
+        return *this;
+    }
+    Text& value(std::string_view labels, uint64_t value) {
+        fmt::format_to(out(), "holdfast_{}{{{}}} {}\n", name_, labels, value);
+        return *this;
+    }
+    void gauge(std::string_view name, std::string_view help, uint64_t now) {
+        metric(name, "gauge", help).value(now);
+    }
+    void counter(std::string_view name, std::string_view help, uint64_t total) {
+        metric(name, "counter", help).value(total);
+    }
+    void line(std::string_view text) { text_.append(text).push_back('\n'); }
+    [[nodiscard]] std::string take() { return std::move(text_); }
+
+  private:
+    std::back_insert_iterator<std::string> out() { return std::back_inserter(text_); }
+    std::string text_;
+    std::string_view name_;
+};
+
+std::string label(std::string_view name, std::string_view value) {
+    std::string escaped;
+    for (const char c : value) {
+        if (c == '"' || c == '\\') escaped.push_back('\\');
+        if (c == '\n') {
+            escaped.append("\\n");
+        } else {
+            escaped.push_back(c);
+        }
+    }
+    return fmt::format("{}=\"{}\"", name, escaped);
+}
+
+/// What even a blank status has.
+void render_condition(Text& text, const node::NodeStatus& status, std::string_view version) {
+    text.metric("build_info", "gauge", "1, with the version of the program")
+        .value(label("version", version), 1);
+    text.metric("phase", "gauge", "1 for where the node is in its life");
+    for (const auto phase : {node::Phase::starting, node::Phase::syncing, node::Phase::serving,
+                             node::Phase::degraded, node::Phase::stopping})
+        text.value(label("phase", to_string(phase)), status.phase == phase ? 1 : 0);
+    text.gauge("ready", "1 while what is given to this node is acknowledged: /health is 200",
+               is_ready(status) ? 1 : 0);
+    text.gauge("overloaded", "1 while some work is refused for lack of room",
+               status.sheds.empty() ? 0 : 1);
+}
+
+void render_node(Text& text, const node::NodeStatus& status) {
+    text.metric("node_state", "gauge", "1 for the state that the node is in");
+    for (const auto state :
+         {node::NodeState::running, node::NodeState::syncing, node::NodeState::stopped})
+        text.value(label("state", to_string(state)), status.state == state ? 1 : 0);
+    if (status.room) {
+        text.gauge("disk_free_bytes", "on the disk of the data folder", status.room->free_bytes);
+        if (status.room->full_in_seconds)
+            text.gauge("disk_full_in_seconds", "at the pace of the last day",
+                       *status.room->full_in_seconds);
+    }
+    text.gauge("quorum", "1 while enough members are in touch to decide, as this node sees it",
+               status.has_quorum ? 1 : 0);
+    text.gauge("members_missing", "members that this node is not in touch with",
+               status.missing.size());
+    text.gauge("clock_apart_ms", "difference between this clock and the other members'",
+               static_cast<uint64_t>(std::abs(status.clock_ahead_ms)));
+    text.gauge("round_trip_ms", "to the nearest members that make a quorum; time-outs follow it",
+               static_cast<uint64_t>(status.round_trip / 1ms));
+    text.metric("engine_role", "gauge", "1, with the engine and this node's role in it")
+        .value(label("engine", status.engine) + "," + label("role", status.agreement.role), 1);
+    text.gauge("head_height", "number of the latest executed block", status.head.value);
+    text.gauge("head_time_ms", "time of the latest executed block", status.head_time_ms);
+    text.metric("head_time_seconds", "gauge", "time of the latest executed block, since 1970")
+        .value(status.head_time_ms / 1000);
+    text.gauge("final_height", "highest position known to be final", status.agreement.final.value);
+    text.gauge("last_height", "highest position known", status.agreement.last.value);
+    text.gauge("certified_height",
+               "highest block with a certificate; with proof of work, the highest final one",
+               status.engine == "pow" ? status.agreement.final.value : status.certified.value);
+    text.gauge("engine_view", "term, ballot or view", status.agreement.view);
+    text.gauge("engine_leader", "id of the leader known; 0 if none",
+               status.agreement.leader.value_or(NodeId(0)).value);
+    text.gauge("members", "members of the ledger", status.members.members.size());
+    text.gauge("members_epoch", "changes of membership so far", status.members.epoch);
+    text.gauge("is_member", "1 if this node is a member", status.is_member ? 1 : 0);
+    text.gauge("pending_transactions", "transactions in the pool", status.pending_transactions);
+    text.gauge("ready_transactions", "of them: no nonce before them is missing",
+               status.ready_transactions);
+    text.gauge("pending_bytes", "bytes of transactions in the pool", status.pending_bytes);
+    text.gauge("journal_bytes", "size of the journal", status.journal_bytes);
+    text.metric("queue_depth", "gauge", "entries waiting in each queue of the node");
+    for (const auto& [name, depth] : status.queues) text.value(label("queue", name), depth);
+    text.metric("core_dropped_total", "counter", "what the node had no room for");
+    // Named like the queue depths, so that both can be compared.
+    constexpr std::string_view dropped = "_dropped";
+    for (const auto& [name, count] : status.queues)
+        if (name.ends_with(dropped))
+            text.value(label("queue", name.substr(0, name.size() - dropped.size())), count);
+}
+
+void render_archive(Text& text, const node::ArchiveStatus& archive) {
+    text.gauge("archive_at_risk", "ranges of old blocks that one more lost node could end",
+               archive.at_risk);
+    text.gauge("archive_out_of_reach", "ranges of which too few pieces can be had now",
+               archive.out_of_reach);
+    text.gauge("archive_lacking", "ranges of which this node lacks pieces", archive.lacking);
+    text.gauge("archive_height", "newest block in the archive", archive.upto.value);
+    text.gauge("archive_pieces", "pieces here", archive.files);
+    text.counter("archive_repaired_total", "pieces that this node lacked, and has again",
+                 archive.repaired);
+    text.counter("archive_damaged_total", "pieces found damaged here", archive.damaged);
+}
+
+void render_counters(Text& text, const node::Counters& counters) {
+    text.counter("transactions_admitted_total", "taken into the pool",
+                 counters.transactions_admitted);
+    text.counter("transactions_refused_total", "not taken into the pool",
+                 counters.transactions_refused);
+    text.counter("transactions_executed_total", "executed in blocks",
+                 counters.transactions_executed);
+    text.counter("signatures_recovered_total", "senders recovered", counters.signatures_recovered);
+    text.counter("signatures_verified_total", "node signatures checked",
+                 counters.signatures_verified);
+    text.counter("attestations_made_total", "block hashes signed", counters.attestations_made);
+    text.counter("journal_syncs_total", "group commits of the journal", counters.journal_syncs);
+    text.counter("journal_records_total", "records appended to the journal",
+                 counters.journal_records);
+    text.counter("payloads_proposed_total", "payloads given to the engine",
+                 counters.payloads_proposed);
+    text.counter("messages_received_total", "messages from peers", counters.messages_received);
+    text.counter("messages_refused_total", "malformed or unwanted messages from peers",
+                 counters.messages_refused);
+    text.counter("blocks_synced_total", "blocks fetched from peers", counters.blocks_synced);
+    text.counter("snapshots_synced_total", "snapshots fetched from peers",
+                 counters.snapshots_synced);
+    text.counter("conflicting_attestations_total", "attestations to another hash than ours",
+                 counters.conflicting_attestations);
+}
+
+void render_peers(Text& text, const std::vector<PeerStatus>& peers) {
+    const auto each = [&](std::string_view name, std::string_view type, std::string_view help,
+                          auto member) {
+        text.metric(name, type, help);
+        for (const PeerStatus& peer : peers)
+            text.value(label("peer", std::to_string(peer.id.value)),
+                       static_cast<uint64_t>(peer.*member));
+    };
+    each("peer_connected", "gauge", "1 while connected", &PeerStatus::connected);
+    each("peer_messages_sent_total", "counter", "messages sent", &PeerStatus::messages_sent);
+    each("peer_messages_received_total", "counter", "messages received",
+         &PeerStatus::messages_received);
+    each("peer_messages_resent_total", "counter", "messages sent again after a reconnect",
+         &PeerStatus::messages_resent);
+    each("peer_messages_dropped_total", "counter", "messages dropped from a full queue",
+         &PeerStatus::messages_dropped);
+    each("peer_queued_bytes", "gauge", "bytes waiting to be sent", &PeerStatus::queued_bytes);
+    each("peer_in_flight_bytes", "gauge", "bytes sent and not acknowledged",
+         &PeerStatus::in_flight_bytes);
+}
+
+// Amounts are left out: they can be those of a private ledger.
+void render_link_debts(Text& text, const std::vector<links::Difference>& all, const Hash32& own) {
+    const auto is_own = [&](const links::Difference& one) { return one.debtor().ledger == own; };
+    const auto count = static_cast<uint64_t>(std::ranges::count_if(all, is_own));
+    text.metric("link_debts", "gauge",
+                "differences between the totals of this ledger and linked ones")
+        .value(label("debtor", "this"), count)
+        .value(label("debtor", "other"), all.size() - count);
+}
+
+void render_tls(Text& text, const ServerTls& tls) {
+    text.gauge("tls_certificate_seconds_left", "until the API's certificate expires",
+               tls.seconds_left());
+    text.gauge("tls_renewal_failed", "1 while the certificate's files cannot replace the old ones",
+               tls.trouble().empty() ? 0 : 1);
+    text.counter("tls_handshakes_total", "connections of clients with TLS", tls.handshakes);
+    text.counter("tls_handshakes_failed_total", "those that failed", tls.handshakes_failed);
+}
+
+/// `counts`: of each bucket alone, and last of what is above all.
+void render_histogram(Text& text, std::string_view name, std::string_view help,
+                      std::span<const std::atomic<uint64_t>> counts, uint64_t sum_us) {
+    text.metric(name, "histogram", help);
+    uint64_t total = 0;
+    for (size_t i = 0; i < counts.size(); ++i) {
+        total += counts[i];
+        const std::string bound =
+            i < latency_buckets_us.size()
+                ? fmt::format("{}", static_cast<double>(latency_buckets_us[i]) / 1e6)
+                : "+Inf";
+        text.line(fmt::format("holdfast_{}_bucket{{le=\"{}\"}} {}", name, bound, total));
+    }
+    text.line(fmt::format("holdfast_{}_sum {}", name, static_cast<double>(sum_us) / 1e6));
+    text.line(fmt::format("holdfast_{}_count {}", name, total));
+}
+
+}  // namespace
+
+std::string render_metrics(Service& service, const node::NodeStatus& status) {
+    const Metrics& counts = service.metrics();
+    Text text;
+    render_condition(text, status, service.client_version());
+    // Prometheus would take a zero for a restart, and count all of a counter again.
+    if (!is_blank(status)) {
+        render_node(text, status);
+        render_counters(text, status.counters);
+    }
+    if (status.archive.ranges != 0) render_archive(text, status.archive);
+    render_peers(text, service.backend().peers());
+    if (const auto differences = service.backend().link_differences())
+        render_link_debts(text, *differences, service.backend().genesis_hash());
+
+    text.counter("http_requests_total", "HTTP requests", counts.http_requests);
+    text.counter("websocket_messages_total", "WebSocket messages received",
+                 counts.websocket_messages);
+    text.counter("connections_accepted_total", "client connections", counts.connections_accepted);
+    text.counter("connections_refused_total", "refused: too many", counts.connections_refused);
+    text.counter("requests_forbidden_total", "refused by Host, Origin or token",
+                 counts.requests_forbidden);
+    text.counter("subscribers_dropped_total", "WebSocket clients that did not keep up",
+                 counts.subscribers_dropped);
+    if (const auto& tls = service.config().tls) render_tls(text, *tls);
+    text.gauge("connections_open", "client connections open", counts.connections_open);
+    text.gauge("websockets_open", "of these, WebSocket", counts.websockets_open);
+    text.gauge("rpc_in_flight", "bodies of requests being answered", service.live().size());
+    text.gauge("rpc_receipt_waiters", "eth_sendRawTransactionSync waiting",
+               service.hub().waiters());
+    text.gauge("rpc_subscriptions", "subscriptions", service.hub().subscriptions());
+    text.gauge("rpc_filters", "filters", service.hub().filters());
+    text.metric("api_queue_depth", "gauge", "jobs waiting for the API's workers")
+        .value(label("queue", "recover"), service.queued(Work::recover))
+        .value(label("queue", "read"), service.queued(Work::read))
+        .value(label("queue", "long_read"), service.queued(Work::long_read));
+
+    text.metric("rpc_requests_total", "counter", "JSON-RPC requests by method and outcome");
+    for (size_t i = 0; i <= methods().size(); ++i) {
+        const bool is_known = i < methods().size();
+        const std::string_view name = is_known ? methods()[i].name : "unknown";
+        for (const auto outcome : {Outcome::ok, Outcome::error}) {
+            const uint64_t count = counts.requests(is_known ? i : Metrics::unknown_method, outcome);
+            if (count == 0) continue;
+            text.value(label("method", name) + "," +
+                           label("outcome", outcome == Outcome::ok ? "ok" : "error"),
+                       count);
+        }
+    }
+
+    render_histogram(text, "rpc_duration_seconds", "from the body's arrival to the answer",
+                     counts.latency(), counts.latency_sum_us());
+    if (const auto& chronicle = service.config().chronicle)
+        render_histogram(text, "acknowledged_seconds",
+                         "from a transaction's admission at this node to its receipt",
+                         chronicle->receipts().buckets(), chronicle->receipts().sum_us());
+    return text.take() + process_metrics();
+}
+
+}  // namespace holdfast::api

@@ -1,0 +1,140 @@
+// The newest blocks with their receipts, and a few older ones.
+#include "api/service/block_cache.h"
+
+#include <algorithm>
+
+namespace holdfast::api {
+
+BlockPtr OlderBlocks::find(Height height) {
+    const auto place = places_.find(height);
+    if (place == places_.end()) return nullptr;
+    blocks_.splice(blocks_.begin(), blocks_, place->second);
+    return blocks_.front();
+}
+
+// Another thread may have added the same block.
+void OlderBlocks::add(const BlockPtr& block) {
+    const Height height = block->block.header.number;
+    if (const auto known = places_.find(height); known != places_.end()) forget(known->second);
+    blocks_.push_front(block);
+    places_[height] = blocks_.begin();
+    transactions_ += block->block.transactions.size();
+    while (blocks_.size() > older_blocks_max ||
+           (blocks_.size() > 1 && transactions_ > older_transactions_max))
+        forget(std::prev(blocks_.end()));
+}
+
+void OlderBlocks::roll_back(Height from) {
+    for (auto place = blocks_.begin(); place != blocks_.end();) {
+        const auto it = place++;
+        if ((*it)->block.header.number >= from) forget(it);
+    }
+}
+
+void OlderBlocks::forget(Places::iterator place) {
+    transactions_ -= (*place)->block.transactions.size();
+    places_.erase((*place)->block.header.number);
+    blocks_.erase(place);
+}
+
+void BlockCache::forget_oldest() {
+    for (const auto& transaction : recent_.front()->block.transactions)
+        index_.erase(transaction->hash);
+    recent_transactions_ -= recent_.front()->block.transactions.size();
+    recent_.pop_front();
+}
+
+void BlockCache::forget_newest() {
+    for (const auto& transaction : recent_.back()->block.transactions)
+        index_.erase(transaction->hash);
+    recent_transactions_ -= recent_.back()->block.transactions.size();
+    recent_.pop_back();
+}
+
+void BlockCache::add(BlockPtr block) {
+    const Height height = block->block.header.number;
+    const MutexLock lock(mutex_);
+    // A snapshot may skip blocks.
+    if (!recent_.empty() && recent_.back()->block.header.number.next() != height)
+        while (!recent_.empty()) forget_newest();
+
+    const auto& transactions = block->block.transactions;
+    for (size_t i = 0; i < transactions.size(); ++i)
+        index_[transactions[i]->hash] = {height, static_cast<uint32_t>(i)};
+    recent_transactions_ += transactions.size();
+    recent_.push_back(std::move(block));
+    while (recent_.size() > recent_blocks_max ||
+           (recent_.size() > 1 && recent_transactions_ > recent_transactions_max))
+        forget_oldest();
+}
+
+void BlockCache::roll_back(Height from) {
+    const MutexLock lock(mutex_);
+    while (!recent_.empty() && recent_.back()->block.header.number >= from) forget_newest();
+    older_.roll_back(from);
+}
+
+BlockPtr BlockCache::recent(Height height) const {
+    const MutexLock lock(mutex_);
+    if (recent_.empty()) return nullptr;
+    const Height first = recent_.front()->block.header.number;
+    if (height < first || height - first >= recent_.size()) return nullptr;
+    return recent_[height - first];
+}
+
+std::vector<BlockPtr> BlockCache::recent(Height from, Height to) const {
+    const MutexLock lock(mutex_);
+    if (recent_.empty()) return {};
+    const Height first = recent_.front()->block.header.number;
+    const uint64_t begin = from > first ? from - first : 0;
+    const uint64_t end = to < first ? 0 : std::min<uint64_t>(to - first + 1, recent_.size());
+    if (begin >= end) return {};
+    return {recent_.begin() + static_cast<ptrdiff_t>(begin),
+            recent_.begin() + static_cast<ptrdiff_t>(end)};
+}
+
+BlockPtr BlockCache::newest() const {
+    const MutexLock lock(mutex_);
+    return recent_.empty() ? nullptr : recent_.back();
+}
+
+std::optional<PlacedTransaction> BlockCache::recent_transaction(const Hash32& hash) const {
+    const MutexLock lock(mutex_);
+    const auto found = index_.find(hash);
+    if (found == index_.end()) return std::nullopt;
+    const auto [height, index] = found->second;
+    return PlacedTransaction{recent_[height - recent_.front()->block.header.number], index};
+}
+
+BlockPtr BlockCache::load(const ledger::Reader& reader, Height height) {
+    if (BlockPtr block = recent(height)) return block;
+    {
+        const MutexLock lock(mutex_);
+        if (BlockPtr block = older_.find(height)) return block;
+    }
+    auto block = reader.block(height);
+    if (!block) return nullptr;
+    auto receipts = reader.receipts(height);
+    // Genesis has no receipts, and pruning may come between the two reads.
+    if (!receipts && !block->transactions.empty()) return nullptr;
+    auto loaded = std::make_shared<ledger::Executed>();
+    loaded->block = std::move(*block);
+    if (receipts) loaded->receipts = std::move(*receipts);
+    const MutexLock lock(mutex_);
+    older_.add(loaded);
+    return loaded;
+}
+
+std::optional<PlacedTransaction> BlockCache::load_transaction(const ledger::Reader& reader,
+                                                              const Hash32& hash) {
+    if (auto placed = recent_transaction(hash)) return placed;
+    const auto place = reader.place_of(hash);
+    if (!place) return std::nullopt;
+    BlockPtr block = load(reader, place->height);
+    if (block == nullptr || place->index >= block->block.transactions.size() ||
+        place->index >= block->receipts.size())
+        return std::nullopt;
+    return PlacedTransaction{std::move(block), place->index};
+}
+
+}  // namespace holdfast::api

@@ -1,0 +1,101 @@
+// All of it is in memory. The program around the node writes samples and events to files.
+#include "api/service/chronicle.h"
+
+namespace holdfast::api {
+
+void Chronicle::add(const console::Sample& sample) {
+    {
+        const MutexLock lock(mutex_);
+        fresh_.push_back(sample);
+    }
+    // If a reader has the lock, the next reader or the next sample takes this one along.
+    if (!samples_mutex_.try_lock()) return;
+    const MutexLock lock(samples_mutex_, std::adopt_lock);
+    take_fresh();
+}
+
+void Chronicle::take_fresh() const {
+    const MutexLock lock(mutex_);
+    samples_.insert(samples_.end(), fresh_.begin(), fresh_.end());
+    fresh_.clear();
+    while (samples_.size() > console::samples_max) samples_.pop_front();
+}
+
+void Chronicle::close(WallMillis until_ms) {
+    const MutexLock lock(mutex_);
+    until_ms_ = until_ms;
+    steps_.clear();
+}
+
+WallMillis Chronicle::closed_until() const {
+    const MutexLock lock(mutex_);
+    return until_ms_;
+}
+
+console::Event Chronicle::add(console::Event event) {
+    const MutexLock lock(mutex_);
+    if (event.number == 0) event.number = events_.empty() ? 1 : events_.back().number + 1;
+    if (events_.size() == console::events_max) events_.pop_front();
+    events_.push_back(event);
+    return event;
+}
+
+void Chronicle::hear(NodeId from, node::Vitals vitals, WallMillis now_ms) {
+    const MutexLock lock(mutex_);
+    if (heard_.size() < peers_max || heard_.contains(from))
+        heard_[from] = {.id = from, .vitals = std::move(vitals), .heard_ms = now_ms};
+}
+
+void Chronicle::forget_peers(const std::function<bool(NodeId)>& is_gone) {
+    const MutexLock lock(mutex_);
+    std::erase_if(heard_, [&](const auto& one) { return is_gone(one.first); });
+}
+
+void Chronicle::set_lies(std::map<NodeId, uint64_t> lies) {
+    const MutexLock lock(mutex_);
+    lies_ = std::move(lies);
+}
+
+std::vector<console::Sample> Chronicle::history(const console::Steps& steps) const {
+    const MutexLock lock(samples_mutex_);
+    take_fresh();
+    return console::in_steps(samples_, steps);
+}
+
+std::vector<console::Event> Chronicle::events_after(uint64_t number) const {
+    const MutexLock lock(mutex_);
+    return {std::ranges::upper_bound(events_, number, {}, &console::Event::number), events_.end()};
+}
+
+std::vector<console::Contact> Chronicle::contacts() const {
+    const MutexLock lock(mutex_);
+    std::vector<console::Contact> all;
+    all.reserve(heard_.size());
+    for (const auto& [id, contact] : heard_) all.push_back(contact);
+    return all;
+}
+
+std::map<NodeId, uint64_t> Chronicle::lies() const {
+    const MutexLock lock(mutex_);
+    return lies_;
+}
+
+console::Past Chronicle::past(const console::PlotRange& range) {
+    UniqueLock lock(mutex_);
+    const WallMillis until_ms = until_ms_;
+    std::vector<console::Sample> steps = steps_[range.name];
+    if (steps.empty()) {
+        lock.unlock();
+        steps = history(range.steps(until_ms));
+        lock.lock();
+        if (until_ms == until_ms_) steps_[range.name] = steps;
+    }
+    const auto shown = static_cast<ptrdiff_t>(
+        std::min(events_.size(), console::events_shown + console::events_folded));
+    return {.until_ms = until_ms,
+            .steps = std::move(steps),
+            .events = {events_.end() - shown, events_.end()},
+            .lies = lies_};
+}
+
+}  // namespace holdfast::api

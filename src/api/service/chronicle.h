@@ -1,0 +1,63 @@
+// What a running node has seen, for its operator. No decision depends on it.
+#pragma once
+
+#include <functional>
+
+#include "api/service/receipt_times.h"
+#include "api/service/recent.h"
+#include "base/mutex.h"
+#include "console/page.h"
+#include "console/plots.h"
+
+namespace holdfast::api {
+
+/// Thread-safe, except for `receipts`, `pages` and `overviews`.
+class Chronicle {
+  public:
+    /// The peers whose vitals are kept: all members, and as many nodes without a seat.
+    static constexpr size_t peers_max = 2 * chain::members_max;
+
+    [[nodiscard]] ReceiptTimes& receipts() { return receipts_; }
+    /// On the loop's thread only.
+    [[nodiscard]] Recent<console::HealthPage>& pages() { return pages_; }
+    [[nodiscard]] Recent<std::string>& overviews() { return overviews_; }
+
+    void add(const console::Sample& sample);
+    /// No sample before this time will follow.
+    void close(WallMillis until_ms);
+    [[nodiscard]] WallMillis closed_until() const;
+    /// Gives it the next number, unless it has one, and returns it.
+    console::Event add(console::Event event);
+    void hear(NodeId from, node::Vitals vitals, WallMillis now_ms);
+    void forget_peers(const std::function<bool(NodeId)>& is_gone);
+    void set_lies(std::map<NodeId, uint64_t> lies);
+
+    [[nodiscard]] std::vector<console::Sample> history(const console::Steps& steps) const;
+    /// Those with a higher number, the oldest first.
+    [[nodiscard]] std::vector<console::Event> events_after(uint64_t number) const;
+    /// By ascending id, and without the errors of connections.
+    [[nodiscard]] std::vector<console::Contact> contacts() const;
+    [[nodiscard]] std::map<NodeId, uint64_t> lies() const;
+    [[nodiscard]] console::Past past(const console::PlotRange& range);
+
+  private:
+    /// Moves the fresh samples to the others.
+    void take_fresh() const REQUIRES(samples_mutex_);
+
+    ReceiptTimes receipts_;
+    Recent<console::HealthPage> pages_;
+    Recent<std::string> overviews_;
+    /// Clients hold it while they read a week, so the node's own threads never wait for it.
+    mutable Mutex samples_mutex_;
+    mutable std::deque<console::Sample> samples_ GUARDED_BY(samples_mutex_);
+    mutable Mutex mutex_;
+    mutable std::vector<console::Sample> fresh_ GUARDED_BY(mutex_);
+    WallMillis until_ms_ GUARDED_BY(mutex_) = 0;
+    std::map<std::string_view, std::vector<console::Sample>> steps_
+        GUARDED_BY(mutex_);  ///< by range, until `close`
+    std::deque<console::Event> events_ GUARDED_BY(mutex_);
+    std::map<NodeId, console::Contact> heard_ GUARDED_BY(mutex_);
+    std::map<NodeId, uint64_t> lies_ GUARDED_BY(mutex_);
+};
+
+}  // namespace holdfast::api

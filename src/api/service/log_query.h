@@ -1,0 +1,29 @@
+// The search for logs: by the index if there is one (log_places.h), otherwise by the blooms in
+// headers. Receipts are read only if they may match.
+#pragma once
+
+#include "api/wire/log_filter.h"
+#include "api/wire/rpc_error.h"
+#include "ledger/reader.h"
+
+namespace holdfast::api {
+
+class Service;
+
+inline constexpr uint64_t log_range_blocks_max = 10'000;  ///< only those that are not indexed
+inline constexpr size_t logs_max = 20'000;
+
+struct BlockRange {
+    Height from, to;
+};
+/// The error for too many blocks. `fitting`: a smaller range that will be answered.
+std::unexpected<RpcError> range_too_large(std::string_view why, const BlockRange& fitting);
+
+/// The JSON array of matching logs. Errors: a reversed or too long range, one beyond the head, too
+/// many results.
+Answer find_logs(Service& service, const ledger::Reader& reader, const LogFilter& filter);
+/// The same over [from, to], both of which exist.
+Answer find_logs_between(Service& service, const ledger::Reader& reader, const LogFilter& filter,
+                         Height from, Height to);
+
+}  // namespace holdfast::api

@@ -1,0 +1,40 @@
+// A blank status has no engine: see NodeAdapter::status.
+#include "api/service/node_status.h"
+
+#include <algorithm>
+
+namespace holdfast::api {
+
+Error no_status() {
+    return {node::errc::overloaded, "too many calls wait for the core thread"};
+}
+
+void with_status(Service& service, std::function<void(Service&, const node::NodeStatus&)> use) {
+    service.backend().status(
+        [weak = service.weak_from_this(), use = std::move(use)](node::NodeStatus status) {
+            const auto self = weak.lock();
+            if (self == nullptr) return;
+            self->post([weak, use, status = std::move(status)] {
+                if (const auto late = weak.lock()) use(*late, status);
+            });
+        });
+}
+
+void write_sync_progress(JsonOut& out, const node::NodeStatus& status) {
+    if (status.state != node::NodeState::syncing) {
+        out.boolean(false);
+        return;
+    }
+    out.object().key("startingBlock").quantity(status.head);
+    out.key("currentBlock").quantity(status.head);
+    out.key("highestBlock").quantity(std::max(status.sync_target, status.head)).end_object();
+}
+
+std::string sync_notice(const node::NodeStatus& status) {
+    if (status.state != node::NodeState::syncing) return "false";
+    JsonOut out;
+    write_sync_progress(out.object().key("syncing").boolean(true).key("status"), status);
+    return out.end_object().take();
+}
+
+}  // namespace holdfast::api

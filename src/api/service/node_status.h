@@ -1,0 +1,26 @@
+// How routes and methods get the node's status. An overloaded node may give a blank one, whose
+// zeros must not reach a client as facts.
+#pragma once
+
+#include "api/service/service.h"
+#include "api/wire/json.h"
+
+namespace holdfast::api {
+
+/// Whether the node could not be asked. Then only `sheds`, `trouble`, `phase` and `is_ready` count.
+[[nodiscard]] inline bool is_blank(const node::NodeStatus& status) {
+    return status.engine.empty();
+}
+/// For a request that needs more than a blank status.
+Error no_status();
+
+/// Calls `use` on the loop's thread, unless the service has ended. The status comes on the node's
+/// own thread, which has more urgent work.
+void with_status(Service& service, std::function<void(Service&, const node::NodeStatus&)> use);
+
+/// As eth_syncing returns it.
+void write_sync_progress(JsonOut& out, const node::NodeStatus& status);
+/// What subscribers to `syncing` get. [geth eth/downloader/api.go]
+std::string sync_notice(const node::NodeStatus& status);
+
+}  // namespace holdfast::api

@@ -1,0 +1,138 @@
+// Everything that the methods share: the backend, the loop, caches, waiting clients and counters.
+#pragma once
+
+#include <atomic>
+#include <deque>
+#include <list>
+#include <map>
+#include <memory>
+
+#include "api/service/backend.h"
+#include "api/service/block_cache.h"
+#include "api/service/counters.h"
+#include "api/service/hub.h"
+#include "api/service/loop.h"
+#include "api/service/old_blocks.h"
+#include "api/service/readers.h"
+#include "api/service/rolled_back_blocks.h"
+#include "api/service/sender_recovery.h"
+#include "api/service/server_config.h"
+#include "api/wire/errors.h"
+#include "base/log.h"
+
+namespace holdfast::api {
+
+/// Requests in flight, which the service ends at their deadline or when it stops.
+class PendingRequests {
+  public:
+    virtual ~PendingRequests() = default;
+    /// Ends all unfinished requests with errc::timeout.
+    virtual void expire() = 0;
+    /// The loop has stopped, and its clients are disconnected: releases the session.
+    virtual void abandon() = 0;
+};
+
+/// The most time that the loop's thread spends on brief reads between two ticks: a quarter. If one
+/// takes longer, the next ones have less.
+inline constexpr Duration tick_interval = 20ms, brief_reads_max = tick_interval / 4;
+
+/// Exists until the backend has dropped its last callback. Uses the backend only on the loop's
+/// thread and on the workers, and both end with the server.
+class Service : public std::enable_shared_from_this<Service> {
+  public:
+    Service(ServerConfig config, Backend& backend, Logger logger,
+            const std::shared_ptr<Loop>& loop);
+
+    /// Subscribes to the backend's blocks. Call it once.
+    void start();
+    /// Handles all deadlines. Call it on the loop every tick_interval.
+    void tick();
+    /// The loop has stopped: drops all pending requests, or they and this service would keep each
+    /// other alive.
+    void abandon();
+
+    void post(std::function<void()> work) const;
+    void dispatch(std::function<void()> work) const;
+    [[nodiscard]] bool run(Work kind, std::function<void()> work) const;
+    /// Reads the ledger on a worker. `work` returns the function that reports the result. If it
+    /// needed archived blocks, it is called again after they were fetched, and the first result is
+    /// dropped. On an error, `refuse` is called, on any thread.
+    using Tell = std::function<void()>;
+    using Reading = std::function<Tell(const ledger::Reader& reader)>;
+    using Refuse = std::function<void(const Error& error)>;
+    void read(Reading work, const Refuse& refuse, Work length = Work::read);
+    /// The same at once, for a few records, since waking a worker takes longer. If such reads take
+    /// too much of the loop's time, as with a slow disk, workers do them instead. Call it on the
+    /// loop's thread.
+    void read_briefly(Reading work, const Refuse& refuse);
+    /// Runs `work` on the loop's thread, after `pause` and up to one tick more. Call it there too.
+    /// False: too much is waiting, and `work` will not run.
+    [[nodiscard]] bool later(Duration pause, std::function<void()> work);
+    /// Runs `step` on the loop's thread, later. Between two such steps, it does all other work that
+    /// is ready. Call it there too.
+    void take_turn(std::move_only_function<void()> step);
+    /// Reports to subscribers whether the node is catching up, now and as long as there are any.
+    /// Call it on the loop's thread.
+    void look_at_sync_state();
+    [[nodiscard]] Instant now() const;
+    [[nodiscard]] size_t queued(Work kind) const;  ///< transactions, or reads
+
+    [[nodiscard]] const ServerConfig& config() const { return config_; }
+    [[nodiscard]] Backend& backend() const { return backend_; }
+    [[nodiscard]] BlockCache& blocks() { return blocks_; }
+    [[nodiscard]] const RolledBackBlocks& rolled_back() const { return rolled_back_; }
+    [[nodiscard]] Hub& hub() { return hub_; }              ///< on the loop's thread only
+    [[nodiscard]] Readers& readers() { return readers_; }  ///< likewise
+    /// Like SenderRecovery, together with transactions that arrive on other sockets at the same
+    /// moment. Call it on the loop's thread.
+    void recover(Bytes raw, SenderRecovery::Done done);
+    [[nodiscard]] Metrics& metrics() { return metrics_; }
+    [[nodiscard]] const Logger& logger() const { return logger_; }
+    /// For transactions of the next block.
+    [[nodiscard]] chain::TxRules tx_rules() const { return backend_.genesis().tx_rules(); }
+    [[nodiscard]] const std::string& client_version() const { return client_version_; }
+    /// The age of the newest block, and so of the data that is read.
+    [[nodiscard]] uint64_t head_age_ms() const;
+
+    /// Whether any client follows the pool. On any thread.
+    [[nodiscard]] bool has_pending_listeners() const { return hub_.pending_listeners() > 0; }
+
+    /// For each WebSocket once it is open. Like the next, only on the loop's thread.
+    void add_websocket(std::weak_ptr<Subscriber> one);
+    void close_websockets();
+
+    /// Exchanges in flight, oldest first. Only on the loop's thread.
+    using Live = std::list<std::pair<Instant, std::shared_ptr<PendingRequests>>>;
+    [[nodiscard]] Live& live() { return live_; }
+
+  private:
+    void next_turn();
+    void recover_arrived(size_t seen);
+    void on_sync_state(const std::string& state);
+    void read_once(const Reading& work, const Refuse& refuse, size_t fetched);
+
+    ServerConfig config_;
+    Backend& backend_;
+    Logger logger_;
+    std::weak_ptr<Loop> loop_;
+    BlockCache blocks_;
+    OldBlocks old_blocks_;
+    RolledBackBlocks rolled_back_;
+    Hub hub_;
+    Readers readers_;
+    Metrics metrics_;
+    std::shared_ptr<SenderRecovery> senders_;
+    std::vector<SenderRecovery::Item> arrived_;  ///< not yet given to `senders_`
+    std::string client_version_;
+    std::atomic<WallMillis> head_time_ms_;
+    Live live_;
+    std::vector<std::weak_ptr<Subscriber>> websockets_;
+    std::deque<std::move_only_function<void()>> turns_;
+    std::multimap<Instant, std::function<void()>> delayed_;
+    Duration brief_left_ = brief_reads_max;
+    bool will_look_at_sync_ = false;
+};
+
+inline constexpr size_t delayed_max = 65'536;
+
+}  // namespace holdfast::api

@@ -1,0 +1,224 @@
+// If the ledger requires the role `reader`, no method, route or subscription shows its data without
+// a pass. The tests first call each with a pass, to prove that there is data to find. New methods
+// must be added to test_doors.h.
+#include <algorithm>
+#include <set>
+
+#include "api/methods/methods.h"
+#include "api/rest/rest.h"
+#include "api/testing/test_doors.h"
+#include "api/testing/test_telling_ledger.h"
+#include "ledger/testing/mined_ledger.h"
+
+namespace holdfast::api::testing {
+namespace {
+
+std::string question(std::string_view method, std::string_view params) {
+    return fmt::format(R"({{"jsonrpc":"2.0","id":1,"method":"{}","params":{}}})", method, params);
+}
+
+/// Hex may have capital letters.
+bool tells(std::string answer, std::string marker) {
+    for (std::string* text : {&answer, &marker})
+        for (char& c : *text) c = static_cast<char>(std::tolower(c));
+    return answer.contains(marker);
+}
+
+/// A client with a connection of each kind.
+class Visitor {
+  public:
+    /// `pass` may be empty.
+    Visitor(uint16_t port, const std::string& pass)
+        : query_(pass.empty() ? "" : "?pass=" + pass),
+          http_(port),
+          websocket_(port, "", "/" + query_) {}
+
+    std::string over_http(std::string_view method, std::string_view path, std::string_view body) {
+        const HttpAnswer answer = http_.request(method, std::string(path) + query_, body);
+        EXPECT_NE(answer.status, 0) << method << " " << path << " " << body;
+        return answer.body;
+    }
+    struct Heard {
+        std::string answer, notices;  ///< notifications before the answer
+    };
+    Heard over_websocket(std::string_view body) {
+        websocket_.send(body);
+        Heard heard;
+        while ((heard.answer = websocket_.receive()).contains(R"("method":"eth_subscription")"))
+            heard.notices += heard.answer;
+        EXPECT_FALSE(heard.answer.empty()) << body;
+        return heard;
+    }
+
+  private:
+    std::string query_;
+    Socket http_;
+    WebSocket websocket_;
+};
+
+class Doors : public TellingLedger {
+  protected:
+    void SetUp() override {
+        TellingLedger::SetUp();
+        reader.emplace(server->port(), pass());
+        stranger.emplace(server->port(), "");
+        const std::string id =
+            reader->over_websocket(question("eth_subscribe", R"(["newHeads"])")).answer;
+        words["subscription"] = json::parse(id).at("result").as_string().c_str();
+    }
+    /// Calls a method over both connections, each time with the present values of $words.
+    std::string ask(Visitor& visitor, std::string_view name, std::string_view what) {
+        const size_t blank = name.find(' ');
+        if (blank == std::string_view::npos) {
+            const std::string answer = visitor.over_http("POST", "/", question(name, fill(what)));
+            return answer + visitor.over_websocket(question(name, fill(what))).answer;
+        }
+        const size_t end = std::min(what.find(' '), what.size());
+        return visitor.over_http(name.substr(0, blank), fill(what.substr(0, end)),
+                                 fill(what.substr(end)));
+    }
+    void expect_nothing_in(const std::string& answer, std::string_view name) {
+        EXPECT_FALSE(answer.empty()) << name;
+        for (const char* marker : planted)
+            EXPECT_FALSE(tells(answer, fill(marker)))
+                << name << " tells " << marker << ": " << answer;
+    }
+    std::optional<Visitor> reader, stranger;
+};
+
+TEST_F(Doors, TellReadersOnly) {
+    for (const Door& door : doors) {
+        const std::string told = ask(*reader, door.name, door.ask);
+        EXPECT_TRUE(tells(told, fill(door.told))) << door.name << ": " << told.substr(0, 2000);
+        const std::string untold = ask(*stranger, door.name, door.ask);
+        EXPECT_FALSE(tells(untold, fill(door.told))) << door.name << ": " << untold;
+        expect_nothing_in(untold, door.name);
+    }
+}
+
+TEST_F(Doors, ThatAreOpenTellNothing) {
+    for (const OpenDoor& door : open_doors) {
+        EXPECT_FALSE(door.why.empty()) << door.name;
+        const std::string told = ask(*reader, door.name, door.ask);
+        EXPECT_TRUE(door.name.contains(' ') || told.contains(R"("result":)")) << told;
+        expect_nothing_in(told, door.name);
+        expect_nothing_in(ask(*stranger, door.name, door.ask), door.name);
+    }
+}
+
+TEST_F(Doors, OfOperatorsAreShutToAllOthers) {
+    size_t found = 0;
+    const auto expect_shut = [&](std::string_view name, std::string_view what) {
+        ++found;
+        for (Visitor* visitor : {&*reader, &*stranger}) {
+            const std::string answer = ask(*visitor, name, what);
+            EXPECT_TRUE(answer.contains("api.operator_only")) << name << ": " << answer;
+            EXPECT_FALSE(answer.contains(R"("result")")) << name << ": " << answer;
+        }
+    };
+    for (const Method& method : methods())
+        if (method.trust == Trust::operators) expect_shut(method.name, "[]");
+    for (const RestRoute& route : rest_routes())
+        if (route.trust == Trust::operators)
+            expect_shut(fmt::format("{} {}", route.method, route.path),
+                        fmt::format(R"({} {{"on":true}})", route.path));
+    EXPECT_GT(found, 0U);
+    EXPECT_FALSE(backend.mining);
+}
+
+TEST_F(Doors, SendNoticesToReadersOnly) {
+    // When its receipt arrives, all notifications about it have been sent.
+    const auto heard_by = [&](Visitor& visitor, const Door& door) {
+        visitor.over_websocket(question("eth_subscribe", fill(door.ask)));
+        const std::string receipt = ask(*reader, "eth_sendRawTransactionSync", R"(["$signed"])");
+        EXPECT_TRUE(tells(receipt, fill("$kept"))) << receipt;
+        return visitor.over_websocket(question("eth_chainId", "[]")).notices;
+    };
+    for (const Door& door : subscriptions) {
+        Visitor subscriber(server->port(), pass());
+        const std::string told = heard_by(subscriber, door);
+        EXPECT_TRUE(tells(told, fill(door.told))) << door.name << ": " << told;
+        EXPECT_EQ(heard_by(*stranger, door), "") << door.name;
+    }
+}
+
+/// A ledger with proof of work, and some mined blocks.
+class MinedBackend : public Backend {
+  public:
+    MinedBackend() { mined_.mine_many(3); }
+    [[nodiscard]] const chain::Genesis& genesis() const override { return mined_.chain.genesis(); }
+    [[nodiscard]] Hash32 genesis_hash() const override { return mined_.id; }
+    [[nodiscard]] ledger::Reader reader() const override {
+        const std::scoped_lock lock(mutex_);
+        return ledger::Reader(std::make_shared<LockedView>(mutex_, mined_.chain.store->snapshot()));
+    }
+    void submit(ledger::TransactionPtr /*one*/, std::function<void(Status)> done) override {
+        done({});
+    }
+    void submit_ready(ledger::TransactionPtr /*one*/, std::function<void(Status)> done) override {
+        done({});
+    }
+    void status(std::function<void(node::NodeStatus)> done) override { done({}); }
+
+  private:
+    static chain::Genesis make_mined() {
+        chain::Genesis genesis = led::genesis_with_rights(ledger::reader_role);
+        genesis.engine = chain::EngineKind::pow;
+        genesis.pow = {.hashes = 64,
+                       .hashes_min = 2,
+                       .interval_ms = 1000,
+                       .half_life_ms = 20'000,
+                       .final_depth = 1,
+                       .block_reward = {}};
+        return genesis;
+    }
+    mutable std::mutex mutex_;
+    led::MinedLedger mined_{make_mined()};
+};
+
+TEST(DoorsWhereWorkDecides, TellReadersOnly) {
+    MinedBackend backend;
+    const auto server = Server::start({.listen = "127.0.0.1:0"}, backend, {});
+    ASSERT_TRUE(server);
+    const auto pass =
+        sign_pass(backend.genesis_hash(), UINT32_MAX, led::secret_key(led::administrator));
+    Visitor reader((*server)->port(), to_token(*pass)), stranger((*server)->port(), "");
+    for (const Door& door : mined_doors) {
+        const std::string body = question(door.name, door.ask);
+        const std::string told = reader.over_http("POST", "/", body);
+        EXPECT_TRUE(tells(told, std::string(door.told))) << door.name << ": " << told;
+        const std::string untold = stranger.over_http("POST", "/", body);
+        EXPECT_FALSE(tells(untold, std::string(door.told))) << door.name << ": " << untold;
+    }
+}
+
+void expect_same(const std::set<std::string>& listed, const std::set<std::string>& served) {
+    for (const std::string& name : served)
+        EXPECT_TRUE(listed.contains(name)) << name << " has no entry in test_doors.h";
+    for (const std::string& name : listed)
+        EXPECT_TRUE(served.contains(name)) << name << " is in test_doors.h, and is not served";
+}
+
+TEST(DoorsTable, HasAllThatAreServed) {
+    std::set<std::string> listed, served;
+    const auto list = [&](std::string_view name) {
+        EXPECT_TRUE(listed.emplace(name).second) << name << " is there twice";
+    };
+    for (const Door& door : doors) list(door.name);
+    for (const Door& door : mined_doors) list(door.name);
+    for (const OpenDoor& door : open_doors) list(door.name);
+    for (const Method& method : methods())
+        if (method.trust != Trust::operators) served.emplace(method.name);
+    for (const RestRoute& route : rest_routes())
+        if (route.trust != Trust::operators)
+            served.insert(fmt::format("{} {}", route.method, route.path));
+    expect_same(listed, served);
+
+    std::set<std::string> subscribed, told;
+    for (const Door& door : subscriptions) subscribed.emplace(door.name);
+    for (const NamedTopic& topic : topics()) told.emplace(topic.name);
+    expect_same(subscribed, told);
+}
+
+}  // namespace
+}  // namespace holdfast::api::testing

@@ -1,0 +1,89 @@
+// Requests are skipped if their time is up, the client has disconnected, or the response has no
+// space for more.
+#include "api/methods/rpc.h"
+#include "api/testing/test_backend.h"
+
+namespace holdfast::api::testing {
+namespace {
+
+class HoldingLoop : public Loop {
+  public:
+    void post(std::function<void()> work) override { work(); }
+    void dispatch(std::function<void()> work) override { work(); }
+    bool run(Work, std::function<void()> work) override {
+        held.push_back(std::move(work));
+        return true;
+    }
+    [[nodiscard]] Instant now() const override { return clock; }
+    [[nodiscard]] size_t queued(Work) const override { return held.size(); }
+
+    Instant clock;
+    std::vector<std::function<void()>> held;
+};
+
+size_t executed = 0;
+
+class UnwantedCalls : public ::testing::Test {
+  protected:
+    void SetUp() override { executed = 0; }
+    void ask(size_t times, std::function<bool()> has_gone = {}) {
+        std::string body;
+        for (size_t i = 0; i < times; ++i)
+            body += (i == 0 ? "[" : ",") +
+                    std::string(R"({"jsonrpc":"2.0","id":1,"method":"eth_estimateGas"})");
+        serve_rpc(*service, body + "]", {.trust = Trust::readers, .has_gone = std::move(has_gone)},
+                  [this](const std::string& text) { answer = text; });
+    }
+    void pass(Duration time) {
+        loop->clock += time;
+        service->tick();
+    }
+    void work() {
+        for (const auto& one : std::exchange(loop->held, {})) one();
+    }
+
+    std::string answer;
+    OwnMethods methods{
+        {{"eth_estimateGas",
+          {.name = "eth_estimateGas",
+           .run = LongRead{[](Service&, const Call&, const ledger::Reader&) -> Answer {
+               ++executed;
+               return std::string(response_bytes_max / 3 * 2, '1');
+           }}}}}};
+    std::shared_ptr<HoldingLoop> loop = std::make_shared<HoldingLoop>();
+    TestBackend backend;
+    std::shared_ptr<Service> service =
+        std::make_shared<Service>(ServerConfig{.own_methods = &methods}, backend, Logger{}, loop);
+};
+
+TEST_F(UnwantedCalls, AreDoneWhileSomebodyWaits) {
+    ask(1, [] { return false; });
+    pass(5s);
+    work();
+    EXPECT_EQ(executed, 1U);
+    EXPECT_FALSE(answer.empty());
+}
+
+TEST_F(UnwantedCalls, AreLeftOnceTheirTimeIsUp) {
+    ask(3);
+    pass(32s);
+    EXPECT_TRUE(answer.contains("no answer within the time allowed")) << answer;
+    work();
+    EXPECT_EQ(executed, 0U);
+}
+
+TEST_F(UnwantedCalls, AreLeftOnceTheClientHasGone) {
+    ask(3, [] { return true; });
+    pass(5s);
+    work();
+    EXPECT_EQ(executed, 0U);
+}
+
+TEST_F(UnwantedCalls, AreLeftOnceTheAnswerIsFull) {
+    ask(10);
+    work();
+    EXPECT_EQ(executed, 2U) << "the second was the one too many";
+}
+
+}  // namespace
+}  // namespace holdfast::api::testing

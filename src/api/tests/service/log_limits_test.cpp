@@ -1,0 +1,63 @@
+// Refusals of eth_getLogs, in the words by which indexers know that they should ask for less.
+#include "api/service/log_places.h"
+#include "api/service/log_query.h"
+#include "api/testing/test_server.h"
+#include "chain/contract_address.h"
+#include "ledger/testing/test_code.h"
+
+namespace holdfast::api::testing {
+namespace {
+
+using enum evm::Opcode;
+
+/// An index that knows no block.
+struct NothingKnown final : LogPlaces {
+    [[nodiscard]] std::optional<Found> find(const LogFilter&, Height) const override { return {}; }
+    [[nodiscard]] uint64_t count_unknown(Height, Height) const override {
+        return log_range_blocks_max + 1;
+    }
+};
+
+class LogLimits : public ServerTest {
+  protected:
+    LogLimits() : ServerTest(led::genesis_with_contracts()) {}
+
+    /// Logs 900 times when it is called.
+    static constexpr size_t logs_each = 900;
+    static Bytes talkative() {
+        const auto swap = static_cast<evm::Opcode>(0x90);
+        return led::assemble({900, jumpdest, 0, 0, log0, 1, swap, sub, dup1, 3, jumpi});
+    }
+    std::string logs_since(uint64_t from) {
+        return fmt::format(R"([{{"fromBlock":"0x{:x}"}}])", from);
+    }
+};
+
+TEST_F(LogLimits, NameARangeThatWorks) {
+    backend.submit(led::send(0, 0, std::nullopt, led::creation_of(talkative())), {});
+    backend.mine();
+    const Address contract = chain::contract_address(led::account_address(0), 0);
+    constexpr uint64_t blocks = logs_max / logs_each + 1;
+    for (uint64_t i = 0; i < blocks; ++i) {
+        backend.submit(led::send(1, i, contract), {});
+        backend.mine();
+    }
+    EXPECT_EQ(
+        error("eth_getLogs", logs_since(0)),
+        "-32005 query returned more than 20000 results. Try with this block range [0x0, 0x17]");
+    EXPECT_EQ(result("eth_getLogs", R"([{"fromBlock":"0x0","toBlock":"0x17"}])").as_array().size(),
+              (blocks - 1) * logs_each);
+}
+
+TEST_F(LogLimits, NameTheBlocksThatOneRequestMayCover) {
+    const NothingKnown places;
+    start({.log_places = &places});
+    backend.mine();
+    EXPECT_EQ(error("eth_getLogs", fmt::format(R"([{{"fromBlock":"0x1","address":"{}"}}])",
+                                               hex(led::plain_address(1)))),
+              "-32005 block range too large: more than 10000 blocks. Try with this block range "
+              "[0x1, 0x2710]");
+}
+
+}  // namespace
+}  // namespace holdfast::api::testing

@@ -1,0 +1,1 @@
+holdfast_module(api_trace DEPS crypto ledger_state evm api_wire EXCEPTIONS)

@@ -1,0 +1,208 @@
+// [geth eth/tracers/native/prestate.go]
+#include "api/trace/prestate_tracer.h"
+
+#include "crypto/hash.h"
+#include "evm/opcode.h"
+
+namespace holdfast::api {
+namespace {
+
+using evm::Opcode;
+
+Address low_bytes(const U256& word) {
+    const auto bytes = word.to_big_endian();
+    return Address::from(ByteView(bytes).last(Address::size_bytes)).value();
+}
+
+bool is_empty_account(const chain::Account& account) {
+    return account.nonce == 0 && account.balance.is_zero() &&
+           account.code_hash == chain::new_account().code_hash;
+}
+
+}  // namespace
+
+/// The state after a transaction. It may lack accounts that were only named.
+class PrestateTracer::View {
+  public:
+    View(const ledger::JournaledState& state, ledger::StateSource& source)
+        : state_(state), source_(source) {}
+
+    Seen look_at(const Address& address, const std::set<Hash32>& keys) {
+        Seen seen;
+        const auto found = state_.accounts().find(address);
+        if (found == state_.accounts().end()) {
+            source_.prepare_account(address);
+            seen.before = seen.now = source_.account(crypto::keccak256(address.view()));
+        } else {
+            seen.before = found->second.before;
+            seen.now = found->second.now;
+        }
+        const auto slots = state_.slots().find(address);
+        for (const Hash32& key : keys) {
+            if (slots == state_.slots().end()) break;
+            if (const auto slot = slots->second.find(key); slot != slots->second.end())
+                seen.slots[key] = {slot->second.before, slot->second.now};
+        }
+        return seen;
+    }
+    Bytes code(const Hash32& hash) {
+        const auto fresh = state_.new_code().find(hash);
+        return fresh != state_.new_code().end() ? fresh->second : source_.code(hash);
+    }
+    [[nodiscard]] const ledger::JournaledState& state() const { return state_; }
+
+  private:
+    const ledger::JournaledState& state_;
+    ledger::StateSource& source_;
+};
+
+void PrestateTracer::begin_call(const evm::Message& message) {
+    touch(message.caller);
+    if (evm::is_creation(message.kind)) return;
+    touch(message.code_address);
+    if (first_called_) {
+        called_.insert(message.code_address);
+    } else {
+        first_called_ = message.code_address;
+    }
+}
+
+void PrestateTracer::end_call(const evm::Result& result) {
+    if (result.created != Address{}) touch(result.created);
+}
+
+void PrestateTracer::destroy(const Address& address, const Address& heir, const U256&) {
+    touch(heir);
+    destroyed_.insert(address);
+}
+
+void PrestateTracer::begin_step(const evm::Frame& frame) {
+    const evm::Registers& now = frame.registers;
+    step_ = {};
+    if (now.top == frame.bottom()) return;
+    const auto op = static_cast<Opcode>(*now.pc);
+    if (op == Opcode::sload || op == Opcode::sstore)
+        step_ = {frame.message.recipient, Hash32{now.top[0].to_big_endian()}};
+    if (op == Opcode::balance || op == Opcode::extcodesize || op == Opcode::extcodecopy ||
+        op == Opcode::extcodehash)
+        step_ = {low_bytes(now.top[0]), std::nullopt};
+}
+
+// An instruction without enough gas has read nothing.
+void PrestateTracer::end_step(const evm::Frame&, evm::Exit exit) {
+    if (!step_.account || exit >= evm::Exit::out_of_gas) return;
+    auto& slots = touched_[*step_.account];
+    if (step_.slot) slots.insert(*step_.slot);
+}
+
+/// No instruction shows the changes of native contracts, and the receivers of payments.
+void PrestateTracer::add_changed(const View& view) {
+    // Any order: into a map.
+    for (const auto& [address, entry] : view.state().accounts())
+        if (entry.now != entry.before) touch(address);
+    // Any order, as above.
+    for (const auto& [address, slots] : view.state().slots())
+        for (const auto& [key, slot] : slots)
+            if (slot.now != slot.before) touched_[address].insert(key);
+}
+
+void PrestateTracer::finish(const ledger::JournaledState& state, ledger::StateSource& source) {
+    View view(state, source);
+    add_changed(view);
+    const auto touch_delegate = [&](const Hash32& code_hash) {
+        if (const auto delegate = evm::delegate_of(view.code(code_hash))) touch(*delegate);
+    };
+    if (first_called_) touch_delegate(view.look_at(*first_called_, {}).before.code_hash);
+    for (const Address& address : called_) {
+        const Seen seen = view.look_at(address, {});
+        touch_delegate(seen.before.code_hash);
+        touch_delegate(seen.now.code_hash);
+    }
+    std::map<Address, Seen> all;
+    for (const auto& [address, keys] : touched_) all[address] = view.look_at(address, keys);
+    JsonOut out;
+    if (options_.only_changes) {
+        write_difference(out, all, view);
+    } else {
+        out.object();
+        for (const auto& [address, seen] : all) {
+            if (is_empty_account(seen.before) && !options_.with_empty) continue;
+            write_before(out.key(to_hex0x(address.view())), seen, view);
+            if (out.size() > trace_bytes_max) break;
+        }
+        out.end_object();
+    }
+    is_full_ = out.size() > trace_bytes_max;
+    json_ = out.take();
+}
+
+void PrestateTracer::write_difference(JsonOut& out, std::map<Address, Seen>& all,
+                                      View& view) const {
+    // Created and destroyed in the same transaction: all that it had before is shown.
+    const auto is_gone = [&](const auto& item) {
+        return destroyed_.contains(item.first) && is_empty_account(item.second.now);
+    };
+    for (auto& item : all)
+        if (!is_gone(item))
+            std::erase_if(item.second.slots,
+                          [](const auto& slot) { return slot.second.first == slot.second.second; });
+    std::erase_if(all, [&](const auto& item) {
+        const Seen& seen = item.second;
+        return !is_gone(item) && seen.before == seen.now && seen.slots.empty();
+    });
+    out.object().key("post").object();
+    for (const auto& item : all) {
+        if (is_gone(item)) continue;
+        write_now(out.key(to_hex0x(item.first.view())), item.second, view);
+        if (out.size() > trace_bytes_max) break;
+    }
+    out.end_object().key("pre").object();
+    for (auto& item : all) {
+        if (is_empty_account(item.second.before)) continue;
+        if (!is_gone(item))
+            std::erase_if(item.second.slots,
+                          [](const auto& slot) { return slot.second.first.is_zero(); });
+        write_before(out.key(to_hex0x(item.first.view())), item.second, view);
+        if (out.size() > trace_bytes_max) break;
+    }
+    out.end_object().end_object();
+}
+
+void PrestateTracer::write_before(JsonOut& out, const Seen& seen, View& view) const {
+    const chain::Account& account = seen.before;
+    out.object().key("balance").quantity(account.balance);
+    if (account.code_hash != chain::new_account().code_hash) {
+        if (options_.code) out.key("code").data(view.code(account.code_hash));
+        out.key("codeHash").data(account.code_hash);
+    }
+    if (account.nonce != 0) out.key("nonce").number(account.nonce);
+    if (options_.storage && !seen.slots.empty()) {
+        out.key("storage").object();
+        for (const auto& [key, values] : seen.slots)
+            out.key(to_hex0x(key.view())).data(Hash32{values.first.to_big_endian()});
+        out.end_object();
+    }
+    out.end_object();
+}
+
+void PrestateTracer::write_now(JsonOut& out, const Seen& seen, View& view) const {
+    out.object();
+    if (seen.now.balance != seen.before.balance) out.key("balance").quantity(seen.now.balance);
+    if (seen.now.code_hash != seen.before.code_hash) {
+        if (options_.code) out.key("code").data(view.code(seen.now.code_hash));
+        out.key("codeHash").data(seen.now.code_hash);
+    }
+    if (seen.now.nonce != seen.before.nonce && seen.now.nonce != 0)
+        out.key("nonce").number(seen.now.nonce);
+    Slots slots = seen.slots;
+    std::erase_if(slots, [](const auto& slot) { return slot.second.second.is_zero(); });
+    if (options_.storage && !slots.empty()) {
+        out.key("storage").object();
+        for (const auto& [key, values] : slots)
+            out.key(to_hex0x(key.view())).data(Hash32{values.second.to_big_endian()});
+        out.end_object();
+    }
+    out.end_object();
+}
+
+}  // namespace holdfast::api
