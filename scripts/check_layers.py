@@ -9,43 +9,34 @@ import sys
 
 from check import problems_in, run, try_rules
 
-# Arrows point to a lower level: never up, never sideways.
+# The folders of each level. A subfolder that is not listed has the level of its folder. Within a
+# level, DEPS gives the order.
 LEVELS = {
-    "base": 0, "crypto": 1, "pairing": 1, "placement": 1, "mnemonic": 1.1, "age": 1.1,
-    "consensus": 2, "env": 2, "chain": 2,
-    # The host of contracts, which an interpreter will see the ledger through, is below them.
-    "ledger_state": 2.1, "evm": 2.2, "ledger_contracts": 2.2,
-    "private_sealing": 2.1,
-    "solidity": 1.1, "solidity_folder": 5.1,  # contracts' interfaces and sources; their files
-    "console_explorer": 4.6,
-    "ethereum": 2.1,  # how a chain of Ethereum's is written
-    "pow_headers": 2.1,  # what a chain of work is judged by, for whoever follows one
-    "crash_faults": 2.1,  # what the engines share that trust their members
-    "consensus_testing": 2.5,  # what the engines' tests run on; in no program
-    "raft": 3, "paxos": 3, "bft": 3, "pow": 3, "private_engine": 3, "ledger": 3, "mempool": 3,
-    "session": 3, "journal": 3, "health": 3,
-    "private_group": 3.1,
-    "ledger_simulate": 3.1, "ledger_queries": 3.1, "ledger_verify": 3.1, "archive": 3.1,
-    "ethereum_chain": 3.2, "links": 3.2,
-    "node_shared": 4, "node_engines": 4.1, "node_members": 4.1, "node_archive": 4.2, "node": 4.3,
-    "console": 4.5, "sockets": 5, "storage": 5, "pkcs11": 5, "api": 5.02, "net": 5.02,
-    "api_wire": 5, "api_trace": 5.001, "api_service": 5.002, "api_methods": 5.003,
-    "api_rest": 5.004, "api_http": 5.005,
-    "dev_fork": 5.05,
-    "dev_stack_trace": 5.05, "dev": 5.1, "log_index": 5.1,
-    "ethereum_explore": 5.1,
-    # Whole clusters, a storey of their own. A model must not see the world that it judges.
-    "sim_options": 5.05,
-    "sim_plan": 5.1, "sim_world": 5.2, "sim_model": 5.2, "sim_check": 5.3, "sim_run": 5.4,
-    "sim_explore": 5.1, "sim_payments": 5.2, "private_sim": 5.45, "sim_steps": 5.6,
-    "sim_combined": 5.48, "sim_campaign": 5.5, "sim_report": 5.6,
-    # The program around a node, room above room.
-    "app_config": 6, "app_dev": 6.1, "app_client": 6.1, "app_links": 6.2, "private_service": 6.25,
-    "app_cli": 6.2, "app_sim": 6.3, "app_gateway": 6.3,
-    "app_node": 6.4, "app_backup": 6.5, "app_setup": 6.5, "app_lab": 6.55, "app_commands": 6.6,
-    "app": 6.7,
+    0: "base",
+    1: "crypto pairing placement mnemonic age solidity",
+    2: "consensus consensus/pow/headers env chain ethereum private/sealing",
+    3: "consensus/raft consensus/paxos consensus/bft consensus/pow private ledger evm mempool "
+       "session journal health links archive ethereum/chain",
+    4: "node console",
+    5: "api rpc_client net sockets storage pkcs11 sim private/sim dev log_index ethereum/explore "
+       "solidity/folder",
+    6: "app gateway private/service",
 }
 IO_LEVEL = 5  # below it: no threads, clocks, files, sockets, global randomness
+
+# No module of the first pattern may depend on one of the second, even through other modules.
+ENGINES = "raft|paxos|bft|pow|private_engine"
+LEDGER = "ledger|ledger_.*|evm|mempool"
+SEPARATIONS = [
+    (ENGINES, ENGINES, "an engine sees no other engine"),
+    (ENGINES, LEDGER, "an engine orders bytes, and sees no ledger"),
+    (ENGINES, "journal|session|health", "an engine returns effects, and the node executes them"),
+    (LEDGER + "|journal|session|health", ENGINES, "it must work with every engine"),
+    ("sim_model", "sim_world", "the model must be independent of the world that it checks"),
+    ("sim_world", "sim_model", "the world must be independent of the model that checks it"),
+    ("app", "sim_(?!options).*|private_sim", "the simulator is a separate program"),
+    (".*", "api|consensus_testing", "that module is only for TEST_DEPS"),
+]
 
 FORBIDDEN_BELOW = [
     (r"#include <(thread|mutex|shared_mutex|condition_variable|future|atomic|semaphore|latch"
@@ -85,14 +76,14 @@ def modules_of(root):
             text = re.sub(r"#.*", "", file.read())
         for name, body in re.findall(r"holdfast_module\(\s*(\w+)([^)]*)\)", text):
             words = body.split()
-            deps, into = [], None
+            deps, test_deps, into = [], [], None
             for word in words:
                 if word in ("DEPS", "TEST_DEPS", "LIBRARIES", "APART", "EXCEPTIONS", "COLD"):
                     into = word
                 elif into == "DEPS":
                     deps.append(word)
-            test_deps = words[words.index("TEST_DEPS") + 1:] if "TEST_DEPS" in words else []
-            test_deps = [word for word in test_deps if word in LEVELS]
+                elif into == "TEST_DEPS":
+                    test_deps.append(word)
             found[name] = (os.path.relpath(folder, os.path.join(root, "src")), deps, test_deps)
     return found
 
@@ -107,18 +98,43 @@ def owner(path, modules):
     return best
 
 
+def level_of(folder):
+    """None if neither the folder nor one around it is listed."""
+    for level, folders in LEVELS.items():
+        if folder in folders.split():
+            return level
+    return level_of(os.path.dirname(folder)) if folder else None
+
+
+def paths_from(name, modules):
+    """Each module that `name` depends on, directly or not, with a shortest path to it."""
+    paths, queue = {}, [[name]]
+    for path in queue:
+        for dep in modules[path[-1]][1]:
+            if dep in modules and dep not in paths:
+                paths[dep] = path + [dep]
+                queue.append(paths[dep])
+    return paths
+
+
 def check_arrows(modules):
     problems = []
+    levels = {name: level_of(folder) for name, (folder, _, _) in modules.items()}
     for name, (folder, deps, _) in sorted(modules.items()):
-        if name not in LEVELS:
+        if levels[name] is None:
             problems.append(f"src/{folder}: module '{name}' has no level in check_layers.py")
             continue
         for dep in deps:
             if dep not in modules:
                 problems.append(f"src/{folder}: DEPS names '{dep}', which is no module")
-            elif LEVELS[dep] >= LEVELS[name]:
-                problems.append(f"src/{folder}: '{name}' (level {LEVELS[name]}) may not need "
-                                f"'{dep}' (level {LEVELS[dep]}): arrows point down")
+            elif levels[dep] is not None and levels[dep] > levels[name]:
+                problems.append(f"src/{folder}: '{name}' (level {levels[name]}) may not need "
+                                f"'{dep}' (level {levels[dep]}): arrows never point up")
+        for dep, path in paths_from(name, modules).items():
+            reasons = ["dependencies form a circle"] if dep == name else [
+                reason for users, used, reason in SEPARATIONS
+                if re.fullmatch(users, name) and re.fullmatch(used, dep)]
+            problems += [f"src/{folder}: {' -> '.join(path)}: {reason}" for reason in reasons]
     return problems
 
 
@@ -133,6 +149,7 @@ def check_file(path, text, modules, unordered):
     if name is None:
         return [f"src/{path}: belongs to no module"]
     is_test = is_for_tests(path)
+    is_below_io = level_of(modules[name][0]) in range(IO_LEVEL)
     allowed = set(modules[name][1]) | {name}
     if is_test:
         allowed |= set(modules[name][2])
@@ -149,7 +166,7 @@ def check_file(path, text, modules, unordered):
                                 f"'{target}' in DEPS")
         if not is_test and path != "base/mutex.h" and BARE_MUTEX.search(line.split("//")[0]):
             problems.append(f"{where}: a mutex that clang cannot check; use base/mutex.h")
-        if LEVELS.get(name, 9) < IO_LEVEL and not is_test:
+        if is_below_io and not is_test:
             code = line if line.startswith("#include") else line.split("//")[0]
             for pattern, what in FORBIDDEN_BELOW:
                 if re.search(pattern, code) and what not in EXEMPT.get(path, set()):
@@ -181,6 +198,35 @@ def check(root):
     return problems, len(sources)
 
 
+def try_arrows():
+    """Each case is a path of dependencies, and a part of its problem. None: it is allowed."""
+    folders = {"raft": "consensus/raft", "bft": "consensus/bft", "rpc_client": "rpc_client"}
+    cases = {
+        "gateway rpc_client api_wire chain env": None, "app sim_options": None,
+        "app_sim sim_world raft consensus": None,
+        "chain raft": "point up", "rpc_client gateway": "point up", "node api_wire": "point up",
+        "net cellar": "no level", "net sockets storage net": "circle",
+        "raft bft": "no other engine", "raft archive ledger_state": "no ledger",
+        "raft journal": "effects", "ledger bft": "every engine",
+        "sim_model sim_plan sim_world": "the model must", "sim_world sim_model": "the world must",
+        "app app_cli sim_plan": "separate program", "dev api": "TEST_DEPS",
+    }
+    failures = []
+    for path, expected in cases.items():
+        names = path.split()
+        modules = {name: (folders.get(name, name.replace("_", "/")), [], []) for name in names}
+        for name, dep in zip(names, names[1:]):
+            modules[name][1].append(dep)
+        problems = check_arrows(modules)
+        if not (any(expected in one for one in problems) if expected else not problems):
+            failures.append(f"{path}: expected {expected}, found {problems}")
+    # A renamed module must not leave its rule without effect.
+    real = modules_of(os.path.join(os.path.dirname(os.path.abspath(__file__)), ".."))
+    return failures + [f"SEPARATIONS: no module matches '{pattern}'"
+                       for users, used, _ in SEPARATIONS for pattern in f"{users}|{used}".split("|")
+                       if not any(re.fullmatch(pattern, name) for name in real)]
+
+
 def self_test():
     good = {
         "base/CMakeLists.txt": "holdfast_module(base)",
@@ -195,8 +241,8 @@ def self_test():
         "base/mutex.h": "// M.\n#include <mutex>\nstd::mutex mutex;\n",
     }
     bad = {
-        "upward": {"base/CMakeLists.txt": "holdfast_module(base DEPS consensus)"},
-        "sideways": {"env/CMakeLists.txt": "holdfast_module(env DEPS consensus)"},
+        "upward": {"env/CMakeLists.txt": "holdfast_module(env DEPS net)"},
+        "circle": {"net/CMakeLists.txt": "holdfast_module(net DEPS base net)"},
         "unknown module": {"cellar/CMakeLists.txt": "holdfast_module(cellar)"},
         "undeclared": {"consensus/engine.h": '// E.\n#include "net/net.h"\n'},
         "fixture": {"net/net.cpp": '// N.\n#include "net/testing/proxy.h"\n'},
@@ -218,6 +264,7 @@ def self_test():
     waived = {"base/a.h": "// A.\nstd::unordered_map<int, int> by_id_;\n// Any order: a sum.\n"
                           "void f() { for (auto& x : by_id_) use(x); }\n"}
     failures = try_rules(check, in_src(good), {name: in_src(one) for name, one in bad.items()})
+    failures += try_arrows()
     return failures + [f"a waived loop is refused: {p}"
                        for p in problems_in(check, in_src(good | waived))]
 
