@@ -140,7 +140,7 @@ def check_arrows(modules):
 
 def is_for_tests(path):
     """Test files, and what they share, which is in a folder `testing` of its room."""
-    return path.endswith(("_test.cpp", "_test.h")) or "/testing/" in path
+    return path.endswith("_test.cpp") or "/testing/" in path
 
 
 def check_file(path, text, modules, unordered):
@@ -149,6 +149,8 @@ def check_file(path, text, modules, unordered):
     if name is None:
         return [f"src/{path}: belongs to no module"]
     is_test = is_for_tests(path)
+    if path.endswith("_test.h") and not is_test:
+        return [f"src/{path}: move this fixture into the folder `testing` of its module"]
     is_below_io = level_of(modules[name][0]) in range(IO_LEVEL)
     allowed = set(modules[name][1]) | {name}
     if is_test:
@@ -246,6 +248,7 @@ def self_test():
         "unknown module": {"cellar/CMakeLists.txt": "holdfast_module(cellar)"},
         "undeclared": {"consensus/engine.h": '// E.\n#include "net/net.h"\n'},
         "fixture": {"net/net.cpp": '// N.\n#include "net/testing/proxy.h"\n'},
+        "misplaced fixture": {"net/proxy_test.h": "// P.\n"},
         "homeless": {"attic/x.h": "// X.\n"},
         "thread": {"base/a.h": "// A.\n#include <mutex>\n"},
         "lock": {"base/a.h": '// A.\n#include "base/mutex.h"\n'},

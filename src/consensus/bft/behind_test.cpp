@@ -3,9 +3,9 @@
 #include <gtest/gtest.h>
 
 #include "consensus/bft/describe.h"
-#include "consensus/bft/family_test.h"
 #include "consensus/bft/messages.h"
 #include "consensus/bft/records.h"
+#include "consensus/bft/testing/family_test.h"
 
 namespace holdfast::bft {
 namespace {

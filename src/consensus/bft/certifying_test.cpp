@@ -3,7 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "consensus/bft/describe.h"
-#include "consensus/bft/family_test.h"
+#include "consensus/bft/testing/family_test.h"
 
 namespace holdfast::bft {
 namespace {

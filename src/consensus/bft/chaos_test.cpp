@@ -7,7 +7,7 @@
 
 #include "consensus/bft/core.h"
 #include "consensus/bft/describe.h"
-#include "consensus/bft/family_test.h"
+#include "consensus/bft/testing/family_test.h"
 #include "consensus/testing/storm.h"
 #include "crypto/verdicts.h"
 

@@ -1,5 +1,5 @@
 // Creates these engines for scripts and random tests.
-#include "consensus/bft/family_test.h"
+#include "consensus/bft/testing/family_test.h"
 
 #include "consensus/bft/describe.h"
 #include "consensus/bft/invariants.h"

@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "consensus/bft/family_test.h"
 #include "consensus/bft/messages.h"
+#include "consensus/bft/testing/family_test.h"
 #include "crypto/hash.h"
 
 namespace holdfast::bft {

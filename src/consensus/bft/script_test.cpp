@@ -1,6 +1,6 @@
 // Protocol scripts: see consensus/testing/script_files_test.h.
 #include "consensus/bft/describe.h"
-#include "consensus/bft/family_test.h"
+#include "consensus/bft/testing/family_test.h"
 #include "consensus/testing/script_files_test.h"
 
 namespace holdfast::consensus {

@@ -1,7 +1,7 @@
 // The timer of a view grows while nothing becomes final, whatever delta is.
 #include <gtest/gtest.h>
 
-#include "consensus/bft/family_test.h"
+#include "consensus/bft/testing/family_test.h"
 #include "consensus/testing/slow_disks_test.h"
 
 namespace holdfast::bft {

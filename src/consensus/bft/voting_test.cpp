@@ -1,8 +1,8 @@
 // What scripts cannot show: time-outs on a slow network, and the settings from genesis.
 #include <gtest/gtest.h>
 
-#include "consensus/bft/family_test.h"
 #include "consensus/bft/messages.h"
+#include "consensus/bft/testing/family_test.h"
 
 namespace holdfast::bft {
 namespace {

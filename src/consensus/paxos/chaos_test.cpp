@@ -1,8 +1,8 @@
 // Random runs of small clusters (consensus/testing/crash_storm_test.h). An independent checker sees
 // each message and record, and at the end all members must be alive and agree. A failure is a seed.
 #include "consensus/paxos/core.h"
-#include "consensus/paxos/family_test.h"
-#include "consensus/paxos/judge_test.h"
+#include "consensus/paxos/testing/family_test.h"
+#include "consensus/paxos/testing/judge_test.h"
 #include "consensus/testing/crash_storm_test.h"
 
 namespace holdfast::paxos {

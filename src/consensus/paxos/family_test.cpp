@@ -1,5 +1,5 @@
 // Creates Paxos engines for scripts and random tests.
-#include "consensus/paxos/family_test.h"
+#include "consensus/paxos/testing/family_test.h"
 
 #include "consensus/paxos/describe.h"
 #include "consensus/paxos/invariants.h"

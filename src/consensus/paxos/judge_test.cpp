@@ -1,5 +1,5 @@
 // The independent checker of random runs.
-#include "consensus/paxos/judge_test.h"
+#include "consensus/paxos/testing/judge_test.h"
 
 #include <fmt/format.h>
 

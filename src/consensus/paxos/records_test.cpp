@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-#include "consensus/paxos/family_test.h"
+#include "consensus/paxos/testing/family_test.h"
 
 namespace holdfast::paxos {
 namespace {

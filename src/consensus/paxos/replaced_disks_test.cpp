@@ -1,7 +1,7 @@
 // The role of a member with a new journal shows when the others can rely on it.
 #include "consensus/testing/replaced_disks_test.h"
 
-#include "consensus/paxos/family_test.h"
+#include "consensus/paxos/testing/family_test.h"
 
 namespace holdfast::paxos {
 namespace {

@@ -1,6 +1,6 @@
 // Protocol scripts: see consensus/testing/script_files_test.h.
 #include "consensus/paxos/describe.h"
-#include "consensus/paxos/family_test.h"
+#include "consensus/paxos/testing/family_test.h"
 #include "consensus/testing/script_files_test.h"
 
 namespace holdfast::consensus {

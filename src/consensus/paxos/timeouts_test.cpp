@@ -1,5 +1,5 @@
 // Election time-outs grow while no block comes, and only then.
-#include "consensus/paxos/family_test.h"
+#include "consensus/paxos/testing/family_test.h"
 #include "consensus/testing/election_timeouts_test.h"
 
 namespace holdfast::paxos {

@@ -6,8 +6,8 @@
 
 #include "base/random.h"
 #include "consensus/pow/describe.h"
-#include "consensus/pow/family_test.h"
 #include "consensus/pow/probability.h"
+#include "consensus/pow/testing/family_test.h"
 
 namespace holdfast::pow {
 namespace {

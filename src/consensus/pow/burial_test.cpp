@@ -1,8 +1,8 @@
 // What work proves about a block to a reader that has only the genesis, and what it does not.
 #include "consensus/pow/burial.h"
 
-#include "consensus/pow/chain_test.h"
 #include "consensus/pow/pow.h"
+#include "consensus/pow/testing/chain_test.h"
 
 namespace holdfast::pow {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "base/sometimes.h"
 #include "consensus/pow/core.h"
-#include "consensus/pow/judge_test.h"
+#include "consensus/pow/testing/judge_test.h"
 #include "consensus/testing/storm.h"
 
 namespace holdfast::pow {

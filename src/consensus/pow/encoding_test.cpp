@@ -1,9 +1,9 @@
 // Headers, marks, messages and records: decoding reverses encoding, and refuses all else.
 #include <gtest/gtest.h>
 
-#include "consensus/pow/chain_test.h"
-#include "consensus/pow/family_test.h"
 #include "consensus/pow/records.h"
+#include "consensus/pow/testing/chain_test.h"
+#include "consensus/pow/testing/family_test.h"
 #include "consensus/testing/messages_test.h"
 
 namespace holdfast::pow {

@@ -2,9 +2,9 @@
 // withheld, answers to no request, too many peers, and journals with holes.
 #include <gtest/gtest.h>
 
-#include "consensus/pow/chain_test.h"
 #include "consensus/pow/core.h"
-#include "consensus/pow/family_test.h"
+#include "consensus/pow/testing/chain_test.h"
+#include "consensus/pow/testing/family_test.h"
 
 namespace holdfast::pow {
 namespace {

@@ -1,5 +1,5 @@
 // Creates proof-of-work engines for scripts and random tests.
-#include "consensus/pow/family_test.h"
+#include "consensus/pow/testing/family_test.h"
 
 #include "consensus/pow/describe.h"
 #include "consensus/pow/invariants.h"

@@ -1,12 +1,12 @@
 // The independent checker of random runs.
-#include "consensus/pow/judge_test.h"
+#include "consensus/pow/testing/judge_test.h"
 
 #include <cmath>
 #include <utility>
 
 #include <fmt/format.h>
 
-#include "consensus/pow/family_test.h"
+#include "consensus/pow/testing/family_test.h"
 #include "crypto/hash.h"
 
 namespace holdfast::pow {

@@ -1,6 +1,6 @@
 // Protocol scripts: see consensus/testing/script_files_test.h.
 #include "consensus/pow/describe.h"
-#include "consensus/pow/family_test.h"
+#include "consensus/pow/testing/family_test.h"
 #include "consensus/testing/script_files_test.h"
 
 namespace holdfast::consensus {

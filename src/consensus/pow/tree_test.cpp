@@ -1,8 +1,8 @@
 // The tree of blocks: what it accepts, how it weighs chains, and what it drops.
 #include "consensus/pow/tree.h"
 
-#include "consensus/pow/chain_test.h"
-#include "consensus/pow/family_test.h"
+#include "consensus/pow/testing/chain_test.h"
+#include "consensus/pow/testing/family_test.h"
 
 namespace holdfast::pow {
 namespace {

@@ -2,7 +2,7 @@
 // after each step, and at the end all members must be alive and agree. A failure is a seed.
 #include "consensus/raft/core.h"
 #include "consensus/raft/describe.h"
-#include "consensus/raft/family_test.h"
+#include "consensus/raft/testing/family_test.h"
 #include "consensus/testing/crash_storm_test.h"
 
 namespace holdfast::raft {

@@ -1,5 +1,5 @@
 // Creates Raft engines for scripts and random tests.
-#include "consensus/raft/family_test.h"
+#include "consensus/raft/testing/family_test.h"
 
 #include "consensus/raft/describe.h"
 #include "consensus/raft/invariants.h"

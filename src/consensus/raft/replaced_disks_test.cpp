@@ -1,7 +1,7 @@
 // The role of a member with a new journal shows when the others can rely on it.
 #include "consensus/testing/replaced_disks_test.h"
 
-#include "consensus/raft/family_test.h"
+#include "consensus/raft/testing/family_test.h"
 
 namespace holdfast::raft {
 namespace {

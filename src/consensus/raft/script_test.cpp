@@ -1,6 +1,6 @@
 // Protocol scripts: see consensus/testing/script_files_test.h.
 #include "consensus/raft/describe.h"
-#include "consensus/raft/family_test.h"
+#include "consensus/raft/testing/family_test.h"
 #include "consensus/testing/script_files_test.h"
 
 namespace holdfast::consensus {

@@ -1,5 +1,5 @@
 // Election time-outs grow while no block comes, and only then.
-#include "consensus/raft/family_test.h"
+#include "consensus/raft/testing/family_test.h"
 #include "consensus/testing/election_timeouts_test.h"
 
 namespace holdfast::raft {

@@ -1,7 +1,7 @@
 // What a member that is or becomes dishonest, and what strangers may post, without harm to others.
 #include <gtest/gtest.h>
 
-#include "private/group/cluster_test.h"
+#include "private/group/testing/cluster_test.h"
 #include "private/sealing/key_layout.h"
 #include "private/sealing/payload_post.h"
 

@@ -1,8 +1,8 @@
 // What a member does when the shared ledger restarts, recovers, or deletes old blocks.
 #include <gtest/gtest.h>
 
-#include "private/group/cluster_test.h"
 #include "private/group/errors.h"
+#include "private/group/testing/cluster_test.h"
 
 namespace holdfast::group {
 namespace {

@@ -6,7 +6,7 @@
 #include "ledger/pruning.h"
 #include "ledger/testing/test_chain.h"
 #include "private/group/errors.h"
-#include "private/group/shared_ledger_test.h"
+#include "private/group/testing/shared_ledger_test.h"
 
 namespace holdfast::group {
 namespace {

@@ -3,8 +3,8 @@
 
 #include <gtest/gtest.h>
 
-#include "private/group/cluster_test.h"
 #include "private/group/errors.h"
+#include "private/group/testing/cluster_test.h"
 
 namespace holdfast::group {
 namespace {

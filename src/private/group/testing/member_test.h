@@ -8,8 +8,8 @@
 #include "base/random.h"
 #include "chain/genesis.h"
 #include "private/engine/hosted.h"
-#include "private/group/founding_test.h"
 #include "private/group/room.h"
+#include "private/group/testing/founding_test.h"
 #include "private/sealing/key_post.h"
 
 namespace holdfast::group {

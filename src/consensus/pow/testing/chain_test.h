@@ -4,8 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "consensus/pow/describe.h"
-#include "consensus/pow/family_test.h"
 #include "consensus/pow/headers/difficulty.h"
+#include "consensus/pow/testing/family_test.h"
 #include "crypto/hash.h"
 
 namespace holdfast::pow {

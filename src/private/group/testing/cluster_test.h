@@ -1,7 +1,7 @@
 // For tests: a private ledger and all its members.
 #pragma once
 
-#include "private/group/member_test.h"
+#include "private/group/testing/member_test.h"
 
 namespace holdfast::group {
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "chain/genesis.h"
-#include "private/group/shared_ledger_test.h"
+#include "private/group/testing/shared_ledger_test.h"
 #include "private/sealing/sealing_key.h"
 
 namespace holdfast::group {
