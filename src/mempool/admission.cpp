@@ -58,12 +58,7 @@ Status Mempool::Impl::check(const chain::RecoveredTransaction& recovered,
                     fmt::format("{}, the account is at {} and may be {} ahead", transaction.nonce,
                                 account.nonce, limits.nonce_ahead_max));
     }
-    if (transaction.max_fee_per_gas < lowest_fee_cap(base_fee)) {
-        return fail(errc::underpriced,
-                    fmt::format("fee cap {}, the base fee is {}",
-                                transaction.max_fee_per_gas.to_decimal(), base_fee.to_decimal()));
-    }
-    return {};
+    return check_fee_cap(transaction.max_fee_per_gas, base_fee);
 }
 
 Status Mempool::Impl::check_ready(const chain::Transaction& transaction,

@@ -31,10 +31,7 @@ chain::Transaction with_any_signature(const CallRequest& request, uint64_t gas, 
 Status check_payment(Service& service, const ledger::Reader& reader, const CallRequest& request,
                      uint64_t gas) {
     const U256 base_fee = upcoming_base_fee(service, reader, reader.head()).value_or(U256{});
-    if (request.fee_cap < mempool::lowest_fee_cap(base_fee))
-        return fail(mempool::errc::underpriced,
-                    fmt::format("fee cap {}, the base fee is {}", request.fee_cap.to_decimal(),
-                                base_fee.to_decimal()));
+    TRY(mempool::check_fee_cap(request.fee_cap, base_fee));
     if (!request.has_from) return {};
     const U256 balance = reader.account_at_head(request.call.from).balance;
     const auto cost = checked_add(request.fee_cap * U256(gas), request.call.value);
