@@ -47,30 +47,34 @@ struct Simulation {
     Height height;
 };
 
-/// `otherwise`: the default block.
-std::expected<Simulation, RpcError> read_simulation(
-    Service& service, const Call& call, const ledger::Reader& reader,
-    BlockRef::Kind otherwise = BlockRef::Kind::latest) {
-    auto request = call.params().call(0, service.tx_rules().chain_id);
-    if (!request) return std::unexpected(request.error());
-    if (auto refused = refuse_blobs(*request, reader)) return std::unexpected(*refused);
+/// Adds the parameters after the first. `otherwise`: the default block.
+std::expected<Simulation, RpcError> simulation_of(Service& service, const Call& call,
+                                                  const ledger::Reader& reader, CallRequest request,
+                                                  BlockRef::Kind otherwise) {
     auto overrides = call.params().overrides(2);
     if (!overrides) return std::unexpected(overrides.error());
-    request->call.overrides = std::move(*overrides);
+    request.call.overrides = std::move(*overrides);
     auto block = call.params().block_override(3);
     if (!block) return std::unexpected(block.error());
-    request->call.block = *block;
+    request.call.block = *block;
     const auto height = state_height(call, 1, reader);
     if (!height) return std::unexpected(height.error());
     const auto kind = call.params().absent(1) ? otherwise : call.params().block(1)->kind;
     if (kind == BlockRef::Kind::pending && call.params().absent(3)) {
-        request->call.block = service.backend().next_block();
+        request.call.block = service.backend().next_block();
         // The client did not ask for this fee, so it is hidden from calls without a price.
-        if (request->call.gas_price.is_zero()) request->call.block.base_fee.reset();
+        if (request.call.gas_price.is_zero()) request.call.block.base_fee.reset();
     }
-    set_price(*request, reader, *height);
-    request->call.gas_limit = std::min(request->call.gas_limit, call_gas_max);
-    return Simulation{std::move(request->call), *height};
+    set_price(request, reader, *height);
+    request.call.gas_limit = std::min(request.call.gas_limit, call_gas_max);
+    return Simulation{std::move(request.call), *height};
+}
+
+std::expected<Simulation, RpcError> read_simulation(Service& service, const Call& call,
+                                                    const ledger::Reader& reader) {
+    auto request = read_call_request(service, call.params(), reader);
+    if (!request) return std::unexpected(request.error());
+    return simulation_of(service, call, reader, std::move(*request), BlockRef::Kind::latest);
 }
 
 std::expected<ledger::CallResult, RpcError> run(Service& service, const ledger::Reader& reader,
@@ -127,8 +131,9 @@ Answer eth_call(Service& service, const Call& call, const ledger::Reader& reader
 namespace {
 
 std::expected<uint64_t, RpcError> search_gas(Service& service, const Call& call,
-                                             const ledger::Reader& reader) {
-    auto simulation = read_simulation(service, call, reader, BlockRef::Kind::pending);
+                                             const ledger::Reader& reader,
+                                             const CallRequest& request) {
+    auto simulation = simulation_of(service, call, reader, request, BlockRef::Kind::pending);
     if (!simulation) return std::unexpected(simulation.error());
     simulation->call.is_estimate = true;
     const auto header = reader.header(simulation->height);
@@ -186,21 +191,23 @@ std::expected<uint64_t, RpcError> search_gas(Service& service, const Call& call,
 }  // namespace
 
 std::expected<uint64_t, RpcError> estimated_gas(Service& service, const Call& call,
-                                                const ledger::Reader& reader) {
-    const auto gas = search_gas(service, call, reader);
+                                                const ledger::Reader& reader,
+                                                const CallRequest& request) {
+    const auto gas = search_gas(service, call, reader, request);
     // With overrides, or for an old block, the client asks about something else than sending.
     const bool is_for_sending = gas && call.params().absent(2) && call.params().absent(3) &&
                                 state_height(call, 1, reader).value_or(Height{}) == reader.head() &&
                                 !ledger::forks_in(reader.view());
     if (!is_for_sending) return gas;
-    const auto request = call.params().call(0, service.tx_rules().chain_id);
-    if (Status may = check_sendable(service, reader, *request, *gas); !may)
+    if (Status may = check_sendable(service, reader, request, *gas); !may)
         return rpc_fail(may.error());
     return gas;
 }
 
 Answer estimate_gas(Service& service, const Call& call, const ledger::Reader& reader) {
-    const auto gas = estimated_gas(service, call, reader);
+    const auto request = read_call_request(service, call.params(), reader);
+    if (!request) return std::unexpected(request.error());
+    const auto gas = estimated_gas(service, call, reader, *request);
     return gas ? Answer(json_quantity(*gas)) : std::unexpected(gas.error());
 }
 

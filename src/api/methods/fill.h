@@ -12,6 +12,7 @@ struct ToFill {
     chain::Transaction transaction;
     std::optional<uint64_t> nonce, type;
     std::optional<U256> price, cap, tip;
+    CallRequest request;  ///< the same as a call, for estimates and checks
 };
 
 /// Reads parameter 0.

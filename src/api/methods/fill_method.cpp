@@ -39,7 +39,7 @@ std::expected<ToFill, RpcError> read_to_fill(const Params& params, uint64_t chai
     auto request = params.call(0, chain_id);
     if (!request) return std::unexpected(request.error());
     const boost::json::object& object = params.at(0)->get_object();
-    ledger::Call& asked = request->call;
+    const ledger::Call& asked = request->call;
     ToFill fill;
     if (request->has_from) fill.from = asked.from;
     std::string problem;
@@ -62,9 +62,10 @@ std::expected<ToFill, RpcError> read_to_fill(const Params& params, uint64_t chai
     transaction.gas_limit = asked.gas_limit;
     transaction.to = asked.to;
     transaction.value = asked.value;
-    transaction.data = std::move(asked.data);
-    transaction.access_list = std::move(asked.access_list);
-    transaction.authorizations = std::move(asked.authorizations);
+    transaction.data = asked.data;
+    transaction.access_list = asked.access_list;
+    transaction.authorizations = asked.authorizations;
+    fill.request = std::move(*request);
     return fill;
 }
 
@@ -111,12 +112,11 @@ Answer filled(Service& service, const Call& call, const ledger::Reader& reader, 
     fill_fees(fill, upcoming_base_fee(service, reader, reader.head()).value_or(U256{}),
               suggested_tip(service.backend().genesis()));
     if (fill.transaction.gas_limit == 0) {
-        const auto gas = estimated_gas(service, call, reader);
+        const auto gas = estimated_gas(service, call, reader, fill.request);
         if (!gas) return std::unexpected(gas.error());
         fill.transaction.gas_limit = *gas;
     } else {
-        const auto request = call.params().call(0, service.tx_rules().chain_id);
-        Status may = check_sendable(service, reader, *request, fill.transaction.gas_limit);
+        Status may = check_sendable(service, reader, fill.request, fill.transaction.gas_limit);
         if (may && fill.from)
             may = ledger::may_send(reader, service.backend().genesis(), *fill.from,
                                    fill.transaction.to);
@@ -140,17 +140,19 @@ void fill_transaction(Service& service, const Call& call) {
     auto fill = read_to_fill(call.params(), service.tx_rules().chain_id);
     if (!fill) return call.reply(std::unexpected(fill.error()));
     const Address from = fill->from.value_or(Address{});
-    service.backend().next_nonce(from, [self = service.shared_from_this(), call,
-                                        fill = *fill](const Result<uint64_t>& next) mutable {
-        if (!next) return call.reply(rpc_fail(next.error()));
-        fill.transaction.nonce = fill.nonce.value_or(*next);
-        self->read(
-            [self, call, fill](const ledger::Reader& reader) -> Service::Tell {
-                if (call.is_over()) return [] {};
-                return [call, answer = filled(*self, call, reader, fill)] { call.reply(answer); };
-            },
-            [call](const Error& error) { call.reply(rpc_fail(error)); }, Work::long_read);
-    });
+    service.backend().next_nonce(
+        from, [self = service.shared_from_this(), call,
+               fill = std::move(*fill)](const Result<uint64_t>& next) mutable {
+            if (!next) return call.reply(rpc_fail(next.error()));
+            fill.transaction.nonce = fill.nonce.value_or(*next);
+            self->read(
+                [self, call, fill](const ledger::Reader& reader) -> Service::Tell {
+                    if (call.is_over()) return [] {};
+                    return
+                        [call, answer = filled(*self, call, reader, fill)] { call.reply(answer); };
+                },
+                [call](const Error& error) { call.reply(rpc_fail(error)); }, Work::long_read);
+        });
 }
 
 }  // namespace method

@@ -20,7 +20,8 @@ Answer get_account_info(Service& service, const Call& call, const ledger::Reader
 Answer eth_call(Service& service, const Call& call, const ledger::Reader& reader);
 Answer estimate_gas(Service& service, const Call& call, const ledger::Reader& reader);
 std::expected<uint64_t, RpcError> estimated_gas(Service& service, const Call& call,
-                                                const ledger::Reader& reader);
+                                                const ledger::Reader& reader,
+                                                const CallRequest& request);
 Answer create_access_list(Service& service, const Call& call, const ledger::Reader& reader);
 
 // simulate_methods.cpp

@@ -264,9 +264,8 @@ Answer parity_replay_block(Service& service, const Call& call, const ledger::Rea
 }
 
 Answer parity_call(Service& service, const Call& call, const ledger::Reader& reader) {
-    auto request = call.params().call(0, service.tx_rules().chain_id);
+    auto request = read_call_request(service, call.params(), reader);
     if (!request) return std::unexpected(request.error());
-    if (auto refused = refuse_blobs(*request, reader)) return std::unexpected(*refused);
     const auto wanted = wanted_in(call, 1);
     if (!wanted) return std::unexpected(wanted.error());
     const auto height = state_height(call, 2, reader);

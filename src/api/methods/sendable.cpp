@@ -48,6 +48,14 @@ std::optional<RpcError> refuse_blobs(const CallRequest& request, const ledger::R
     return bad_param(0, no_blobs).error();
 }
 
+std::expected<CallRequest, RpcError> read_call_request(Service& service, const Params& params,
+                                                       const ledger::Reader& reader) {
+    auto request = params.call(0, service.tx_rules().chain_id);
+    if (!request) return request;
+    if (auto refused = refuse_blobs(*request, reader)) return std::unexpected(*refused);
+    return request;
+}
+
 Status check_sendable(Service& service, const ledger::Reader& reader, const CallRequest& request,
                       uint64_t gas) {
     const chain::TxRules rules = service.tx_rules();

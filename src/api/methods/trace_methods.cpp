@@ -102,9 +102,8 @@ Answer trace_block(Service& service, const Call& call, const ledger::Reader& rea
 }
 
 Answer trace_call(Service& service, const Call& call, const ledger::Reader& reader) {
-    auto request = call.params().call(0, service.tx_rules().chain_id);
+    auto request = read_call_request(service, call.params(), reader);
     if (!request) return std::unexpected(request.error());
-    if (auto refused = refuse_blobs(*request, reader)) return std::unexpected(*refused);
     const auto height = state_height(call, 1, reader);
     if (!height) return std::unexpected(height.error());
     auto options = call.params().trace_options(2);
