@@ -43,9 +43,7 @@ std::expected<ToFill, RpcError> read_to_fill(const Params& params, uint64_t chai
     ToFill fill;
     if (request->has_from) fill.from = asked.from;
     std::string problem;
-    const auto read = [&](std::string_view name, auto reader, auto& into) {
-        if (problem.empty()) problem = scalar::read_field(object, name, reader, into);
-    };
+    const auto read = scalar::field_reader(object, problem);
     read("type", &scalar::quantity, fill.type);
     read("nonce", &scalar::quantity, fill.nonce);
     read("gasPrice", &scalar::amount, fill.price);

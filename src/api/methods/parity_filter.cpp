@@ -55,9 +55,7 @@ std::string read_filter(const json::object& object, CallFilter& filter) {
     std::string problem = scalar::check_names(
         object, {"fromBlock", "toBlock", "fromAddress", "toAddress", "after", "count", "mode"},
         scalar::Others::refused);
-    const auto read = [&](std::string_view name, auto reader, auto& into) {
-        if (problem.empty()) problem = scalar::read_field(object, name, reader, into);
-    };
+    const auto read = scalar::field_reader(object, problem);
     read("fromBlock", &scalar::block, filter.from);
     read("toBlock", &scalar::block, filter.to);
     read("after", &scalar::quantity, filter.after);

@@ -91,9 +91,7 @@ std::string read_transaction(const json::object& object, const Chain& chain,
     if (request.has_blobs && !chain.has_blobs) return std::string(no_blobs);
     if (problem.empty()) problem = request.refusal(chain.id);
     chain::Transaction& transaction = into.transaction;
-    const auto read = [&](std::string_view name, auto reader, auto& target) {
-        if (problem.empty()) problem = scalar::read_field(object, name, reader, target);
-    };
+    const auto read = scalar::field_reader(object, problem);
     read("nonce", &scalar::quantity, transaction.nonce);
     read("gasPrice", &scalar::amount, transaction.max_fee_per_gas);
     transaction.max_priority_fee_per_gas = transaction.max_fee_per_gas;

@@ -57,9 +57,7 @@ std::string read_access_list(const json::object& object,
 std::string read_authorization(const json::object& object, chain::Authorization& into) {
     U256 parity, r, s;
     std::string problem = read_field(object, "chainId", &scalar::amount, into.chain_id);
-    const auto read = [&](std::string_view name, auto reader, auto& target) {
-        if (problem.empty()) problem = read_field(object, name, reader, target);
-    };
+    const auto read = scalar::field_reader(object, problem);
     read("address", &scalar::fixed<Address>, into.code_address);
     read("nonce", &scalar::quantity, into.nonce);
     read("yParity", &scalar::amount, parity);
@@ -202,9 +200,7 @@ std::expected<ledger::BlockOverride, RpcError> read_block_override(size_t index,
         {"number", "time", "gasLimit", "feeRecipient", "coinbase", "prevRandao", "random",
          "baseFeePerGas", "baseFee", "blobBaseFee", "difficulty", "withdrawals", "beaconRoot"},
         scalar::Others::refused);
-    const auto read = [&](std::string_view name, auto reader, auto& target) {
-        if (problem.empty()) problem = read_field(object, name, reader, target);
-    };
+    const auto read = scalar::field_reader(object, problem);
     read("number", &scalar::quantity, block.number);
     read("time", &scalar::quantity, block.timestamp);
     read("gasLimit", &scalar::quantity, block.gas_limit);

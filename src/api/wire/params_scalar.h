@@ -53,4 +53,11 @@ std::string read_field(const boost::json::object& object, std::string_view name,
     return {};
 }
 
+/// read_field for several fields of one object. `problem` keeps the first problem.
+inline auto field_reader(const boost::json::object& object, std::string& problem) {
+    return [&object, &problem](std::string_view name, auto read, auto& into) {
+        if (problem.empty()) problem = read_field(object, name, read, into);
+    };
+}
+
 }  // namespace holdfast::api::scalar
