@@ -9,7 +9,7 @@ foreach(script check_text check_layers check_names)
 endforeach()
 add_test(NAME scripts.runner
          COMMAND ${Python3_EXECUTABLE} ${CMAKE_SOURCE_DIR}/scripts/runner_test.py)
-# The planted bugs still apply, and their list is complete. Planting them is tests/mutants/run.
+# The planted bugs still apply, with complete headers. Planting them is tests/mutants/run.
 add_test(NAME mutants.check
          COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/mutants/check.py)
 add_test(NAME mutants.check_can_fail

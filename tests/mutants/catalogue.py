@@ -1,16 +1,14 @@
-"""The planted bugs: reading their headers, and the table in README.md that lists them."""
+"""The planted bugs: reading their headers."""
 import hashlib
 import re
 from pathlib import Path
 
 FOLDER = Path(__file__).resolve().parent
 ROOT = FOLDER.parents[1]
-README = FOLDER / "README.md"
 FIELDS = ("Id", "Kind", "Source", "Wrong", "Scenario", "Checker", "Options")
 OPTIONAL_FIELDS = ("Explore", "Survives", "Callers")
 ANY_CHECKER = "any"
 KINDS = {"S": "safety", "L": "liveness", "D": "durability"}
-TABLE_HEAD = ["| id | kind | wrong change | expected checker |", "|---|---|---|---|"]
 NAME = re.compile(r"([A-Z]+[0-9]+[a-z]?)-[a-z0-9-]+\.patch")
 
 
@@ -63,13 +61,6 @@ class Mutant:
         parts = [self.diff, *(self.fields.get(key, "") for key in keys)]
         return hashlib.sha256("\0".join(parts).encode()).hexdigest()[:16]
 
-    def row(self) -> str:
-        return table_row([self.id, self.kind, self.fields["Wrong"], self.checker])
-
-
-def table_row(cells: list[str]) -> str:
-    return "| " + " | ".join(cell.replace("|", "\\|") for cell in cells) + " |"
-
 
 def order(mutant: Mutant) -> tuple[int, str, int, str]:
     """R1, R2, …, R10, then the other families, our own last."""
@@ -81,19 +72,3 @@ def order(mutant: Mutant) -> tuple[int, str, int, str]:
 
 def load(folder: Path = FOLDER) -> list[Mutant]:
     return sorted((Mutant(path) for path in Path(folder).glob("*.patch")), key=order)
-
-
-def table(mutants: list[Mutant]) -> list[str]:
-    return TABLE_HEAD + [mutant.row() for mutant in mutants]
-
-
-def split_readme(text: str) -> tuple[list[str], list[str], list[str]]:
-    """The lines before the table, the table, and the lines after it."""
-    lines = text.splitlines()
-    if TABLE_HEAD[0] not in lines:
-        return lines, [], []
-    first = lines.index(TABLE_HEAD[0])
-    last = first
-    while last < len(lines) and lines[last].startswith("|"):
-        last += 1
-    return lines[:first], lines[first:last], lines[last:]

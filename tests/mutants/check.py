@@ -1,9 +1,8 @@
 #!/usr/bin/env python3
-"""The planted bugs must stay plantable: every patch applies to the tree, every header is complete,
-and the table in README.md lists exactly them. Needs no repository.
+"""The planted bugs must stay plantable: every patch applies to the tree, and every header is
+complete. Needs no repository.
 
-usage: check.py [--write]      with --write: renews the table
-       check.py --self-test"""
+usage: check.py [--self-test]"""
 import os
 import shutil
 import subprocess
@@ -23,7 +22,7 @@ def does_not_apply(mutant: catalogue.Mutant, root: Path) -> str | None:
     return (tried.stdout + tried.stderr).strip() if tried.returncode else None
 
 
-def problems_of(mutants: list[catalogue.Mutant], readme: str, root: Path) -> list[str]:
+def problems_of(mutants: list[catalogue.Mutant], root: Path) -> list[str]:
     problems: list[str] = []
     ids: dict[str, str] = {}
     for mutant in mutants:
@@ -36,20 +35,7 @@ def problems_of(mutants: list[catalogue.Mutant], readme: str, root: Path) -> lis
         misfit = does_not_apply(mutant, root)
         if misfit:
             problems.append(f"{mutant.name}: does not apply: {misfit.splitlines()[0]}")
-    listed = catalogue.split_readme(readme)[1]
-    wanted = catalogue.table([one for one in mutants if not one.problems])
-    problems += [f"README.md lists what no patch says: {row}"
-                 for row in listed if row not in wanted]
-    problems += [f"README.md lacks a row (check.py --write): {row}"
-                 for row in wanted if row not in listed]
     return problems
-
-
-def write_table(mutants: list[catalogue.Mutant]) -> None:
-    with open(catalogue.README, encoding="utf-8") as file:
-        before, _, after = catalogue.split_readme(file.read())
-    with open(catalogue.README, "w", encoding="utf-8") as file:
-        file.write("\n".join(before + catalogue.table(mutants) + after) + "\n")
 
 
 GOOD = """Id: R1
@@ -75,7 +61,6 @@ Survives: no test adds
 def self_test() -> list[str]:
     """Each rule must be able to fail."""
     source = "int f(int a) {\n    return a + 1;\n}\n"
-    row = "| R1 | S | adds one too many | agreement |"
     bad = {
         "missing field": {"patch": GOOD.replace("Checker: agreement\n", "")},
         "unknown field": {"patch": GOOD.replace("Options:", "Explored: all\nOptions:")},
@@ -83,8 +68,6 @@ def self_test() -> list[str]:
         "wrong name": {"name": "R2-one.patch"},
         "does not apply": {"source": source.replace("+ 1", "+ 3")},
         "not production code": {"patch": GOOD.replace("src/a.cpp", "tests/a.cpp")},
-        "not listed": {"row": ""},
-        "listed otherwise": {"row": row.replace("one", "two")},
     }
 
     def problems_with(change: dict[str, str]) -> list[str]:
@@ -97,8 +80,7 @@ def self_test() -> list[str]:
             path = os.path.join(root, change.get("name", "R1-one.patch"))
             with open(path, "w", encoding="utf-8") as file:
                 file.write(change.get("patch", GOOD))
-            readme = "\n".join(catalogue.TABLE_HEAD + [change.get("row", row)])
-            return problems_of(catalogue.load(root), readme, root)
+            return problems_of(catalogue.load(root), root)
         finally:
             shutil.rmtree(root)
 
@@ -112,11 +94,7 @@ def main() -> int:
         problems, subject = self_test(), "self-test"
     else:
         mutants = catalogue.load()
-        if "--write" in sys.argv:
-            write_table(mutants)
-        with open(catalogue.README, encoding="utf-8") as file:
-            readme = file.read()
-        problems = problems_of(mutants, readme, catalogue.ROOT)
+        problems = problems_of(mutants, catalogue.ROOT)
         subject = f"{len(mutants)} planted bugs"
     for problem in problems:
         print(problem)

@@ -4,7 +4,7 @@ import statistics
 import textwrap
 from pathlib import Path
 
-from catalogue import ANY_CHECKER, KINDS, Mutant, table_row
+from catalogue import ANY_CHECKER, KINDS, Mutant
 from judges import EXPLORATION, FUNCTIONAL, SCENARIO, SEEDS, UNIT, Settings
 from results import Result
 
@@ -13,7 +13,7 @@ Rows = list[tuple[Mutant, Result]]
 SCORE = """# Mutation score
 
 How many planted bugs do the simulator and the tests find? Each row is a bug that was planted in the
-production code ([list](../mutants/README.md)). Judges were asked in turn, until one failed that
+production code ([how](../mutants/README.md)). Judges were asked in turn, until one failed that
 passes without the bug: this kills the bug. The score does not show how many unknown bugs the code
 has. `tests/mutants/run` writes this page.
 """
@@ -36,7 +36,7 @@ all judges that were asked, without the compiler.
 |---|---|---|---|---|---|---|---|"""
 EXPLORED = """# Exploration score
 
-Which planted bugs ([list](../mutants/README.md)) does `holdfast sim --exhaustive` find alone? A
+Which planted bugs ([how](../mutants/README.md)) does `holdfast sim --exhaustive` find alone? A
 violation counts only if the same exploration passes without the bug.
 `tests/mutants/run --by exploration` writes this page.
 """
@@ -48,6 +48,10 @@ simulator needed for the same bug, according to the [mutation score](mutation-sc
 
 | id | wrong change | options | result | by | states | seconds | random seeds |
 |---|---|---|---|---|---|---|---|"""
+
+
+def table_row(cells: list[str]) -> str:
+    return "| " + " | ".join(cell.replace("|", "\\|") for cell in cells) + " |"
 
 
 def item(text: str) -> list[str]:
