@@ -254,7 +254,8 @@ TEST(Config, TakesAnOriginAndAPathAsThePublicUrl) {
         return parse_config(
             fmt::format("id = 1\n[listen]\npeers = \"a:1\"\n[api]\npublic_url = \"{}\"", url));
     };
-    for (const std::string_view url : {"https://bank.example/rpc", "http://[::1]:8545"})
+    for (const std::string_view url :
+         {"https://bank.example", "https://bank.example/rpc", "http://[::1]:8545"})
         EXPECT_EQ(with(url).value().api.public_url, url);
     for (const std::string_view url :
          {"bank.example", "https://bank.example/rpc/", "https://a/?b", "ftp://a:1"})
