@@ -55,7 +55,9 @@ describe("a linked ledger that restarts from a backup", () => {
         assert.match(doctor.out, /this ledger owes 5 ether/);
 
         const without_archive = await filter_api(t, shop.nodes[0], (method, [, only_names]) =>
-            method === "holdfast_openBundles" && !only_names && refusal("archive.out_of_reach"),
+            method === "holdfast_openBundles" &&
+            !only_names &&
+            refusal("archive.out_of_reach", { code: "archive.out_of_reach" }),
         );
         const ledgers = `bank=${bank.door},shop=${without_archive}`;
         const partial = await holdfast(["link", "list", "--ledger", ledgers]);

@@ -33,17 +33,16 @@ constexpr uint64_t patience_ms = 60'000;
 constexpr uint64_t status_patience_ms = 3'000;
 
 /// A node that does not know the method is older, or was asked at its public listener.
-Error explain_refusal(const Error& error, const std::string& endpoint) {
-    if (error.code == errc::rpc_refused && error.detail.contains("HTTP 401"))
+Error explain_refusal(const CallError& error, const std::string& endpoint) {
+    if (error.http_status == 401)
         return {.code = error.code,
                 .detail = endpoint +
                           ": this listener asks for a token: give --config, or --token "
                           "with the file that listen.operator_token names"};
     for (const Errc code : {api::errc::copies_busy, api::errc::copy_ended})
-        if (error.code == errc::rpc_refused && error.detail.contains(code.name))
-            return {.code = code, .detail = endpoint};
-    if (!is_unknown_method(error)) return error;
-    const bool is_public = error.detail.contains("api.operator_only");
+        if (error.is(code)) return {.code = code, .detail = endpoint};
+    if (!error.is(RpcFailure::unknown_method)) return {error.code, error.detail};
+    const bool is_public = error.name == "api.operator_only";
     return {
         .code = error.code,
         .detail = fmt::format(
@@ -99,7 +98,7 @@ class RunningPieces {
 };
 
 /// Fetches the range in parts, since an answer has a limited size.
-Result<Bytes> ask_range(RpcClient& client, Height height) {
+CallResult<Bytes> ask_range(RpcClient& client, Height height) {
     Bytes range;
     for (json::value at = 0; !at.is_null();) {
         const auto answer = TRY(client.call("holdfast_oldBlocks", {height.value, at}));
@@ -121,12 +120,12 @@ Result<Bytes> ask_old_blocks(RpcClient& client, Height height) {
     for (int attempt = 1;; ++attempt) {
         auto range = ask_range(client, height);
         if (range) return range;
-        const Error& error = range.error();
-        if (is_unknown_method(error))
+        const CallError& error = range.error();
+        if (error.is(RpcFailure::unknown_method))
             return fail(error.code,
                         "this node's program is too old to send earlier ones; install this version "
                         "there, and make another backup");
-        if (error.detail.contains(node::errc::not_archived.name))
+        if (error.is(node::errc::not_archived))
             return fail(
                 error.code,
                 "the archive lacks earlier ones; copy from a node that keeps all, if there is one");

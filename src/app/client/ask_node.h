@@ -8,8 +8,7 @@
 namespace holdfast::app {
 
 /// Errors: rpc.*.
-using AskNode =
-    std::function<Result<boost::json::value>(std::string_view method, boost::json::array params)>;
+using AskNode = std::function<RpcResponse(std::string_view method, boost::json::array params)>;
 
 /// `client` has `call`, like RpcClient, and must outlive the result.
 template <class Client>

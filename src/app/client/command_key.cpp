@@ -3,7 +3,6 @@
 
 #include <CLI/CLI.hpp>
 
-#include "api/wire/errors.h"
 #include "app/config/keys.h"
 
 namespace holdfast::app {
@@ -26,10 +25,6 @@ void note_command_key(const CLI::App& program) {
 Result<std::optional<crypto::AccountKey>> read_command_key() {
     if (command_key_source().empty()) return std::nullopt;
     return TRY(read_account_key(command_key_source()));
-}
-
-bool asks_for_pass(const Error& refusal) {
-    return refusal.detail.contains(api::errc::pass_needed.name);
 }
 
 }  // namespace holdfast::app

@@ -19,7 +19,4 @@ void note_command_key(const CLI::App& program);
 /// Null: the command has none. Errors: those of read_account_key.
 Result<std::optional<crypto::AccountKey>> read_command_key();
 
-/// The node answers this only with a valid pass.
-bool asks_for_pass(const Error& refusal);
-
 }  // namespace holdfast::app

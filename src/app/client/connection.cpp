@@ -1,6 +1,7 @@
 // The options that tell a command which node to ask.
 #include "app/client/connection.h"
 
+#include <algorithm>
 #include <cstdlib>
 
 #include <CLI/CLI.hpp>
@@ -9,6 +10,7 @@
 #include "app/config/cluster_folder.h"
 #include "app/config/keys.h"
 #include "app/config/node_address.h"
+#include "rpc_client/https_caller.h"
 
 namespace holdfast::app {
 namespace {
@@ -26,7 +28,35 @@ std::vector<std::string> split(std::string_view text) {
     return parts;
 }
 
+bool can_use_https(const CLI::App& command) {
+    constexpr std::string_view names[] = {"--rpc", "--operator", "--ledger", "--fork-url"};
+    // These can read a bucket.
+    if (command.get_name() == "restore" || command.get_parent()->get_name() == "backup")
+        return true;
+    return std::ranges::any_of(names, [&command](std::string_view name) {
+        return command.get_option_no_throw(std::string(name)) != nullptr;
+    });
+}
+
 }  // namespace
+
+// Commands are two deep at most.
+// NOLINTNEXTLINE(misc-no-recursion)
+void add_https_options(CLI::App& program) {
+    for (CLI::App* command : program.get_subcommands([](const CLI::App*) { return true; })) {
+        add_https_options(*command);
+        if (!can_use_https(*command)) continue;
+        const auto add = [command](const char* name, const char* variable, const char* help) {
+            command->add_option_function<std::string>(
+                name, [variable](const std::string& file) { ::setenv(variable, file.c_str(), 1); },
+                fmt::format("{} (default: {})", help, variable));
+        };
+        add("--ca", rpc_client::ca_variable,
+            "For https: file with the certificate of a CA to trust, in PEM");
+        add("--certificate", rpc_client::certificate_variable,
+            "For https: file with your certificate and its key, in PEM");
+    }
+}
 
 void add_rpc_option(CLI::App& command, Connection& connection) {
     command

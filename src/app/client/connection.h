@@ -31,6 +31,10 @@ std::vector<std::string> endpoints_of(const Connection& connection);
 /// rpc.unreachable.
 std::unique_ptr<RpcClient> connect_to(const std::vector<std::string>& endpoints);
 
+/// Adds --ca and --certificate to each command that can ask a node or a bucket. They set the
+/// variables of rpc_client/https_caller.h.
+void add_https_options(CLI::App& program);
+
 /// The operator's listener of a node: `listen.operator`.
 struct OperatorConnection {
     std::string endpoint, config, token;

@@ -21,7 +21,7 @@ json::array call_params(const Address& contract, const Bytes& call) {
     return {json::object{{"to", to_hex0x(contract.view())}, {"data", to_hex0x(call)}}, "latest"};
 }
 
-Result<Bytes> bytes_of(const Result<json::value>& answer, const std::string& url) {
+CallResult<Bytes> bytes_of(const RpcResponse& answer, const std::string& url) {
     if (!answer) return std::unexpected(answer.error());
     const json::string* text = answer->if_string();
     auto bytes = text == nullptr ? std::nullopt : from_hex(std::string_view(*text));
@@ -31,7 +31,7 @@ Result<Bytes> bytes_of(const Result<json::value>& answer, const std::string& url
 
 }  // namespace
 
-Result<Bytes> ask_contract(RpcClient& client, const Address& contract, const Bytes& call) {
+CallResult<Bytes> ask_contract(RpcClient& client, const Address& contract, const Bytes& call) {
     return bytes_of(client.call("eth_call", call_params(contract, call)), client.url());
 }
 

@@ -7,7 +7,7 @@
 namespace holdfast::app {
 
 /// Calls a view function at the newest block.
-Result<Bytes> ask_contract(RpcClient& client, const Address& contract, const Bytes& call);
+CallResult<Bytes> ask_contract(RpcClient& client, const Address& contract, const Bytes& call);
 /// The same for many calls, in a few requests. If one call fails, all that is returned is its
 /// error.
 Result<std::vector<Bytes>> ask_contract(RpcClient& client, const Address& contract,

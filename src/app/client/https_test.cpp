@@ -3,9 +3,9 @@
 #include "api/methods/rpc.h"
 #include "api/testing/test_backend.h"
 #include "api/testing/test_certificates.h"
-#include "app/client/https_caller.h"
 #include "app/client/rpc_client.h"
 #include "app/config/testing/test_folder.h"
+#include "rpc_client/https_caller.h"
 #include "storage/files.h"
 
 namespace holdfast::app {
@@ -65,9 +65,9 @@ TEST_F(HttpsClient, TrustsTheAuthoritiesThatItIsGiven) {
     EXPECT_TRUE(ask("https://127.0.0.1", "authority.pem").contains("IP address mismatch"));
     EXPECT_EQ(ask("https://127.0.0.1", "server.pem"), "0x7") << "that very certificate was named";
     EXPECT_TRUE(ask("https://localhost", "missing.pem").starts_with("rpc.tls: "));
-    ::setenv(ca_variable, file("authority.pem").c_str(), 1);
+    ::setenv(rpc_client::ca_variable, file("authority.pem").c_str(), 1);
     EXPECT_EQ(ask("https://localhost", ""), "0x7");
-    ::unsetenv(ca_variable);
+    ::unsetenv(rpc_client::ca_variable);
 }
 
 TEST_F(HttpsClient, NamesTheSchemeThatIsWrong) {

@@ -63,7 +63,7 @@ size_t MemberChanges::needed() const {
     return chain::operators_of(members).size() / 2 + 1;
 }
 
-Result<chain::MemberSet> ask_members(RpcClient& client) {
+CallResult<chain::MemberSet> ask_members(RpcClient& client) {
     const auto answer =
         TRY(ask_contract(client, ledger::validators_address(), ledger::encode_members_call()));
     return understood(client, ledger::read_members(answer));

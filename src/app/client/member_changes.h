@@ -20,7 +20,7 @@ struct MemberChanges {
     /// How many operators must approve. An account with several members counts once.
     [[nodiscard]] size_t needed() const;
 };
-Result<chain::MemberSet> ask_members(RpcClient& client);
+CallResult<chain::MemberSet> ask_members(RpcClient& client);
 Result<MemberChanges> ask_changes(RpcClient& client);
 /// Empty if the ledger has none.
 std::vector<ledger::MemberNote> ask_notes(RpcClient& client);

@@ -16,13 +16,14 @@ Result<chain::Continuations> recoveries_in(const boost::json::value& genesis) {
 
 Result<chain::Continuations> ask_recoveries(const AskNode& ask) {
     auto answer = ask("holdfast_genesis", {});
-    if (!answer && is_unknown_method(answer.error())) return chain::Continuations{};
+    if (!answer && answer.error().is(RpcFailure::unknown_method)) return chain::Continuations{};
     return recoveries_in(TRY(std::move(answer)));
 }
 
 Result<RecoveryNames> ask_recovery_names(const AskNode& ask) {
     auto asked = ask("holdfast_recoveries", {});
-    RecoveryNames names{.all = {}, .is_of_older_node = !asked && is_unknown_method(asked.error())};
+    RecoveryNames names{.all = {},
+                        .is_of_older_node = !asked && asked.error().is(RpcFailure::unknown_method)};
     if (names.is_of_older_node) {
         for (const chain::Continuation& one : TRY(ask_recoveries(ask)))
             names.all.push_back({.name = one.name(),

@@ -8,6 +8,7 @@
 
 #include "app/client/exit_code.h"
 #include "app/client/rpc_client.h"
+#include "ledger/contracts/member_guards.h"
 #include "storage/files.h"
 
 namespace holdfast::app {
@@ -42,6 +43,7 @@ TEST(Refusals, EachReasonOfAContractHasARepair) {
         }
     }
     EXPECT_GE(found, 25U);
+    EXPECT_FALSE(repair_of(ledger::id_used_before).empty());
 }
 
 TEST(Refusals, AreToldInWords) {

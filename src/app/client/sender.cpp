@@ -69,8 +69,8 @@ bool is_used_up(RpcClient& client, const Signed& transaction) {
     return receipt && !*receipt;
 }
 
-Result<boost::json::object> send_and_wait(RpcClient& client, const Signed& transaction,
-                                          uint64_t wait_ms) {
+CallResult<boost::json::object> send_and_wait(RpcClient& client, const Signed& transaction,
+                                              uint64_t wait_ms) {
     const auto send = [&] {
         return client.call("eth_sendRawTransaction", {to_hex0x(transaction.raw)});
     };
@@ -180,11 +180,9 @@ Result<chain::Transaction> prepare(RpcClient& client, const Address& from, const
     return transaction;
 }
 
-bool was_outrun(const Error& refusal) {
-    return refusal.code == errc::outrun ||
-           refusal.detail.contains(mempool::errc::nonce_too_low.name) ||
-           refusal.detail.contains("nonce too low") ||  // a gateway, or a node of another client
-           refusal.detail.contains(mempool::errc::replacement_underpriced.name);
+bool was_outrun(const CallError& refusal) {
+    return refusal.code == errc::outrun || refusal.is(RpcFailure::nonce_too_low) ||
+           refusal.is(mempool::errc::replacement_underpriced);
 }
 
 Result<Sent> send_made(RpcClient& client, const crypto::AccountKey& key,

@@ -35,7 +35,8 @@ Result<chain::Transaction> prepare(RpcClient& client, const Address& from, const
 
 /// Another transaction of the same account has used the nonce. This one was not accepted, and can
 /// be created again.
-bool was_outrun(const Error& refusal);
+bool was_outrun(const CallError& refusal);
+bool was_outrun(const Error&) = delete;  ///< it has lost the name
 
 struct Sent {
     Signed transaction;

@@ -1,7 +1,7 @@
 // Lists the commands. Each is in a file *_command.cpp.
 #include <CLI/CLI.hpp>
 
-#include "app/client/https_caller.h"
+#include "app/client/connection.h"
 #include "app/commands/commands.h"
 #include "app/commands/console_command.h"
 #include "app/commands/contract_command.h"

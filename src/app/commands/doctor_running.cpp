@@ -6,7 +6,6 @@
 #include <fmt/format.h>
 
 #include "app/client/exit_code.h"
-#include "app/client/https_caller.h"
 #include "app/client/json_at.h"
 #include "app/client/operators_line.h"
 #include "app/client/rpc_client.h"

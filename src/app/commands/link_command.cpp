@@ -30,9 +30,8 @@ Result<ExitCode> add(const LinkArguments& options) {
 }
 
 /// The moves of a bundle are in the block in which it began, and only the archive may have that.
-bool lacks_old_block(const Error& error) {
-    return error.detail.contains(node::errc::not_archived.name) ||
-           error.detail.contains(node::errc::out_of_reach.name);
+bool lacks_old_block(const CallError& error) {
+    return error.is(node::errc::not_archived) || error.is(node::errc::out_of_reach);
 }
 
 struct OpenBundles {
@@ -44,7 +43,7 @@ struct OpenBundles {
 /// A bundle whose moves the node cannot read counts as unfinished.
 Result<OpenBundles> open_bundles_at(LinkedNode& node) {
     const auto names = TRY(node.open_names());
-    const auto moves = node.open_bundles();
+    const auto moves = node.fetch_open_bundles();
     if (!moves && !lacks_old_block(moves.error())) return std::unexpected(moves.error());
     const auto parts = TRY(node.reports(names));
     OpenBundles open;

@@ -89,7 +89,7 @@ std::optional<ProofQuestion> question_from(const ProofArguments& options,
     return question;
 }
 
-Result<json::value> ask_evidence(RpcClient& client, const ProofQuestion& question) {
+RpcResponse ask_evidence(RpcClient& client, const ProofQuestion& question) {
     const json::value block =
         question.height ? json::value(hex_number(question.height->value)) : json::value();
     switch (question.kind) {
@@ -105,13 +105,11 @@ Result<json::value> ask_evidence(RpcClient& client, const ProofQuestion& questio
 }
 
 /// Waits for the certificate: blocks are executed before they are certified.
-Result<json::value> wait_evidence(RpcClient& client, const ProofQuestion& question,
-                                  uint64_t wait_ms) {
+RpcResponse wait_evidence(RpcClient& client, const ProofQuestion& question, uint64_t wait_ms) {
     const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(wait_ms);
     while (true) {
         auto answer = ask_evidence(client, question);
-        if (answer || answer.error().code != errc::rpc_refused ||
-            answer.error().detail.find(ledger::errc::not_certified.name) == std::string::npos ||
+        if (answer || !answer.error().is(ledger::errc::not_certified) ||
             std::chrono::steady_clock::now() >= deadline)
             return answer;
         std::this_thread::sleep_for(certificate_poll_interval);

@@ -52,7 +52,7 @@ struct Electorate {
 /// this method.
 Result<json::value> ask_rules(RpcClient& client) {
     auto answer = client.call("holdfast_rules");
-    if (answer || !is_unknown_method(answer.error())) return answer;
+    if (answer || !answer.error().is(RpcFailure::unknown_method)) return answer;
     return fail(errc::rules_unknown, client.url() +
                                          ": this node runs the first release, which knows only "
                                          "rules 1: upgrade it, or ask an upgraded node: --rpc");

@@ -7,15 +7,11 @@
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <boost/beast/core.hpp>
-#include <boost/beast/http.hpp>
-#include <boost/json.hpp>
 #include <fmt/format.h>
 #include <sys/socket.h>
 
 #include "api/methods/rpc.h"
-#include "api/wire/json.h"
-#include "app/config/config.h"
-#include "app/config/node_address.h"
+#include "rpc_client/http_post.h"
 
 namespace holdfast::app {
 namespace {
@@ -29,51 +25,22 @@ constexpr auto as_values = asio::as_tuple(asio::use_awaitable);
 /// A node on the same network answers much faster, unless it is down.
 constexpr std::chrono::milliseconds connect_patience{1'000};
 
-std::string body_of(const std::vector<Question>& questions) {
-    std::string body;
-    for (size_t i = 0; i < questions.size(); ++i)
-        body += fmt::format(R"({}{{"jsonrpc":"2.0","id":{},"method":"{}","params":{}}})",
-                            i == 0 ? "" : ",", i, questions[i].method, questions[i].params);
-    return questions.size() == 1 ? body : "[" + body + "]";
-}
-
-api::Answer answer_in(const json::object& response) {
-    if (const json::value* result = response.if_contains("result")) return json::serialize(*result);
-    const json::value* error = response.if_contains("error");
-    const json::object* told = error == nullptr ? nullptr : error->if_object();
-    if (told == nullptr) return api::rpc_fail({errc::rpc_malformed, "neither result nor error"});
-    api::RpcError same;
-    boost::system::error_code ignored;
-    if (const json::value* code = told->if_contains("code"))
-        same.code = code->to_number<int>(ignored);
-    if (const json::value* message = told->if_contains("message"); message && message->is_string())
-        same.message = std::string(message->get_string());
-    if (const json::value* data = told->if_contains("data"))
-        same.data_json = json::serialize(*data);
-    return std::unexpected(std::move(same));
+api::Answer answer_in(const rpc_client::Response& response) {
+    if (response) return json::serialize(*response);
+    const rpc_client::CallError& error = response.error();
+    if (error.code != rpc_client::errc::rpc_refused) return api::rpc_fail(error);
+    return api::rpc_fail(error.rpc_code, error.message, error.data_json);
 }
 
 Answers answers_in(std::string_view text, size_t count) {
-    Answers answers(count, api::rpc_fail({errc::rpc_malformed, "a request got no answer"}));
-    boost::system::error_code error;
-    const json::value body = json::parse(text, error);
-    const auto take = [&](const json::value& response) {
-        const json::object* object = response.if_object();
-        if (object == nullptr) return;
-        const json::value* id = object->if_contains("id");
-        boost::system::error_code no_number;
-        const auto index = id == nullptr ? count : id->to_number<size_t>(no_number);
-        if (!no_number && index < count) answers[index] = answer_in(*object);
-    };
-    if (error) return answers;
-    if (const json::array* list = body.if_array())
-        for (const json::value& response : *list) take(response);
-    else
-        take(body);
+    boost::system::error_code ignored;
+    Answers answers;
+    for (const auto& response : rpc_client::decode_batch(json::parse(text, ignored), count))
+        answers.push_back(answer_in(response));
     return answers;
 }
 
-asio::awaitable<bool> dial_into(sockets::Dialer& dialer, const Endpoint& endpoint,
+asio::awaitable<bool> dial_into(sockets::Dialer& dialer, const sockets::Endpoint& endpoint,
                                 const sockets::Dialing& how, asio::ip::tcp::socket& socket) {
     const auto start = [&dialer, endpoint, how, &socket](auto resume) {
         dialer.dial(endpoint, how, [&socket, resume = std::move(resume)](auto found) mutable {
@@ -103,7 +70,7 @@ struct GatewayDoor::Connection {
 
 GatewayDoor::GatewayDoor(asio::io_context& io, LedgerPlace place, sockets::Resolve resolve)
     : io_(io), place_(std::move(place)), dialer_(io, std::move(resolve)) {
-    address_ = node_address(place_.endpoint);
+    address_ = rpc_client::node_address(place_.endpoint);
     place_.endpoint = address_.endpoint;
 }
 GatewayDoor::~GatewayDoor() = default;
@@ -139,8 +106,8 @@ std::unique_ptr<GatewayDoor::Connection> GatewayDoor::take() {
 asio::awaitable<bool> GatewayDoor::secure(api::TlsStream& stream, const std::string& host) {
     // Read again after a failure: the file of the CA may have changed.
     const auto https = tls_problem_.empty() && https_ != nullptr
-                           ? Result<std::shared_ptr<const HttpsCaller>>(https_)
-                           : HttpsCaller::create(address_.ca);
+                           ? Result<std::shared_ptr<const rpc_client::HttpsCaller>>(https_)
+                           : rpc_client::HttpsCaller::create(address_.ca);
     tls_problem_ = https ? "" : https.error().detail;
     if (!https) co_return false;
     https_ = *https;
@@ -155,7 +122,7 @@ asio::awaitable<bool> GatewayDoor::exchange(Connection& connection, const std::s
     api::TlsStream& stream = connection.stream;
     const auto deadline = std::chrono::steady_clock::now() + how.patience;
     if (!stream.socket().is_open()) {
-        const auto endpoint = parse_endpoint(place_.endpoint);
+        const auto endpoint = address_.host_and_port();
         if (!endpoint) co_return false;
         const sockets::Dialing dialing{.lookup_timeout = how.patience,
                                        .connect_timeout = std::min(how.patience, connect_patience)};
@@ -169,14 +136,7 @@ asio::awaitable<bool> GatewayDoor::exchange(Connection& connection, const std::s
             if (!is_secure) co_return false;
         }
     }
-    http::request<http::string_body> request(http::verb::post, address_.target(), 11);
-    request.set(http::field::host, address_.host_header());
-    request.set(http::field::content_type, "application/json");
-    if (const std::string secret = address_.authorization(); !secret.empty())
-        request.set(http::field::authorization, secret);
-    if (how.is_linearizable) request.set("Holdfast-Consistency", "linearizable");
-    request.body() = body;
-    request.prepare_payload();
+    const auto request = http_post(address_, body, how.is_linearizable);
     stream.expires_at(deadline);
     const auto [unsent, written] = co_await http::async_write(stream, request, as_values);
     if (unsent) co_return false;
@@ -191,7 +151,8 @@ asio::awaitable<bool> GatewayDoor::exchange(Connection& connection, const std::s
 
 asio::awaitable<Answers> GatewayDoor::ask_on(std::unique_ptr<Connection> connection,
                                              std::vector<Question> questions, Asking how) {
-    const std::string body = body_of(questions);
+    const std::string body =
+        questions.size() == 1 ? encode_request(questions[0], 0) : encode_batch(questions);
     busy_.insert(connection.get());
     const bool was_answered = co_await exchange(*connection, body, how);
     busy_.erase(connection.get());
@@ -202,7 +163,7 @@ asio::awaitable<Answers> GatewayDoor::ask_on(std::unique_ptr<Connection> connect
         answers = answers_in(response.body(), questions.size());
     else
         answers.assign(questions.size(),
-                       api::rpc_fail({errc::rpc_refused,
+                       api::rpc_fail({rpc_client::errc::rpc_refused,
                                       fmt::format("ledger {} at {}: HTTP {}", place_.name,
                                                   place_.endpoint, response.result_int())}));
     // It may refuse an old certificate of this node: read the newest for the next connection.

@@ -14,9 +14,10 @@
 
 #include "api/http/tls_stream.h"
 #include "api/wire/rpc_error.h"
-#include "app/client/https_caller.h"
-#include "app/config/node_address.h"
 #include "app/links/linked_node.h"
+#include "rpc_client/codec.h"
+#include "rpc_client/https_caller.h"
+#include "rpc_client/node_address.h"
 #include "sockets/dialer.h"
 
 namespace holdfast::app {
@@ -26,10 +27,7 @@ namespace errc {
 inline constexpr Errc ledger_silent{"gateway.ledger_silent"};
 }  // namespace errc
 
-struct Question {
-    std::string method;
-    std::string params = "[]";  ///< JSON text
-};
+using Question = rpc_client::Request;
 using Answers = std::vector<api::Answer>;
 
 struct Asking {
@@ -73,9 +71,10 @@ class GatewayDoor {
     boost::asio::io_context& io_;
     LedgerPlace place_;
     sockets::Dialer dialer_;
-    NodeAddress address_;  ///< its pass is not in `place_`, because clients see that in errors
-    std::shared_ptr<const HttpsCaller> https_;  ///< null: not needed so far
-    std::string tls_problem_;                   ///< of the last handshake; empty: it succeeded
+    rpc_client::NodeAddress
+        address_;  ///< its pass is not in `place_`, because clients see that in errors
+    std::shared_ptr<const rpc_client::HttpsCaller> https_;  ///< null: not needed so far
+    std::string tls_problem_;  ///< of the last handshake; empty: it succeeded
     std::vector<std::unique_ptr<Connection>> idle_;
     std::set<Connection*> busy_;
     bool answers_ = true, is_closed_ = false;

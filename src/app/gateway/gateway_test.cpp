@@ -8,12 +8,10 @@
 #include "api/http/server.h"
 #include "api/testing/test_backend.h"
 #include "api/testing/test_certificates.h"
-#include "api/wire/json.h"
-#include "api/wire/pass.h"
-#include "app/client/https_caller.h"
 #include "app/config/testing/test_folder.h"
 #include "app/node/api_settings.h"
 #include "ledger/testing/rights_chain.h"
+#include "rpc_client/https_caller.h"
 #include "storage/files.h"
 
 namespace holdfast::app {
@@ -155,9 +153,9 @@ class GatewayByHttps : public GatewayToTwo {
   protected:
     GatewayByHttps() : GatewayToTwo(&server()) {
         EXPECT_TRUE(storage::write_file(folder / "ca", view_of(server().pem()), 0600));
-        ::setenv(ca_variable, (folder / "ca").c_str(), 1);
+        ::setenv(rpc_client::ca_variable, (folder / "ca").c_str(), 1);
     }
-    void TearDown() override { ::unsetenv(ca_variable); }
+    void TearDown() override { ::unsetenv(rpc_client::ca_variable); }
     static const api::testing::Issued& server() {
         static const api::testing::Issued certificate("ledger.example");
         return certificate;

@@ -145,9 +145,8 @@ class Load::Worker {
             const auto& answer = (*answers)[i];
             // A transaction that is already known or executed counts as accepted: its receipt will
             // show the result.
-            flying_[places[i]].offered =
-                answer || answer.error().detail.find("already") != std::string::npos ||
-                answer.error().detail.find("nonce_too_low") != std::string::npos;
+            flying_[places[i]].offered = answer || answer.error().is(RpcFailure::already_known) ||
+                                         answer.error().is(RpcFailure::nonce_too_low);
             if (!flying_[places[i]].offered) last_error_ = describe(answer.error());
         }
         return true;

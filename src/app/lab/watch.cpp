@@ -113,7 +113,7 @@ void Watch::follow(const ClusterNode& node) {
             if (member.generation != before.generation) continue;
             const bool was_there =
                 member.state == MemberState::up || member.state == MemberState::repairing;
-            if (!status && was_there && status.error().detail.contains("Connection refused"))
+            if (!status && was_there && status.error().is(RpcFailure::no_listener))
                 put_state(node.id, MemberState::down, "ended");
             if (!status) continue;
             take_status(node.id, *status, quarantines);

@@ -68,7 +68,7 @@ ledger::BundlePart part_at(const json::value& answer) {
             .time = number_at(answer, "/time")};
 }
 
-Result<links::Report> report_in(const RpcClient& client, const Result<json::value>& answer) {
+Result<links::Report> report_in(const RpcClient& client, const RpcResponse& answer) {
     if (!answer) return std::unexpected(answer.error());
     links::Report report{.part = part_at(*answer), .statement = {}, .newest = {}};
     const json::object* newest = newest_of(*answer);
@@ -107,8 +107,8 @@ std::vector<json::array> each(const std::vector<Address>& accounts, const char* 
 }
 
 /// A call that another one has made needless is as good as sent.
-Status outcome_of(const Result<json::value>& answer) {
-    if (answer || answer.error().detail.contains(mempool::errc::already_known.name)) return {};
+Status outcome_of(const RpcResponse& answer) {
+    if (answer || answer.error().is(mempool::errc::already_known)) return {};
     if (was_outrun(answer.error())) return fail(links::errc::outrun, answer.error().detail);
     return std::unexpected(answer.error());
 }
@@ -185,7 +185,7 @@ Result<std::vector<Hash32>> LinkedNode::open_names() {
     }
 }
 
-Result<size_t> LinkedNode::read_bundles(uint64_t from, std::map<Hash32, chain::Bundle>& into) {
+CallResult<size_t> LinkedNode::read_bundles(uint64_t from, std::map<Hash32, chain::Bundle>& into) {
     const auto answer = TRY(client_.call("holdfast_openBundles", {U256(from).to_hex_quantity()}));
     if (!answer.is_array()) return malformed(client_, "no list of bundles");
     for (const json::value& one : answer.get_array()) {
@@ -196,7 +196,7 @@ Result<size_t> LinkedNode::read_bundles(uint64_t from, std::map<Hash32, chain::B
     return answer.get_array().size();
 }
 
-Result<std::map<Hash32, chain::Bundle>> LinkedNode::open_bundles(
+CallResult<std::map<Hash32, chain::Bundle>> LinkedNode::fetch_open_bundles(
     const std::function<bool(const Hash32&)>& is_known) {
     const auto names = TRY(open_names());
     std::map<Hash32, chain::Bundle> found;
@@ -332,7 +332,8 @@ Result<uint64_t> LinkedNode::time_at(std::string_view block) {
 
 Result<chain::RuleSet> LinkedNode::rules() {
     const auto answer = client_.call("holdfast_rules");
-    if (!answer && !is_unknown_method(answer.error())) return std::unexpected(answer.error());
+    if (!answer && !answer.error().is(RpcFailure::unknown_method))
+        return std::unexpected(answer.error());
     return chain::RuleSet{answer ? number_at(*answer, "/rules") : 1};
 }
 

@@ -50,7 +50,11 @@ class LinkedNode final : public links::LinkedLedger {
     [[nodiscard]] const Hash32& ledger() const override { return ledger_; }
     [[nodiscard]] bool is_pow() const override { return is_pow_; }
     Result<std::map<Hash32, chain::Bundle>> open_bundles(
-        const std::function<bool(const Hash32&)>& is_known = {}) override;
+        const std::function<bool(const Hash32&)>& is_known = {}) override {
+        return fetch_open_bundles(is_known);
+    }
+    CallResult<std::map<Hash32, chain::Bundle>> fetch_open_bundles(
+        const std::function<bool(const Hash32&)>& is_known = {});
     Result<links::NewBundles> new_bundles(std::optional<Height> from) override;
     Result<std::vector<links::Report>> reports(const std::vector<Hash32>& bundles,
                                                std::optional<Height> height = {}) override;
@@ -81,7 +85,7 @@ class LinkedNode final : public links::LinkedLedger {
 
     /// As many as one answer has, from that place on. Returns how many those are, with those that
     /// cannot be read any more.
-    Result<size_t> read_bundles(uint64_t from, std::map<Hash32, chain::Bundle>& into);
+    CallResult<size_t> read_bundles(uint64_t from, std::map<Hash32, chain::Bundle>& into);
 
     LedgerPlace place_;
     RpcClient client_;

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 
 #include "base/retry.h"
+#include "rpc_client/codec.h"
 
 namespace holdfast::dev::fork {
 namespace {
@@ -19,34 +20,17 @@ constexpr std::array temporary_statuses{429L, 502L, 503L, 504L};
 constexpr int limit_exceeded = -32005;
 constexpr std::array temporary_codes{429, limit_exceeded, -32016};
 
-std::string message_of(const json::value& error) {
-    const json::object* object = error.if_object();
-    const json::value* message = object != nullptr ? object->if_contains("message") : nullptr;
-    const json::string* text = message != nullptr ? message->if_string() : error.if_string();
-    return text != nullptr ? std::string(*text) : json::serialize(error);
-}
-
 /// The codes also mean that a request is too large, and then a retry would not help. For logs, that
 /// is the usual case, and each program has other words for it.
-bool is_temporary(const json::value& error, std::string_view method) {
-    const json::object* object = error.if_object();
-    const json::value* code = object != nullptr ? object->if_contains("code") : nullptr;
-    boost::system::error_code problem;
-    const int number = code != nullptr ? code->to_number<int>(problem) : 0;
-    if (problem || std::ranges::count(temporary_codes, number) == 0) return false;
-    const std::string words = message_of(error);
-    return method != "eth_getLogs" || number != limit_exceeded || words.contains(" rate") ||
-           words.starts_with("rate") || words.starts_with("Rate");
+bool is_temporary(const rpc_client::CallError& error, std::string_view method) {
+    if (std::ranges::count(temporary_codes, error.rpc_code) == 0) return false;
+    const std::string& text = error.message;
+    return method != "eth_getLogs" || error.rpc_code != limit_exceeded || text.contains(" rate") ||
+           text.starts_with("rate") || text.starts_with("Rate");
 }
 
-const json::value* error_in(const json::value& answer) {
-    const json::object* object = answer.if_object();
-    const json::value* error = object != nullptr ? object->if_contains("error") : nullptr;
-    return error != nullptr && !error->is_null() ? error : nullptr;
-}
-
-json::object request_of(const RemoteCall& call, size_t id) {
-    return {{"jsonrpc", "2.0"}, {"id", id}, {"method", call.method}, {"params", call.params}};
+bool is_refusal(const rpc_client::Response& response) {
+    return !response && response.error().code == rpc_client::errc::rpc_refused;
 }
 
 }  // namespace
@@ -73,9 +57,9 @@ RemoteAnswer RemoteNode::ask(std::string method, json::array params) {
     return std::move(answers->front());
 }
 
-RemoteError RemoteNode::refusal(const json::value& error) const {
-    return {{errc::refused, fmt::format("{}: {}", name(), url_.clean(message_of(error)))},
-            url_.clean(json::serialize(error))};
+RemoteError RemoteNode::refusal(const std::string& message, const json::value& response) const {
+    return {{errc::refused, fmt::format("{}: {}", name(), url_.clean(message))},
+            url_.clean(json::serialize(response.at("error")))};
 }
 
 Result<RemoteNode::Answers> RemoteNode::ask_some(Calls calls) {
@@ -83,8 +67,7 @@ Result<RemoteNode::Answers> RemoteNode::ask_some(Calls calls) {
     for (uint64_t retries = 0;; ++retries) {
         Trial trial = try_once(calls);
         if (trial.problem.empty()) return std::move(trial.answers);
-        if (trial.is_batch_refused && (!trial.is_temporary || retries > 0 || rules_.retries == 0 ||
-                                       trial.problem.contains("batch")))
+        if (trial.is_batch_refused && (!trial.is_temporary || retries > 0 || rules_.retries == 0))
             return Answers{};
         if (!trial.is_temporary)
             return fail(trial.code, fmt::format("{}: {}", name(), url_.clean(trial.problem)));
@@ -97,15 +80,11 @@ Result<RemoteNode::Answers> RemoteNode::ask_some(Calls calls) {
 }
 
 RemoteNode::Trial RemoteNode::try_once(Calls calls) {
-    std::string body;
-    if (calls.size() == 1) {  // not all nodes accept batches
-        body = json::serialize(request_of(calls.front(), 0));
-    } else {
-        json::array requests;
-        for (size_t i = 0; i < calls.size(); ++i) requests.push_back(request_of(calls[i], i));
-        body = json::serialize(requests);
-    }
-    const auto reply = post_(body);
+    std::vector<rpc_client::Request> requests;
+    for (const auto& call : calls) requests.push_back({call.method, json::serialize(call.params)});
+    // Not all nodes accept batches.
+    const auto reply =
+        post_(calls.size() == 1 ? encode_request(requests[0], 0) : encode_batch(requests));
     if (!reply)
         return {.problem = reply.error().detail,
                 .code = reply.error().code,
@@ -126,23 +105,24 @@ RemoteNode::Trial RemoteNode::read_reply(Calls calls, const HttpReply& reply) co
     // For too many calls, geth sends a list with one error.
     if (items != nullptr && is_batch && items->size() >= calls.size())
         return read_batch(calls, *items);
-    const json::value* error = problem ? nullptr : error_in(value);
+    auto response = rpc_client::decode_response(value);
     // Besu has one code for that and for being busy. If a wait does not help, a half may.
-    if (error != nullptr && is_temporary(*error, calls.front().method))
-        return {.problem = message_of(*error), .is_temporary = true, .is_batch_refused = is_batch};
+    if (!response && is_temporary(response.error(), calls.front().method))
+        return {.problem = response.error().message,
+                .is_temporary = !is_batch || !response.error().message.contains("batch"),
+                .is_batch_refused = is_batch};
     const bool is_ok = reply.status >= 200 && reply.status < 300;
     if (is_batch) return {.problem = "refuses batches", .is_batch_refused = true};
-    if (error != nullptr) return {.answers = {std::unexpected(refusal(*error))}};
+    if (is_refusal(response))
+        return {.answers = {std::unexpected(refusal(response.error().message, value))}};
     if (!is_ok)
         return {
             .problem = fmt::format("HTTP {}: {}", reply.status, reply.body.substr(0, shown_max)),
             .is_temporary = reply.status >= 500};
-    const json::object* object = problem ? nullptr : value.if_object();
-    const json::value* result = object != nullptr ? object->if_contains("result") : nullptr;
-    if (result == nullptr)
+    if (!response)
         return {.problem = "the answer is not JSON-RPC: " + reply.body.substr(0, shown_max),
                 .code = errc::malformed};
-    return {.answers = {*result}};
+    return {.answers = {std::move(*response)}};
 }
 
 RemoteNode::Trial RemoteNode::read_batch(Calls calls, const json::array& items) const {
@@ -150,18 +130,14 @@ RemoteNode::Trial RemoteNode::read_batch(Calls calls, const json::array& items) 
     const RemoteError none{{errc::malformed, name() + ": no answer to a call"}, {}};
     Trial trial{.answers = Answers(count, std::unexpected(none))};
     for (const json::value& item : items) {
-        const json::object* object = item.if_object();
-        const json::value* id = object != nullptr ? object->if_contains("id") : nullptr;
-        const json::value* result = object != nullptr ? object->if_contains("result") : nullptr;
-        boost::system::error_code problem;
-        const size_t index = id != nullptr ? id->to_number<size_t>(problem) : count;
-        if (const json::value* error = error_in(item)) {
-            if (is_temporary(*error, calls[problem ? 0 : index % count].method))
-                return {.problem = message_of(*error), .is_temporary = true};
-            if (!problem && index < count) trial.answers[index] = std::unexpected(refusal(*error));
-        } else if (result != nullptr && !problem && index < count) {
-            trial.answers[index] = *result;
-        }
+        const size_t index = rpc_client::id_of(item);
+        auto response = rpc_client::decode_response(item);
+        if (!response && is_temporary(response.error(), calls[index < count ? index : 0].method))
+            return {.problem = response.error().message, .is_temporary = true};
+        if (index >= count) continue;
+        if (is_refusal(response))
+            trial.answers[index] = std::unexpected(refusal(response.error().message, item));
+        if (response) trial.answers[index] = std::move(*response);
     }
     return trial;
 }

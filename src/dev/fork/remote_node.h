@@ -81,7 +81,8 @@ class RemoteNode {
     using Calls = std::span<const RemoteCall>;
     Trial try_once(Calls calls);
     [[nodiscard]] Trial read_reply(Calls calls, const HttpReply& reply) const;
-    [[nodiscard]] RemoteError refusal(const boost::json::value& error) const;
+    [[nodiscard]] RemoteError refusal(const std::string& message,
+                                      const boost::json::value& response) const;
     [[nodiscard]] Trial read_batch(Calls calls, const boost::json::array& items) const;
     /// No answers: the node refuses a batch of this size.
     Result<Answers> ask_some(Calls calls);

@@ -45,7 +45,7 @@ std::vector<RecentChange> recent_changes(Storage& storage) {
 Reason refuse_to_add(const chain::MemberSet& all, const chain::MemberSet& next,
                      const chain::Member& member, bool id_was_used, const Rules& rules) {
     if (member.id.value == 0) return "id is zero";
-    if (id_was_used) return "id was used before";
+    if (id_was_used) return id_used_before;
     if (const Reason why = refuse_member(member, rules)) return why;
     if (next.members.size() >= chain::members_max) return "too many members";
     for (const chain::Member& other : all.members) {

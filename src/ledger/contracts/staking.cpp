@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "ledger/contracts/arrivals.h"
+#include "ledger/contracts/member_guards.h"
 #include "ledger/contracts/staking_contract.h"
 
 namespace holdfast::ledger {
@@ -138,7 +139,7 @@ Reason Staking::on_bond(abi::Decoder& in) {
     member.endpoint = text_of(in.bytes(chain::endpoint_bytes_max));
     if (!in.done()) return malformed;
     if (member.id.value == 0) return "id is zero";
-    if (store_.exists(member.id)) return "id was used before";
+    if (store_.exists(member.id)) return id_used_before;
     if (const Reason why = refuse_member(member, rules_)) return why;
     if (store_.key_was_used(member.voting_key) || store_.key_was_used(member.transport_key))
         return "key was used before";

@@ -39,7 +39,7 @@ Status note_loss(const Config& config, const ledger::Reader& reader, const group
     for (const auto& transaction : damage.transactions) lines += to_hex0x(transaction->raw) + "\n";
     const auto before = TRY(read_loss(config));
     const auto name = shared.call("holdfast_genesisHash");
-    if (!name && !is_unknown_method(name.error())) return std::unexpected(name.error());
+    if (!name && !name.error().is(RpcFailure::unknown_method)) return std::unexpected(name.error());
     const auto hash = name && name->is_string()
                           ? fixed_from_hex<Hash32>(std::string_view(name->get_string()))
                           : std::nullopt;

@@ -161,7 +161,7 @@ Status wait_for_signing_time(RpcClient& node, const chain::RecoveredTransaction&
                                    {"data", to_hex0x(one.transaction.data)}};
     for (int i = 0; i < tries; ++i, std::this_thread::sleep_for(again_pause)) {
         const auto tried = node.call("eth_call", {call, "latest"});
-        if (tried || !tried.error().detail.contains(ledger::still_signing)) return {};
+        if (tried || tried.error().detail != ledger::still_signing) return {};
     }
     return fail(errc::rpc_refused, "a lost removal of a member has to wait: repeat the command");
 }

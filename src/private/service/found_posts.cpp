@@ -11,10 +11,6 @@ namespace {
 
 namespace json = boost::json;
 
-bool is_about_deleted_block(const Error& error) {
-    return error.code == errc::rpc_refused && error.detail.contains("pruned history");
-}
-
 /// Null: it is no post of this kind.
 Result<std::optional<FoundPost>> post_in(const json::value& transaction, sealing::PostKind kind) {
     const auto sender = fixed_from_hex<Address>(text_at(transaction, "/from"));
@@ -47,7 +43,7 @@ Result<KeptLogs> find_kept_logs(const AskNode& ask, sealing::PostKind kind, uint
         if (logs) {
             kept.all.insert(kept.all.begin(), logs->begin(), logs->end());
             kept.from = start;
-        } else if (is_about_deleted_block(logs.error())) {
+        } else if (logs.error().is(RpcFailure::pruned_history)) {
             low = start + 1;
         } else {
             return std::unexpected(logs.error());
@@ -69,7 +65,8 @@ Result<FoundPosts> find_posts(RpcClient& shared, sealing::PostKind kind, uint64_
     FoundPosts found{.all = {}, .from = logs.from};
     for (size_t i = 0; i < answers.size(); ++i) {
         // The node has deleted the block since it returned the log.
-        if (answers[i] ? answers[i]->is_null() : is_about_deleted_block(answers[i].error())) {
+        if (answers[i] ? answers[i]->is_null()
+                       : answers[i].error().is(RpcFailure::pruned_history)) {
             const U256 block = TRY(quantity_of(places[i].front()));
             found = {.all = {}, .from = block.low64() + 1};
             continue;

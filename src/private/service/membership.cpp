@@ -6,7 +6,6 @@
 
 #include <fmt/format.h>
 
-#include "app/client/command_key.h"
 #include "app/client/contract_client.h"
 #include "app/client/json_at.h"
 #include "app/client/member_changes.h"
@@ -17,6 +16,7 @@
 #include "app/config/genesis_file.h"
 #include "app/config/node_keys.h"
 #include "crypto/typed_address.h"
+#include "ledger/contracts/member_guards.h"
 #include "ledger/contracts/validators.h"
 #include "private/group/errors.h"
 #include "private/sealing/former_keys.h"
@@ -353,7 +353,7 @@ Result<PrivateMember::Approval> PrivateMember::invite(std::string_view name, Nod
                             .needed = approval ? approval->needed : 0,
                             .id = member.id};
         }
-        if (!done.error().detail.contains("id was used before") || returns == returns_max)
+        if (done.error().detail != ledger::id_used_before || returns == returns_max)
             return std::unexpected(done.error());
         // The last approval may have arrived since the members were read.
         if (TRY(ask_members(node)).find(member.id) != nullptr)

@@ -7,20 +7,11 @@
 #include "private/service/inbox.h"
 
 namespace holdfast::app {
-namespace {
 
 namespace json = boost::json;
 
-bool asks_for_less(const Error& error) {
-    return error.code == errc::rpc_refused &&
-           (error.detail.contains("range") || error.detail.contains("more than") ||
-            error.detail.contains("limit"));
-}
-
-}  // namespace
-
-Result<std::vector<json::value>> PostLogs::find(uint64_t from, uint64_t& upto,
-                                                std::optional<sealing::PostKind> kind) {
+CallResult<std::vector<json::value>> PostLogs::find(uint64_t from, uint64_t& upto,
+                                                    std::optional<sealing::PostKind> kind) {
     json::array topics{to_hex0x(post_topic().view())};
     if (kind) topics.emplace_back(to_hex0x(topic_of(*kind).view()));
     json::object filter{{"topics", topics}, {"fromBlock", U256(from).to_hex_quantity()}};
@@ -29,7 +20,7 @@ Result<std::vector<json::value>> PostLogs::find(uint64_t from, uint64_t& upto,
         const uint64_t blocks = std::min(upto - from + 1, range_);
         filter["toBlock"] = U256(from + blocks - 1).to_hex_quantity();
         auto answer = ask_("eth_getLogs", {filter});
-        if (!answer && asks_for_less(answer.error()) && blocks > 1) {
+        if (!answer && answer.error().is(RpcFailure::range_too_large) && blocks > 1) {
             range_ = blocks / 2;
             continue;
         }
@@ -41,8 +32,8 @@ Result<std::vector<json::value>> PostLogs::find(uint64_t from, uint64_t& upto,
     }
 }
 
-Result<std::vector<json::value>> PostLogs::find_all(uint64_t from, uint64_t upto,
-                                                    std::optional<sealing::PostKind> kind) {
+CallResult<std::vector<json::value>> PostLogs::find_all(uint64_t from, uint64_t upto,
+                                                        std::optional<sealing::PostKind> kind) {
     std::vector<json::value> all;
     while (from <= upto) {
         uint64_t end = upto;

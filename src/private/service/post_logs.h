@@ -19,10 +19,10 @@ class PostLogs {
 
     /// The logs from block `from` on, up to block `upto`, which is moved back if that is too much
     /// for one answer. Null `kind`: all.
-    Result<std::vector<boost::json::value>> find(uint64_t from, uint64_t& upto,
-                                                 std::optional<sealing::PostKind> kind);
-    Result<std::vector<boost::json::value>> find_all(uint64_t from, uint64_t upto,
+    CallResult<std::vector<boost::json::value>> find(uint64_t from, uint64_t& upto,
                                                      std::optional<sealing::PostKind> kind);
+    CallResult<std::vector<boost::json::value>> find_all(uint64_t from, uint64_t upto,
+                                                         std::optional<sealing::PostKind> kind);
 
   private:
     AskNode ask_;

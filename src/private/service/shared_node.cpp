@@ -52,7 +52,7 @@ SharedNode::SharedNode(std::vector<std::string> nodes, const Address& inbox,
       logs_(calls_of(*this), inbox) {}
 
 // If one does not answer, the next one is asked from now on.
-Result<json::value> SharedNode::call(std::string_view method, const json::array& params) {
+RpcResponse SharedNode::call(std::string_view method, const json::array& params) {
     Error last{.code = errc::shared_unreachable, .detail = "shared.nodes is empty"};
     for (size_t tries = 0; tries < nodes_.size(); ++tries) {
         if (!client_) {
@@ -72,11 +72,11 @@ Result<json::value> SharedNode::call(std::string_view method, const json::array&
 
 // A block comes with the hashes of all its transactions, which cost both nodes more than the posts.
 // But older releases lack the method for headers, and only blocks are fetched from the archive.
-Result<json::value> SharedNode::header(std::string_view block) {
+RpcResponse SharedNode::header(std::string_view block) {
     if (asks_for_headers_) {
         auto answer = call("eth_getHeaderByNumber", {block});
         if (answer ? !answer->is_null() : answer.error().code != errc::rpc_refused) return answer;
-        asks_for_headers_ = answer || !is_unknown_method(answer.error());
+        asks_for_headers_ = answer || !answer.error().is(RpcFailure::unknown_method);
     }
     return call("eth_getBlockByNumber", {block, false});
 }
@@ -255,7 +255,8 @@ Status SharedNode::send(uint64_t nonce, const Bytes& data) {
     }
     const std::string raw = to_hex0x(signed_one.raw);
     auto sent = call("eth_sendRawTransactionSync", {raw, wait_for_block_ms});
-    if (!sent && is_unknown_method(sent.error())) sent = call("eth_sendRawTransaction", {raw});
+    if (!sent && sent.error().is(RpcFailure::unknown_method))
+        sent = call("eth_sendRawTransaction", {raw});
     if (sent && text_at(*sent, "/status") == "0x0")
         return fail(errc::shared_refused, "the inbox does not take posts of this account");
     if (sent) {
@@ -268,10 +269,10 @@ Status SharedNode::send(uint64_t nonce, const Bytes& data) {
         }
         return {};
     }
-    const Error& why = sent.error();
+    const CallError& why = sent.error();
     // It may have been accepted. The inbox will tell.
-    if (why.code == errc::shared_unreachable || why.detail.contains("already known") ||
-        why.detail.contains("timeout") || why.detail.contains("not processed"))
+    if (why.code == errc::shared_unreachable || why.is(RpcFailure::already_known) ||
+        why.is(RpcFailure::timeout))
         return {};
     chain_id_ = 0;  // the price may have risen
     if (was_outrun(why)) return fail(group::errc::nonce_used, why.detail);

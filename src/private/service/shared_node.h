@@ -36,7 +36,7 @@ class SharedNode final : public group::Host {
     Status send(uint64_t nonce, const Bytes& data) override;
     Result<size_t> post_bytes_max() override;
 
-    Result<boost::json::value> call(std::string_view method, const boost::json::array& params = {});
+    RpcResponse call(std::string_view method, const boost::json::array& params = {});
     /// Of the node that answered last.
     [[nodiscard]] const std::string& address() const { return nodes_.at(used_); }
 
@@ -54,7 +54,7 @@ class SharedNode final : public group::Host {
         Bytes data;
     };
 
-    Result<boost::json::value> header(std::string_view block);
+    RpcResponse header(std::string_view block);
     static Result<std::vector<Log>> read_logs(std::span<const boost::json::value> logs);
     Result<std::vector<group::Post>> read(std::span<const Log> logs);
     [[nodiscard]] bool is_own(const Log& log) const;

@@ -29,4 +29,4 @@ export async function filter_api(t, node, filter) {
 }
 
 /** An answer for `filter_api`. */
-export const refusal = (message) => ({ error: { code: -32000, message } });
+export const refusal = (message, data) => ({ error: { code: -32000, message, data } });

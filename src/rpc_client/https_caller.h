@@ -5,26 +5,14 @@
 #include <string>
 
 #include "api/service/tls_session.h"
-#include "base/result.h"
+#include "rpc_client/errors.h"
 
-namespace CLI {  // NOLINT(readability-identifier-naming)
-class App;
-}
-
-namespace holdfast::app {
-
-namespace errc {
-inline constexpr Errc rpc_tls{"rpc.tls"};  ///< no common form of TLS, or no trust
-}
+namespace holdfast::rpc_client {
 
 /// Name files in PEM: certificates that commands trust in addition to the system's, and this
 /// client's own certificate with its key.
 inline constexpr const char* ca_variable = "HOLDFAST_CA";
 inline constexpr const char* certificate_variable = "HOLDFAST_CERTIFICATE";
-
-/// Adds --ca and --certificate to each command that can ask a node or a bucket. They set the
-/// variables.
-void add_https_options(CLI::App& program);
 
 class HttpsCaller {
   public:
@@ -47,4 +35,4 @@ class HttpsCaller {
     SSL_CTX* context_;
 };
 
-}  // namespace holdfast::app
+}  // namespace holdfast::rpc_client

@@ -1,12 +1,11 @@
 // OpenSSL's client side, with the system's authorities and those of the user.
-#include "app/client/https_caller.h"
+#include "rpc_client/https_caller.h"
 
 #include <algorithm>
 #include <cstdlib>
 #include <filesystem>
 #include <vector>
 
-#include <CLI/CLI.hpp>
 #include <fmt/format.h>
 #include <openssl/err.h>
 #include <openssl/pem.h>
@@ -17,7 +16,7 @@
 #include "storage/authorities.h"
 #include "storage/files.h"
 
-namespace holdfast::app {
+namespace holdfast::rpc_client {
 
 /// The certificates that the user named.
 struct HttpsCaller::Trust {
@@ -58,34 +57,7 @@ std::string value_of(const char* variable) {
     return value == nullptr ? "" : value;
 }
 
-bool can_use_https(const CLI::App& command) {
-    constexpr std::string_view names[] = {"--rpc", "--operator", "--ledger", "--fork-url"};
-    // These can read a bucket.
-    if (command.get_name() == "restore" || command.get_parent()->get_name() == "backup")
-        return true;
-    return std::ranges::any_of(names, [&command](std::string_view name) {
-        return command.get_option_no_throw(std::string(name)) != nullptr;
-    });
-}
-
 }  // namespace
-
-// Commands are two deep at most.
-// NOLINTNEXTLINE(misc-no-recursion)
-void add_https_options(CLI::App& program) {
-    for (CLI::App* command : program.get_subcommands([](const CLI::App*) { return true; })) {
-        add_https_options(*command);
-        if (!can_use_https(*command)) continue;
-        const auto add = [command](const char* name, const char* variable, const char* help) {
-            command->add_option_function<std::string>(
-                name, [variable](const std::string& file) { ::setenv(variable, file.c_str(), 1); },
-                fmt::format("{} (default: {})", help, variable));
-        };
-        add("--ca", ca_variable, "For https: file with the certificate of a CA to trust, in PEM");
-        add("--certificate", certificate_variable,
-            "For https: file with your certificate and its key, in PEM");
-    }
-}
 
 HttpsCaller::HttpsCaller()
     : trust_(std::make_unique<Trust>()), context_(SSL_CTX_new(TLS_client_method())) {
@@ -152,4 +124,4 @@ api::TlsSession HttpsCaller::call(const std::string& host) const {
     return session;
 }
 
-}  // namespace holdfast::app
+}  // namespace holdfast::rpc_client
