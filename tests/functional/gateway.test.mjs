@@ -1,7 +1,7 @@
 // A wallet that knows nothing of parts, before one ledger that is spread over three: ordinary calls
 // of ethers and viem, through the gateway alone.
 // @engines none
-// @covers src/app/gateway
+// @covers src/gateway
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "node:test";
 import { HDNodeWallet, JsonRpcProvider, parseEther } from "ethers";

@@ -11,12 +11,12 @@
 #include "app/config/development.h"
 #include "app/config/genesis_file.h"
 #include "app/config/keys.h"
-#include "app/gateway/gateway.h"
 #include "app/node/api_settings.h"
 #include "app/node/monitor.h"
 #include "app/node/restored.h"
 #include "app/node/service_manager.h"
 #include "base/check.h"
+#include "gateway/gateway.h"
 #include "ledger/continuations.h"
 #include "ledger/queries/followers.h"
 #include "net/detours.h"
@@ -416,8 +416,15 @@ Status RunningNode::open_api() {
     if (certificate_) settings.tls = certificate_->tls();
     server_ = TRY(api::Server::start(settings, *adapter_, logger_));
     links_ = TRY(start_links(config_, genesis_, adapter_->own_ledger(), logger_));
-    gateway_ = TRY(start_gateway(config_, settings, own_api(settings, api_port()), *adapter_,
-                                 logger_, links_.get()));
+    if (config_.listen.gateway.empty()) return {};
+    gateway::Gateway::Places places{.own = own_api(settings, api_port())};
+    for (const LedgerPlace& other : TRY(linked_places(config_)))
+        places.others.push_back({.name = other.name, .url = other.endpoint});
+    if (LinkService* service = links_.get())
+        places.bring_home = [service](const Address& account) { service->look_at(account); };
+    settings.listen = config_.listen.gateway;
+    settings.operator_listen.clear();
+    gateway_ = TRY(gateway::Gateway::start(std::move(settings), places, *adapter_, logger_));
     return {};
 }
 

@@ -24,6 +24,10 @@
 #include "solidity/folder/source_folder.h"
 #include "storage/files.h"
 
+namespace holdfast::gateway {
+class Gateway;
+}
+
 namespace holdfast::app {
 
 namespace errc {
@@ -39,7 +43,6 @@ using EngineMaker = std::function<Result<node::EngineFactory>(const chain::Genes
                                                               NodeId self, const NodeKeys& keys)>;
 
 struct Observer;
-class Gateway;
 class Monitor;
 
 class RunningNode {
@@ -132,8 +135,8 @@ class RunningNode {
     std::unique_ptr<node::Node> node_;
     std::unique_ptr<CertificateWatch> certificate_;  ///< null: the API has no TLS
     std::unique_ptr<api::Server> server_;
-    std::unique_ptr<LinkService> links_;  ///< null: no other ledgers are configured
-    std::unique_ptr<Gateway> gateway_;    ///< null: not configured
+    std::unique_ptr<LinkService> links_;         ///< null: no other ledgers are configured
+    std::unique_ptr<gateway::Gateway> gateway_;  ///< null: not configured
 };
 
 }  // namespace holdfast::app

@@ -1,15 +1,15 @@
 // Requests of wallets that see several ledgers as one: each goes to the ledger that has the answer,
-// or to all, by the rules of gateway_rules.h. On the gateway's thread.
+// or to all, by the rules of rules.h. On the gateway's thread.
 #pragma once
 
 #include <atomic>
 
 #include "api/methods/rpc.h"
-#include "app/gateway/gateway_ledgers.h"
-#include "app/gateway/gateway_memory.h"
-#include "app/gateway/gateway_rules.h"
+#include "gateway/ledgers.h"
+#include "gateway/memory.h"
+#include "gateway/rules.h"
 
-namespace holdfast::app {
+namespace holdfast::gateway {
 
 namespace errc {
 /// The called or paid contract is on another ledger than the sender.
@@ -53,7 +53,7 @@ class GatewayRouter {
     void start(api::Service& service, const api::Call& call, const Row& row);
     Awaitable<Answer> answer(Asked asked);
 
-    // gateway_router.cpp
+    // router.cpp
     Awaitable<Answer> block_number(Asked asked);
     Awaitable<Answer> balance(Asked asked);
     Awaitable<Answer> at_home(Asked asked);
@@ -64,12 +64,12 @@ class GatewayRouter {
     Awaitable<Answer> transaction_by_hash(Asked asked);
     Awaitable<Answer> by_block(Asked asked);  ///< routed only if the block is named by hash
     Awaitable<Answer> at_code(Asked asked);
-    // gateway_calls.cpp
+    // calls.cpp
     Awaitable<Answer> simulate(Asked asked);
     Awaitable<Answer> estimate(Asked asked);
     Awaitable<Answer> estimate_at_home(Asked asked);
     Awaitable<Answer> send(Asked asked);
-    // gateway_logs.cpp
+    // logs.cpp
     Awaitable<Answer> logs(Asked asked);
     Awaitable<Answer> logs_at(Asked asked, Hash32 ledger);
     Awaitable<std::expected<std::vector<Hash32>, api::RpcError>> ledgers_with_logs(
@@ -144,4 +144,4 @@ class GatewayRouter {
     FifoCache<Hash32, Hash32> sent_to_;  ///< by transaction: the ledger that got it
 };
 
-}  // namespace holdfast::app
+}  // namespace holdfast::gateway

@@ -14,18 +14,22 @@
 
 #include "api/http/tls_stream.h"
 #include "api/wire/rpc_error.h"
-#include "app/links/linked_node.h"
 #include "rpc_client/codec.h"
 #include "rpc_client/https_caller.h"
 #include "rpc_client/node_address.h"
 #include "sockets/dialer.h"
 
-namespace holdfast::app {
+namespace holdfast::gateway {
 
 namespace errc {
 /// A ledger that is needed for the answer does not respond.
 inline constexpr Errc ledger_silent{"gateway.ledger_silent"};
 }  // namespace errc
+
+/// A node of the ledger with this name.
+struct Endpoint {
+    std::string name, url;
+};
 
 using Question = rpc_client::Request;
 using Answers = std::vector<api::Answer>;
@@ -35,16 +39,16 @@ struct Asking {
     bool is_linearizable = false;
 };
 
-class GatewayDoor {
+class Client {
   public:
     /// Requests at once; further ones get the error api.overloaded.
     static constexpr size_t connections_max = 256;
 
-    GatewayDoor(boost::asio::io_context& io, LedgerPlace place,
-                sockets::Resolve resolve = sockets::resolve_name);
-    ~GatewayDoor();
-    GatewayDoor(const GatewayDoor&) = delete;
-    GatewayDoor& operator=(const GatewayDoor&) = delete;
+    Client(boost::asio::io_context& io, const Endpoint& node,
+           sockets::Resolve resolve = sockets::resolve_name);
+    ~Client();
+    Client(const Client&) = delete;
+    Client& operator=(const Client&) = delete;
 
     /// Sends all questions in one request, and returns an answer for each. Errors of the node are
     /// passed on unchanged; others are errc::ledger_silent, errc::rpc_*, api::errc::overloaded.
@@ -54,7 +58,7 @@ class GatewayDoor {
 
     /// Cancels pending requests, and refuses new ones.
     void close();
-    [[nodiscard]] const std::string& name() const { return place_.name; }
+    [[nodiscard]] const std::string& name() const { return name_; }
     [[nodiscard]] bool answers() const { return answers_; }
     [[nodiscard]] api::RpcError silence() const;
 
@@ -69,10 +73,9 @@ class GatewayDoor {
     void mark_silent();
 
     boost::asio::io_context& io_;
-    LedgerPlace place_;
+    std::string name_;
     sockets::Dialer dialer_;
-    rpc_client::NodeAddress
-        address_;  ///< its pass is not in `place_`, because clients see that in errors
+    rpc_client::NodeAddress address_;  ///< errors show only its endpoint, never its pass
     std::shared_ptr<const rpc_client::HttpsCaller> https_;  ///< null: not needed so far
     std::string tls_problem_;  ///< of the last handshake; empty: it succeeded
     std::vector<std::unique_ptr<Connection>> idle_;
@@ -80,4 +83,4 @@ class GatewayDoor {
     bool answers_ = true, is_closed_ = false;
 };
 
-}  // namespace holdfast::app
+}  // namespace holdfast::gateway

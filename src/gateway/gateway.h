@@ -1,5 +1,5 @@
 // A node's listener for wallets that see several ledgers as one: `listen.gateway`. It serves the
-// node's API, but with the methods of gateway_router.h instead of the node's own.
+// node's API, but with the methods of router.h instead of the node's own.
 #pragma once
 
 #include <thread>
@@ -8,17 +8,15 @@
 #include <boost/asio/io_context.hpp>
 
 #include "api/http/server.h"
-#include "app/config/config.h"
-#include "app/gateway/gateway_router.h"
-#include "app/links/link_service.h"
+#include "gateway/router.h"
 
-namespace holdfast::app {
+namespace holdfast::gateway {
 
 class Gateway {
   public:
     struct Places {
         std::string own;  ///< this node's API
-        std::vector<LedgerPlace> others;
+        std::vector<Endpoint> others;
         /// Gets accounts whose money is not on their home ledger, on the gateway's thread.
         std::function<void(const Address&)> bring_home;
     };
@@ -44,10 +42,4 @@ class Gateway {
     std::thread thread_;
 };
 
-/// For a node with these settings, whose own API is at `own_api`; null: no gateway is configured.
-/// `links` may be null, and must outlive it. Errors: errc::config_invalid, as above.
-Result<std::unique_ptr<Gateway>> start_gateway(const Config& config, api::ServerConfig server,
-                                               const std::string& own_api, api::Backend& backend,
-                                               const Logger& logger, LinkService* links);
-
-}  // namespace holdfast::app
+}  // namespace holdfast::gateway

@@ -1,5 +1,5 @@
 // A name server that does not answer does not hold up the end. Nothing here uses the network.
-#include "app/gateway/gateway_door.h"
+#include "gateway/client.h"
 
 #include <future>
 
@@ -7,12 +7,12 @@
 #include <boost/asio/post.hpp>
 #include <gtest/gtest.h>
 
-namespace holdfast::app {
+namespace holdfast::gateway {
 namespace {
 
 namespace asio = boost::asio;
 
-TEST(GatewayDoor, ClosesWhileANameIsLookedUp) {
+TEST(GatewayClient, ClosesWhileANameIsLookedUp) {
     std::promise<void> answer;
     const auto silent = [answered = answer.get_future().share()](const sockets::Endpoint&) {
         answered.wait();
@@ -21,15 +21,14 @@ TEST(GatewayDoor, ClosesWhileANameIsLookedUp) {
     Answers answers;
     {
         asio::io_context io;
-        GatewayDoor door(
-            io, {.name = "bank", .endpoint = "the.first.node.of.another.ledger.example:8545"},
-            silent);
+        Client client(io, {.name = "bank", .url = "the.first.node.of.another.ledger.example:8545"},
+                      silent);
         std::vector<Question> questions;
         questions.push_back({"eth_blockNumber"});
         const Asking how{.patience = std::chrono::hours(1)};
-        asio::co_spawn(io, door.ask(std::move(questions), how),
+        asio::co_spawn(io, client.ask(std::move(questions), how),
                        [&](std::exception_ptr, Answers got) { answers = std::move(got); });
-        asio::post(io, [&] { door.close(); });
+        asio::post(io, [&] { client.close(); });
         io.run();
     }
     ASSERT_EQ(answers.size(), 1U);
@@ -38,4 +37,4 @@ TEST(GatewayDoor, ClosesWhileANameIsLookedUp) {
 }
 
 }  // namespace
-}  // namespace holdfast::app
+}  // namespace holdfast::gateway

@@ -7,9 +7,9 @@
 
 #include <boost/asio/steady_timer.hpp>
 
-#include "app/gateway/gateway_door.h"
+#include "gateway/client.h"
 
-namespace holdfast::app {
+namespace holdfast::gateway {
 
 class GatewayLedgers {
   public:
@@ -20,7 +20,7 @@ class GatewayLedgers {
     /// `own`: this node, which gets requests like any other. `others` may have several nodes of one
     /// ledger, and ledgers that are no parts, which are ignored.
     GatewayLedgers(boost::asio::io_context& io, const std::string& own, const Hash32& own_ledger,
-                   const std::vector<LedgerPlace>& others);
+                   const std::vector<Endpoint>& others);
 
     /// Polls the nodes until `close`.
     void watch();
@@ -41,9 +41,9 @@ class GatewayLedgers {
 
   private:
     struct Watched {
-        Watched(boost::asio::io_context& io, const LedgerPlace& place)
-            : door(io, place), pause(io) {}
-        GatewayDoor door;
+        Watched(boost::asio::io_context& io, const Endpoint& place)
+            : client(io, place), pause(io) {}
+        Client client;
         boost::asio::steady_timer pause;
         std::optional<Hash32> ledger;
         bool was_asked = false;
@@ -61,4 +61,4 @@ class GatewayLedgers {
     bool is_closed_ = false;
 };
 
-}  // namespace holdfast::app
+}  // namespace holdfast::gateway

@@ -1,5 +1,5 @@
 // One request a second to each node keeps everything here up to date.
-#include "app/gateway/gateway_ledgers.h"
+#include "gateway/ledgers.h"
 
 #include <algorithm>
 #include <ranges>
@@ -11,9 +11,7 @@
 #include <boost/json.hpp>
 #include <fmt/format.h>
 
-#include "app/client/json_at.h"
-
-namespace holdfast::app {
+namespace holdfast::gateway {
 namespace {
 
 namespace asio = boost::asio;
@@ -26,7 +24,7 @@ constexpr std::chrono::milliseconds silent_retry_interval{200};
 constexpr const char* zero_address_json = R"(["0x0000000000000000000000000000000000000000"])";
 
 uint64_t part_number(const json::value& part) {
-    return U256::parse(text_at(part, "/part")).value_or(U256{}).low64();
+    return U256::parse(rpc_client::string_at(part, "/part")).value_or(U256{}).low64();
 }
 
 /// Null: there is no answer.
@@ -38,14 +36,14 @@ json::value value_in(const api::Answer& answer) {
 }  // namespace
 
 GatewayLedgers::GatewayLedgers(asio::io_context& io, const std::string& own,
-                               const Hash32& own_ledger, const std::vector<LedgerPlace>& others)
+                               const Hash32& own_ledger, const std::vector<Endpoint>& others)
     : own_ledger_(own_ledger),
       parts_{{.ledger = own_ledger, .number = 0}},
       known_(io, asio::steady_timer::time_point::max()) {
-    const LedgerPlace here{.name = to_hex0x(own_ledger.view()), .endpoint = own};
+    const Endpoint here{.name = to_hex0x(own_ledger.view()), .url = own};
     all_.push_back(std::make_unique<Watched>(io, here));
     all_.front()->ledger = own_ledger;
-    for (const LedgerPlace& other : others) all_.push_back(std::make_unique<Watched>(io, other));
+    for (const Endpoint& other : others) all_.push_back(std::make_unique<Watched>(io, other));
 }
 
 void GatewayLedgers::watch() {
@@ -56,7 +54,7 @@ void GatewayLedgers::watch() {
 void GatewayLedgers::close() {
     is_closed_ = true;
     for (const auto& watched : all_) {
-        watched->door.close();
+        watched->client.close();
         watched->pause.cancel();
     }
     known_.cancel();
@@ -73,7 +71,7 @@ asio::awaitable<api::Answer> GatewayLedgers::ask_for_parts(Watched& watched) {
     questions.push_back({.method = "holdfast_parts"});
     questions.push_back({.method = "holdfast_home", .params = zero_address_json});
     const Asking how;
-    Answers answers = co_await watched.door.probe(std::move(questions), how);
+    Answers answers = co_await watched.client.probe(std::move(questions), how);
     hear(watched, answers);
     co_return std::move(answers.front());
 }
@@ -84,8 +82,8 @@ asio::awaitable<void> GatewayLedgers::watch(Watched& watched) {
         watched.was_asked = true;
         known_.cancel();
         if (is_closed_) break;
-        watched.pause.expires_after(watched.door.answers() ? watch_interval
-                                                           : silent_retry_interval);
+        watched.pause.expires_after(watched.client.answers() ? watch_interval
+                                                             : silent_retry_interval);
         co_await watched.pause.async_wait(asio::as_tuple(asio::use_awaitable));
     }
 }
@@ -93,7 +91,7 @@ asio::awaitable<void> GatewayLedgers::watch(Watched& watched) {
 // A node names its ledger even before that is a part. What a silent node reported stays valid.
 void GatewayLedgers::hear(Watched& watched, const Answers& answers) {
     if (const json::value home = value_in(answers.back()); home.is_object()) {
-        watched.ledger = fixed_from_hex<Hash32>(text_at(home, "/ledger"));
+        watched.ledger = fixed_from_hex<Hash32>(rpc_client::string_at(home, "/ledger"));
     }
     if (&watched == all_.front().get() && answers.front()) take_parts(value_in(answers.front()));
 }
@@ -104,7 +102,7 @@ void GatewayLedgers::take_parts(const json::value& told) {
     const json::value* list = object == nullptr ? nullptr : object->if_contains("parts");
     if (list != nullptr && list->is_array())
         for (const json::value& one : list->get_array())
-            if (const auto ledger = fixed_from_hex<Hash32>(text_at(one, "/ledger")))
+            if (const auto ledger = fixed_from_hex<Hash32>(rpc_client::string_at(one, "/ledger")))
                 parts.push_back({.ledger = *ledger, .number = part_number(one)});
     if (parts.empty()) parts.push_back({.ledger = own_ledger_, .number = 0});
     parts_ = std::move(parts);
@@ -114,7 +112,7 @@ void GatewayLedgers::take_parts(const json::value& told) {
 GatewayLedgers::Watched* GatewayLedgers::node_of(const Hash32& ledger) const {
     Watched* found = nullptr;
     for (const auto& watched : all_)
-        if (watched->ledger == ledger && (found == nullptr || !found->door.answers()))
+        if (watched->ledger == ledger && (found == nullptr || !found->client.answers()))
             found = watched.get();
     return found;
 }
@@ -122,12 +120,12 @@ GatewayLedgers::Watched* GatewayLedgers::node_of(const Hash32& ledger) const {
 // If the settings list this ledger too, they have a name for it.
 std::string GatewayLedgers::name_of(const Hash32& ledger) const {
     for (const auto& watched : all_ | std::views::reverse)
-        if (watched->ledger == ledger) return watched->door.name();
+        if (watched->ledger == ledger) return watched->client.name();
     return to_hex0x(ledger.view());
 }
 
 api::RpcError GatewayLedgers::silence_of(const Hash32& ledger) const {
-    if (const Watched* way = node_of(ledger)) return way->door.silence();
+    if (const Watched* way = node_of(ledger)) return way->client.silence();
     return api::to_rpc_error(
         {errc::ledger_silent, fmt::format("no node of ledger {} in links.ledgers has answered yet",
                                           to_hex0x(ledger.view()))});
@@ -137,7 +135,7 @@ asio::awaitable<Answers> GatewayLedgers::ask(Hash32 ledger, std::vector<Question
                                              Asking how) {
     Watched* way = node_of(ledger);
     if (way == nullptr) co_return Answers(questions.size(), std::unexpected(silence_of(ledger)));
-    co_return co_await way->door.ask(std::move(questions), how);
+    co_return co_await way->client.ask(std::move(questions), how);
 }
 
-}  // namespace holdfast::app
+}  // namespace holdfast::gateway

@@ -1,11 +1,10 @@
 // The gateway's thread, and its listener.
-#include "app/gateway/gateway.h"
+#include "gateway/gateway.h"
 
 #include <boost/asio/post.hpp>
-#include <fmt/format.h>
 #include <pthread.h>
 
-namespace holdfast::app {
+namespace holdfast::gateway {
 
 Gateway::Gateway(const Places& places, const Hash32& own_ledger, uint64_t timeout_ms)
     : work_(boost::asio::make_work_guard(io_)),
@@ -34,18 +33,4 @@ Gateway::~Gateway() {
     thread_.join();
 }
 
-Result<std::unique_ptr<Gateway>> start_gateway(const Config& config, api::ServerConfig server,
-                                               const std::string& own_api, api::Backend& backend,
-                                               const Logger& logger, LinkService* links) {
-    if (config.listen.gateway.empty()) return nullptr;
-    auto others = TRY(linked_places(config));
-    Gateway::Places places{.own = own_api, .others = std::move(others), .bring_home = {}};
-    if (links != nullptr)
-        places.bring_home = [links](const Address& account) { links->look_at(account); };
-
-    server.listen = config.listen.gateway;
-    server.operator_listen.clear();
-    return Gateway::start(std::move(server), places, backend, logger);
-}
-
-}  // namespace holdfast::app
+}  // namespace holdfast::gateway

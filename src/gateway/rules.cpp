@@ -1,5 +1,5 @@
 // The rules by which several ledgers look like one.
-#include "app/gateway/gateway_rules.h"
+#include "gateway/rules.h"
 
 #include <algorithm>
 #include <map>
@@ -9,7 +9,7 @@
 
 #include "api/wire/params_scalar.h"
 
-namespace holdfast::app {
+namespace holdfast::gateway {
 namespace {
 
 namespace json = boost::json;
@@ -175,4 +175,4 @@ bool NewestNumbers::means_latest(uint64_t number, Clock::time_point now) const {
     return first != told_.end() && number >= first->number;
 }
 
-}  // namespace holdfast::app
+}  // namespace holdfast::gateway

@@ -5,13 +5,13 @@
 #include "api/methods/methods.h"
 #include "api/service/sending.h"
 #include "api/wire/params_calls.h"
-#include "app/gateway/gateway_router.h"
 #include "chain/genesis.h"
 #include "chain/transaction.h"
 #include "crypto/hash.h"
+#include "gateway/router.h"
 #include "ledger/contracts/abi.h"
 
-namespace holdfast::app {
+namespace holdfast::gateway {
 namespace {
 
 /// Only to find the ledger: that one judges the call.
@@ -117,4 +117,4 @@ boost::asio::awaitable<api::Answer> GatewayRouter::send(Asked asked) {
     co_return co_await forward(asked, ledger);
 }
 
-}  // namespace holdfast::app
+}  // namespace holdfast::gateway

@@ -1,12 +1,12 @@
 // Several steps at once: if one fails, only the caller gets the error, and nothing else ends.
-#include "app/gateway/gateway_together.h"
+#include "gateway/together.h"
 
 #include <stdexcept>
 
 #include <boost/asio/post.hpp>
 #include <gtest/gtest.h>
 
-namespace holdfast::app {
+namespace holdfast::gateway {
 namespace {
 
 namespace asio = boost::asio;
@@ -51,4 +51,4 @@ TEST(Together, AStepThatBreaksIsHeardOfByTheCallerAlone) {
 }
 
 }  // namespace
-}  // namespace holdfast::app
+}  // namespace holdfast::gateway

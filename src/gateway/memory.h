@@ -6,7 +6,7 @@
 
 #include "base/bytes.h"
 
-namespace holdfast::app {
+namespace holdfast::gateway {
 
 template <class Key, class Value>
 class FifoCache {
@@ -31,4 +31,4 @@ class FifoCache {
     std::deque<Key> order_;
 };
 
-}  // namespace holdfast::app
+}  // namespace holdfast::gateway

@@ -1,10 +1,10 @@
 // Each rule by which several ledgers look like one.
-#include "app/gateway/gateway_rules.h"
+#include "gateway/rules.h"
 
 #include <boost/json.hpp>
 #include <gtest/gtest.h>
 
-namespace holdfast::app {
+namespace holdfast::gateway {
 namespace {
 
 namespace json = boost::json;
@@ -188,4 +188,4 @@ TEST(GatewayNumbers, NeverGoBackAndMeanLatestForAWhile) {
 }
 
 }  // namespace
-}  // namespace holdfast::app
+}  // namespace holdfast::gateway

@@ -1,6 +1,6 @@
 // A real gateway in front of two fake ledgers: which one gets a request, and what the client gets
 // if one of them does not answer.
-#include "app/gateway/gateway.h"
+#include "gateway/gateway.h"
 
 #include <boost/json.hpp>
 #include <gtest/gtest.h>
@@ -8,13 +8,15 @@
 #include "api/http/server.h"
 #include "api/testing/test_backend.h"
 #include "api/testing/test_certificates.h"
+#include "api/wire/json.h"
+#include "api/wire/pass.h"
 #include "app/config/testing/test_folder.h"
 #include "app/node/api_settings.h"
 #include "ledger/testing/rights_chain.h"
 #include "rpc_client/https_caller.h"
 #include "storage/files.h"
 
-namespace holdfast::app {
+namespace holdfast::gateway {
 namespace {
 
 namespace json = boost::json;
@@ -93,7 +95,7 @@ class GatewayToTwo : public ::testing::Test {
         lives(own_hash);
         auto started = Gateway::start(
             {.listen = "127.0.0.1:0"},
-            {.own = own.endpoint(), .others = {{.name = "other", .endpoint = other.endpoint()}}},
+            {.own = own.endpoint(), .others = {{.name = "other", .url = other.endpoint()}}},
             backend, {});
         ASSERT_TRUE(started);
         gateway = std::move(*started);
@@ -160,7 +162,7 @@ class GatewayByHttps : public GatewayToTwo {
         static const api::testing::Issued certificate("ledger.example");
         return certificate;
     }
-    TestFolder folder;
+    app::TestFolder folder;
 };
 
 TEST_F(GatewayByHttps, AddsUpWhatLiesOnAll) {
@@ -254,8 +256,9 @@ TEST(GatewayToReaders, WantsAPassOfThemAndHasOneForItsNode) {
     const auto server = api::Server::start(settings, backend, {});
     ASSERT_TRUE(server);
     const auto gateway = Gateway::start(
-        settings, {.own = own_api(settings, (*server)->port()), .others = {}, .bring_home = {}},
-        backend, {});
+        settings,
+        {.own = app::own_api(settings, (*server)->port()), .others = {}, .bring_home = {}}, backend,
+        {});
     ASSERT_TRUE(gateway);
     api::testing::Socket http((*gateway)->port());
     constexpr std::string_view call = R"({"jsonrpc":"2.0","id":1,"method":"holdfast_parts"})";
@@ -285,4 +288,4 @@ TEST(GatewayToReaders, WantsAPassOfThemAndHasOneForItsNode) {
 }
 
 }  // namespace
-}  // namespace holdfast::app
+}  // namespace holdfast::gateway

@@ -1,5 +1,5 @@
 // The table of routed methods, and those about accounts, blocks and transactions.
-#include "app/gateway/gateway_router.h"
+#include "gateway/router.h"
 
 #include <algorithm>
 
@@ -8,11 +8,10 @@
 
 #include "api/service/sending.h"
 #include "api/wire/json.h"
-#include "app/client/json_at.h"
-#include "app/gateway/gateway_together.h"
 #include "chain/genesis.h"
+#include "gateway/together.h"
 
-namespace holdfast::app {
+namespace holdfast::gateway {
 namespace {
 
 namespace json = boost::json;
@@ -41,10 +40,10 @@ std::optional<Sight> sight_in(const Hash32& ledger, const Answers& answers) {
         const json::value* value = object == nullptr ? nullptr : object->if_contains(name);
         return value != nullptr && value->is_bool() && value->get_bool();
     };
-    const auto at_home = fixed_from_hex<Hash32>(text_at(told, "/home"));
-    const auto belongs = fixed_from_hex<Hash32>(text_at(told, "/belongs"));
-    const auto balance = U256::parse(text_at(told, "/balance"));
-    const auto nonce = U256::parse(text_at(told, "/nonce"));
+    const auto at_home = fixed_from_hex<Hash32>(rpc_client::string_at(told, "/home"));
+    const auto belongs = fixed_from_hex<Hash32>(rpc_client::string_at(told, "/belongs"));
+    const auto balance = U256::parse(rpc_client::string_at(told, "/balance"));
+    const auto nonce = U256::parse(rpc_client::string_at(told, "/nonce"));
     if (!at_home || !balance || !nonce) return std::nullopt;
     // Older nodes do not report it: there, an account that sent nothing has its part's first nonce.
     const bool says_so = told.as_object().contains("hasSent");
@@ -403,4 +402,4 @@ boost::asio::awaitable<api::Answer> GatewayRouter::at_code(Asked asked) {
     co_return co_await forward(asked, *home);
 }
 
-}  // namespace holdfast::app
+}  // namespace holdfast::gateway

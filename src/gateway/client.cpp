@@ -1,5 +1,5 @@
 // Opens connections when requests need them, and keeps them for the next ones.
-#include "app/gateway/gateway_door.h"
+#include "gateway/client.h"
 
 #include <algorithm>
 
@@ -13,7 +13,7 @@
 #include "api/methods/rpc.h"
 #include "rpc_client/http_post.h"
 
-namespace holdfast::app {
+namespace holdfast::gateway {
 namespace {
 
 namespace asio = boost::asio;
@@ -54,7 +54,7 @@ asio::awaitable<bool> dial_into(sockets::Dialer& dialer, const sockets::Endpoint
 
 }  // namespace
 
-struct GatewayDoor::Connection {
+struct Client::Connection {
     explicit Connection(asio::io_context& io) : stream(io) {}
     api::TlsStream stream;
     beast::flat_buffer buffer;
@@ -68,33 +68,33 @@ struct GatewayDoor::Connection {
     }
 };
 
-GatewayDoor::GatewayDoor(asio::io_context& io, LedgerPlace place, sockets::Resolve resolve)
-    : io_(io), place_(std::move(place)), dialer_(io, std::move(resolve)) {
-    address_ = rpc_client::node_address(place_.endpoint);
-    place_.endpoint = address_.endpoint;
-}
-GatewayDoor::~GatewayDoor() = default;
+Client::Client(asio::io_context& io, const Endpoint& node, sockets::Resolve resolve)
+    : io_(io),
+      name_(node.name),
+      dialer_(io, std::move(resolve)),
+      address_(rpc_client::node_address(node.url)) {}
+Client::~Client() = default;
 
-api::RpcError GatewayDoor::silence() const {
+api::RpcError Client::silence() const {
     return api::to_rpc_error(
         {errc::ledger_silent,
-         fmt::format("ledger {} at {} does not answer{}{}", place_.name, place_.endpoint,
+         fmt::format("ledger {} at {} does not answer{}{}", name_, address_.endpoint,
                      tls_problem_.empty() ? "" : ": ", tls_problem_)});
 }
 
-void GatewayDoor::mark_silent() {
+void Client::mark_silent() {
     answers_ = false;
     idle_.clear();
     dialer_.cancel();
     for (Connection* connection : busy_) connection->stream.cancel();
 }
 
-void GatewayDoor::close() {
+void Client::close() {
     is_closed_ = true;
     mark_silent();
 }
 
-std::unique_ptr<GatewayDoor::Connection> GatewayDoor::take() {
+std::unique_ptr<Client::Connection> Client::take() {
     while (!idle_.empty()) {
         auto last = std::move(idle_.back());
         idle_.pop_back();
@@ -103,7 +103,7 @@ std::unique_ptr<GatewayDoor::Connection> GatewayDoor::take() {
     return std::make_unique<Connection>(io_);
 }
 
-asio::awaitable<bool> GatewayDoor::secure(api::TlsStream& stream, const std::string& host) {
+asio::awaitable<bool> Client::secure(api::TlsStream& stream, const std::string& host) {
     // Read again after a failure: the file of the CA may have changed.
     const auto https = tls_problem_.empty() && https_ != nullptr
                            ? Result<std::shared_ptr<const rpc_client::HttpsCaller>>(https_)
@@ -117,8 +117,8 @@ asio::awaitable<bool> GatewayDoor::secure(api::TlsStream& stream, const std::str
     co_return !failed;
 }
 
-asio::awaitable<bool> GatewayDoor::exchange(Connection& connection, const std::string& body,
-                                            Asking how) {
+asio::awaitable<bool> Client::exchange(Connection& connection, const std::string& body,
+                                       Asking how) {
     api::TlsStream& stream = connection.stream;
     const auto deadline = std::chrono::steady_clock::now() + how.patience;
     if (!stream.socket().is_open()) {
@@ -149,8 +149,8 @@ asio::awaitable<bool> GatewayDoor::exchange(Connection& connection, const std::s
     co_return true;
 }
 
-asio::awaitable<Answers> GatewayDoor::ask_on(std::unique_ptr<Connection> connection,
-                                             std::vector<Question> questions, Asking how) {
+asio::awaitable<Answers> Client::ask_on(std::unique_ptr<Connection> connection,
+                                        std::vector<Question> questions, Asking how) {
     const std::string body =
         questions.size() == 1 ? encode_request(questions[0], 0) : encode_batch(questions);
     busy_.insert(connection.get());
@@ -164,8 +164,8 @@ asio::awaitable<Answers> GatewayDoor::ask_on(std::unique_ptr<Connection> connect
     else
         answers.assign(questions.size(),
                        api::rpc_fail({rpc_client::errc::rpc_refused,
-                                      fmt::format("ledger {} at {}: HTTP {}", place_.name,
-                                                  place_.endpoint, response.result_int())}));
+                                      fmt::format("ledger {} at {}: HTTP {}", name_,
+                                                  address_.endpoint, response.result_int())}));
     // It may refuse an old certificate of this node: read the newest for the next connection.
     const bool is_refused = response.result() == http::status::forbidden;
     if (is_refused) https_.reset();
@@ -176,15 +176,15 @@ asio::awaitable<Answers> GatewayDoor::ask_on(std::unique_ptr<Connection> connect
     co_return answers;
 }
 
-asio::awaitable<Answers> GatewayDoor::ask(std::vector<Question> questions, Asking how) {
+asio::awaitable<Answers> Client::ask(std::vector<Question> questions, Asking how) {
     if (!answers_) co_return Answers(questions.size(), std::unexpected(silence()));
     if (busy_.size() >= connections_max)
-        co_return Answers(questions.size(), api::rpc_fail({api::errc::overloaded, place_.name}));
+        co_return Answers(questions.size(), api::rpc_fail({api::errc::overloaded, name_}));
     auto connection = take();
     co_return co_await ask_on(std::move(connection), std::move(questions), how);
 }
 
-asio::awaitable<Answers> GatewayDoor::probe(std::vector<Question> questions, Asking how) {
+asio::awaitable<Answers> Client::probe(std::vector<Question> questions, Asking how) {
     auto connection = take();
     Answers answers = co_await ask_on(std::move(connection), std::move(questions), how);
     const bool is_silent = !answers.front() && answers.front().error().name == errc::ledger_silent;
@@ -193,4 +193,4 @@ asio::awaitable<Answers> GatewayDoor::probe(std::vector<Question> questions, Ask
     co_return answers;
 }
 
-}  // namespace holdfast::app
+}  // namespace holdfast::gateway

@@ -1,5 +1,5 @@
 // The rules by which several ledgers look like one: which ledger gets a wallet's request, and what
-// the wallet gets. The requests themselves are in gateway_router.h.
+// the wallet gets. The requests themselves are in router.h.
 #pragma once
 
 #include <chrono>
@@ -14,7 +14,7 @@
 #include "base/bytes.h"
 #include "base/u256.h"
 
-namespace holdfast::app {
+namespace holdfast::gateway {
 
 /// The content of a JSON string; empty: it is something else.
 std::string_view text_in(std::string_view json);
@@ -92,4 +92,4 @@ class NewestNumbers {
     std::deque<Told> told_;  ///< ascending
 };
 
-}  // namespace holdfast::app
+}  // namespace holdfast::gateway

@@ -5,11 +5,11 @@
 #include <boost/json.hpp>
 
 #include "api/wire/json.h"
-#include "app/gateway/gateway_router.h"
-#include "app/gateway/gateway_together.h"
 #include "crypto/ed25519.h"
+#include "gateway/router.h"
+#include "gateway/together.h"
 
-namespace holdfast::app {
+namespace holdfast::gateway {
 namespace {
 
 namespace json = boost::json;
@@ -151,4 +151,4 @@ bool GatewayRouter::is_own_filter(const api::Call& call, const Row& row) {
     return !id || id->size() != 2 + 2 * filter_id_bytes;
 }
 
-}  // namespace holdfast::app
+}  // namespace holdfast::gateway

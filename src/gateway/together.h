@@ -14,7 +14,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
-namespace holdfast::app {
+namespace holdfast::gateway {
 
 /// The results in the order of the steps. With `is_enough`, it waits only until that is true for
 /// one result: the other steps continue by themselves, and their results are null.
@@ -61,4 +61,4 @@ boost::asio::awaitable<std::vector<std::optional<T>>> together(
     return together<T>(io, std::move(steps), nullptr);
 }
 
-}  // namespace holdfast::app
+}  // namespace holdfast::gateway

@@ -1,6 +1,0 @@
-find_package(Boost 1.81 REQUIRED COMPONENTS json)
-find_package(OpenSSL REQUIRED)
-holdfast_module(app_gateway DEPS base crypto chain ledger_contracts api_wire api_service api_methods
-                api_http rpc_client sockets app_config app_client app_links TEST_DEPS env evm ledger
-                mempool ledger_queries ledger_simulate ledger_verify node_shared storage app_node
-                api LIBRARIES Boost::headers Boost::json OpenSSL::SSL Threads::Threads EXCEPTIONS)
