@@ -21,9 +21,7 @@ std::string_view take_until(std::string_view& text, std::string_view signs) {
 std::string take_scheme(std::string_view& text) {
     const size_t end = text.find_first_of(":/?#");
     if (end == std::string_view::npos || !text.substr(end).starts_with("://")) return {};
-    std::string scheme(text.substr(0, end));
-    for (char& one : scheme)
-        if (one >= 'A' && one <= 'Z') one = static_cast<char>(one - 'A' + 'a');
+    std::string scheme = sockets::lower_case(std::string(text.substr(0, end)));
     text.remove_prefix(end + 3);
     return scheme;
 }

@@ -33,4 +33,15 @@ Result<Endpoint> parse_endpoint(std::string_view text) {
     return endpoint;
 }
 
+std::string endpoint_text(std::string_view host, unsigned port) {
+    if (host.contains(':') && !host.starts_with('[')) return fmt::format("[{}]:{}", host, port);
+    return fmt::format("{}:{}", host, port);
+}
+
+std::string lower_case(std::string name) {
+    for (char& one : name)
+        if (one >= 'A' && one <= 'Z') one = static_cast<char>(one - 'A' + 'a');
+    return name;
+}
+
 }  // namespace holdfast::sockets

@@ -24,5 +24,9 @@ struct Endpoint {
 
 /// Errors: net.bad_endpoint.
 Result<Endpoint> parse_endpoint(std::string_view text);
+/// Puts an IPv6 address in brackets, unless it has them.
+std::string endpoint_text(std::string_view host, unsigned port);
+/// Names of hosts and schemes of URLs ignore the case of ASCII letters.
+std::string lower_case(std::string name);
 
 }  // namespace holdfast::sockets

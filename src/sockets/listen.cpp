@@ -26,12 +26,6 @@ Result<Addresses> look_up(const Resolve& resolve, const Endpoint& endpoint) {
     return answer.get();
 }
 
-std::string in_small_letters(std::string name) {
-    for (char& one : name)
-        if (one >= 'A' && one <= 'Z') one = static_cast<char>(one - 'A' + 'a');
-    return name;
-}
-
 std::string system_name() {
     std::array<char, 256> name{};
     return ::gethostname(name.data(), name.size() - 1) == 0 ? name.data() : "";
@@ -39,8 +33,8 @@ std::string system_name() {
 
 bool is_own_name_on_loopback(const std::string& host, const Addresses& found, const Names& names) {
     const auto is_loopback = [](const tcp::endpoint& one) { return one.address().is_loopback(); };
-    const std::string name = in_small_letters(host);
-    const std::string own = in_small_letters(names.own.empty() ? system_name() : names.own);
+    const std::string name = lower_case(host);
+    const std::string own = lower_case(names.own.empty() ? system_name() : names.own);
     // "127.1" is an address that only the system's lookup understands.
     if (!std::ranges::all_of(found, is_loopback) || name.contains("localhost") ||
         name.starts_with("127."))

@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "api/http/access.h"
+#include "sockets/endpoint.h"
 
 namespace holdfast::app {
 namespace {
@@ -25,10 +26,8 @@ std::string problem_with_origin(const std::string& origin) {
 
 // Web pages from this machine may call, on any port.
 api::ServerConfig ServingOptions::config() const {
-    const bool needs_brackets = host.contains(':') && !host.starts_with('[');
-    api::ServerConfig config{
-        .listen = fmt::format("{}:{}", needs_brackets ? "[" + host + "]" : host, port),
-        .origins_allowed = {"http://localhost:*", "http://127.0.0.1:*"}};
+    api::ServerConfig config{.listen = sockets::endpoint_text(host, port),
+                             .origins_allowed = {"http://localhost:*", "http://127.0.0.1:*"}};
     config.hosts_allowed.insert(config.hosts_allowed.end(), hosts.begin(), hosts.end());
     config.origins_allowed.insert(config.origins_allowed.end(), origins.begin(), origins.end());
     return config;

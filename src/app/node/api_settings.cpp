@@ -43,8 +43,7 @@ std::string own_api(const api::ServerConfig& settings, uint16_t port) {
     const auto endpoint = parse_endpoint(settings.listen);
     std::string host = endpoint ? endpoint->host : "127.0.0.1";
     if (host == "0.0.0.0" || host == "::") host = "127.0.0.1";
-    if (host.contains(':')) host = "[" + host + "]";
-    return NodeAddress{.endpoint = fmt::format("{}:{}", host, port), .pass = settings.own_token}
+    return NodeAddress{.endpoint = sockets::endpoint_text(host, port), .pass = settings.own_token}
         .text();
 }
 

@@ -111,9 +111,8 @@ std::string Monitor::api_url(const node::NodeStatus& status) const {
         place = parse_endpoint(self == nullptr ? "" : self->endpoint);
     }
     if (!place) return {};
-    return fmt::format("{}://{}:{}", config_.tls.certificate.empty() ? "http" : "https",
-                       place->host.contains(':') ? "[" + place->host + "]" : place->host,
-                       parts_->api_port);
+    return fmt::format("{}://{}", config_.tls.certificate.empty() ? "http" : "https",
+                       sockets::endpoint_text(place->host, parts_->api_port));
 }
 
 void Monitor::report(const node::NodeStatus& status, node::Leaving leaving) {

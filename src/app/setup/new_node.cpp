@@ -22,7 +22,7 @@ Status check_ports(uint16_t port_base, size_t nodes) {
 }
 
 std::string NewNode::endpoint(unsigned offset) const {
-    return fmt::format("{}:{}", host.contains(':') ? "[" + host + "]" : host, port + offset);
+    return sockets::endpoint_text(host, port + offset);
 }
 
 chain::Member NewNode::member() const {
