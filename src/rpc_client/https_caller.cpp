@@ -2,7 +2,6 @@
 #include "rpc_client/https_caller.h"
 
 #include <algorithm>
-#include <cstdlib>
 #include <filesystem>
 #include <vector>
 
@@ -15,6 +14,7 @@
 #include "base/saved_text.h"
 #include "storage/authorities.h"
 #include "storage/files.h"
+#include "storage/posix.h"
 
 namespace holdfast::rpc_client {
 
@@ -52,11 +52,6 @@ std::unexpected<Error> refuse_file(const std::string& file, std::string_view why
     return fail(errc::rpc_tls, fmt::format("{}: {}", file, why));
 }
 
-std::string value_of(const char* variable) {
-    const char* value = std::getenv(variable);
-    return value == nullptr ? "" : value;
-}
-
 }  // namespace
 
 HttpsCaller::HttpsCaller()
@@ -79,9 +74,9 @@ HttpsCaller::~HttpsCaller() {
 
 Result<std::shared_ptr<const HttpsCaller>> HttpsCaller::create(const std::string& ca) {
     std::shared_ptr<HttpsCaller> made(new HttpsCaller);
-    for (const std::string& file : {ca, value_of(ca_variable)})
+    for (const std::string& file : {ca, storage::variable(ca_variable)})
         if (!file.empty()) TRY(made->trust(file));
-    const std::string own = value_of(certificate_variable);
+    const std::string own = storage::variable(certificate_variable);
     if (!own.empty()) TRY(made->use_certificate(own));
     return made;
 }

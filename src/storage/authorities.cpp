@@ -1,9 +1,7 @@
 // The first file that exists counts.
 #include "storage/authorities.h"
 
-#include <cstdlib>
-
-#include <unistd.h>
+#include "storage/posix.h"
 
 namespace holdfast::storage {
 
@@ -14,15 +12,11 @@ Authorities system_authorities() {
         "/etc/pki/tls/certs/ca-bundle.crt",                   // older ones of those
         "/etc/ssl/ca-bundle.pem",                             // SUSE
         "/etc/ssl/cert.pem"};
-    const auto named = [](const char* variable, const char* otherwise) {
-        const char* value = std::getenv(variable);
-        return value == nullptr || *value == '\0' ? otherwise : value;
-    };
     const char* found = "";
     for (const char* one : usual)
         if (*found == '\0' && ::access(one, R_OK) == 0) found = one;
-    return {.file = named("SSL_CERT_FILE", found),
-            .folder = named("SSL_CERT_DIR", "/etc/ssl/certs")};
+    return {.file = variable("SSL_CERT_FILE", found),
+            .folder = variable("SSL_CERT_DIR", "/etc/ssl/certs")};
 }
 
 }  // namespace holdfast::storage

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdlib>
 #include <thread>
 
 #include <fmt/format.h>
@@ -13,14 +12,10 @@
 #include "crypto/hash.h"
 #include "storage/files.h"
 #include "storage/http_client.h"
+#include "storage/posix.h"
 
 namespace holdfast::storage {
 namespace {
-
-std::string variable(const char* name, std::string otherwise = {}) {
-    const char* value = std::getenv(name);
-    return value == nullptr || *value == '\0' ? std::move(otherwise) : std::string(value);
-}
 
 /// Signature Version 4 signs a path in one form: all bytes but "/" and the unreserved characters of
 /// RFC 3986 are written as "%XX", with capitals, and for S3 only once. libcurl signs what it gets.

@@ -10,6 +10,7 @@
 #include "base/saved_text.h"
 #include "storage/authorities.h"
 #include "storage/files.h"
+#include "storage/posix.h"
 
 namespace holdfast::storage {
 namespace {
@@ -44,15 +45,15 @@ Error error_of(CURLcode code, size_t bytes_max) {
             why};
 }
 
-Result<std::string> read_authorities(const std::vector<const char*>& more_variables) {
+Result<std::string> read_authorities(const std::string& system_file,
+                                     const std::vector<const char*>& more_variables) {
     constexpr size_t file_bytes_max = size_t{4} << 20;
-    std::string all(
-        text_of(read_file(system_authorities().file, file_bytes_max).value_or(Bytes{})));
+    std::string all(text_of(read_file(system_file, file_bytes_max).value_or(Bytes{})));
     std::vector<const char*> variables{"HOLDFAST_CA", "CURL_CA_BUNDLE"};
     variables.insert(variables.end(), more_variables.begin(), more_variables.end());
-    for (const char* variable : variables) {
-        const char* file = std::getenv(variable);
-        if (file == nullptr || *file == '\0') continue;
+    for (const char* name : variables) {
+        const std::string file = variable(name);
+        if (file.empty()) continue;
         const auto bytes = read_file(file, file_bytes_max);
         if (!bytes) return fail(errc::http_unusable, bytes.error().detail);
         const auto text = saved_text(text_of(*bytes), errc::http_unusable);
@@ -72,12 +73,16 @@ HttpClient::HttpClient(HttpSettings settings)
 
 Status HttpClient::set_up_tls() {
     CURL* curl = curl_.get();
-    if (authorities_.empty()) authorities_ = TRY(read_authorities(settings_.ca_variables));
+    if (authorities_.empty()) {
+        const Authorities system = system_authorities();
+        authorities_ = TRY(read_authorities(system.file, settings_.ca_variables));
+        authorities_folder_ = system.folder;
+    }
     curl_blob blob{
         .data = authorities_.data(), .len = authorities_.size(), .flags = CURL_BLOB_NOCOPY};
     curl_easy_setopt(curl, CURLOPT_CAINFO, nullptr);
     if (!authorities_.empty()) curl_easy_setopt(curl, CURLOPT_CAINFO_BLOB, &blob);
-    curl_easy_setopt(curl, CURLOPT_CAPATH, system_authorities().folder.c_str());
+    curl_easy_setopt(curl, CURLOPT_CAPATH, authorities_folder_.c_str());
     const char* own = settings_.is_for_node ? std::getenv("HOLDFAST_CERTIFICATE") : nullptr;
     if (own != nullptr && *own != '\0') curl_easy_setopt(curl, CURLOPT_SSLCERT, own);
     return {};

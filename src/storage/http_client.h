@@ -58,6 +58,7 @@ class HttpClient {
     HttpSettings settings_;
     std::shared_ptr<void> curl_;
     std::string authorities_;  ///< in PEM
+    std::string authorities_folder_;
 };
 
 }  // namespace holdfast::storage

@@ -1,11 +1,17 @@
 // System calls, repeated until all work is done.
 #include "storage/posix.h"
 
+#include <cstdlib>
 #include <system_error>
 
 #include <sys/stat.h>
 
 namespace holdfast::storage {
+
+std::string variable(const char* name, std::string otherwise) {
+    const char* value = std::getenv(name);
+    return value == nullptr || *value == '\0' ? std::move(otherwise) : std::string(value);
+}
 
 std::string errno_text(int number) {
     return std::generic_category().message(number);

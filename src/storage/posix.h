@@ -1,4 +1,4 @@
-// Thin wrappers of system calls for this folder: handles that close, and calls that finish.
+// Thin wrappers of system calls: handles that close, and calls that finish.
 #pragma once
 
 #include <cerrno>
@@ -44,6 +44,8 @@ auto retry(const Call& call) {
 }
 
 std::string errno_text(int number = errno);
+/// An environment variable, or `otherwise` if it is missing or empty.
+std::string variable(const char* name, std::string otherwise = {});
 
 /// Writes all of `bytes` at `offset`; false with errno set if that failed.
 bool write_all(int fd, ByteView bytes, uint64_t offset);

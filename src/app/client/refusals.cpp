@@ -3,9 +3,8 @@
 
 #include <algorithm>
 #include <array>
-#include <cerrno>
-#include <string>
-#include <system_error>
+
+#include "storage/posix.h"
 
 namespace holdfast::app {
 namespace {
@@ -228,7 +227,7 @@ std::string_view repair_of_file_error(std::string_view detail) {
         {EMFILE, "allow more open files: ulimit -n, LimitNOFILE="},
         {ENFILE, "allow the machine more open files: sysctl fs.file-max"}};
     for (const auto& [number, repair] : by_number)
-        if (detail.contains(": " + std::generic_category().message(number))) return repair;
+        if (detail.contains(": " + storage::errno_text(number))) return repair;
     return detail.contains(" is a link to ") ? "mount that disk, or create the folder there" : "";
 }
 

@@ -12,6 +12,7 @@
 #include "ledger/continuations.h"
 #include "storage/files.h"
 #include "storage/placed_folder.h"
+#include "storage/posix.h"
 #include "storage/rocks_store.h"
 
 namespace holdfast::app {
@@ -78,10 +79,9 @@ Status check_data(const Config& config, const chain::Genesis& genesis) {
         if (reason == 0 || reason == ENOENT) continue;
         const std::string owner =
             fmt::format("; the user who runs this node (number {}) must own it", ::geteuid());
-        return fail(
-            storage::errc::cannot_write,
-            fmt::format("{}: {}{}", folder.string(), std::generic_category().message(reason),
-                        reason == EACCES ? owner : ""));
+        return fail(storage::errc::cannot_write,
+                    fmt::format("{}: {}{}", folder.string(), storage::errno_text(reason),
+                                reason == EACCES ? owner : ""));
     }
     if (storage::has_content(journal_folder(data)) || storage::has_content(store_folder(data)))
         return {};

@@ -12,6 +12,7 @@
 #include "base/codec.h"
 #include "journal/format.h"
 #include "storage/files.h"
+#include "storage/posix.h"
 
 namespace holdfast::app {
 
@@ -70,7 +71,7 @@ Status RingFile::append(std::span<const Bytes> records) {
     if (fd >= 0) ::close(fd);
     if (reason == 0) return {};
     return fail(storage::errc::cannot_write,
-                fmt::format("{}: {}", file_.string(), std::generic_category().message(reason)));
+                fmt::format("{}: {}", file_.string(), storage::errno_text(reason)));
 }
 
 }  // namespace holdfast::app
