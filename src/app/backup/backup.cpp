@@ -168,11 +168,11 @@ Config without_passes(Config config) {
             if (!part.starts_with("pass=")) kept += std::exchange(sign, '&') + std::string(part);
             at = end;
         }
-        ledger = std::move(kept);
+        ledger = without_password(kept, "");
     };
     std::ranges::for_each(config.links.ledgers, remove_pass);
     std::ranges::for_each(config.shared.nodes, remove_pass);
-    return without_passwords(std::move(config), "");
+    return config;
 }
 
 Status each_piece(const BackupOrigin& origin, const std::function<Status(ByteView)>& take) {

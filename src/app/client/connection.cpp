@@ -76,10 +76,10 @@ void add_nodes_options(CLI::App& command, Connection& connection) {
                        "Use all nodes in this folder of `holdfast init`");
 }
 
-std::vector<std::string> endpoints_of(const Connection& connection) {
+std::vector<std::string> endpoints_of(const Connection& connection, std::vector<Error>* unread) {
     std::vector<std::string> endpoints = connection.rpc;
     if (!connection.cluster.empty()) {
-        const auto nodes = cluster_nodes(connection.cluster);
+        const auto nodes = cluster_nodes(connection.cluster, unread);
         if (nodes.empty())
             throw CLI::ValidationError(
                 "--cluster",

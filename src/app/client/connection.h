@@ -26,7 +26,9 @@ void add_nodes_options(CLI::App& command, Connection& connection);
 
 /// All nodes in the options, otherwise in HOLDFAST_RPC, otherwise the node at the default port of
 /// this machine. Throws CLI::ValidationError for a folder without a node, so call it in a callback.
-std::vector<std::string> endpoints_of(const Connection& connection);
+/// `unread`: see cluster_nodes.
+std::vector<std::string> endpoints_of(const Connection& connection,
+                                      std::vector<Error>* unread = nullptr);
 /// Connects to the first one that answers. If none does, calls of the returned client fail with
 /// rpc.unreachable.
 std::unique_ptr<RpcClient> connect_to(const std::vector<std::string>& endpoints);

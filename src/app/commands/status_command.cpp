@@ -8,7 +8,6 @@
 #include "app/client/connection.h"
 #include "app/client/parameters_client.h"
 #include "app/commands/verbs.h"
-#include "app/config/cluster_folder.h"
 #include "base/utc.h"
 
 namespace holdfast::app {
@@ -174,10 +173,10 @@ void add_status_command(CLI::App& app, Run& chosen) {
     command->add_flag("--voting", options->voting,
                       "Exit with 1 unless each node is ready, and votes");
     command->callback([options, &chosen] {
-        chosen = [endpoints = endpoints_of(options->connection), options] {
+        std::vector<Error> unread;
+        const auto endpoints = endpoints_of(options->connection, &unread);
+        chosen = [endpoints, unread, options] {
             const ExitCode shown = show_status(endpoints, options->json, options->voting);
-            std::vector<Error> unread;
-            cluster_nodes(options->connection.cluster, &unread);
             for (const Error& error : unread) report(error);
             return unread.empty() ? shown : ExitCode::failed;
         };

@@ -42,6 +42,11 @@ fs::path restart_note(const fs::path& data) {
     return data / "restart";
 }
 
+Result<Hash32> stored_instance(const fs::path& data, const chain::Genesis& genesis) {
+    const auto store = TRY(storage::open_rocks_store(store_folder(data), {.read_only = true}));
+    return ledger::newest_instance(*store, chain::genesis_hash(genesis));
+}
+
 }  // namespace
 
 fs::path journal_folder(const fs::path& data) {
@@ -110,9 +115,8 @@ Status set_aside_all_but_store(const fs::path& data) {
 }
 
 Hash32 instance_of(const fs::path& data, const chain::Genesis& genesis) {
-    const Hash32 hash = chain::genesis_hash(genesis);
-    const auto store = storage::open_rocks_store(store_folder(data), {.read_only = true});
-    return store ? ledger::newest_instance(**store, hash) : hash;
+    const auto stored = stored_instance(data, genesis);
+    return stored ? *stored : chain::genesis_hash(genesis);
 }
 
 Status prepare_restart(const fs::path& data, const journal::Identity& identity,
@@ -142,11 +146,7 @@ Status go_on(const Config& config, const node::Recovery& recovery,
     const auto lock = TRY(storage::FolderLock::take(data));
     const Hash32 instance = recovery.newest().name();
     // It was done before: since then, the journal may have votes.
-    const auto stored = [&]() -> Result<Hash32> {
-        const auto store = TRY(storage::open_rocks_store(store_folder(data), {.read_only = true}));
-        return ledger::newest_instance(*store, chain::genesis_hash(genesis));
-    };
-    if (TRY(stored()) == instance) return finish_recovery(data, instance);
+    if (TRY(stored_instance(data, genesis)) == instance) return finish_recovery(data, instance);
     if (birth && prepared_restart(data) == instance) birth = journal::Birth::newborn;
     std::error_code ignored;
     fs::remove_all(next_journal(data), ignored);

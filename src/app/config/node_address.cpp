@@ -5,9 +5,9 @@
 
 namespace holdfast::app {
 
-Config without_passwords(Config config, std::string_view instead) {
+Config without_passwords(Config config) {
     for (auto* list : {&config.links.ledgers, &config.shared.nodes})
-        for (std::string& one : *list) one = without_password(one, instead);
+        for (std::string& one : *list) one = without_password(one);
     return config;
 }
 

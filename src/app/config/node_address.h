@@ -12,7 +12,7 @@ using rpc_client::NodeAddress;
 using rpc_client::without_password;
 
 /// Applies `without_password` to each address in the settings.
-Config without_passwords(Config config, std::string_view instead = "***@");
+Config without_passwords(Config config);
 /// Where this machine reaches a listener of a node with these settings. `listens`: "host:port".
 NodeAddress local_address(const Config& config, const std::string& listens);
 
