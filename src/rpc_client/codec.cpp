@@ -8,11 +8,6 @@ namespace {
 
 namespace json = boost::json;
 
-const json::value* field_at(const json::value& value, std::string_view path) {
-    boost::system::error_code ignored;
-    return value.find_pointer(path, ignored);
-}
-
 template <class Number>
 Number number_or(const json::value* value, Number otherwise) {
     boost::system::error_code error;
@@ -93,6 +88,11 @@ CallError decode_http_error(std::string_view node, unsigned status, std::string_
 
 size_t id_of(const json::value& response) {
     return number_or<size_t>(field_at(response, "/id"), SIZE_MAX);
+}
+
+const json::value* field_at(const json::value& value, std::string_view path) {
+    boost::system::error_code ignored;
+    return value.find_pointer(path, ignored);
 }
 
 std::string string_at(const json::value& value, std::string_view path) {

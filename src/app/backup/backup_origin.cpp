@@ -137,8 +137,7 @@ Result<Bytes> ask_old_blocks(RpcClient& client, Height height) {
 Result<chain::Genesis> ask_genesis(RpcClient& client) {
     const auto answer = client.call("holdfast_genesis");
     if (!answer) return std::unexpected(explain_refusal(answer.error(), client.url()));
-    const json::object* object = answer->if_object();
-    const json::value* text = object == nullptr ? nullptr : object->if_contains("genesis");
+    const json::value* text = field_at(*answer, "/genesis");
     if (text == nullptr) return fail(errc::rpc_malformed, client.url() + ": no genesis");
     auto genesis = chain::parse_genesis(json::serialize(*text));
     if (genesis && to_hex0x(chain::genesis_hash(*genesis).view()) != text_at(*answer, "/hash"))

@@ -92,8 +92,7 @@ std::optional<EncryptedBackup> read_public(const json::value& value,
     const auto list = hash_at(value, "/encrypted/list"), key = hash_at(value, "/encrypted/key"),
                ledger = hash_at(value, "/encrypted/ledger"),
                seal = hash_at(value, "/encrypted/seal");
-    boost::system::error_code error;
-    const auto labels = read_hashes(value.find_pointer("/encrypted/labels", error));
+    const auto labels = read_hashes(field_at(value, "/encrypted/labels"));
     if (!list || !key || !ledger || !seal || !labels || labels->size() != parts.size())
         return std::nullopt;
     EncryptedBackup encrypted{.list = *list, .key = *key, .ledger = *ledger};
@@ -135,8 +134,8 @@ EncryptedBackup read_noted(ByteView text) {
     const auto key = error ? std::nullopt : hash_at(value, "/key"),
                seal = error ? std::nullopt : hash_at(value, "/seal");
     if (!check_json_types() || !key || !seal) return {};
-    const auto labels = read_hashes(value.find_pointer("/labels", error)),
-               chunks = read_hashes(value.find_pointer("/chunks", error));
+    const auto labels = read_hashes(field_at(value, "/labels")),
+               chunks = read_hashes(field_at(value, "/chunks"));
     EncryptedBackup noted{
         .list = {}, .key = *key, .ledger = {}, .parts = {}, .ranges = {}, .seal = *seal};
     if (labels && chunks && labels->size() == chunks->size())
@@ -183,8 +182,8 @@ Result<VaultBackup> read_backup_fields(const std::string& name, ByteView bytes) 
     boost::system::error_code error;
     const json::value value = json::parse(text_of(bytes), error);
     if (error) return damaged("damaged");
-    auto chunks = read_hashes(value.find_pointer("/chunks", error));
-    auto ranges = read_ranges(value.find_pointer("/ranges", error));
+    auto chunks = read_hashes(field_at(value, "/chunks"));
+    auto ranges = read_ranges(field_at(value, "/ranges"));
     if (!chunks || !ranges) return damaged("a part has no valid hash");
     VaultBackup backup{.name = name,
                        .previous = text_at(value, "/previous"),
@@ -193,9 +192,9 @@ Result<VaultBackup> read_backup_fields(const std::string& name, ByteView bytes) 
                        .bytes = number_at(value, "/bytes"),
                        .chunks = std::move(*chunks),
                        .ranges = std::move(*ranges)};
-    if (value.find_pointer("/firstBlock", error) != nullptr)
+    if (field_at(value, "/firstBlock") != nullptr)
         backup.first_block = Height(number_at(value, "/firstBlock"));
-    if (value.find_pointer("/encrypted", error) != nullptr) {
+    if (field_at(value, "/encrypted") != nullptr) {
         backup.encrypted = read_public(value, backup.chunks, backup.ranges);
         backup.is_locked = true;
         return backup.encrypted ? Result<VaultBackup>(std::move(backup)) : damaged("incomplete");

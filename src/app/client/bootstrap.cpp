@@ -5,33 +5,27 @@
 
 #include <fmt/format.h>
 
+#include "app/client/json_at.h"
+
 namespace holdfast::app {
 namespace {
 
 namespace json = boost::json;
 
-std::optional<uint64_t> number_in(const json::object& object, std::string_view name) {
-    const json::value* value = object.if_contains(name);
+std::optional<uint64_t> number_in(const json::value& object, std::string_view path) {
+    const json::value* value = field_at(object, path);
     boost::system::error_code error;
     const auto number = value == nullptr ? 0 : value->to_number<uint64_t>(error);
     if (value == nullptr || error || number > INT64_MAX) return std::nullopt;
     return number;
 }
 
-std::string_view text_in(const json::object& object, std::string_view name) {
-    const json::value* value = object.if_contains(name);
-    const json::string* text = value == nullptr ? nullptr : value->if_string();
-    return text == nullptr ? std::string_view{} : std::string_view(*text);
-}
-
 std::optional<net::Peer> peer_from(const json::value& value) {
-    const json::object* object = value.if_object();
-    if (object == nullptr) return std::nullopt;
-    const auto id = number_in(*object, "id");
-    const auto key = fixed_from_hex<crypto::NodePublicKey>(text_in(*object, "transportKey"));
-    const std::string_view endpoint = text_in(*object, "endpoint");
+    const auto id = number_in(value, "/id");
+    const auto key = fixed_from_hex<crypto::NodePublicKey>(string_at(value, "/transportKey"));
+    const std::string endpoint = string_at(value, "/endpoint");
     if (!id || *id == 0 || !key || !parse_endpoint(endpoint)) return std::nullopt;
-    return net::Peer{.id = NodeId(*id), .transport_key = *key, .endpoint = std::string(endpoint)};
+    return net::Peer{.id = NodeId(*id), .transport_key = *key, .endpoint = endpoint};
 }
 
 }  // namespace
@@ -59,15 +53,13 @@ Result<Config::Bootstrap> bootstrap_from(const json::value& answer) {
     const auto malformed = [](std::string_view what) {
         return fail(errc::rpc_malformed, fmt::format("the list of members is invalid: {}", what));
     };
-    const json::object* object = answer.if_object();
-    if (object == nullptr) return malformed("it is not an object");
-    const auto epoch = number_in(*object, "epoch");
-    const json::value* members = object->if_contains("members");
-    if (!epoch || members == nullptr || !members->is_array() || members->as_array().empty() ||
-        members->as_array().size() > chain::members_max)
+    if (!answer.is_object()) return malformed("it is not an object");
+    const auto epoch = number_in(answer, "/epoch");
+    const json::array& members = list_at(answer, "/members");
+    if (!epoch || members.empty() || members.size() > chain::members_max)
         return malformed("it has no epoch or no members");
     Config::Bootstrap result{.epoch = *epoch, .members = {}};
-    for (const json::value& member : members->as_array()) {
+    for (const json::value& member : members) {
         auto peer = peer_from(member);
         if (!peer) return malformed("a member lacks its id, key or endpoint");
         result.members.push_back(std::move(*peer));
@@ -84,9 +76,7 @@ Result<Config::Bootstrap> bootstrap_from(const json::value& answer) {
 // members.
 Result<Config::Bootstrap> ask_bootstrap(RpcClient& client, const Hash32& genesis) {
     const auto theirs = TRY(client.call("holdfast_genesis"));
-    const json::object* object = theirs.if_object();
-    const auto hash =
-        fixed_from_hex<Hash32>(object == nullptr ? std::string_view{} : text_in(*object, "hash"));
+    const auto hash = fixed_from_hex<Hash32>(string_at(theirs, "/hash"));
     if (!hash) return fail(errc::rpc_malformed, "the answer has no genesis hash");
     if (*hash != genesis)
         return fail(errc::init_other_ledger,

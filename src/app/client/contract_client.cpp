@@ -12,9 +12,7 @@ constexpr size_t calls_at_once = 500;  ///< nodes accept 1000 by default
 
 template <class Fixed>
 Fixed fixed_in(const json::value& value) {
-    const json::string* text = value.if_string();
-    return text == nullptr ? Fixed{}
-                           : fixed_from_hex<Fixed>(std::string_view(*text)).value_or(Fixed{});
+    return fixed_from_hex<Fixed>(string_at(value, "")).value_or(Fixed{});
 }
 
 json::array call_params(const Address& contract, const Bytes& call) {

@@ -23,8 +23,7 @@ template <class Value>
 Value converted_at(const boost::json::value& value, const char* path, std::string_view wanted,
                    std::optional<Value> (*convert)(const boost::json::value&)) {
     constexpr size_t shown_bytes_max = 80;
-    boost::system::error_code error;
-    const boost::json::value* at = value.find_pointer(path, error);
+    const boost::json::value* at = field_at(value, path);
     if (at == nullptr || at->is_null()) return {};
     if (auto converted = convert(*at)) return std::move(*converted);
     if (!first_wrong_type())
@@ -53,6 +52,12 @@ std::optional<uint64_t> json_as_quantity(const boost::json::value& value) {
 }
 
 }  // namespace
+
+const boost::json::array& list_at(const boost::json::value& value, const char* path) {
+    static const boost::json::array none;
+    const boost::json::value* found = field_at(value, path);
+    return found != nullptr && found->is_array() ? found->get_array() : none;
+}
 
 std::string text_at(const boost::json::value& value, const char* path) {
     return converted_at<std::string>(value, path, "a string", json_as_text);

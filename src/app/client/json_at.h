@@ -3,13 +3,14 @@
 // error, which the thread keeps until `check_json_types` returns it, as a decoder keeps its first.
 #pragma once
 
-#include <string>
-
-#include <boost/json/value.hpp>
-
-#include "base/result.h"
+#include "rpc_client/codec.h"
 
 namespace holdfast::app {
+
+// These three take a field of another type for a missing one.
+using rpc_client::field_at;
+using rpc_client::string_at;
+const boost::json::array& list_at(const boost::json::value& value, const char* path);
 
 std::string text_at(const boost::json::value& value, const char* path);
 uint64_t number_at(const boost::json::value& value, const char* path);

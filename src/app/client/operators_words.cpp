@@ -17,21 +17,15 @@ namespace holdfast::app {
 Result<chain::MemberSet> ask_operators(RpcClient& client) {
     const auto answer = TRY(client.call("holdfast_members"));
     const auto malformed = fail(errc::rpc_malformed, "the answer contains no members");
-    const boost::json::object* object = answer.if_object();
-    const boost::json::value* list = object == nullptr ? nullptr : object->if_contains("members");
+    const boost::json::value* list = field_at(answer, "/members");
     if (list == nullptr || !list->is_array()) return malformed;
     chain::MemberSet set;
     for (const boost::json::value& one : list->as_array()) {
-        const boost::json::object* member = one.if_object();
-        const boost::json::value* account =
-            member == nullptr ? nullptr : member->if_contains("operatorAccount");
-        const auto address = account == nullptr || !account->is_string()
-                                 ? std::nullopt
-                                 : fixed_from_hex<Address>(std::string_view(account->as_string()));
+        const auto address = fixed_from_hex<Address>(string_at(one, "/operatorAccount"));
         if (!address) return malformed;
-        set.members.push_back({.id = NodeId(member->at("id").to_number<uint64_t>()),
+        set.members.push_back({.id = NodeId(one.at("id").to_number<uint64_t>()),
                                .operator_account = *address,
-                               .weight = member->at("weight").to_number<uint64_t>()});
+                               .weight = one.at("weight").to_number<uint64_t>()});
     }
     return set;
 }

@@ -61,8 +61,7 @@ void print_status(const json::value& status) {
     if (const uint64_t id = number(status, "heldUpBy"); id != 0)
         fmt::print("this node could delete more blocks, but member {} lacks its pieces of them\n",
                    id);
-    boost::system::error_code error;
-    if (status.find_pointer("/archive/lacksRoom", error) != nullptr)
+    if (field_at(status, "/archive/lacksRoom") != nullptr)
         fmt::print(
             "this node could delete more blocks, but too few members have room for the pieces: see "
             "`holdfast member room`\n");
@@ -75,8 +74,7 @@ void print_status(const json::value& status) {
 Result<ExitCode> show(const ArchiveArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
     const auto status = TRY(ask_status(*client));
-    boost::system::error_code error;
-    const json::value* archive = status.find_pointer("/archive", error);
+    const json::value* archive = field_at(status, "/archive");
     if (options.json)
         fmt::print("{}\n", archive == nullptr ? "{}" : json::serialize(*archive));
     else

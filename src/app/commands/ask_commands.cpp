@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "app/client/connection.h"
+#include "app/client/json_at.h"
 #include "app/client/sender.h"
 #include "app/commands/verbs.h"
 #include "app/config/keys.h"
@@ -25,8 +26,7 @@ struct AskArguments {
 };
 
 std::string field_text(const json::value& value, const char* path) {
-    boost::system::error_code error;
-    const json::value* at = value.find_pointer(path, error);
+    const json::value* at = field_at(value, path);
     if (at == nullptr || at->is_null()) return {};
     return at->is_string() ? std::string(at->get_string()) : json::serialize(*at);
 }
@@ -101,10 +101,8 @@ Result<ExitCode> peers(const AskArguments& options) {
 Result<ExitCode> faults(const AskArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
     const auto answer = TRY(client->call("holdfast_faults"));
-    const json::value* members =
-        answer.is_object() ? answer.as_object().if_contains("members") : nullptr;
-    const json::value* reports =
-        answer.is_object() ? answer.as_object().if_contains("reports") : nullptr;
+    const json::value* members = field_at(answer, "/members");
+    const json::value* reports = field_at(answer, "/reports");
     if (options.json || members == nullptr || reports == nullptr) return print_json(answer);
     bool is_any = false;
     for (const json::value& one : members->as_array()) {

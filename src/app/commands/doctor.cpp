@@ -13,6 +13,7 @@
 
 #include "app/client/bootstrap.h"
 #include "app/client/exit_code.h"
+#include "app/client/json_at.h"
 #include "app/client/member_changes.h"
 #include "app/client/operators_line.h"
 #include "app/client/own_endpoint.h"
@@ -394,7 +395,7 @@ void Examination::look_at_machine() {
 void Examination::compare_clocks(const boost::json::value& status, int64_t asked_ms) {
     boost::system::error_code error;
     const auto number = [&](const char* path) -> std::optional<int64_t> {
-        const boost::json::value* at = status.find_pointer(path, error);
+        const boost::json::value* at = field_at(status, path);
         if (at == nullptr) return std::nullopt;
         const auto value = at->to_number<int64_t>(error);
         return error ? std::nullopt : std::optional(value);
@@ -424,7 +425,7 @@ void Examination::compare_with(const std::string& rpc) {
                    "start that node, or name another one with --rpc");
     compare_clocks(*status, asked_ms);
     boost::system::error_code error;
-    if (const auto* head = status->find_pointer("/head/number", error))
+    if (const auto* head = field_at(*status, "/head/number"))
         ledger_height_ = head->to_number<uint64_t>(error);
     if (!genesis_) return;
     const auto members = ask_bootstrap(client, chain::genesis_hash(*genesis_));

@@ -50,8 +50,7 @@ Diagnosis examine_certificate(const Config& config) {
 }
 
 Diagnosis examine_certificate(const boost::json::value& status) {
-    boost::system::error_code error;
-    const auto* served = status.find_pointer("/certificate", error);
+    const auto* served = field_at(status, "/certificate");
     if (served == nullptr)
         return {.subject = certificate_subject,
                 .health = Health::doubtful,
@@ -71,7 +70,7 @@ Diagnosis examine_certificate(const boost::json::value& status) {
                 .found = "the API's certificate " + why,
                 .repair = renewal};
     const std::string issuer = text_at(*served, "/endsWithIssuer");
-    const auto* soon = served->find_pointer("/expiresSoon", error);
+    const auto* soon = field_at(*served, "/expiresSoon");
     return diagnose_time(left, soon != nullptr && soon->is_bool() && soon->get_bool(),
                          issuer.empty() ? std::nullopt : std::optional(issuer));
 }

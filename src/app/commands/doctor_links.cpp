@@ -30,9 +30,7 @@ std::vector<Diagnosis> examine_links(const boost::json::value& links) {
     std::vector<Diagnosis> all;
     if (!links.is_array()) return all;
     for (const boost::json::value& link : links.get_array()) {
-        const auto* debts = link.is_object() ? link.get_object().if_contains("debts") : nullptr;
-        if (debts == nullptr || !debts->is_array()) continue;
-        for (const boost::json::value& debt : debts->get_array())
+        for (const boost::json::value& debt : list_at(link, "/debts"))
             all.push_back(diagnose_debt(debt, text_at(link, "/ledger")));
     }
     return all;

@@ -26,18 +26,13 @@ namespace {
 namespace json = boost::json;
 constexpr uint64_t status_ms_max = 3000;
 
-const json::value* at(const json::value& status, const char* path) {
-    boost::system::error_code error;
-    return status.find_pointer(path, error);
-}
-
 int64_t number(const json::value& status, const char* path) {
     return signed_number_at(status, path);
 }
 
 /// The texts of a list, separated by commas.
-std::string list_at(const json::value& status, const char* path) {
-    const json::value* list = at(status, path);
+std::string joined_at(const json::value& status, const char* path) {
+    const json::value* list = field_at(status, path);
     std::string all;
     if (list != nullptr && list->is_array())
         for (const json::value& one : list->get_array())
@@ -145,7 +140,7 @@ Diagnosis diagnose_missing(const json::value& member, const std::string& why, bo
                 .found = fmt::format("away until {} at the latest, as its operator announced",
                                      utc_text(static_cast<WallMillis>(until) * 1000))};
     const bool is_silent =
-        at(member, "/connected") != nullptr && at(member, "/connected")->as_bool();
+        field_at(member, "/connected") != nullptr && field_at(member, "/connected")->as_bool();
     return {
         .subject = subject,
         .health = is_bad ? Health::bad : Health::doubtful,
@@ -253,11 +248,12 @@ std::vector<Diagnosis> examine_running(const Config& config,
         return {diagnose_stopped(trouble, config, file, process.pid, *status)};
 
     std::vector<Diagnosis> all;
-    const bool is_ready = at(*status, "/ready") != nullptr && at(*status, "/ready")->as_bool();
+    const bool is_ready =
+        field_at(*status, "/ready") != nullptr && field_at(*status, "/ready")->as_bool();
     const std::string how = trouble.empty() ? note : trouble;
     if (is_for_looking(config))
         return {{.subject = "node", .health = Health::good, .found = "it shows a backup: " + how}};
-    const json::value* missing = at(*status, "/missing");
+    const json::value* missing = field_at(*status, "/missing");
     const bool misses_some = missing && missing->is_array() && !missing->get_array().empty();
     all.push_back(diagnose_node(
         {.phase = phase, .how = how, .is_ready = is_ready, .misses_some = misses_some},
@@ -270,7 +266,7 @@ std::vector<Diagnosis> examine_running(const Config& config,
     if (const int64_t ahead = number(*status, "/clockAheadMs");
         std::abs(ahead) > node::Context::clock_apart_max_ms)
         all.push_back(diagnose_clock(ahead));
-    if (const std::string refused = list_at(*status, "/overloaded"); !refused.empty())
+    if (const std::string refused = joined_at(*status, "/overloaded"); !refused.empty())
         all.push_back(
             {.subject = "load",
              .health = Health::doubtful,

@@ -223,8 +223,7 @@ class Drill {
                                 fmt::format("node {} has ended: {}", members_[i].config.id,
                                             last_line_of(log_of(i))));
             const auto status = client.call("holdfast_status");
-            const auto* ready =
-                status && status->is_object() ? status->get_object().if_contains("ready") : nullptr;
+            const auto* ready = status ? field_at(*status, "/ready") : nullptr;
             if (ready != nullptr && *ready == true) return {};
             if (DrillClock::now() >= deadline)
                 return fail(

@@ -25,8 +25,7 @@ struct Seen {
 };
 Result<Seen> ask_home(LinkedNode& node, const Address& account) {
     const auto answer = TRY(node.client().call("holdfast_home", {to_hex0x(account.view())}));
-    const json::object* object = answer.if_object();
-    const json::value* is_here = object == nullptr ? nullptr : object->if_contains("isHere");
+    const json::value* is_here = field_at(answer, "/isHere");
     const auto balance = U256::parse(text_at(answer, "/balance"));
     if (is_here == nullptr || !is_here->is_bool() || !balance)
         return fail(errc::rpc_malformed,

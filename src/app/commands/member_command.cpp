@@ -33,8 +33,7 @@ Result<ExitCode> list_members(const MemberArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
     const auto answer = TRY(client->call("holdfast_members"));
     if (options.json) return print_json(answer);
-    const json::object* object = answer.if_object();
-    const json::value* members = object == nullptr ? nullptr : object->if_contains("members");
+    const json::value* members = field_at(answer, "/members");
     if (members == nullptr || !members->is_array())
         return fail(errc::rpc_malformed, "the answer contains no members");
     fmt::print("{:<4} {:<22} {:>6}  {}\n", "id", "endpoint", "weight", "operator");
@@ -120,8 +119,7 @@ Result<std::set<NodeId>> ask_who_signs(RpcClient& client, const crypto::AccountK
     }
     const auto certificate =
         TRY(client.call("holdfast_certificate", {U256(certified).to_hex_quantity()}));
-    boost::system::error_code error;
-    const json::value* signatures = certificate.find_pointer("/signatures", error);
+    const json::value* signatures = field_at(certificate, "/signatures");
     if (signatures == nullptr || !signatures->is_array())
         return fail(errc::rpc_malformed, "no certificate");
     std::set<NodeId> signers;
@@ -158,8 +156,7 @@ Status check_removal(RpcClient& client, const crypto::AccountKey& key, uint64_t 
     const auto engine = chain::engine_kind_from(text_at(status, "/engine"));
     if (engine == chain::EngineKind::hosted)
         return check_private_removal(client, key, wait_ms, changes.members, change.member.id);
-    boost::system::error_code error;
-    const json::value* missing = status.find_pointer("/missing", error);
+    const json::value* missing = field_at(status, "/missing");
     if (!engine || missing == nullptr || !missing->is_array()) return {};
     std::set<NodeId> away;
     for (const json::value& member : missing->get_array()) away.emplace(number_at(member, "/id"));

@@ -4,6 +4,7 @@
 #include <fmt/format.h>
 
 #include "app/client/connection.h"
+#include "app/client/json_at.h"
 #include "app/commands/verbs.h"
 
 namespace holdfast::app {
@@ -24,16 +25,16 @@ Result<ExitCode> mine(const MineArguments& options) {
     const auto answer = TRY(client->call("holdfast_mine", std::move(params)));
     boost::system::error_code error;
     const auto number = [&](const json::value& in, const char* path) {
-        const json::value* at = in.find_pointer(path, error);
+        const json::value* at = field_at(in, path);
         return at == nullptr ? 0.0 : at->to_number<double>(error);
     };
-    const json::value* on = answer.find_pointer("/on", error);
+    const json::value* on = field_at(answer, "/on");
     if (on == nullptr || !on->is_bool()) return fail(errc::rpc_malformed, client->url());
     if (options.json) return print_json(answer);
     fmt::print("mining is {}: {:.0f} threads, {:.0f} hashes per second\n",
                on->get_bool() ? "on" : "off", number(answer, "/threads"),
                number(answer, "/hashesPerSecond"));
-    const json::value* reversal = answer.find_pointer("/reversal", error);
+    const json::value* reversal = field_at(answer, "/reversal");
     fmt::print(
         "a block is final after {:.0f} more blocks. Probability that an attacker still reverts "
         "it:\n",

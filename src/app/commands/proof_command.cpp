@@ -9,6 +9,7 @@
 
 #include "app/backup/verify.h"
 #include "app/client/connection.h"
+#include "app/client/json_at.h"
 #include "app/client/recoveries.h"
 #include "app/client/rpc_client.h"
 #include "app/commands/verbs.h"
@@ -132,11 +133,7 @@ Result<json::array> ask_history(std::vector<std::unique_ptr<RpcClient>>& clients
             return fail(errc::rpc_malformed, "the history of the members is not a list");
         if (list->empty()) break;
         newest_first.insert(newest_first.end(), list->begin(), list->end());
-        const json::object* last = list->back().if_object();
-        const json::value* header = last == nullptr ? nullptr : last->if_contains("header");
-        const auto bytes = header == nullptr || !header->is_string()
-                               ? std::nullopt
-                               : from_hex(std::string_view(header->as_string()));
+        const auto bytes = from_hex(string_at(list->back(), "/header"));
         const auto decoded = chain::decode_header(bytes.value_or(Bytes{}));
         if (!decoded || decoded->number > upto || decoded->number == Height(0))
             return fail(errc::rpc_malformed, "a change of the members has a wrong header");

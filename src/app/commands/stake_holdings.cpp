@@ -6,6 +6,7 @@
 
 #include <fmt/format.h>
 
+#include "app/client/json_at.h"
 #include "ledger/contracts/abi.h"
 #include "ledger/contracts/staking.h"
 
@@ -39,9 +40,8 @@ std::set<NodeId> once_left(RpcClient& client, const Address& account) {
     std::set<NodeId> ids;
     const auto logs = client.call("eth_getLogs", {filter});
     if (!logs || !logs->is_array()) return ids;  // the node may no longer have the old blocks
-    boost::system::error_code error;
     for (const json::value& log : logs->get_array())
-        if (const auto* id = log.find_pointer("/topics/1", error); id != nullptr)
+        if (const auto* id = field_at(log, "/topics/1"); id != nullptr)
             if (const auto number = quantity_of(*id)) ids.insert(NodeId(number->low64()));
     return ids;
 }

@@ -32,12 +32,8 @@ std::string time_of(WallMillis time_ms) {
     return fmt::format("{:%Y-%m-%d %H:%M:%S} UTC", utc);
 }
 
-std::string hex_of(ByteView bytes) {
-    return to_hex0x(bytes);
-}
-
 Lines lines_of(const chain::ProvenAccount& proven) {
-    Lines lines{{"account", hex_of(proven.address.view())}};
+    Lines lines{{"account", to_hex0x(proven.address.view())}};
     if (!proven.account) {
         lines.emplace_back("exists", "no: balance 0, nonce 0");
         return lines;
@@ -46,36 +42,37 @@ Lines lines_of(const chain::ProvenAccount& proven) {
     lines.emplace_back("balance", proven.account->balance.to_decimal() + " wei");
     lines.emplace_back("nonce", std::to_string(proven.account->nonce));
     lines.emplace_back("code",
-                       has_code ? "hash " + hex_of(proven.account->code_hash.view()) : "none");
+                       has_code ? "hash " + to_hex0x(proven.account->code_hash.view()) : "none");
     lines.emplace_back("storage", proven.account->storage_root == chain::empty_trie_root()
                                       ? "none"
-                                      : "root " + hex_of(proven.account->storage_root.view()));
+                                      : "root " + to_hex0x(proven.account->storage_root.view()));
     return lines;
 }
 
 Lines lines_of(const chain::ProvenSlot& proven) {
-    return {{"account", hex_of(proven.address.view())},
-            {"slot", hex_of(proven.slot.view())},
-            {"value", hex_of(proven.value.to_big_endian())},
+    return {{"account", to_hex0x(proven.address.view())},
+            {"slot", to_hex0x(proven.slot.view())},
+            {"value", to_hex0x(proven.value.to_big_endian())},
             {"in decimal", proven.value.to_decimal()}};
 }
 
 Lines lines_of(const chain::ProvenReceipt& proven) {
     const chain::Transaction& transaction = proven.transaction.transaction;
-    Lines lines{{"transaction", hex_of(proven.transaction.hash.view())},
-                {"status", proven.receipt.success ? "succeeded" : "failed"},
-                {"index", std::to_string(proven.index)},
-                {"from", hex_of(proven.transaction.sender.view())},
-                {"to", transaction.to ? hex_of(transaction.to->view()) : "none: contract creation"},
-                {"value", transaction.value.to_decimal() + " wei"},
-                {"nonce", std::to_string(transaction.nonce)},
-                {"gas so far", std::to_string(proven.receipt.cumulative_gas_used)},
-                {"logs", std::to_string(proven.receipt.logs.size())}};
+    Lines lines{
+        {"transaction", to_hex0x(proven.transaction.hash.view())},
+        {"status", proven.receipt.success ? "succeeded" : "failed"},
+        {"index", std::to_string(proven.index)},
+        {"from", to_hex0x(proven.transaction.sender.view())},
+        {"to", transaction.to ? to_hex0x(transaction.to->view()) : "none: contract creation"},
+        {"value", transaction.value.to_decimal() + " wei"},
+        {"nonce", std::to_string(transaction.nonce)},
+        {"gas so far", std::to_string(proven.receipt.cumulative_gas_used)},
+        {"logs", std::to_string(proven.receipt.logs.size())}};
     for (const chain::Log& log : proven.receipt.logs) {
-        std::string text = "by " + hex_of(log.address.view());
+        std::string text = "by " + to_hex0x(log.address.view());
         for (const Hash32& topic : log.topics)
-            text += "\n            topic " + hex_of(topic.view());
-        text += "\n            data  " + hex_of(log.data);
+            text += "\n            topic " + to_hex0x(topic.view());
+        text += "\n            data  " + to_hex0x(log.data);
         lines.emplace_back("log", std::move(text));
     }
     return lines;
@@ -125,11 +122,11 @@ Lines lines_of(const chain::Proven& proven, const Hash32& genesis) {
     auto value = std::visit([](const auto& one) { return lines_of(one); }, proven.value);
     std::ranges::move(value, std::back_inserter(lines));
     lines.emplace_back("block",
-                       fmt::format("{} {}", proven.height, hex_of(proven.block_hash.view())));
+                       fmt::format("{} {}", proven.height, to_hex0x(proven.block_hash.view())));
     lines.emplace_back("time", time_of(proven.time_ms));
     std::ranges::move(proven.work ? lines_of(*proven.work) : lines_of_signers(proven),
                       std::back_inserter(lines));
-    lines.emplace_back("genesis", hex_of(genesis.view()));
+    lines.emplace_back("genesis", to_hex0x(genesis.view()));
     return lines;
 }
 

@@ -138,8 +138,7 @@ uint64_t LocalCluster::highest() {
 std::optional<uint64_t> LocalCluster::final(uint64_t id) {
     RpcClient client(node(id).api, ask_timeout_ms);
     const auto block = client.call("eth_getBlockByNumber", {"finalized", false});
-    const boost::json::object* object = block ? block->if_object() : nullptr;
-    const auto* number = object == nullptr ? nullptr : object->if_contains("number");
+    const auto* number = block ? field_at(*block, "/number") : nullptr;
     if (number == nullptr) return std::nullopt;
     const auto height = quantity_of(*number);
     return height ? std::optional(height->low64()) : std::nullopt;

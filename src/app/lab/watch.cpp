@@ -37,13 +37,6 @@ size_t count_quarantines(const std::filesystem::path& journal) {
     return count;
 }
 
-const boost::json::array& list_at(const boost::json::value& value, const char* path) {
-    static const boost::json::array none;
-    boost::system::error_code error;
-    const boost::json::value* found = value.find_pointer(path, error);
-    return found != nullptr && found->is_array() ? found->get_array() : none;
-}
-
 boost::json::array block_params(uint64_t height) {
     return {fmt::format("{:#x}", height), false};
 }
@@ -160,9 +153,7 @@ void Watch::take_facts(uint64_t id, const boost::json::value& status) {
         add({{"type", "fact"}, {"name", name}, {"member", id}, {key, value}},
             is_state ? fmt::format("{} {}", name, id) : "");
     };
-    boost::system::error_code error;
-    if (const auto* quorum = status.find_pointer("/quorum", error))
-        fact("quorum", "has", *quorum, true);
+    if (const auto* quorum = field_at(status, "/quorum")) fact("quorum", "has", *quorum, true);
     boost::json::array missing;
     for (const auto& one : list_at(status, "/missing")) missing.emplace_back(number_at(one, "/id"));
     fact("touch", "missing", missing, true);

@@ -36,12 +36,6 @@ Hash32 hash_at(const json::value& answer, const char* path) {
 U256 amount_at(const json::value& answer, const char* path) {
     return U256::parse(text_at(answer, path)).value_or(U256{});
 }
-const json::array& list_in(const json::value& answer, std::string_view name) {
-    static const json::array none;
-    const json::object* object = answer.if_object();
-    const json::value* list = object == nullptr ? nullptr : object->if_contains(name);
-    return list == nullptr || !list->is_array() ? none : list->get_array();
-}
 
 chain::Fate fate_from(std::string_view name) {
     for (uint8_t one = 0; one <= static_cast<uint8_t>(chain::Fate::aborted); ++one)
@@ -51,14 +45,12 @@ chain::Fate fate_from(std::string_view name) {
 
 /// Only a ledger with proof of work reports it separately.
 const json::object* newest_of(const json::value& answer) {
-    const json::value* found =
-        answer.is_object() ? answer.get_object().if_contains("newest") : nullptr;
+    const json::value* found = field_at(answer, "/newest");
     return found == nullptr ? nullptr : found->if_object();
 }
 
 ledger::BundlePart part_at(const json::value& answer) {
-    const json::value* kept =
-        answer.is_object() ? answer.get_object().if_contains("kept") : nullptr;
+    const json::value* kept = field_at(answer, "/kept");
     return {.record = {.fate = fate_from(text_at(answer, "/fate")),
                        .heard = number_at(answer, "/heard"),
                        .awaited = number_at(answer, "/awaited"),
@@ -262,7 +254,7 @@ Result<std::map<Hash32, links::Followed>> LinkedNode::followed() {
                                           .height = Height(number_at(one, "/height")),
                                           .members = hash_at(one, "/members"),
                                           .instance = {}}};
-        if (const json::array& milestones = list_in(one, "milestones"); !milestones.empty())
+        if (const json::array& milestones = list_at(one, "/milestones"); !milestones.empty())
             followed.trail = trail_in(one, milestones);
         all.emplace(hash_at(one, "/ledger"), std::move(followed));
     }
@@ -347,7 +339,7 @@ Result<ledger::AstrayPage> LinkedNode::misplaced(Height from) {
     const auto next = U256::parse(text_at(answer, "/next"));
     if (!next) return malformed(client_, "no list of accounts");
     ledger::AstrayPage page{.accounts = {}, .contracts = {}, .next = Height(next->low64())};
-    for (const json::value& one : list_in(answer, "accounts")) {
+    for (const json::value& one : list_at(answer, "/accounts")) {
         const auto account = fixed_from_hex<Address>(text_at(one, "/account"));
         if (!account) return malformed(client_, "an account without an address");
         page.accounts.push_back({.account = *account,
@@ -355,7 +347,7 @@ Result<ledger::AstrayPage> LinkedNode::misplaced(Height from) {
                                  .home = hash_at(one, "/home")});
     }
     // Before rules 6 no money could be moved to them.
-    for (const json::value& one : list_in(answer, "contracts"))
+    for (const json::value& one : list_at(answer, "/contracts"))
         if (const auto address = one.is_string()
                                      ? fixed_from_hex<Address>(std::string_view(one.get_string()))
                                      : std::nullopt)

@@ -12,8 +12,7 @@ namespace json = boost::json;
 
 /// Only the fields that cards depend on.
 Result<std::vector<chain::Member>> signers_in(const json::value& answer) {
-    const json::value* list =
-        answer.is_object() ? answer.get_object().if_contains("members") : nullptr;
+    const json::value* list = field_at(answer, "/members");
     if (list == nullptr || !list->is_array())
         return fail(errc::rpc_malformed, "the answer contains no members");
     std::vector<chain::Member> members;
