@@ -8,7 +8,6 @@ namespace holdfast::app {
 namespace {
 
 namespace json = boost::json;
-constexpr size_t calls_at_once = 500;  ///< nodes accept 1000 by default
 
 template <class Fixed>
 Fixed fixed_in(const json::value& value) {
@@ -35,14 +34,11 @@ CallResult<Bytes> ask_contract(RpcClient& client, const Address& contract, const
 
 Result<std::vector<Bytes>> ask_contract(RpcClient& client, const Address& contract,
                                         const std::vector<Bytes>& calls) {
+    std::vector<json::array> params;
+    for (const Bytes& call : calls) params.push_back(call_params(contract, call));
+    const auto responses = TRY(client.batch("eth_call", params));
     std::vector<Bytes> answers;
-    for (size_t begin = 0; begin < calls.size(); begin += calls_at_once) {
-        std::vector<json::array> params;
-        for (size_t i = begin; i < std::min(begin + calls_at_once, calls.size()); ++i)
-            params.push_back(call_params(contract, calls[i]));
-        const auto some = TRY(client.batch("eth_call", params));
-        for (const auto& one : some) answers.push_back(TRY(bytes_of(one, client.url())));
-    }
+    for (const auto& one : responses) answers.push_back(TRY(bytes_of(one, client.url())));
     return answers;
 }
 
@@ -78,7 +74,10 @@ Result<Executed> execute(RpcClient& client, const crypto::AccountKey& key, const
     const auto make = [&] {
         return prepare(client, account_of(key), sending.to, sending.value, sending.data);
     };
-    auto sent = TRY(send_made(client, key, make, sending.wait_ms));
+    return executed_of(TRY(send_made(client, key, make, sending.wait_ms)));
+}
+
+Result<Executed> executed_of(Sent sent) {
     const json::value* status = sent.receipt.if_contains("status");
     if (status == nullptr || *status != "0x1")
         return fail(errc::reverted, to_hex0x(sent.transaction.hash.view()));

@@ -30,5 +30,7 @@ struct Executed {
 /// Sends a transaction and waits for its receipt. If it would revert, the node refuses to estimate
 /// it, and it costs nothing. errc::reverted: the state has changed since the estimate.
 Result<Executed> execute(RpcClient& client, const crypto::AccountKey& key, const Sending& sending);
+/// Errors: errc::reverted.
+Result<Executed> executed_of(Sent sent);
 
 }  // namespace holdfast::app

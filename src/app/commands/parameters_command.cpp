@@ -102,11 +102,7 @@ Result<chain::Transaction> prepare_vote(RpcClient& client, const Address& from, 
 Result<Executed> send_vote(RpcClient& client, const crypto::AccountKey& key, const Bytes& call,
                            uint64_t wait_ms) {
     const auto make = [&] { return prepare_vote(client, account_of(key), call); };
-    auto sent = TRY(send_made(client, key, make, wait_ms));
-    const json::value* status = sent.receipt.if_contains("status");
-    if (status == nullptr || *status != "0x1")
-        return fail(errc::reverted, to_hex0x(sent.transaction.hash.view()));
-    return Executed{.transaction = sent.transaction.hash, .receipt = std::move(sent.receipt)};
+    return executed_of(TRY(send_made(client, key, make, wait_ms)));
 }
 
 /// Each operator signs an approval, and one of them sends all.
