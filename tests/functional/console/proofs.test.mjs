@@ -106,9 +106,10 @@ describe(`proofs in the console with ${engine}`, () => {
     it("a dropped file is checked with the genesis that the user trusts", async (t) => {
         const { cluster, node, hash, browser } = await paid(t, { nodes: is_hosted ? 2 : 1 });
         const checkers = await Checkers.of(node, cluster.folder);
-        const { file } = await checkers.fresh(node, "account", recipient(0));
         const page = await browser.open(page_of(node, hash), screens.desk);
         await outcome(page, "checked");
+        // An account is proven at the newest final block, which now includes the payment.
+        const { file } = await checkers.fresh(node, "account", recipient(0));
         const dataTransfer = await page.evaluateHandle((text) => {
             const dropped = new globalThis.DataTransfer();
             dropped.items.add(new File([text], "proof.json"));
