@@ -1,11 +1,15 @@
 // Wraps the help of CLI11, which puts each description on one line.
 #include "app/cli/help_text.h"
 
+#include <algorithm>
+#include <array>
+
 namespace holdfast::app {
 namespace {
 
 constexpr size_t columns = 80;
 constexpr size_t description_column = 30;
+constexpr std::array former_options{"carried", "liars", "word"};
 
 class HelpFormatter final : public CLI::Formatter {
   public:
@@ -13,6 +17,16 @@ class HelpFormatter final : public CLI::Formatter {
     std::string make_help(const CLI::App* app, std::string name,
                           CLI::AppFormatMode mode) const override {
         return fit_to_terminal(CLI::Formatter::make_help(app, std::move(name), mode));
+    }
+    std::string make_option_name(const CLI::Option* option, bool is_positional) const override {
+        const auto shown = shown_names(*option);
+        if (shown.size() < option->get_lnames().size()) return shown.front();
+        return CLI::Formatter::make_option_name(option, is_positional);
+    }
+    std::string make_subcommand(const CLI::App* command) const override {
+        if (command->get_aliases().empty()) return CLI::Formatter::make_subcommand(command);
+        const CLI::App without_aliases(command->get_description(), command->get_name());
+        return CLI::Formatter::make_subcommand(&without_aliases);
     }
 };
 
@@ -43,6 +57,13 @@ std::string fit_to_terminal(std::string_view text) {
         text.remove_prefix(std::min(end + 1, text.size()));
     }
     return fitted;
+}
+
+std::vector<std::string> shown_names(const CLI::Option& option) {
+    std::vector<std::string> names;
+    for (const std::string& name : option.get_lnames())
+        if (std::ranges::count(former_options, name) == 0) names.push_back("--" + name);
+    return names;
 }
 
 std::shared_ptr<CLI::Formatter> help_formatter() {

@@ -4,6 +4,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <CLI/CLI.hpp>
 
@@ -13,7 +14,10 @@ namespace holdfast::app {
 /// column.
 std::string fit_to_terminal(std::string_view text);
 
-/// For the program and all its commands. Set it before you add commands.
+/// The option's long names with their dashes, except former ones: those work, but are not shown.
+std::vector<std::string> shown_names(const CLI::Option& option);
+
+/// For the program and all its commands. Set it before you add commands. It hides their aliases.
 std::shared_ptr<CLI::Formatter> help_formatter();
 
 }  // namespace holdfast::app

@@ -18,5 +18,16 @@ TEST(HelpText, BreaksBetweenWordsUnderTheDescriptions) {
     EXPECT_EQ(fit_to_terminal(word + " y"), word + " y");
 }
 
+TEST(HelpText, HidesFormerNames) {
+    CLI::App app("", "holdfast");
+    app.formatter(help_formatter());
+    app.add_flag("--print-approval,--word");
+    app.add_subcommand("relay", "Relay proofs")->alias("carry");
+    const std::string help = app.help();
+    for (const char* shown : {"--print-approval", "relay", "Relay proofs"})
+        EXPECT_TRUE(help.contains(shown)) << help;
+    for (const char* hidden : {"--word", "carry"}) EXPECT_FALSE(help.contains(hidden)) << help;
+}
+
 }  // namespace
 }  // namespace holdfast::app

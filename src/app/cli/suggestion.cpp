@@ -7,6 +7,8 @@
 #include <CLI/CLI.hpp>
 #include <fmt/format.h>
 
+#include "app/cli/help_text.h"
+
 namespace holdfast::app {
 namespace {
 
@@ -52,16 +54,19 @@ std::string unknown_word(const CLI::App& app, int argc, const char* const* argv)
         const std::string typed = argv[i];
         if (typed.starts_with("--")) {
             const std::string name = typed.substr(2, typed.find('=') - 2);
+            const auto options = at->get_options();
+            if (std::ranges::any_of(options,
+                                    [&](const auto* one) { return one->check_lname(name); }))
+                continue;
             std::vector<std::string> names;
-            for (const CLI::Option* option : at->get_options())
-                for (const std::string& one : option->get_lnames()) names.push_back(one);
-            if (std::ranges::find(names, name) != names.end()) continue;
-            for (std::string& one : names) one.insert(0, "--");
+            for (const CLI::Option* option : options)
+                std::ranges::move(shown_names(*option), std::back_inserter(names));
             return told("option", "--" + name, command, names);
         }
         const auto below = at->get_subcommands([](const CLI::App*) { return true; });
         if (below.empty() || typed.starts_with('-')) continue;
-        const auto found = std::ranges::find(below, typed, &CLI::App::get_name);
+        const auto found = std::ranges::find_if(
+            below, [&](const CLI::App* one) { return one->check_name(typed); });
         if (found != below.end()) {
             at = *found;
             command += ' ' + typed;

@@ -12,6 +12,7 @@ std::string told_of(std::vector<const char*> words) {
     app.require_subcommand(1);
     app.add_subcommand("status")->add_option("--cluster");
     app.add_subcommand("stake")->add_subcommand("unbond")->add_option("--value");
+    app.add_subcommand("relay")->alias("carry")->add_flag("--print-approval,--word");
     words.insert(words.begin(), "holdfast");
     return unknown_word(app, static_cast<int>(words.size()), words.data());
 }
@@ -34,6 +35,12 @@ TEST(Suggestion, NamesTheNearestOption) {
 TEST(Suggestion, SaysNothingOfWordsThatAreKnown) {
     EXPECT_EQ(told_of({"status", "--cluster", "folder"}), "");
     EXPECT_EQ(told_of({"stake", "unbond", "--value=all"}), "");
+}
+
+TEST(Suggestion, KnowsFormerNamesAndDoesNotOfferThem) {
+    EXPECT_EQ(told_of({"carry", "--word"}), "");
+    EXPECT_FALSE(told_of({"cary"}).contains("Did you mean"));
+    EXPECT_FALSE(told_of({"relay", "--wrod"}).contains("Did you mean"));
 }
 
 TEST(Suggestion, ListsCommandsToWhoeverNamesNone) {

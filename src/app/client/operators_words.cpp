@@ -74,7 +74,8 @@ Result<OperatorApprovals> collect_approvals(const std::string& text,
     for (const std::string& typed : approvals) {
         const auto approval = read_approval(typed);
         if (!approval)
-            return fail(malformed, "--approval must be 65 bytes in hex, as --word printed them");
+            return fail(malformed,
+                        "--approval must be 65 bytes in hex, as --print-approval printed them");
         words.approvals.push_back(*approval);
     }
     for (const std::string& typed : keys) {
@@ -89,7 +90,8 @@ void print_approvals(const std::string& text,
                      const std::vector<crypto::RecoverableSignature>& approvals) {
     fmt::print(stderr,
                "{}\n"
-               "Send this to the operator who runs the command without --word, for --approval:\n",
+               "Send this to the operator who runs the command without --print-approval, for "
+               "--approval:\n",
                text);
     for (const auto& approval : approvals)
         fmt::print("{}\n", to_hex0x(chain::encode_approval(approval)));

@@ -112,9 +112,9 @@ constexpr std::array repairs{
            "try again; if the error remains, compare the clocks of the nodes"},
     Repair{"as much work is known already", "nothing to do"},
     Repair{"what is known has to become final first",
-           "continue in some minutes: holdfast link carry --key FILE"},
+           "continue in some minutes: holdfast link relay --key FILE"},
     Repair{"not final, as far as that is known here",
-           "relay newer blocks of that ledger: holdfast link carry --key FILE"},
+           "relay newer blocks of that ledger: holdfast link relay --key FILE"},
     Repair{"only whom genesis names may allow that",
            "omit --allowance, or use the --key of that account"},
     Repair{"more than the reserve", "use a smaller amount"},
@@ -130,7 +130,7 @@ constexpr std::array repairs{
     Repair{"too late", "`holdfast link show NAME` shows what was decided"},
     Repair{"it does not wait for anything", "`holdfast link show NAME` shows what was decided"},
     Repair{"another ledger has not finished what it pays",
-           "first relay its proof: holdfast link carry --key FILE"},
+           "first relay its proof: holdfast link relay --key FILE"},
     Repair{"this account has moved too often", "leave it where it is, or use a new account"},
     Repair{"send this ledger's own money as always",
            "use a normal transfer: holdfast transfer --to ACCOUNT --value AMOUNT --key FILE"},
@@ -139,9 +139,9 @@ constexpr std::array repairs{
     Repair{"proof of work has no operators", "no account can decide that on this ledger"},
     // accounts on several ledgers
     Repair{"another decision came before", "run the command again, with new approvals"},
-    Repair{
-        "not approved by enough operators",
-        "add the --key or --approval of more operators: the same command with --word prints one"},
+    Repair{"not approved by enough operators",
+           "add the --key or --approval of more operators: the same command with --print-approval "
+           "prints one"},
     Repair{"this ledger is no part of it", "name all ledgers that will share the accounts"},
     Repair{"who was a part stays one", "name it with weight 0: its accounts move to the others"},
     Repair{"no part has any weight", "give at least one of them a weight, for example bank:128"},

@@ -64,7 +64,7 @@ void print_status(const json::value& status) {
     if (field_at(status, "/archive/lacksRoom") != nullptr)
         fmt::print(
             "this node could delete more blocks, but too few members have room for the pieces: see "
-            "`holdfast member room`\n");
+            "`holdfast member capacity`\n");
     if (const uint64_t left = number(status, "unread"); left != 0)
         fmt::print(
             "{} ranges are not indexed yet: this node does not find their transactions by hash\n",

@@ -5,6 +5,8 @@
 
 #include <CLI/CLI.hpp>
 
+#include "app/cli/help_text.h"
+
 namespace holdfast::app {
 namespace {
 
@@ -17,13 +19,12 @@ std::vector<std::string> choices_in(const std::string& type) {
 
 OptionWords words_of(const CLI::Option& option) {
     const std::string type = option.get_type_name();
-    OptionWords words{.names = {},
+    OptionWords words{.names = shown_names(option),
                       .value = {},
                       .choices = choices_in(type),
                       .words = option.get_description(),
                       .fallback = option.get_default_str(),
                       .is_required = option.get_required()};
-    for (const std::string& name : option.get_lnames()) words.names.push_back("--" + name);
     for (const std::string& name : option.get_snames()) words.names.push_back("-" + name);
     if (words.names.empty()) words.names.push_back(option.get_name());
     if (option.get_items_expected_max() != 0) {

@@ -261,8 +261,8 @@ void add_operator_options(CLI::App& verb, LinkArguments& options) {
     verb.add_option("--key", options.keys, "Key of an operator; repeat it for each operator")
         ->required();
     verb.add_option("--approval", options.approvals,
-                    "Approval that --word printed for another operator; may be repeated");
-    verb.add_flag("--word", options.is_word_only,
+                    "Approval that --print-approval printed for another operator; may be repeated");
+    verb.add_flag("--print-approval,--word", options.is_word_only,
                   "Only print the approvals, for the operator who sends them");
 }
 
@@ -309,7 +309,8 @@ void add_link_command(CLI::App& app, Run& chosen) {
     balances->add_flag("--json", options->json, "Print JSON");
     with_bundle(verb("show", "Show the state of a bundle, and the next step", show))
         ->add_flag("--json", options->json, "Print JSON");
-    with_key(verb("carry", "Relay proofs between these ledgers, until Ctrl-C", carry))
+    with_key(verb("relay", "Relay proofs between these ledgers, until Ctrl-C", carry))
+        ->alias("carry")
         ->add_flag("--once", options->once, "Stop after one round");
     verb("parts", "Show which ledgers the accounts are spread over", show_parts)
         ->add_flag("--json", options->json, "Print JSON");

@@ -192,7 +192,9 @@ void add_own_member_commands(CLI::App& member, Run& chosen) {
     CLI::App* placing = add("zone", "Set the building, region or provider of a member", set_zone);
     CLI::App* leaving = add("away", "Announce an absence, so that it has no penalty", leave);
     CLI::App* returning = add("back", "End an announced absence", come_back);
-    CLI::App* filling = add("room", "Set how much room a member has for old blocks", set_room);
+    CLI::App* filling =
+        add("capacity", "Set the disk space that a member has for old blocks", set_room)
+            ->alias("room");
     for (CLI::App* verb : {moving, placing, filling, leaving, returning}) {
         verb->get_option("--id")->required();
         verb->get_option("--key")->required();

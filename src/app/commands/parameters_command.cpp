@@ -163,9 +163,10 @@ void add_parameters_command(CLI::App& app, Run& chosen) {
         fmt::format("First block with the new values (default: {} blocks from now)", blocks_ahead));
     changed->add_option("--key", options->keys, "Key of an operator; repeat it for each operator")
         ->required();
-    changed->add_option("--approval", options->approvals,
-                        "Approval that --word printed for another operator; may be repeated");
-    changed->add_flag("--word", options->is_word_only,
+    changed->add_option(
+        "--approval", options->approvals,
+        "Approval that --print-approval printed for another operator; may be repeated");
+    changed->add_flag("--print-approval,--word", options->is_word_only,
                       "Only print the approvals, for the operator who sends them");
     add_wait_option(*changed, options->wait_ms);
     on_verb(*shown, chosen, options, show);

@@ -202,7 +202,7 @@ Result<ExitCode> send_lost(const PrivateArguments& options, const std::filesyste
     if (sent.has_restarted)
         fmt::print(
             "the private ledger has restarted. Linked ledgers accept only its new blocks after:  "
-            "holdfast link carry --once\n");
+            "holdfast link relay --once\n");
     if (!sent.were_clients_waiting && sent.executed == 0 && !sent.are_some_left) {
         fmt::print("no transaction waits to be sent\n");
         return ExitCode::ok;

@@ -243,9 +243,10 @@ void add_rights_command(CLI::App& app, Run& chosen) {
         with_account(verb("appoint", "Appoint an administrator, as operators", appoint));
     appointed->add_option("--key", options->keys, "Key of an operator; repeat it for each operator")
         ->required();
-    appointed->add_option("--approval", options->approvals,
-                          "Approval that --word printed for another operator; may be repeated");
-    appointed->add_flag("--word", options->is_word_only,
+    appointed->add_option(
+        "--approval", options->approvals,
+        "Approval that --print-approval printed for another operator; may be repeated");
+    appointed->add_flag("--print-approval,--word", options->is_word_only,
                         "Only print the approvals, for the operator who sends them");
     add_wait_option(*appointed, options->wait_ms);
     CLI::App* begun =

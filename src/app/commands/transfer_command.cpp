@@ -201,7 +201,7 @@ void add_transfer_command(CLI::App& app, Run& chosen) {
         ->delimiter(',');
     command->add_option("--money-of", options->asset,
                         "Name of the ledger whose money to send (default: the payer's own)");
-    command->add_flag("--carried", options->is_carried,
+    command->add_flag("--relayed,--carried", options->is_carried,
                       "To another ledger: only start the payment, and let nodes relay it");
     command
         ->add_option("--within", options->within_s,

@@ -111,7 +111,7 @@ class PaymentPlot final : public Plot {
         return {};
     }
 
-    /// What `holdfast link carry` does.
+    /// What `holdfast link relay` does.
     void carry(const chain::Bundle& bundle) {
         using Linked = Result<std::unique_ptr<links::LinkedLedger>>;
         links::Ledgers ledgers(

@@ -63,7 +63,7 @@ std::string bundle_text(const chain::Bundle& bundle, const BundleParts& parts,
     const auto steps = ledger::next_steps(bundle, parts);
     for (const ledger::LinkStep& step : steps)
         text += fmt::format("next: {}\n", words_of(step, names));
-    if (!steps.empty()) text += "anybody can do it: holdfast link carry\n";
+    if (!steps.empty()) text += "anybody can do it: holdfast link relay\n";
     return text;
 }
 

@@ -36,7 +36,7 @@ export const links = {
     },
     "it takes nothing from the caller": {
         line: async (world) => {
-            const begun = await world.person.does(`${payment(world)} --carried`);
+            const begun = await world.person.does(`${payment(world)} --relayed`);
             return `holdfast link cancel ${begun.match(/^0x\w{64}/m)[0]} --key ${world.seller.key}`;
         },
         again: ({ line, world }) => with_option(line, "--key", world.buyer.key),
@@ -44,13 +44,13 @@ export const links = {
     // Of a trade that a program has begun: each side pays on its own ledger.
     "somebody does not agree": {
         before: ({ trade }) => trade(),
-        line: ({ buyer }) => `holdfast link carry --once --key ${buyer.key}`,
+        line: ({ buyer }) => `holdfast link relay --once --key ${buyer.key}`,
         fill: async ({ trade, seller }) => ({ NAME: await trade(), FILE: seller.key }),
     },
     "too late": {
         before: async ({ trade, person, buyer }) => {
             await until("the trade to be done", async () => {
-                await person.does(`holdfast link carry --once --key ${buyer.key}`);
+                await person.does(`holdfast link relay --once --key ${buyer.key}`);
                 const told = await person.does(`holdfast link show ${await trade()} --json`);
                 return JSON.parse(told).ledgers.every(({ fate }) => fate === "committed");
             });

@@ -9,12 +9,12 @@ import { until } from "../lib/wait.mjs";
 /** So many headers of a ledger can wait at another one until they are final there. */
 const headers_max = 2000;
 
-const carry_once = `holdfast link carry --once --key ${carrier}`;
+const carry_once = `holdfast link relay --once --key ${carrier}`;
 const fill = () => ({ FILE: carrier });
 const pay = ({ person, payee }, from, to) =>
     person.does(
         `holdfast transfer --rpc ${from.door} --to ${to.name}:${payee} --value 1ether ` +
-            `--key ${payer} --carried`,
+            `--key ${payer} --relayed`,
     );
 const is_refused = ({ person }, words) =>
     until(`a relayer to hear: ${words}`, async () => {
