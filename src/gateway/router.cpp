@@ -96,6 +96,7 @@ std::span<const GatewayRouter::Row> GatewayRouter::rows() {
         {"trace_replayTransaction", &Self::transaction_by_hash},
         {"trace_transaction", &Self::transaction_by_hash},
         {"holdfast_transactionFate", &Self::transaction_by_hash},
+        {"holdfast_transactionStatus", &Self::transaction_by_hash},
         {"holdfast_receiptProof", &Self::transaction_by_hash},
         {"eth_getBlockByHash", &Self::by_hash},
         {"eth_getHeaderByHash", &Self::by_hash},

@@ -102,7 +102,8 @@ const std::vector<Method>& table() {
             {"eth_uninstallFilter", 1, &method::uninstall_filter, other},
             {"eth_unsubscribe", 1, &method::unsubscribe, other},
             {"holdfast_accountProof", 2, &method::account_proof},
-            {"holdfast_astray", 1, &method::astray},
+            {"holdfast_astray", 1, &method::astray},  // former name of the next
+            {"holdfast_misplacedAccounts", 1, &method::astray},
             {"holdfast_backup", 2, &method::backup, other, operators},
             {"holdfast_bundle", 2, &method::bundle},
             {"holdfast_certificate", 1, &method::certificate},
@@ -130,7 +131,8 @@ const std::vector<Method>& table() {
             {"holdfast_faults", 0, &method::faults, other},
             {"holdfast_slotProof", 3, &method::slot_proof},
             {"holdfast_status", 0, &method::status, other, anyone},
-            {"holdfast_transactionFate", 1, &method::transaction_fate},
+            {"holdfast_transactionFate", 1, &method::transaction_fate},  // former name of the next
+            {"holdfast_transactionStatus", 1, &method::transaction_fate},
             {"holdfast_transferLeadership", 1, &method::transfer_leadership, other, operators},
             {"holdfast_workOnTop", 2, &method::work_on_top},
             {"net_listening", 0, &method::listening, other, anyone},
