@@ -8,20 +8,13 @@
 
 #include "chain/block.h"
 #include "chain/certificate.h"
+#include "chain/engine_traits.h"
 #include "chain/genesis_parameters.h"
 #include "chain/member.h"
 
 namespace holdfast::chain {
 
 struct Json;
-
-enum class EngineKind : uint8_t {
-    raft,
-    paxos,
-    bft,
-    pow,
-    hosted,  ///< another ledger orders and keeps the payloads, which only members can open
-};
 
 /// 0: members may have no vote.
 inline constexpr uint64_t member_weight_min(EngineKind engine) {
@@ -95,12 +88,9 @@ struct Genesis {
     [[nodiscard]] QuorumRule quorum_rule() const { return quorum_rule_of(engine); }
     /// Whether the block at `height` ends an epoch. Always false unless the engine is bft.
     [[nodiscard]] bool is_boundary(Height height) const;
-    /// Any node can take part, and work decides: blocks may be rolled back until they are final,
-    /// and have no signatures. The members are only well-known addresses.
+    [[nodiscard]] EngineTraits traits() const { return traits_of(engine); }
+    /// The parameters in `pow` apply. The members are only well-known addresses.
     [[nodiscard]] bool is_pow() const { return engine == EngineKind::pow; }
-    /// The members agree on an order among themselves. So each has to be reached, and must not
-    /// forget what it promised.
-    [[nodiscard]] bool members_vote() const { return !is_pow() && engine != EngineKind::hosted; }
     /// Members have something at stake: bft by policy pos or dpos.
     [[nodiscard]] bool has_stakes() const;
     /// The total stake of the members at the start; zero without stakes.

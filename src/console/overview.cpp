@@ -180,8 +180,8 @@ Overview overview_of(const node::NodeStatus& status, chain::EngineKind engine,
             all.disks_low.push_back(view.id);
         if (view.cause == Cause::no_program || view.cause >= Cause::stopped) down.insert(view.id);
     }
-    all.is_watching = status.is_member && engine != chain::EngineKind::pow &&
-                      engine != chain::EngineKind::hosted && !all.members.empty();
+    all.is_watching =
+        status.is_member && chain::traits_of(engine).members_vote && !all.members.empty();
     all.is_stopped_everywhere =
         all.is_watching && !chain::goes_on_without(down, status.members, engine);
     all.finding = find(status, all);

@@ -27,7 +27,7 @@ std::set<Height> blocks_to_read(const Reader& reader, Height from, Height end) {
     const ReadSlot read = links_slots(reader);
     const uint64_t open = read(open_count_slot()).low64();
     std::set<Height> heights;
-    if (end - from < open || reader.is_pow()) {
+    if (end - from < open || reader.is_final_by_work()) {
         for (Height height = from; height < end; ++height) heights.insert(height);
         return heights;
     }

@@ -38,7 +38,7 @@ Status Ledger::go_on() {
                 TRY(chain::check_continuation(next, before, *deciding, genesis_.quorum_rule()));
             // The new members' engine starts from this block. A private ledger keeps its place on
             // the shared one.
-            if (genesis_.engine != chain::EngineKind::hosted)
+            if (!genesis_.traits().is_private)
                 batch.push_back(
                     {Column::blocks, keys::block_part(BlockPart::mark, head()), Bytes{}});
             members_ = next.members;

@@ -181,7 +181,8 @@ Status Ledger::create(env::StateStore& store, const chain::Genesis& genesis) {
     put(batch, Column::meta, view_of(keys::state_from), encode_number(0));
     put(batch, Column::meta, view_of(keys::undo_from), encode_number(1));
     put(batch, Column::meta, view_of(keys::no_small_nodes), encode_number(keys::of_all_tries));
-    if (genesis.is_pow()) put(batch, Column::meta, view_of(keys::final), encode_number(0));
+    if (genesis.traits().may_roll_back)
+        put(batch, Column::meta, view_of(keys::final), encode_number(0));
     // The last batch makes the store a ledger. After a crash before it, the creation starts again.
     store.write(std::move(batch));
     store.flush();
@@ -366,7 +367,7 @@ void Ledger::seal(const OrderedPayload& payload, JournaledState& state, const U2
                      rules_.set);
     if (!executed.receipts.empty()) {
         header.transactions_root = chain::transactions_root(executed.block.transactions);
-        if (rules_.engine == chain::EngineKind::hosted && rules_.set.hides_private_logs())
+        if (rules_.traits().is_private && rules_.set.hides_private_logs())
             chain::hide_logs(header, executed.block.transactions, executed.receipts);
         else
             header.receipts_root = chain::receipts_root(executed.receipts);
@@ -413,7 +414,7 @@ void Ledger::prune(Height keep_from) {
     Height upto = std::min(keep_from, head());
     // Blocks that may be rolled back must stay: their transactions become pending again, and the
     // engine continues from the mark of the new head.
-    if (genesis_.is_pow()) upto = std::min(upto, reader_at_head(store_).final());
+    if (genesis_.traits().may_roll_back) upto = std::min(upto, reader_at_head(store_).final());
     prune_bodies(store_, upto);
 }
 

@@ -127,10 +127,10 @@ Height Reader::certified() const {
 }
 
 Height Reader::finalized() const {
-    return is_pow() ? final() : head();
+    return is_final_by_work() ? final() : head();
 }
 
-bool Reader::is_pow() const {
+bool Reader::is_final_by_work() const {
     return meta_number(*view_, keys::final).has_value();
 }
 

@@ -63,8 +63,8 @@ class Reader {
     [[nodiscard]] Height certified() const;
     /// Blocks up to here are final: see `put_final`. 0 if the engine never reported any.
     [[nodiscard]] Height final() const;
-    /// The engine is `pow`: blocks above `final` can be rolled back, and none has a certificate.
-    [[nodiscard]] bool is_pow() const;
+    /// Blocks above `final` can be rolled back, and none has a certificate.
+    [[nodiscard]] bool is_final_by_work() const;
     /// The highest block that cannot be rolled back, with any engine: with most, it is the head.
     [[nodiscard]] Height finalized() const;
     /// The higher of the two. State before it is not needed.

@@ -123,7 +123,7 @@ Result<RolledBack> Ledger::roll_back(Height above) {
 // them, and the peers that also have them may be gone.
 Status Ledger::roll_back_old_rules() {
     const bool is_of_first = head_.header.extra_preimage.empty();
-    if (newest_ == chain::RuleSet{} || !is_of_first || genesis_.is_pow()) return {};
+    if (newest_ == chain::RuleSet{} || !is_of_first || genesis_.traits().may_roll_back) return {};
     const Reader reader = reader_at_head(store_);
     const Address votes = rules_address();
     Height decided = head();

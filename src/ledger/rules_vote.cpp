@@ -117,7 +117,7 @@ chain::RuleSet rules_after(const chain::Block& block, chain::RuleSet now,
                            const chain::MemberSet& members, const Reader& reader,
                            const chain::Genesis& genesis) {
     const Height height = block.header.number;
-    if (genesis.is_pow()) {
+    if (!genesis.traits().has_operators) {
         const uint64_t depth = genesis.pow.final_depth;
         if (height.value <= depth || (height.value - depth) % work_vote(genesis).blocks != 0)
             return now;
@@ -150,7 +150,7 @@ chain::RuleSet rules_after(Height height, const Reader& reader, const chain::Gen
     // Blocks under the first rules do not name the next ones: only their votes show them.
     const auto block = reader.block(height);
     const auto members = reader.members(height.previous());
-    if (!genesis.is_pow() && (!block || !members)) return told_after(height, reader);
+    if (genesis.traits().has_operators && (!block || !members)) return told_after(height, reader);
     return rules_after(
         block.value_or(chain::Block{.header = *header, .hash = {}, .transactions = {}}), {},
         members.value_or(chain::MemberSet{}), reader, genesis);

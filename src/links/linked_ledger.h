@@ -65,7 +65,7 @@ class LinkedLedger {
     [[nodiscard]] virtual const std::string& name() const = 0;
     /// Hash of its genesis.
     [[nodiscard]] virtual const Hash32& ledger() const = 0;
-    [[nodiscard]] virtual bool is_pow() const = 0;
+    [[nodiscard]] virtual bool is_final_by_work() const = 0;
 
     /// All bundles that it has not forgotten, except those that `is_known`.
     virtual Result<std::map<Hash32, chain::Bundle>> open_bundles(

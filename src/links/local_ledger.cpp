@@ -39,7 +39,7 @@ Result<Report> report_on_work(const ledger::Reader& reader, const Hash32& bundle
 
 Result<Report> report_on(const ledger::Reader& reader, const Hash32& bundle,
                          std::optional<Height> height) {
-    if (reader.is_pow()) return report_on_work(reader, bundle, height);
+    if (reader.is_final_by_work()) return report_on_work(reader, bundle, height);
     auto statement = TRY(ledger::bundle_word(reader, bundle));
     const auto part = TRY(part_after(reader, bundle, statement.block.header.number));
     return Report{.part = part, .statement = std::move(statement), .newest = part};
@@ -101,7 +101,7 @@ Result<NewBundles> LocalLedger::new_bundles(std::optional<Height> from) {
     NewBundles found{.bundles = {}, .next = head.next()};
     if (!from) return found;
     // A block that is not final may be replaced by another one.
-    if (is_pow()) found.next = std::max(*from, reader.final().next());
+    if (is_final_by_work()) found.next = std::max(*from, reader.final().next());
     if (*from <= head && head - *from < blocks_max)
         for (Height at = *from; at <= head; ++at)
             std::ranges::move(ledger::begun_bundles(reader, at), std::back_inserter(found.bundles));

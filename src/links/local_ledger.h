@@ -33,7 +33,7 @@ class LocalLedger : public LinkedLedger {
 
     [[nodiscard]] const std::string& name() const override { return name_; }
     [[nodiscard]] const Hash32& ledger() const override { return id_; }
-    [[nodiscard]] bool is_pow() const override { return genesis_.is_pow(); }
+    [[nodiscard]] bool is_final_by_work() const override { return !genesis_.traits().members_sign; }
     Result<std::map<Hash32, chain::Bundle>> open_bundles(
         const std::function<bool(const Hash32&)>& is_known) override;
     Result<NewBundles> new_bundles(std::optional<Height> from) override;

@@ -161,7 +161,7 @@ const Followed* Relayer::followed(LinkedLedger& at, const Hash32& other) {
 
 void Relayer::read_work() {
     for (LinkedLedger* other : ledgers_.all()) {
-        if (!other->is_pow()) continue;
+        if (!other->is_final_by_work()) continue;
         std::vector<Hash32> names;
         for (const auto& [name, report] : reports_[other->ledger()]) names.push_back(name);
         for (LinkedLedger* at : ledgers_.all()) {
@@ -250,7 +250,7 @@ std::vector<ledger::LinkStep> Relayer::steps_of(const Hash32& name, const chain:
                     proven != view->second.reports.end())
                     known.emplace(ledger, proven->second.part);
             } else if (const LinkedLedger* other = ledgers_.find(ledger);
-                       other != nullptr && !other->is_pow()) {
+                       other != nullptr && !other->is_final_by_work()) {
                 known.emplace(ledger, report->second.part);
             }
         }
@@ -324,7 +324,7 @@ void Relayer::send_member_step(LinkedLedger& at, LinkedLedger& of, const ledger:
     const auto steps = of.member_steps(known);
     if (!steps) return round_.problems.push_back({of.name(), steps.error()});
     if (steps->empty()) return;
-    if (at.is_pow()) {
+    if (at.is_final_by_work()) {
         Instant& again = follow_again_[{at.ledger(), of.ledger()}];
         if (now_ < again) return;
         again = now_ + patience_with(at.ledger());
@@ -342,7 +342,7 @@ void Relayer::follow_all() {
     if (only_ || now_ < follow_at_ + wait_) return;
     follow_at_ = now_ + follow_interval;
     for (LinkedLedger* of : ledgers_.all()) {
-        if (of->is_pow()) continue;
+        if (of->is_final_by_work()) continue;
         const auto members = of->members();
         if (!members) continue;
         for (LinkedLedger* at : ledgers_.all()) {

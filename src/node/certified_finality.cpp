@@ -213,7 +213,7 @@ std::string CertifiedFinality::hold() const {
         return attestor_.dispute() +
                "; compare `holdfast verify` on the members and replace the wrong";
     const uint64_t lag = context_.head.number - attestor_.certified();
-    if (context_.finality.members_meet && lag > context_.genesis.parameters.certificate_lag_max)
+    if (context_.traits.members_vote && lag > context_.genesis.parameters.certificate_lag_max)
         return fmt::format(
             "the newest certified block is {} behind the head; start the members that are down",
             lag);
@@ -237,7 +237,7 @@ Duration CertifiedFinality::patience() const {
 }
 
 void CertifiedFinality::ask_when_quiet() {
-    if (!context_.finality.members_meet) return;  // then no peer has blocks for this node
+    if (!context_.traits.members_vote) return;  // then no peer has blocks for this node
     if (sync_.active()) moved_at_ = context_.now();
     if (context_.now() < moved_at_ + patience()) return;
     moved_at_ = context_.now();
@@ -256,7 +256,7 @@ std::optional<Instant> CertifiedFinality::deadline() const {
         if (at && (!earliest || *at < *earliest)) earliest = at;
     };
     consider(sync_.deadline());
-    if (context_.finality.members_meet && !context_.is_member()) consider(moved_at_ + patience());
+    if (context_.traits.members_vote && !context_.is_member()) consider(moved_at_ + patience());
     return earliest;
 }
 

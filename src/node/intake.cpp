@@ -96,8 +96,7 @@ Status Intake::submit(const TransactionPtr& transaction, mempool::Admit admit) {
     if (context_.stopped()) return std::unexpected(stopped_error());
     // On a private ledger, the others ignore the posts of any other node.
     const chain::Member* self = context_.members.find(context_.config.self);
-    if (context_.genesis.engine == chain::EngineKind::hosted &&
-        (self == nullptr || self->weight == 0))
+    if (context_.genesis.traits().is_private && (self == nullptr || self->weight == 0))
         return fail(errc::reads_only, "it does not belong to a member with a vote");
     auto status = add(transaction, admit);
     if (!status) {
@@ -255,7 +254,7 @@ void Intake::admit_gossip(const std::vector<TransactionPtr>& transactions, size_
         if (!add(transaction, mempool::Admit::any)) continue;
         any = true;
         // If any node may join, not all nodes are connected to each other.
-        if (context_.finality.is_open) unsent_.push_back(transaction);
+        if (context_.traits.is_open) unsent_.push_back(transaction);
     }
     if (any) admitted_();
 }

@@ -29,7 +29,7 @@ Context make_context(Config config, const Ports& ports, const chain::Genesis& ge
     return Context{
         .config = std::move(config),
         .ports = ports,
-        .finality = finality_facts(genesis),
+        .traits = genesis.traits(),
         .instance = ledger.instance(),
         .awaited = awaited_by(ports.store, ledger),
         .signing = std::make_unique<Signing>(ports.lanes, ports.clock, ports.logger),
@@ -53,8 +53,7 @@ Result<std::unique_ptr<Node>> Node::open(Config config, const Ports& ports,
         {.genesis = ledger::newest_instance(ports.store, chain::genesis_hash(genesis)),
          .node = config.self},
         config.fresh_incarnation,
-        finality_facts(genesis).members_meet ? journal::Salvage::nothing
-                                             : journal::Salvage::records,
+        genesis.traits().members_vote ? journal::Salvage::nothing : journal::Salvage::records,
         known_ending(ledger::Reader(ports.store.snapshot()))));
     if (!recovered.note.empty()) ports.logger.warn("journal", "{}", recovered.note);
 
@@ -68,7 +67,7 @@ Node::Node(Config config, const Ports& ports, const chain::Genesis& genesis,
            std::unique_ptr<ledger::Ledger> ledger)
     : context_(make_context(std::move(config), ports, genesis, *ledger)),
       ledger_(std::move(ledger)),
-      payloads_(context_.finality.payload_names_parent),
+      payloads_(context_.traits.payload_names_parent),
       host_(context_.ports.journal, context_.ports.lanes, context_.ports.clock, *this),
       old_copies_(context_, {.synced = [this] { return host_.durable(); },
                              .silence = [this] { host_.stop(); }}),
@@ -159,7 +158,7 @@ void Node::start(const journal::Recovered& recovered) {
     context_.log().info("node", "node {} starts at block {} with {} journal records",
                         context_.config.self, base.applied, recovered.records.size());
     host_.start(std::move(engine), std::move(effects), base.applied,
-                context_.finality.may_roll_back ? std::optional(base.final) : std::nullopt);
+                context_.traits.may_roll_back ? std::optional(base.final) : std::nullopt);
     finality_->start();
     if (context_.genesis.first_terms != nullptr) finality_->announce_parameters();
     peers_.start();
@@ -269,7 +268,7 @@ void Node::on_effect(const consensus::Effect& effect) {
 // since it was unsigned from the start. A transaction that no longer fits the state may not be.
 void Node::check(const consensus::Check& question) {
     if (!finality_->may_check(question)) return;
-    const bool names_parent = context_.finality.payload_names_parent;
+    const bool names_parent = context_.traits.payload_names_parent;
     const auto find = [this](const Hash32& hash) { return intake_.pool().find(hash); };
     const auto payload = payloads_.know(question.payload, find);
     const auto answer = [this, ask = question.ask, time_ms = names_parent ? payload->time_ms : 0](
@@ -360,8 +359,8 @@ Status Node::set_mining(bool on) {
 
 // A leader that has used its turn would only keep transactions from the next one.
 void Node::on_idle() {
-    intake_.flush(context_.finality.leaders_take_turns ? proposer_.is_asked()
-                                                       : host_.leader() == context_.config.self);
+    intake_.flush(context_.traits.leaders_take_turns ? proposer_.is_asked()
+                                                     : host_.leader() == context_.config.self);
 }
 
 void Node::on_tick() {

@@ -37,7 +37,7 @@ class Payloads {
   public:
     using Find = std::function<TransactionPtr(const Hash32&)>;
 
-    /// `names_parent`: FinalityFacts::payload_names_parent.
+    /// `names_parent`: chain::EngineTraits::payload_names_parent.
     explicit Payloads(bool names_parent) : names_parent_(names_parent) {}
 
     /// The payload without the parent's hash.

@@ -53,8 +53,7 @@ void Proposer::on_need_payload(const consensus::NeedPayload& ask) {
     CHECK(!ask_ || ask_->ask < ask.ask, "engine: an ask was repeated");
     ask_ = ask;
     asked_at_ = context_.now();
-    if (context_.genesis.engine == chain::EngineKind::hosted)
-        drop_unpostable(intake_.pool(), ask.bytes_max);
+    if (context_.genesis.traits().is_private) drop_unpostable(intake_.pool(), ask.bytes_max);
     poke();
 }
 
@@ -132,10 +131,10 @@ std::optional<Instant> Proposer::deadline() const {
 
 Instant Proposer::due() const {
     // A miner needs a block at once, and an empty one is worth as much work as any.
-    if (!context_.finality.members_sign) return *asked_at_;
+    if (!context_.traits.members_sign) return *asked_at_;
     Duration interval = std::chrono::milliseconds(context_.genesis.parameters.empty_interval_ms);
     // Where members do not meet, the engine keeps an empty payload until one is due.
-    if (!context_.finality.members_meet) interval = std::min<Duration>(interval, 1s);
+    if (!context_.traits.members_vote) interval = std::min<Duration>(interval, 1s);
     return std::max(*asked_at_, quiet_since_) + interval;
 }
 
@@ -149,8 +148,8 @@ Duration Proposer::notice_delay(const KnownPayload& payload) const {
 void Proposer::answer(const std::unordered_set<Hash32>& excluded) {
     const size_t bytes_max = std::min<size_t>(
         {ask_->bytes_max, context_.genesis.parameters.payload_bytes_max, chain::payload_bytes_max});
-    const bool is_mined = !context_.finality.members_sign;
-    const bool names_parent = context_.finality.payload_names_parent;
+    const bool is_mined = !context_.traits.members_sign;
+    const bool names_parent = context_.traits.payload_names_parent;
     const size_t overhead = chain::payload_overhead_bytes + (names_parent ? Hash32::size_bytes : 0);
     CHECK(bytes_max > overhead, "engine: asked for a payload without room");
     auto selection = intake_.pool().select(excluded, bytes_max - overhead,

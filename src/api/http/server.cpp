@@ -113,7 +113,7 @@ class RealServer final : public Server {
         const chain::Genesis& genesis = service_->backend().genesis();
         const bool is_for_others = trust == Trust::anyone &&
                                    !service_->config().config_file.empty() && !genesis.dev &&
-                                   genesis.engine != chain::EngineKind::hosted;
+                                   !genesis.traits().is_private;
         auto open = sockets::listen_at(
             loop_->context(), *endpoint,
             is_for_others ? sockets::OwnName::everywhere : sockets::OwnName::as_found);

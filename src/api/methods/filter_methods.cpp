@@ -70,7 +70,7 @@ Answer subscribe(Service& service, const Call& call) {
         auto wanted = call.params().log_filter(1);
         if (!wanted) return std::unexpected(wanted.error());
         if (wanted->to && wanted->to->kind == BlockRef::Kind::finalized &&
-            service.backend().genesis().is_pow())
+            service.backend().genesis().traits().may_roll_back)
             return bad_param(
                 1, "toBlock: a subscription does not wait for finality; use eth_newFilter");
         subject.logs = std::move(*wanted);

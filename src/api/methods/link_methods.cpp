@@ -82,7 +82,7 @@ Answer bundle(Service& service, const Call& call, const ledger::Reader& reader) 
     const auto name = call.params().hash(0);
     if (!name) return std::unexpected(name.error());
     std::optional<Height> height;
-    if (reader.is_pow()) {
+    if (reader.is_final_by_work()) {
         const Height final = reader.final();
         const auto asked =
             call.params().quantity_or(1, final == Height{} ? 0 : final.previous().value);

@@ -52,7 +52,8 @@ class SecondExecution {
             return fail(errc::export_differs, fmt::format("block {}", height));
         if (executed.is_at_turn) TRY(open());
         if (height.value % export_prunes_every == 0) {
-            genesis_.is_pow() ? ledger::put_final(store_, height) : ledger::vouch(store_, height);
+            genesis_.traits().may_roll_back ? ledger::put_final(store_, height)
+                                            : ledger::vouch(store_, height);
             ledger_->prune(height);
         }
         return executed;

@@ -93,9 +93,7 @@ class Examination {
     }
 
     /// It is a private ledger: its members have no connections, and no votes to remember.
-    [[nodiscard]] bool is_hosted() const {
-        return genesis_ && genesis_->engine == chain::EngineKind::hosted;
-    }
+    [[nodiscard]] bool is_hosted() const { return genesis_ && genesis_->traits().is_private; }
     void look_at_shared_ledger() {
         const auto found = examine_shared(config_, *genesis_);
         if (!found) return bad("shared ledger", found.error());
@@ -170,7 +168,7 @@ void Examination::look_at_keys() {
 }
 
 void Examination::look_at_report_key() {
-    const bool is_used = genesis_ && !genesis_->is_pow();
+    const bool is_used = genesis_ && genesis_->traits().has_operators;
     if (!is_used || config_.report_key.empty()) return;
     std::error_code error;
     const std::string file = config_.key_source(config_.report_key);
@@ -186,7 +184,7 @@ void Examination::look_at_report_key() {
 /// A running node locks its store, and genesis may be out of date. So the members come from the
 /// node's API.
 void Examination::ask_own_members() {
-    if (!running_ || running_->is_suspended || genesis_->is_pow()) return;
+    if (!running_ || running_->is_suspended || genesis_->traits().is_open) return;
     RpcClient client(own_door(config_), answer_ms_max);
     if (auto members = ask_members(client)) members_ = std::move(*members);
 }
@@ -199,7 +197,7 @@ void Examination::look_at_seat() {
     const chain::Member* member = members_.find(self);
     keys_ = keys_->named_by(member);
     if (auto ok = check_membership(self, *keys_, members_); !ok) return bad("seat", ok.error());
-    if (member == nullptr && genesis_->is_pow())
+    if (member == nullptr && genesis_->traits().is_open)
         return good("seat", "none needed: with proof of work, any node may take part");
     if (member == nullptr && removed_at_)
         return good("seat",
@@ -278,7 +276,8 @@ void Examination::look_at_store(const fs::path& data) {
         storage::open_rocks_store(folder, {.read_only = true, .check_tables = is_small});
     // Only other nodes can send the ledger again. And most errors do not mean that the store is
     // damaged.
-    const bool can_fetch = genesis_ && (genesis_->is_pow() || genesis_->members.members.size() > 1);
+    const bool can_fetch =
+        genesis_ && (genesis_->traits().is_open || genesis_->members.members.size() > 1);
     if (!store && store.error().code == storage::errc::damaged && can_fetch)
         return bad("store", store.error(), init("--rejoin --discard"));
     if (!store) return bad("store", store.error());
@@ -437,7 +436,8 @@ void Examination::compare_with(const std::string& rpc) {
 void Examination::check_process() {
     if (removed_at_) return good("node", "not running, and not needed");
     const bool is_new = head_ == Height{} && ledger_height_ == 0;
-    const bool is_missed = genesis_ && !genesis_->is_pow() && members_.find(NodeId(config_.id));
+    const bool is_missed =
+        genesis_ && !genesis_->traits().is_open && members_.find(NodeId(config_.id));
     const bool is_ill = std::ranges::find(all_, Health::bad, &Diagnosis::health) != all_.end();
     add("node", is_missed && !is_new ? Health::bad : Health::doubtful,
         is_new ? "not started yet" : "not running",

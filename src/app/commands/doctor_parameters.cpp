@@ -25,7 +25,7 @@ std::vector<Diagnosis> examine_parameters(RpcClient& client, const boost::json::
                 {.subject = "parameters",
                  .health = Health::doubtful,
                  .found = fmt::format("{}{} {}", when, one.name, one.why),
-                 .repair = engine == chain::EngineKind::pow
+                 .repair = !chain::traits_of(engine).has_operators
                                ? "with proof of work, only a new ledger can have another value"
                                : "the operators should vote for a value within the limit: "
                                  "`holdfast parameters change`, from rules 7 on"});

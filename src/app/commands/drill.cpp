@@ -124,7 +124,7 @@ class Drill {
         config.listen.peers = fmt::format("127.0.0.1:{}", port + 1);
         config.listen.operators.clear();
         config.store = real.store;
-        config.mining.on = genesis_.is_pow() && members_.empty();
+        config.mining.on = genesis_.traits().is_mined && members_.empty();
         if (const auto key = absolute(std::string(operator_key_file)); fs::exists(key))
             member.operator_key = key;
         return member;
@@ -149,7 +149,7 @@ class Drill {
                 return fail(errc::drill_failed, fmt::format("member {} is given twice", real.id));
             members_.push_back(stand_in(real));
         }
-        if (genesis_.engine == chain::EngineKind::hosted)
+        if (genesis_.traits().is_private)
             return fail(errc::drill_failed, "a private ledger is restored from its shared one");
         if (options_.key.empty() && members_.front().operator_key.empty())
             return fail(errc::drill_failed,

@@ -42,7 +42,7 @@ std::string_view words_for(chain::Policy policy) {
 }
 
 std::string text_of_tolerance(const chain::Genesis& genesis) {
-    if (genesis.is_pow()) return "attackers with less than half of the computing power";
+    if (genesis.traits().is_open) return "attackers with less than half of the computing power";
     const auto found = chain::tolerance_of(genesis.members, genesis.engine);
     return fmt::format("{} of {} members failing, {} dishonest", found.failing,
                        genesis.members.members.size(), found.lying);
@@ -98,7 +98,7 @@ json::object json_of(const chain::Genesis& genesis, const std::vector<std::strin
         all["policy"] = chain::to_string(genesis.bft.policy);
         all["epochBlocks"] = genesis.bft.epoch_blocks;
     }
-    if (!genesis.is_pow()) {
+    if (!genesis.traits().is_open) {
         const auto found = chain::tolerance_of(genesis.members, genesis.engine);
         all["failingMax"] = found.failing;
         all["lyingMax"] = found.lying;

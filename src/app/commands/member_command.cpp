@@ -154,7 +154,7 @@ Status check_removal(RpcClient& client, const crypto::AccountKey& key, uint64_t 
                      const MemberChanges& changes, const ledger::PendingChange& change) {
     const auto status = TRY(ask_status(client));
     const auto engine = chain::engine_kind_from(text_at(status, "/engine"));
-    if (engine == chain::EngineKind::hosted)
+    if (engine && chain::traits_of(*engine).is_private)
         return check_private_removal(client, key, wait_ms, changes.members, change.member.id);
     const json::value* missing = field_at(status, "/missing");
     if (!engine || missing == nullptr || !missing->is_array()) return {};

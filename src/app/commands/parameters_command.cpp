@@ -41,7 +41,7 @@ Result<ExitCode> show(const ParametersArguments& options) {
 }
 
 Status check_changeable(RpcClient& client, chain::EngineKind engine) {
-    if (engine == chain::EngineKind::pow)
+    if (!chain::traits_of(engine).has_operators)
         return fail(errc::parameters_fixed, "with proof of work, there are no operators who vote");
     const auto rules = TRY(client.call("holdfast_rules"));
     if (chain::RuleSet{number_at(rules, "/rules")}.changes_parameters()) return {};

@@ -186,7 +186,7 @@ Result<Config> settings_of_node(const PrivateArguments& options,
 
 Result<bool> is_node_of(const Config& config, std::string_view name) {
     const auto genesis = TRY(read_genesis(config.path(config.genesis)));
-    return genesis.engine == chain::EngineKind::hosted &&
+    return genesis.traits().is_private &&
            (text_of(genesis.extra_data) == name || name_by_hash(genesis) == name);
 }
 

@@ -162,7 +162,7 @@ Result<chain::Proof> from_nodes(const ProofArguments& options, const ProofQuesti
     if (const json::value* work = found->if_contains("work")) file["work"] = *work;
     auto proof = chain::parse_proof(json::serialize(file), chain::Form::any);
     const Height height = proof ? proof->block.header.number : Height(0);
-    if (!proof || height == Height(0) || proof->genesis.is_pow()) return proof;
+    if (!proof || height == Height(0) || !proof->genesis.traits().members_sign) return proof;
     auto history = ask_history(clients, height.previous());
     if (!history) return std::unexpected(history.error());
     file["history"] = std::move(*history);
@@ -195,7 +195,7 @@ Result<chain::Proof> from_data(const ProofArguments& options, const ProofQuestio
                        .block = evidence.block,
                        .work = evidence.work,
                        .claim = evidence.claim};
-    if (proof.genesis.is_pow()) return proof;
+    if (!proof.genesis.traits().members_sign) return proof;
     Height upto = proof.block.header.number.previous();
     while (true) {
         auto page = TRY(ledger::member_changes(reader, upto));

@@ -128,7 +128,7 @@ Status check_not_asked(const Plan& plan, const std::vector<uint64_t>& without_jo
 Result<Plan> make_plan(const RecoverArguments& options) {
     const auto config = TRY(read_config(options.config));
     auto genesis = TRY(read_genesis(config.path(config.genesis)));
-    if (genesis.is_pow())
+    if (!genesis.traits().members_sign)
         return fail(node::errc::recovery_impossible,
                     "with proof of work, one node with the blocks is enough: start it");
     const auto data = config.path(config.data);

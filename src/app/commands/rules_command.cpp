@@ -75,7 +75,7 @@ Result<Electorate> ask_electorate(RpcClient& client, const RulesArguments& optio
     TRY(check_number(result.nodes, options.number));
     const auto genesis = TRY(client.call("holdfast_genesis"));
     result.rules = TRY(chain::parse_genesis(json::serialize(genesis.at("genesis"))));
-    if (result.rules.is_pow()) {
+    if (!result.rules.traits().has_operators) {
         const ledger::WorkVote vote = ledger::work_vote(result.rules);
         return fail(
             errc::rules_by_work,

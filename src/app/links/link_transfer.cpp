@@ -32,8 +32,8 @@ Result<std::unique_ptr<LinkedNode>> connect_named(const std::vector<std::string>
 
 /// Between a block and those that make it final, as it is just now; 0 where members sign.
 uint64_t time_to_final_s(LinkedNode& node) {
-    const auto final = node.is_pow() ? node.time_at("finalized") : Result<uint64_t>(0);
-    const auto newest = node.is_pow() ? node.time() : Result<uint64_t>(0);
+    const auto final = node.is_final_by_work() ? node.time_at("finalized") : Result<uint64_t>(0);
+    const auto newest = node.is_final_by_work() ? node.time() : Result<uint64_t>(0);
     return final && newest ? *newest - std::min(*final, *newest) : 0;
 }
 

@@ -141,7 +141,7 @@ Result<std::unique_ptr<LinkedNode>> LinkedNode::connect(const LedgerPlace& place
     if (!ledger) return malformed(node->client_, "a ledger without a name");
     node->ledger_ = *ledger;
     const auto nothing = node->client_.call("holdfast_bundle", {to_hex0x(Hash32{}.view())});
-    node->is_pow_ = nothing && newest_of(*nothing) != nullptr;
+    node->is_final_by_work_ = nothing && newest_of(*nothing) != nullptr;
     return node;
 }
 
@@ -208,7 +208,7 @@ Result<links::NewBundles> LinkedNode::new_bundles(std::optional<Height> from) {
     // rest.
     constexpr uint64_t blocks_max = 1000;
     if (!from || from->value > head || head - from->value > blocks_max) return found;
-    if (is_pow_) {  // a block that is not final may be replaced by another one
+    if (is_final_by_work_) {  // a block that is not final may be replaced by another one
         const auto final = TRY(client_.call("eth_getBlockByNumber", {"finalized", false}));
         found.next = std::max(*from, Height(amount_at(final, "/number").low64() + 1));
     }

@@ -48,7 +48,7 @@ class LinkedNode final : public links::LinkedLedger {
 
     [[nodiscard]] const std::string& name() const override { return place_.name; }
     [[nodiscard]] const Hash32& ledger() const override { return ledger_; }
-    [[nodiscard]] bool is_pow() const override { return is_pow_; }
+    [[nodiscard]] bool is_final_by_work() const override { return is_final_by_work_; }
     Result<std::map<Hash32, chain::Bundle>> open_bundles(
         const std::function<bool(const Hash32&)>& is_known = {}) override {
         return fetch_open_bundles(is_known);
@@ -91,7 +91,7 @@ class LinkedNode final : public links::LinkedLedger {
     RpcClient client_;
     Hash32 ledger_;
     uint64_t chain_id_ = 0;
-    bool is_pow_ = false;
+    bool is_final_by_work_ = false;
 };
 
 }  // namespace holdfast::app

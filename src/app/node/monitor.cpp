@@ -130,8 +130,7 @@ void Monitor::report(const node::NodeStatus& status, node::Leaving leaving) {
     const Buffer message = node::encode_vitals(vitals);
     chronicle_.hear(status.self, std::move(vitals), status.clock_ms);
     // With proof of work any node may connect, and a private ledger has no connections.
-    const chain::EngineKind engine = parts_->backend.genesis().engine;
-    if (engine == chain::EngineKind::pow || engine == chain::EngineKind::hosted) return;
+    if (!parts_->backend.genesis().traits().members_vote) return;
 
     if (clock_.now() >= greet_again_at_) {
         greet_again_at_ = clock_.now() + greeting_interval;
@@ -192,7 +191,7 @@ void Monitor::write_later(bool counts_lies) {
         [this, counts_lies, records = std::exchange(unwritten_, {})] {
             write(records);
             const chain::Genesis& genesis = parts_->backend.genesis();
-            if (counts_lies && genesis.engine == chain::EngineKind::bft)
+            if (counts_lies && genesis.traits().proves_offences)
                 chronicle_.set_lies(api::proven_lies(parts_->backend.reader(), genesis));
         },
         [this] { is_writing_ = false; });

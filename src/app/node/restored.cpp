@@ -24,7 +24,7 @@ Result<Observer> make_observer(Config& config, const chain::Genesis& genesis) {
         result.keys = {.voting = crypto::VotingKey(new_node_key()), .transport = new_node_key()};
         config.id = net::number_of(crypto::NodeKey(result.keys.transport).public_key()).value;
         // Members reject nodes that they do not know: repeated calls would only fill their logs.
-        if (genesis.members_vote()) config.bootstrap = {.epoch = UINT64_MAX, .members = {}};
+        if (genesis.traits().members_vote) config.bootstrap = {.epoch = UINT64_MAX, .members = {}};
     }
     std::error_code error;
     if (!config.listen.operator_token.empty() &&
@@ -44,8 +44,9 @@ Result<Observer> make_observer(Config& config, const chain::Genesis& genesis) {
     config.mining.on = false;
     config.report_key.clear();
     // With proof of work there are no attestations, and the engine needs the node's own id.
-    result.self = genesis.is_pow() ? NodeId(config.id)
-                                   : net::number_of(crypto::NodeKey(new_node_key()).public_key());
+    result.self = genesis.traits().is_mined
+                      ? NodeId(config.id)
+                      : net::number_of(crypto::NodeKey(new_node_key()).public_key());
     result.journal = journal_in_memory(
         {.genesis = instance_of(config.path(config.data), genesis), .node = result.self});
     return result;

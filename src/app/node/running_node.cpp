@@ -114,7 +114,7 @@ Result<std::unique_ptr<RunningNode>> RunningNode::start(Config config, Logger lo
                 to_hex0x(chain::genesis_hash(genesis).view()));
     if (!accounts) return std::unexpected(accounts.error());
     std::optional<Observer> observer;
-    const bool is_hosted = genesis.engine == chain::EngineKind::hosted;
+    const bool is_hosted = genesis.traits().is_private;
     if (is_hosted) keep_clients_out(config, logger);
     if (!is_hosted && is_restored(config.path(config.data)))
         observer = TRY(make_observer(config, genesis));
@@ -139,7 +139,7 @@ Result<std::unique_ptr<RunningNode>> RunningNode::start(Config config, Logger lo
 
 Status RunningNode::open_journal(const std::filesystem::path& data) {
     if (is_observer_) return {};
-    if (genesis_.engine == chain::EngineKind::hosted) {
+    if (genesis_.traits().is_private) {
         // Its members have no votes, and the store keeps what they acknowledge.
         const Hash32 instance = ledger::newest_instance(*store_, chain::genesis_hash(genesis_));
         device_ = journal_in_memory({.genesis = instance, .node = self_});
@@ -154,7 +154,7 @@ Status RunningNode::open_journal(const std::filesystem::path& data) {
 Status RunningNode::fit() {
     const size_t peers =
         std::max(genesis_.members.members.size(), config_.bootstrap.members.size()) +
-        (genesis_.is_pow() ? strangers_max : 0);
+        (genesis_.traits().is_open ? strangers_max : 0);
     shares_ = TRY(fit_to_machine(look_at_machine(threads_of(config_)), peers, config_));
     if (!shares_.note.empty()) logger_.warn("app", "less than configured: {}", shares_.note);
     return RoomWatch::check(config_.path(config_.data), room_bytes());
@@ -166,7 +166,7 @@ Status RunningNode::open_storage() {
         store_folder(data), {.cache_bytes = config_.store.cache_bytes,
                              .write_buffer_bytes = config_.store.write_buffer_bytes,
                              .open_files_max = shares_.store_files}));
-    store_ = genesis_.engine == chain::EngineKind::hosted
+    store_ = genesis_.traits().is_private
                  ? sync_transactions(std::move(store))
                  : storage::buffer_store(std::move(store), config_.store.write_buffer_bytes / 4);
     const Hash32 instance = ledger::newest_instance(*store_, chain::genesis_hash(genesis_));
@@ -174,7 +174,7 @@ Status RunningNode::open_storage() {
     forget_restart_file(config_, instance);
     TRY(open_journal(data));
     journal_ = std::make_unique<journal::Journal>(*device_);
-    if (!is_observer_ && genesis_.members_vote()) {
+    if (!is_observer_ && genesis_.traits().members_vote) {
         pieces_ = TRY(storage::open_piece_folder(archive_folder(data)));
     }
 
@@ -183,7 +183,7 @@ Status RunningNode::open_storage() {
                                        CoreLoop::Limits{.messages_max = config_.queues.messages_max,
                                                         .calls_max = config_.queues.calls_max,
                                                         .verify_threads = config_.threads.verify});
-    if (genesis_.is_pow()) {
+    if (genesis_.traits().is_mined) {
         // Through a worker: a thread that posts may also handle events, and the miner's own threads
         // have the lowest priority.
         miner_ = std::make_unique<ThreadMiner>(
@@ -250,8 +250,8 @@ Status RunningNode::open_network() {
                      "{}: it follows the ledger until that names one of the keys that are here",
                      fits.error().detail);
     }
-    const bool is_pow = genesis_.is_pow();
-    if (is_pow && members.find(self) == nullptr) TRY(check_id_of_miner(self, keys_));
+    const bool is_open = genesis_.traits().is_open;
+    if (is_open && members.find(self) == nullptr) TRY(check_id_of_miner(self, keys_));
     const auto received = [this](NodeId from, Buffer message) {
         if (monitor_->take_message(from, *message)) return;
         const Worth worth = node::can_be_missed(*message) ? Worth::less : Worth::usual;
@@ -260,8 +260,8 @@ Status RunningNode::open_network() {
             [this, from, message = std::move(message)] { node_->on_message(from, message); },
             worth);
     };
-    if (genesis_.engine == chain::EngineKind::hosted) return open_private_network(received);
-    if (members.find(self) == nullptr && !is_pow)
+    if (genesis_.traits().is_private) return open_private_network(received);
+    if (members.find(self) == nullptr && !is_open)
         logger_.warn("app",
                      "node {} is not a member in its own copy of the ledger; it follows the ledger "
                      "if members accept it, and takes part once it has a seat",
@@ -277,7 +277,7 @@ Status RunningNode::open_network() {
         .listen = config_.listen.peers,
         .limits = {},
         .connections_pending_max = shares_.handshake_files,
-        .strangers_max = is_pow ? strangers_max : 0,
+        .strangers_max = is_open ? strangers_max : 0,
         .addresses = config_.bootstrap.addresses};
     network_ = TRY(net::Network::start(
         std::move(network), peers_of({.members = members, .followers = {}}, config_.bootstrap),
@@ -362,10 +362,11 @@ void RunningNode::stop_for(Error reason) {
 
 Status RunningNode::open_node(const EngineMaker& maker) {
     const NodeId self(config_.id);
-    auto engine = is_observer_ && genesis_.members_vote() ? node::reader_engine()
-                                                          : TRY(maker(genesis_, self, keys_));
+    auto engine = is_observer_ && genesis_.traits().members_vote
+                      ? node::reader_engine()
+                      : TRY(maker(genesis_, self, keys_));
     const chain::Member* member = genesis_.members.find(self);
-    const auto report_key = TRY(read_report_key(config_, !genesis_.is_pow(), logger_));
+    const auto report_key = TRY(read_report_key(config_, genesis_.traits().has_operators, logger_));
     const Address fallback = member == nullptr ? Address{} : member->operator_account;
     node::Config config{
         .self = self_,
@@ -401,7 +402,7 @@ Status RunningNode::open_node(const EngineMaker& maker) {
                                   .pieces = pieces_.get()},
                                  genesis_));
     adapter_->attach(*node_, *network_, miner_.get());
-    if (genesis_.is_pow() && config_.mining.on) return node_->set_mining(true);
+    if (genesis_.traits().is_mined && config_.mining.on) return node_->set_mining(true);
     return {};
 }
 

@@ -50,7 +50,7 @@ Status write_node(const fs::path& folder, const std::string& genesis_path, const
     config.fee_recipient = std::move(start.fee_recipient);
     if (!start.links.empty()) config.listen.gateway = node.endpoint(3);
     config.links.ledgers = std::move(start.links);
-    if (!genesis.is_pow()) config.report_key = operator_key_file;
+    if (genesis.traits().has_operators) config.report_key = operator_key_file;
     TRY(create_store(folder / config.data, genesis, start.state));
     const journal::Identity identity{.genesis = chain::genesis_hash(genesis), .node = node.id};
     TRY(create_journal(folder / config.data, identity, journal::Birth::newborn));
@@ -113,7 +113,7 @@ Status init_ledger(const InitOptions& options, ImportedState* imported) {
     }
     uint64_t hashes_per_second = options.hashes_per_second;
     if (options.dev && hashes_per_second == 0) hashes_per_second = development_hashes_per_second;
-    if (genesis.is_pow())
+    if (genesis.traits().is_mined)
         start.mining = {.on = true, .threads = 1, .hashes_per_second_max = hashes_per_second};
     for (const NewNode& node : nodes)
         TRY(write_node(folder_of(options, node.id), "../genesis.json", node, genesis, start));
@@ -181,7 +181,7 @@ Result<Joined> init_join(const JoinOptions& options) {
     const auto text = TRY(read_genesis_text(options.genesis));
     const auto genesis = TRY(parse_genesis(text, options.genesis));
     NewNode node{.id = NodeId(options.id), .host = std::move(host), .port = options.port_base};
-    if (genesis.is_pow()) return join_open(options, text, genesis, std::move(node));
+    if (genesis.traits().is_open) return join_open(options, text, genesis, std::move(node));
     TRY(check_id(options.id));
     if (genesis.members.find(node.id) != nullptr)
         return fail(errc::init_invalid,

@@ -188,7 +188,7 @@ Result<Planned> plan_here(const Config& config, const chain::Genesis& genesis, c
     if (!members) return fail(ledger::errc::no_ledger, "the store lacks its head block");
     TRY(check_membership(member.self, keys.named_by(members->find(member.self)), *members));
     Planned planned{.head = reader.head(), .plan = {}, .missing = {}};
-    if (genesis.is_pow()) return planned;
+    if (!genesis.traits().members_sign) return planned;
     auto plan = TRY(read_or_plan(file, *store, genesis, endpoints, member));
     TRY(approve(plan, config, options.key));
     const chain::Continuations& all = plan.recovery.continuations;
@@ -248,7 +248,7 @@ Result<Refounded> refound(const Config& config, const RefoundOptions& options) {
                         "journal aside with --discard");
     }
     auto planned = TRY(plan_here(config, genesis, keys, options, file));
-    if (genesis.is_pow()) return refound_miner(data, identity, planned.head);
+    if (!genesis.traits().members_sign) return refound_miner(data, identity, planned.head);
 
     RecoveryFile& plan = planned.plan;
     if (std::ranges::find(plan.restarted, config.id) == plan.restarted.end())

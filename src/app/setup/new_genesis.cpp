@@ -82,7 +82,7 @@ Status join_family(chain::Genesis& genesis, const InitOptions& options) {
                     fmt::format("--family {}: give the hash of the first ledger's genesis, which "
                                 "`holdfast genesis hash` prints",
                                 options.family));
-    if (!genesis.rules.links_ledgers() || genesis.is_pow() || !options.alloc.empty() ||
+    if (!genesis.rules.links_ledgers() || genesis.traits().is_mined || !options.alloc.empty() ||
         genesis.imported || genesis.has_stakes())
         return fail(errc::init_invalid,
                     "--family: needs --rules 5 or newer, and excludes --alloc, --state, stakes and "

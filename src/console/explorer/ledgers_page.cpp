@@ -61,7 +61,7 @@ std::string bundles_panel(const Context& context, const Names& names) {
 }
 
 std::string private_panel(const Context& context, Names& names) {
-    if (context.genesis.engine == chain::EngineKind::hosted) {
+    if (context.genesis.traits().is_private) {
         const chain::HostedParameters& host = context.genesis.hosted;
         return names.panel("explorer.hosted",
                            paragraph(names.say("explorer.hosted.text")) +

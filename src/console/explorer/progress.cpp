@@ -55,7 +55,7 @@ std::string step(const Html& html, Reached reached, std::string_view title,
 std::string last_steps(const Context& context, std::optional<Height> height) {
     if (!context.is_node) return {};
     const Html html(context);
-    const bool is_pow = context.reader.is_pow();
+    const bool is_pow = context.reader.is_final_by_work();
     const bool is_final = height && *height <= context.reader.finalized();
     const std::string detail =
         height ? html.say(is_final ? "explorer.step.stays" : "explorer.step.may_go") : "";
@@ -80,7 +80,8 @@ bool is_settled(const Context& context, Height height) {
 std::string proposer(const Context& context, const chain::Header& header) {
     if (header.number == Height{}) return {};
     const auto extra = chain::extra_of(header);
-    if (context.reader.is_pow() || !extra) return Names(context).address(header.beneficiary);
+    if (context.reader.is_final_by_work() || !extra)
+        return Names(context).address(header.beneficiary);
     if (extra->origin.proposer == NodeId{}) return {};
     return context.words.say("explorer.member", {std::to_string(extra->origin.proposer.value)});
 }

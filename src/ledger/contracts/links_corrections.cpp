@@ -44,7 +44,7 @@ Reason use_number(LinksStore& store, const Correction& correction, Total calls) 
 Reason refuse_correction(LinksStore& store, const Rules& rules, ByteView approvals,
                          std::string_view text) {
     if (approvals.size() % chain::approval_bytes != 0) return links::malformed;
-    if (rules.engine == chain::EngineKind::pow) return "proof of work has no operators";
+    if (!rules.traits().has_operators) return "proof of work has no operators";
     return refuse_approvals(store.storage(), rules, approvals, text);
 }
 
@@ -179,7 +179,7 @@ Reason Links::on_reopen(abi::Decoder& in) {
             refuse_correction(store_, rules_, approvals, reopen_text(here_, ledger, *known, next)))
         return why;
     store_.put_link(ledger, next);
-    if (next.engine == chain::EngineKind::pow)
+    if (chain::traits_of(next.engine).is_mined)
         restart_work(store_, ledger, next.height, next.members);
     store_.storage().emit(reopened_event, ledger, next.instance, {});
     return std::nullopt;

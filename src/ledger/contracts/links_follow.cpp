@@ -56,14 +56,14 @@ Reason admit_ledger(LinksStore& store, const Rules& rules, ByteView genesis, Has
                             .members = founding->members.hash(),
                             .instance = ledger,
                             .part = founding->part});
-    return founding->engine == chain::EngineKind::pow ? admit_work(store, ledger, *founding)
-                                                      : std::nullopt;
+    return chain::traits_of(founding->engine).is_mined ? admit_work(store, ledger, *founding)
+                                                       : std::nullopt;
 }
 
 Reason follow_ledger(LinksStore& store, const Rules& rules, const Hash32& ledger, ByteView step) {
     const auto link = store.link(ledger);
     if (!link) return unknown_ledger;
-    if (link->engine == chain::EngineKind::pow) return follow_work(store, ledger, step);
+    if (chain::traits_of(link->engine).is_mined) return follow_work(store, ledger, step);
     const auto decoded = chain::decode_member_step(step);
     if (!decoded || !is_known_form(*decoded, rules)) return "malformed step";
     if (decoded->members.hash() != link->members) return other_members;
@@ -112,7 +112,7 @@ Reason read_fate(LinksStore& store, const Rules& rules, const Hash32& ledger, co
     if (!link) return unknown_ledger;
     auto decoded = chain::decode_slot_word(word);
     if (!decoded) return "malformed word";
-    const Reason why = link->engine == chain::EngineKind::pow
+    const Reason why = chain::traits_of(link->engine).is_mined
                            ? check_work(store, ledger, *decoded)
                            : check_signers(store, *link, *decoded);
     if (why || store.storage().out_of_gas()) return why;

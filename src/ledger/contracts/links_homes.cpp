@@ -46,7 +46,7 @@ Bytes encode(const Spread& spread) {
 
 Reason decide_spread(LinksStore& store, LinkAccounts& accounts, const Rules& rules,
                      ByteView decision, ByteView approvals) {
-    if (rules.engine == chain::EngineKind::pow) return "nobody can decide that by proof of work";
+    if (!rules.traits().has_operators) return "nobody can decide that by proof of work";
     const auto spread = decoded<Spread>(decision);
     if (!spread || approvals.size() % chain::approval_bytes != 0) return "malformed decision";
     std::vector<uint64_t> numbers;

@@ -24,8 +24,7 @@ Hash32 recent_change_slot(uint64_t index) {
 
 /// An auditor signs nothing that counts.
 bool is_guarded_change(const Rules& rules, const chain::Member& member) {
-    return rules.engine == chain::EngineKind::hosted && rules.set.guards_private_members() &&
-           member.weight != 0;
+    return rules.traits().is_private && rules.set.guards_private_members() && member.weight != 0;
 }
 
 /// Those of the last `signing_time_s`, the oldest first.

@@ -185,7 +185,7 @@ Reason ParametersContract::on_adopt(abi::Decoder& in) {
         changes.empty() || changes.size() % change_bytes != 0 ||
         approvals.size() % chain::approval_bytes != 0)
         return "malformed arguments";
-    if (rules_.engine == chain::EngineKind::pow) return "with proof of work there are no operators";
+    if (!rules_.traits().has_operators) return "with proof of work there are no operators";
     if (number != read_(total_slot()).low64() + 1) return "another decision came before";
     const Decision decision{.from = from, .changes = decode_changes(changes)};
     if (encode_changes(decision.changes) != to_bytes(changes)) return "malformed arguments";

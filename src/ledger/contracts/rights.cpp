@@ -198,7 +198,7 @@ Reason Rights::on_appoint(abi::Decoder& in) {
     in.expect(3 * abi::word_bytes);
     const ByteView approvals = in.bytes(chain::approval_bytes * chain::members_max);
     if (!in.done() || approvals.size() % chain::approval_bytes != 0) return "malformed arguments";
-    if (rules_.engine == chain::EngineKind::pow) return "nobody can decide that by proof of work";
+    if (!rules_.traits().has_operators) return "nobody can decide that by proof of work";
     Counts now = counts();
     if (decision != now.decisions + 1) return "another decision came before";
     if (const Reason why = refuse_approvals(storage_, rules_, approvals,

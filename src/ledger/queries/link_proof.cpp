@@ -43,7 +43,7 @@ class BegunBundles {
 }  // namespace
 
 Result<chain::SlotWord> bundle_word(const Reader& reader, const Hash32& bundle) {
-    if (const Height final = reader.final(); reader.is_pow())
+    if (const Height final = reader.final(); reader.is_final_by_work())
         return buried_word(reader, bundle, final == Height{} ? final : final.previous());
     auto evidence = TRY(prove_slot(reader, links_address(), fate_slot(bundle), {}));
     const Height height = evidence.block.header.number;

@@ -34,7 +34,7 @@ std::optional<chain::CertifiedHeader> newest_certified(const Reader& reader) {
 
 /// The blocks on top, as many as the newest final block has.
 std::optional<chain::Burial> burial_of(const Reader& reader, Height height) {
-    if (!reader.is_pow()) return std::nullopt;
+    if (!reader.is_final_by_work()) return std::nullopt;
     chain::Burial work;
     const Height upto = height + std::min(reader.head() - reader.final(), burial_blocks_max);
     for (Height at = height; at <= upto; ++at)
@@ -45,7 +45,7 @@ std::optional<chain::Burial> burial_of(const Reader& reader, Height height) {
 }
 
 Result<chain::CertifiedHeader> block_to_prove(const Reader& reader, std::optional<Height> height) {
-    if (reader.is_pow()) {
+    if (reader.is_final_by_work()) {
         const Height at = height.value_or(reader.final());
         auto header = reader.header(at);
         if (at == Height(0) || at > reader.final() || !header)

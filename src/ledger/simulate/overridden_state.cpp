@@ -112,7 +112,7 @@ Status check_payer(const Address& from, const U256& cost, const Rules& rules) {
 
 MoneySupply::MoneySupply(const chain::Genesis& genesis) : most_(genesis.supply()) {
     // What was or can be issued in addition to the genesis supply.
-    if (most_ && (genesis.has_stakes() || genesis.is_pow()))
+    if (most_ && (genesis.has_stakes() || genesis.traits().is_mined))
         most_ = checked_add(*most_, U256(1) << chain::stake_bits_max);
 }
 

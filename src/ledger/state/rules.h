@@ -18,12 +18,13 @@ struct Rules {
     /// For the EVM. Only tests use another one.
     chain::Revision revision = chain::Revision::osaka;
 
+    [[nodiscard]] chain::EngineTraits traits() const { return chain::traits_of(engine); }
     /// Members change only at the boundaries of epochs, and can be accused.
-    [[nodiscard]] bool has_epochs() const { return engine == chain::EngineKind::bft; }
+    [[nodiscard]] bool has_epochs() const { return traits().has_epochs; }
     /// An approved member gets its seat only when its node has signed a recent block: until then,
     /// the others would miss its votes.
     [[nodiscard]] bool members_arrive() const {
-        return set.hears_of_members() && engine != chain::EngineKind::hosted;
+        return set.hears_of_members() && !traits().is_private;
     }
     /// The ledger has the links contract.
     [[nodiscard]] bool has_links() const { return set.links_ledgers(); }

@@ -15,7 +15,7 @@ void KnownRules::on_tick() {
     if (context_.now() < next_) return;
     next_ = context_.now() + interval;
     context_.broadcast(env::Priority::bulk, RulesKnown{context_.config.newest_rules});
-    const bool is_hosted = context_.genesis.engine == chain::EngineKind::hosted;
+    const bool is_hosted = context_.genesis.traits().is_private;
     std::erase_if(told_, [&](const auto& one) {
         return one.second.at + (is_hosted ? hosted_silent_after : silent_after) < context_.now();
     });

@@ -54,7 +54,7 @@ void Turns::warn(NodeId from, const chain::Continuation& next, const Error& why)
 }
 
 void Turns::on_told(NodeId from, ByteView continuations) {
-    if (context_.stopped() || !context_.finality.members_meet) return;
+    if (context_.stopped() || !context_.traits.members_vote) return;
     auto all = chain::decode_continuations(continuations);
     if (!all) {
         ++context_.counters.messages_refused;

@@ -15,7 +15,7 @@ constexpr size_t earlier_max = 8, journals_max = 8;
 
 void OldCopies::start(const journal::Recovered& recovered) {
     // Without votes, a journal has no promises.
-    if (!context_.finality.members_meet) return;
+    if (!context_.traits.members_vote) return;
     mine_.incarnation = recovered.incarnation;
     mine_.life = context_.config.fresh_incarnation;
     if (!recovered.records.empty()) mine_.begun = recovered.records.back().token;

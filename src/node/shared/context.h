@@ -7,8 +7,8 @@
 #include <set>
 #include <span>
 
+#include "chain/genesis.h"
 #include "node/shared/config.h"
-#include "node/shared/finality_facts.h"
 #include "node/shared/journal_ending.h"
 #include "node/shared/messages.h"
 #include "node/shared/other_nodes.h"
@@ -27,7 +27,7 @@ struct Context {
     // Fixed when the node opens.
     Config config;
     Ports ports;
-    FinalityFacts finality = {};
+    chain::EngineTraits traits = {};
     Hash32 instance;  ///< all signatures name it: chain/continuation.h
     /// The last block of the old members, if this store has not reached it.
     struct Awaited {
@@ -74,7 +74,7 @@ struct Context {
     }
     [[nodiscard]] bool is_member() const { return members.find(config.self) != nullptr; }
     /// Members send nothing to a node without a vote. And if work decides, no node is missed.
-    [[nodiscard]] bool meets_members() const { return finality.members_meet && is_member(); }
+    [[nodiscard]] bool meets_members() const { return traits.members_vote && is_member(); }
     /// Accepted as a peer, but without a vote.
     [[nodiscard]] bool is_follower(NodeId peer) const {
         const auto& former = outsiders.former_members;
@@ -134,7 +134,7 @@ struct Context {
     /// only the old set can give. If any node may join, to all peers in reach.
     void broadcast(env::Priority priority, const Message& message) const {
         const Buffer bytes = encode_message(message);
-        if (finality.is_open) {
+        if (traits.is_open) {
             for (const NodeId id : neighbours) send(id, priority, bytes);
             return;
         }

@@ -126,7 +126,7 @@ Result<PrivateMember> PrivateMember::find(const fs::path& config, const std::str
         return fail(group::errc::other_ledger, "--rpc " + member.history_->url());
     const auto genesis = TRY(read_genesis(member.config_.path(member.config_.genesis)));
     member.is_dev_ = genesis.dev;
-    member.is_pow_ = genesis.is_pow();
+    member.may_roll_back_ = genesis.traits().may_roll_back;
     member.has_old_cards_ = !genesis.rules.needs_approved_cards();
     return member;
 }

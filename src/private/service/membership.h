@@ -49,7 +49,7 @@ class PrivateMember {
     [[nodiscard]] RpcClient& shared() const { return *shared_; }
     /// Others see what this member does there when its block is final. Only with proof of work,
     /// that takes long.
-    [[nodiscard]] bool has_to_wait() const { return is_pow_; }
+    [[nodiscard]] bool has_to_wait() const { return may_roll_back_; }
 
     struct Published {
         bool is_new = true;     ///< false: the card in force had these keys already
@@ -140,7 +140,7 @@ class PrivateMember {
     chain::MemberSet members_;            ///< of the shared ledger
     Hash32 ledger_;                       ///< the hash of its block 0
     bool is_dev_ = false;                 ///< it is for development
-    bool is_pow_ = false;
+    bool may_roll_back_ = false;
     bool has_old_cards_ = false;  ///< see Cards::Setup
     std::optional<Cards> cards_;
     uint64_t ledgers_known_from_ = 0;  ///< FoundPosts::from of the key posts, after `list`

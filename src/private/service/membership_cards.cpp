@@ -27,7 +27,7 @@ Result<chain::Member> PrivateMember::member_on_card(NodeId id) {
     const auto found = TRY(all->in_force(id));
     if (!found) {
         std::string detail = fmt::format("member {}", id);
-        if (is_pow_) detail += ", in blocks that are final by now";
+        if (may_roll_back_) detail += ", in blocks that are final by now";
         if (all->known_from() > 0)
             detail +=
                 fmt::format(" since block {} (the node has deleted older ones)", all->known_from());

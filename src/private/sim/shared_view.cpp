@@ -139,7 +139,7 @@ Result<uint64_t> SharedView::next_nonce() {
 Result<uint64_t> SharedView::final_nonce() {
     const Machine& node = *TRY(reach());
     const ledger::Reader reader = ledger::reader_at_head(node.store_disk());
-    if (!reader.is_pow()) return reader.account_at_head(payer()).nonce;
+    if (!reader.is_final_by_work()) return reader.account_at_head(payer()).nonce;
     return TRY(reader.account(payer(), reader.final())).nonce;
 }
 

@@ -174,7 +174,8 @@ void LinkTraffic::bring(uint64_t relayer, const Begun& one) {
         auto report = links::report_on(*reader, one.name);
         if (!report || report->statement.account_proof.empty()) continue;
         const Hash32& ledger = chains_.ids[at];
-        parts[ledger] = reader->is_pow() ? report->part : part_in(report->statement, one.name);
+        parts[ledger] =
+            reader->is_final_by_work() ? report->part : part_in(report->statement, one.name);
         view[ledger] = {
             .ledger = ledger, .bundle = one.name, .statement = std::move(report->statement)};
     }
