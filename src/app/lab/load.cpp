@@ -252,11 +252,6 @@ void Load::note_acknowledged(const Hash32& hash, uint64_t height, Clock::duratio
     ++acknowledged_;
 }
 
-uint64_t Load::silence_ms() {
-    const MutexLock lock(mutex_);
-    return in_ms(Clock::now() - last_);
-}
-
 void Load::reset_silence() {
     const MutexLock lock(mutex_);
     silence_max_ = {};

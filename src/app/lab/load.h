@@ -52,8 +52,6 @@ class Load {
     /// Stops sending, waits for transfers in flight, and returns the report.
     LoadReport finish();
     [[nodiscard]] uint64_t acknowledged() const { return acknowledged_.load(); }
-    /// Since the last acknowledgement of any worker, or the start.
-    [[nodiscard]] uint64_t silence_ms();
     /// Restarts the measurement of the longest silence.
     void reset_silence();
     [[nodiscard]] uint64_t silence_max_ms();

@@ -109,8 +109,5 @@ Bytes encode_spread(const Spread& spread,
         .bytes(join_approvals(approvals))
         .take();
 }
-Bytes encode_link_of(const Hash32& ledger) {
-    return call_of(link_of_signature).hash(ledger).take();
-}
 
 }  // namespace holdfast::ledger
