@@ -34,6 +34,13 @@ bool lacks_old_block(const CallError& error) {
     return error.is(node::errc::not_archived) || error.is(node::errc::out_of_reach);
 }
 
+bool any_lacks_old_block(const LinkedNodes& nodes) {
+    return std::ranges::any_of(nodes, [](const auto& node) {
+        const auto bundles = node->fetch_open_bundles();
+        return !bundles && lacks_old_block(bundles.error());
+    });
+}
+
 struct OpenBundles {
     std::set<Hash32> unfinished;
     /// On this ledger, which waits for no other. It keeps them until their deadline.
@@ -91,8 +98,7 @@ Result<std::vector<std::string>> list_closed_links(const LinkArguments& options,
 Result<ExitCode> list(const LinkArguments& options) {
     auto nodes = TRY(connect_some(options));
     const auto differences = all_differences(nodes);
-    if (!differences && !lacks_old_block(differences.error()))
-        return std::unexpected(differences.error());
+    if (!differences && !any_lacks_old_block(nodes)) return std::unexpected(differences.error());
     json::array all;
     for (const auto& node : nodes) {
         const auto [open, done] = TRY(open_bundles_at(*node));
