@@ -124,7 +124,7 @@ const restored_row = (one) => [
 const page = `# Catching up and restoring, measured by bench/run --catching-up
 
 Two ledgers of four members with \`bft\`.
-[performance.md](../docs/performance.md#catching-up-and-restoring) explains the figures.
+[README.md](README.md#catching-up-and-restoring) explains the figures.
 
 ${facts([
     command(" --catching-up"),

@@ -78,7 +78,7 @@ async function measure_blocks(systems) {
 
 const report = (transfers, blocks) => `# Contracts, measured by bench/run --contracts
 
-Four members with \`bft\`. [performance.md](../docs/performance.md#contracts) explains the costs.
+Four members with \`bft\`. [README.md](README.md#contracts) explains the costs.
 
 ${facts([
     command(" --contracts"),

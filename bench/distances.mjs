@@ -61,7 +61,7 @@ const page = `# Members far apart, measured by bench/run --distances
 Each IP packet between two members takes the given delay, so a round trip takes twice as long. None
 is lost, and the bandwidth is not limited. Clients are next to their nodes. There are three members,
 or four with \`bft\`, all with default settings.
-[performance.md](../docs/performance.md#members-far-apart) explains the figures.
+[README.md](README.md#members-far-apart) explains the figures.
 
 ${facts([
     command(" --distances"),

@@ -113,7 +113,7 @@ function report(limits, cells, silences) {
     return `# Holdfast and etcd, measured by bench/run
 
 Three nodes of Holdfast with \`${engine}\` and three of etcd, in turns, on one machine.
-[performance.md](../docs/performance.md) explains the method, and what limits the speed.
+[README.md](README.md) explains the method, and what limits the speed.
 
 ${facts([
     command(""),

@@ -68,7 +68,7 @@ function report(cells) {
     return `# Engines, measured by bench/run --engines
 
 The same signed transfers with each engine. A transfer counts when the client has its receipt.
-[choosing.md](../docs/choosing.md) explains what each engine tolerates.
+[The manual](../docs/concepts/engines.md) explains what each engine tolerates.
 
 ${facts([
     command(" --engines"),

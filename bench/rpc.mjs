@@ -273,7 +273,8 @@ ${table(suite_heads, suites)}
 
 On a busy machine, the seconds vary from run to run: compare the processor seconds.
 
-For tests, use \`--network holdfast\`: the [plugin](../docs/dev.md#hardhat). It starts and ends its
+For tests, use \`--network holdfast\`: the [plugin](../docs/develop/dev-network.md#hardhat).
+It starts and ends its
 own \`holdfast dev\` within this time. \`--network localhost\` is for a ledger that outlives the
 tests: here, \`holdfast dev\` was already running.
 `;

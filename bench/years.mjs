@@ -161,7 +161,7 @@ const page = `# An old ledger, measured by bench/run --years
 The same steps on a young ledger and on an old one, with \`raft\` and default settings. One block in
 ${payment_every} has a payment, and none has logs. A tool has executed the blocks, so they have no
 certificates.
-[performance.md](../docs/performance.md#an-old-ledger) explains what grows.
+[README.md](README.md#an-old-ledger) explains what grows.
 
 ${facts([
     command(" --years"),

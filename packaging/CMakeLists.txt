@@ -1,4 +1,4 @@
-# `cmake --install` and the packages that the target `package` makes: docs/install.md.
+# `cmake --install` and the packages that the target `package` makes: docs/start/install.md.
 install(TARGETS holdfast RUNTIME DESTINATION bin)
 install(TARGETS holdfast-sim RUNTIME DESTINATION bin OPTIONAL)  # a node does not need it
 set(made "${CMAKE_CURRENT_BINARY_DIR}/made")

@@ -4,7 +4,7 @@
 # HOLDFAST_VERSION; HOLDFAST_PORTABLE_PARTS, which may be empty.
 set(place "${CMAKE_INSTALL_PREFIX}")
 if(place MATCHES "/_CPack_Packages/")
-    set(place /usr/local)  # of the archive: docs/install.md unpacks it there
+    set(place /usr/local)  # of the archive: docs/start/install.md unpacks it there
 endif()
 
 function(make name)  # make(NAME WORD...): what the program prints

@@ -45,8 +45,8 @@ def files_of(root: str) -> list[str]:
 
 
 def known_tags(root: str) -> set[str]:
-    """The tags of docs/papers.md: rows that open with | [Tag]."""
-    path = os.path.join(root, "docs", "papers.md")
+    """The tags of docs/reference/papers.md: rows that open with | [Tag]."""
+    path = os.path.join(root, "docs", "reference", "papers.md")
     if not os.path.exists(path):
         return set()
     with open(path, encoding="utf-8") as file:
@@ -101,7 +101,7 @@ def check_lines(path: str, lines: list[str], known: set[str]) -> list[str]:
             comment = line.partition("//")[2]
             for tag in TAG.findall(comment):
                 if looks_like_citation(tag) and not is_known(tag, known):
-                    problems.append(f"{where}: [{tag}] is not in docs/papers.md")
+                    problems.append(f"{where}: [{tag}] is not in docs/reference/papers.md")
     return problems
 
 
@@ -196,7 +196,7 @@ def self_test() -> list[str]:
                         "// [YP §1, EIP-2, 3]\n"
                         "#pragma once\n",
         "src/base/a.cpp": "// What it is for.\nint a[10];\n",
-        "docs/papers.md": "| [Raft] | a paper |\n| [YP] | another |\n",
+        "docs/reference/papers.md": "| [Raft] | a paper |\n| [YP] | another |\n",
     }
     bad = {
         "long line": {"src/base/a.cpp": "// A.\n" + "x" * 101 + "\n"},

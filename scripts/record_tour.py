@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Runs `holdfast tour`, and draws what it prints as an animation: docs/tour.svg, for the README.
+"""Runs `holdfast tour`, and draws what it prints as an animation: docs/images/tour.svg.
 
 usage: record_tour.py [BINARY]      default: build/release/holdfast"""
 from __future__ import annotations
@@ -11,7 +11,7 @@ import sys
 import time
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
-TARGET = os.path.join(ROOT, "docs", "tour.svg")
+TARGET = os.path.join(ROOT, "docs", "images", "tour.svg")
 COMMAND = "$ ./run tour"
 LINE_HEIGHT, CHARACTER_WIDTH, MARGIN = 20, 8.0, 16
 SHOWN_AT_THE_END_S = 8.0

@@ -72,9 +72,9 @@ def spec(tally: Tally, arguments: list[str]) -> None:
 
 
 def explore(tally: Tally, _: list[str]) -> None:
-    """every schedule up to the bounds in docs/evidence.md; takes an hour, and 5 GB of memory"""
+    """every schedule up to the bounds in tests/reports/bounds.md; takes an hour, and 5 GB"""
     holdfast = program(tally)
-    for bounds in BOUNDS.findall((ROOT / "docs" / "evidence.md").read_text(encoding="utf-8")):
+    for bounds in BOUNDS.findall((ROOT / "tests/reports/bounds.md").read_text(encoding="utf-8")):
         step(tally, f"explore{bounds.replace(' ', '')}",
              [holdfast, "sim", "--exhaustive", *bounds.split()])
 

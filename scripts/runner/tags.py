@@ -1,5 +1,5 @@
 """Reads the tags of a functional test, which are lines such as `// @run bft pow`.
-docs/style.md explains them."""
+tests/README.md explains them."""
 import dataclasses
 import re
 from pathlib import Path

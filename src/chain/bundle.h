@@ -1,5 +1,5 @@
-// Payments on several ledgers, all or none: see docs/links.md. The name of a bundle is the hash of
-// its bytes, and ledgers store only this name.
+// Payments on several ledgers, all or none: see docs/develop/linked-ledgers.md. The name of a
+// bundle is the hash of its bytes, and ledgers store only this name.
 #pragma once
 
 #include <vector>

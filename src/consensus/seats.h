@@ -1,6 +1,6 @@
 // Seats of {node, incarnation}, for engines that identify voters by their journals. A node that
 // lost its journal returns with another incarnation, and so as another voter: the new journal
-// cannot know what the old one promised. See docs/incarnations.md.
+// cannot know what the old one promised. See crash_faults/README.md.
 #pragma once
 
 #include <vector>

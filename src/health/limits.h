@@ -1,5 +1,6 @@
 // How long until a peer counts as missing. Every duration that decides this is here, with its
-// reason. The ledger's rules have their own: docs/membership.md, `archivePatienceS` in genesis.
+// reason. The ledger's rules have their own: docs/reference/stakes.md, `archivePatienceS` in
+// genesis.
 #pragma once
 
 #include <cstdint>

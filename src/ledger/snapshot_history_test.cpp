@@ -196,7 +196,7 @@ TEST_F(SnapshotHistory, FormerMembersVouchForNothingNew) {
     sign(block, 0, {1, 2, 3, 4});
     expect_refused(chain::errc::certificate_unknown_signer);
     // Without any change of members, they still look like a quorum to the taker: they sign for
-    // their own time (docs/proofs.md).
+    // their own time (docs/develop/proofs.md).
     history.clear();
     TestChain target(chain.chain.genesis());
     EXPECT_TRUE(take(target));

@@ -149,7 +149,7 @@ describe("the operator's documents", { skip: Machines.lacking ?? false }, () => 
     });
 
     it("proofs are written, and checked with no node", { timeout: 60_000 }, async () => {
-        const proofs = new Page("proofs.md");
+        const proofs = new Page("develop/proofs.md");
         const [account, slot, receipt, check] = proofs.take("holdfast proof account");
         assert.deepEqual(proofs.left, []);
         const genesis = (await of(1).run("holdfast genesis hash")).trim();
@@ -239,7 +239,7 @@ describe("the operator's documents", { skip: Machines.lacking ?? false }, () => 
     });
 
     it("one person makes a ledger of four", async () => {
-        const [begin] = new Page("choosing.md").take("init --out ledger");
+        const [begin] = new Page("concepts/engines.md").take("init --out ledger");
         await of(5).run(begin);
     });
 

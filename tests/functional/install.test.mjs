@@ -148,7 +148,7 @@ describe("in another project", { skip: no_repository }, () => {
         const folder = path.join(scratch, "project");
         fs.mkdirSync(folder);
         const commit = run("git", ["-C", root, "rev-parse", "HEAD"]).trim();
-        const [, lists] = fs.readFileSync(path.join(root, "docs/install.md"), "utf8").match(
+        const [, lists] = fs.readFileSync(path.join(root, "docs/start/install.md"), "utf8").match(
             /```cmake\n([\s\S]*?)```/,
         );
         const here = lists.replace(/https:\S+ GIT_TAG \w+/, `file://${root} GIT_TAG ${commit}`);

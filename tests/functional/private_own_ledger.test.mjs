@@ -1,5 +1,6 @@
-// docs/private.md, followed word by word: members of a shared ledger create a separate one. It pays
-// and proves, outsiders do not get its data, and it works while the shared ledger is down.
+// docs/develop/private-ledgers.md, followed word by word: members of a shared ledger create a
+// separate one. It pays and proves, outsiders do not get its data, and it works while the shared
+// ledger is down.
 // @engines none
 import assert from "node:assert/strict";
 import { cpSync, readdirSync, readFileSync } from "node:fs";
@@ -26,7 +27,7 @@ function files_with(wanted, ...folder) {
 }
 
 describe("a separate ledger", { skip: Machines.lacking ?? false }, () => {
-    const page = new Page("private.md");
+    const page = new Page("develop/private-ledgers.md");
     let machines;
     const of = (id) => machines.machine(id);
     const each = (ids, lines) =>

@@ -1,5 +1,5 @@
 // Checks a file of `holdfast proof` offline, with nothing but the hash of the ledger's genesis.
-// What a proof shows, and what it does not: docs/proofs.md.
+// What a proof shows, and what it does not: docs/develop/proofs.md.
 //
 //     const auto checked = holdfast::proof::check(text_of_the_file, "0x...");
 //     if (checked.account) std::cout << checked.account->balance << " wei\n";

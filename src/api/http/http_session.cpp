@@ -218,7 +218,7 @@ void HttpSession::refuse_read(beast::error_code error) {
         const std::string why = fmt::format("request body of more than {} bytes", limit);
         if (target_of(parser_->get()).path != "/")
             return refuse_head(rest_error(413, "api.body_too_large", why));
-        // Clients that ignore the reason would retry after a 413. (docs/api.md, errors)
+        // Clients that ignore the reason would retry after a 413. (docs/reference/rpc-details.md)
         close_ = true;
         request_ = parser_->release();
         request_.body().clear();

@@ -1,4 +1,5 @@
-// The placement of accounts when one ledger is spread over several: see docs/links.md.
+// The placement of accounts when one ledger is spread over several: see
+// docs/develop/linked-ledgers.md.
 #include "api/methods/methods.h"
 #include "api/wire/json.h"
 #include "ledger/contracts/homes.h"

@@ -1,4 +1,4 @@
-// What relayers submit to other ledgers, already encoded: see docs/links.md.
+// What relayers submit to other ledgers, already encoded: see docs/reference/link-details.md.
 #include "api/methods/methods.h"
 #include "api/wire/json.h"
 #include "chain/genesis_encoding.h"

@@ -35,7 +35,7 @@ constexpr std::array advices{
         "--kind account"},
     Advice{"key.locked", ExitCode::bad_config, "a key is encrypted, and there is no passphrase",
            "write it to a file, and name that: export HOLDFAST_PASSPHRASE_FILE=FILE. For a "
-           "service, see \"Encrypted keys\" in the manual"},
+           "service, see \"Encrypted keys\" in docs/operate/keys-and-tls.md"},
     Advice{"key.wrong_passphrase", ExitCode::bad_config,
            "the passphrase does not open an encrypted key",
            "name the file with the right one: export HOLDFAST_PASSPHRASE_FILE=FILE"},
@@ -85,7 +85,7 @@ constexpr std::array advices{
     Advice{"genesis.unreadable", ExitCode::bad_config, "the genesis file cannot be read",
            "correct `genesis`; if the file is lost, copy it from another node of the ledger"},
     Advice{"genesis.malformed", ExitCode::bad_config, "the genesis file has the wrong format",
-           "correct it: docs/genesis.md describes every field; if the ledger already runs, copy "
+           "correct it: docs/reference/genesis.md describes every field; if the ledger already runs, copy "
            "the file from another node"},
     Advice{"genesis.unknown_field", ExitCode::bad_config, "the genesis file has an unknown field",
            "correct or remove the field before the ledger starts; never afterwards"},
@@ -192,7 +192,7 @@ constexpr std::array advices{
            "simulator first"},
     Advice{"shared.went_back", ExitCode::stopped,
            "the shared ledger has lost blocks that this private ledger is made from",
-           "see \"If the shared ledger has lost blocks\" in docs/private.md"},
+           "see \"If the shared ledger has lost blocks\" in docs/develop/private-ledgers.md"},
     Advice{"private.unapproved", ExitCode::failed,
            "more than half of the operators must approve the restart of the private ledger",
            "the others run the same command; then repeat it. To continue without proofs and "

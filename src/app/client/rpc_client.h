@@ -44,7 +44,8 @@ class RpcClient {
     void read_as(const crypto::AccountKey& key) {
         if (client_.address.pass.empty()) reader_ = key;
     }
-    /// Answers are no older than any that another client has got. [docs/api.md, Consistency]
+    /// Answers are no older than any that another client has got. [docs/develop/api.md,
+    /// Consistency]
     void read_surely(bool on) { client_.is_linearizable = on; }
     /// The node names the ledger that the pass is for, and could use the pass there. So `call`
     /// signs no pass for this ledger.

@@ -1,4 +1,4 @@
-// Does the steps that docs/links.md describes for operators.
+// Does the steps that docs/develop/linked-ledgers.md describes for operators.
 #include "app/commands/local_parts.h"
 
 #include <fmt/format.h>

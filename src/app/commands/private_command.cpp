@@ -1,4 +1,5 @@
-// holdfast private: ledgers that only some members can read. docs/private.md is the manual.
+// holdfast private: ledgers that only some members can read. docs/develop/private-ledgers.md is the
+// manual.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 

@@ -1,4 +1,4 @@
-// The content of a proof as JSON. docs/proofs.md lists the fields.
+// The content of a proof as JSON. docs/reference/proof-format.md lists the fields.
 #pragma once
 
 #include <boost/json.hpp>

@@ -1,4 +1,4 @@
-// The JSON of a proof, and the example in docs/proofs.md.
+// The JSON of a proof, and the example in docs/develop/proofs.md.
 #include "app/commands/proven_json.h"
 
 #include <fstream>
@@ -46,7 +46,7 @@ TEST(ProvenJson, HasNumbersAndLists) {
 }
 
 TEST(ProofPage, ProvesASlotOfTheValidatorsContract) {
-    std::ifstream in(HOLDFAST_SOURCE_DIR "/docs/proofs.md");
+    std::ifstream in(HOLDFAST_SOURCE_DIR "/docs/develop/proofs.md");
     const std::string page(std::istreambuf_iterator<char>(in), {});
     EXPECT_TRUE(page.contains("holdfast proof slot " +
                               to_hex0x(ledger::validators_address().view()) + " 0"));

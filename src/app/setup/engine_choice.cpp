@@ -78,7 +78,8 @@ std::string engines_text(std::optional<size_t> nodes) {
 }
 
 std::string ask_engine(std::istream& in, std::ostream& out, std::optional<size_t> nodes) {
-    out << "How should the nodes agree? This cannot be changed later. See docs/choosing.md.\n\n"
+    out << "How should the nodes agree? This cannot be changed later. "
+           "See docs/concepts/engines.md.\n\n"
         << engines_text(nodes) << "\nNumber or name [bft]: " << std::flush;
     std::string answer;
     while (std::getline(in, answer)) {

@@ -1,5 +1,5 @@
 // The four engines, for an operator who has to choose one: what each tolerates, how fast it is, and
-// whom it trusts. docs/choosing.md has the details, and a test compares both.
+// whom it trusts. docs/concepts/engines.md has the details, and a test compares both.
 #pragma once
 
 #include <iosfwd>
@@ -18,7 +18,7 @@ struct EngineFacts {
     chain::EngineKind engine;
     size_t nodes_usual;       ///< the fewest that survive the loss of one
     std::string_view trusts;  ///< whom its members trust
-    /// Measured as in docs/performance.md; empty for pow, where a schedule sets the pace.
+    /// Measured as in bench/engines.md; empty for pow, where a schedule sets the pace.
     std::string_view transfers_per_second;  ///< with a thousand in flight
     std::string_view transfer_latency;      ///< how long a single one takes
 };

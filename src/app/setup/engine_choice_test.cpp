@@ -46,7 +46,7 @@ TEST(EngineChoice, ShowsWhatTheAskedNumberOfNodesBears) {
 }
 
 TEST(EngineChoice, ThePageHasTheSameNumbers) {
-    const std::string page = read_page("docs/choosing.md");
+    const std::string page = read_page("docs/concepts/engines.md");
     for (const size_t nodes : {1U, 3U, 4U, 5U, 7U}) {
         const std::string row = fmt::format("| {} | {} | {} | {} |", nodes,
                                             tolerance_with(EngineKind::bft, nodes).failing,
@@ -82,7 +82,7 @@ TEST(EngineChoice, TheNumbersAreNearThoseMeasured) {
         const double last = number(measured.substr(at + row.size(), 10));
         const double told = number(std::string(one.transfers_per_second));
         EXPECT_LT(std::max(last / told, told / last), 2)
-            << "correct it in engine_choice.cpp and docs/choosing.md: " << row << last;
+            << "correct it in engine_choice.cpp and docs/concepts/engines.md: " << row << last;
     }
 }
 

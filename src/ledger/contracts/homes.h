@@ -1,6 +1,7 @@
-// Where each account belongs if one ledger is spread over several: see docs/links.md. The home is
-// the ledger that the account chose. Otherwise it follows from the hash ring in the operators'
-// decision, but an account that has sent from here stays until it is moved.
+// Where each account belongs if one ledger is spread over several: see
+// docs/develop/linked-ledgers.md. The home is the ledger that the account chose. Otherwise it
+// follows from the hash ring in the operators' decision, but an account that has sent from here
+// stays until it is moved.
 //
 // From rules 6 on, a payment that was refused because its account was elsewhere is never valid
 // later. An account comes here in two ways. If it is moved, it skips nonces. If only a decision

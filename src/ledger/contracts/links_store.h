@@ -26,7 +26,7 @@
 
 namespace holdfast::ledger {
 
-/// Genesis can set these: see docs/links.md.
+/// Genesis can set these: see docs/develop/linked-ledgers.md.
 Hash32 family_slot();
 Hash32 steward_slot();
 

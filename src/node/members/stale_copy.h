@@ -1,7 +1,7 @@
 // Detects that a node's data was restored from an older copy. Its journal lacks votes, so the node
-// must not vote as before (docs/incarnations.md). The store notes how far the journal went. If both
-// are old, the other members know: each node reports to them where its journal ended at the start,
-// before its engine sends anything, and they answer with its earlier report.
+// must not vote as before (crash_faults/README.md). The store notes how far the journal went. If
+// both are old, the other members know: each node reports to them where its journal ended at the
+// start, before its engine sends anything, and they answer with its earlier report.
 #pragma once
 
 #include <deque>

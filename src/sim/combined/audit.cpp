@@ -152,7 +152,8 @@ U256 Audit::in_hands(const Site& home) const {
 }
 
 void Audit::check_debtors(const std::vector<links::Difference>& named) {
-    // With payments that were not counted, the wrong ledger may be named: docs/links.md.
+    // With payments that were not counted, the wrong ledger may be named:
+    // docs/reference/link-details.md.
     const auto counts_all = [this](const links::Difference::Side& side) {
         return site_named(side.ledger).genesis().rules.counts_link_totals();
     };

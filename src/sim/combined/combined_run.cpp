@@ -124,7 +124,7 @@ void CombinedRun::start_relayers(uint64_t seed) {
     relayers_->start();
 }
 
-// Under older rules, discarded posts can stop private nodes: docs/private.md.
+// Under older rules, discarded posts can stop private nodes: docs/reference/older-rules.md.
 void CombinedRun::send_discarded(Party& party) {
     std::vector<ledger::TransactionPtr> all = party.promises.discarded();
     if (const Site& last = parties_.back().site; !last.genesis().rules.binds_posts_to_restarts())
@@ -267,7 +267,7 @@ bool CombinedRun::lose_quorum(Party& party) {
     return has_recovered;
 }
 
-// From a backup without a newer block. Under older rules, that can stop the ledger: docs/backup.md.
+// From a backup without a newer block. Under older rules, that can stop the ledger: docs/operate/recover.md.
 void CombinedRun::restart_after_recovery(Party& party, NodeId member) {
     const StoreDisk& store = party.site.machine(member).store_disk();
     const bool is_behind = ledger::reader_at_head(store).head() < party.site.newest().head();

@@ -1,5 +1,5 @@
-// The members of a private ledger, and what their operators do by docs/private.md when the shared
-// ledger loses blocks. Rules:
+// The members of a private ledger, and what their operators do by docs/develop/private-ledgers.md
+// when the shared ledger loses blocks. Rules:
 //
 //   acknowledged     a transaction that a node has executed stays, or `private again` lists it
 //   discarded-post   under rules 8, no block comes from a post that the shared ledger had discarded

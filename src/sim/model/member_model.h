@@ -1,5 +1,5 @@
-// A second implementation of docs/membership.md, for the members of Byzantine agreement. It uses
-// only the transactions of the chain, and shares no rule with ledger/.
+// A second implementation of docs/reference/stakes.md, for the members of Byzantine agreement. It
+// uses only the transactions of the chain, and shares no rule with ledger/.
 #pragma once
 
 #include <map>

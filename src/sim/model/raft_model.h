@@ -15,7 +15,7 @@
 
 namespace holdfast::sim {
 
-/// A voter in Raft's sense: a journal, not a machine. See docs/incarnations.md.
+/// A voter in Raft's sense: a journal, not a machine. See crash_faults/README.md.
 struct Voice {
     NodeId node;
     uint64_t incarnation = 0;

@@ -49,7 +49,7 @@ TEST(ExplorePayments, TwoBundlesThatCompeteKeepAllRules) {
               "");
 }
 
-// This is what docs/links.md warns of, so the standard scenario excuses it.
+// This is what docs/develop/linked-ledgers.md warns of, so the standard scenario excuses it.
 TEST(ExplorePayments, UnderRulesSevenARestartCanPayOutWhatItsAbortReturns) {
     Scenario strict = scenario_named("A decides what B pays it, and restarts from a backup");
     strict.excuses_restart = false;

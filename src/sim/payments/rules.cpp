@@ -1,4 +1,5 @@
-// The promises of docs/links.md. A restart from a backup takes some of them back, as it says there.
+// The promises of docs/develop/linked-ledgers.md. A restart from a backup takes some of them back,
+// as it says there.
 #include "sim/payments/rules.h"
 
 #include <bit>

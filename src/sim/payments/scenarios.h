@@ -39,7 +39,7 @@ struct Scenario {
     /// Unless zero, B shares the money of A, and has this reserve.
     uint64_t reserve = 0;
     /// This ledger may take a backup, and restart from it once. It must pay nothing: otherwise its
-    /// payer gets the money back, as docs/links.md says.
+    /// payer gets the money back, as docs/develop/linked-ledgers.md says.
     std::optional<size_t> restarts;
     /// False: what that page allows a restart to do to incoming money breaks a rule too.
     bool excuses_restart = true;

@@ -285,7 +285,8 @@ Outcome Disasters::run() {
     }
     for (const auto& ledger : ledgers_)
         if (!is_broken()) ledger->watch().end();
-    // A part that lost payments may be unable to take that much money back (docs/links.md).
+    // A part that lost payments may be unable to take that much money back
+    // (docs/develop/linked-ledgers.md).
     const bool must_rest =
         disaster_ == Disaster::none || (!are_parts_ && !relayers_->wait_for_operators());
     if (!is_broken() && !is_over && must_rest)

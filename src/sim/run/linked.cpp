@@ -36,7 +36,7 @@ bool has_paid_across(const LinkedChain& ledger) {
 }
 
 // The members of a private ledger can remove one that has not signed its last blocks. Then no other
-// ledger can follow that change (docs/private.md).
+// ledger can follow that change (docs/develop/private-ledgers.md).
 bool lacks_proof_of_its_members(const Run* run) {
     if (!run->plan().is_hosted()) return false;
     Height changed, certified;

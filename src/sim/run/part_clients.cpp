@@ -24,7 +24,7 @@ Bytes factory_code() {
         "3601600081602082378035828234f58015156039578182fd5b8082525050506014600cf3");
 }
 /// Creates a contract that accepts money and does nothing: its code is one STOP. It emits a log, by
-/// which movers learn of it (docs/links.md).
+/// which movers learn of it (docs/develop/linked-ledgers.md).
 const Bytes init_code{0x60, 0x00, 0x60, 0x00, 0xa0, 0x60, 0x01, 0x60, 0x00, 0xf3};
 
 Hash32 salt_of(uint64_t contract) {

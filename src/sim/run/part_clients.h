@@ -1,6 +1,6 @@
-// Clients and operators of one ledger on several parts (docs/links.md). Accounts move after each
-// decision, return after another, or move by choice. Meanwhile, payments that were signed before
-// are still around, and some are for contracts that do not exist yet.
+// Clients and operators of one ledger on several parts (docs/develop/linked-ledgers.md). Accounts
+// move after each decision, return after another, or move by choice. Meanwhile, payments that were
+// signed before are still around, and some are for contracts that do not exist yet.
 #pragma once
 
 #include "ledger/contracts/links.h"

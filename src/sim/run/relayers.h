@@ -34,7 +34,7 @@ class Relayers {
     /// From now on, each call arrives once and at once. Perhaps only one relayer is left.
     void calm_down();
     /// All that is left are payments that a ledger cannot take back after a restart from its backup
-    /// (docs/links.md).
+    /// (docs/develop/linked-ledgers.md).
     [[nodiscard]] bool wait_for_operators() const { return is_stuck_; }
     /// These ledgers know of no open bundle.
     [[nodiscard]] bool are_at_rest(const std::set<size_t>& ledgers);

@@ -1,4 +1,5 @@
-// The shared ledger restarts from a backup, and the private one follows it. [docs/private.md]
+// The shared ledger restarts from a backup, and the private one follows it.
+// [docs/develop/private-ledgers.md]
 import assert from "node:assert/strict";
 import {
     all_certified, door, expect_stop, payee, restart_from, status,

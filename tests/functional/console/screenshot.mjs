@@ -1,5 +1,5 @@
-// Renews the pictures of the README, docs/console*.png: one of four members is killed under load.
-// Takes four minutes, since the plots need a history. Needs what ./test builds and installs.
+// Renews the pictures of the README, docs/images/console*.png: one of four members is killed under
+// load. Takes four minutes, since the plots need a history. Needs what ./test builds and installs.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -11,7 +11,7 @@ import { until } from "../lib/wait.mjs";
 
 const senders = 4;
 const pictures = { "en-GB": "console.png", "zh-CN": "console.zh-CN.png" };
-const docs = fileURLToPath(new URL("../../../docs", import.meta.url));
+const docs = fileURLToPath(new URL("../../../docs/images", import.meta.url));
 
 const endings = [];
 const owner = { after: (ending) => endings.unshift(ending) };

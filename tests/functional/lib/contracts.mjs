@@ -1,4 +1,4 @@
-// The native contracts, for tests that call them. [docs/api.md]
+// The native contracts, for tests that call them. [docs/reference/native-contracts.md]
 import { parseAbi } from "viem";
 
 const address = (number) => `0x${(0x486f6c6400000000n + number).toString(16).padStart(40, "0")}`;

@@ -1,5 +1,5 @@
 // What operators do about who takes part: more than half of them approve a change, or, where seats
-// are by stake, each one bonds and takes back for itself. [docs/membership.md]
+// are by stake, each one bonds and takes back for itself. [docs/concepts/members.md]
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import path from "node:path";

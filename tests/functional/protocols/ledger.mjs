@@ -15,7 +15,7 @@ const words = "test test test test test test test test test test test junk";
 export const create2 = "0x4e59b44847b379578588920cA78FbF26c0B4956C";
 export const multicall3 = "0xcA11bde05977b3631167028862bE2a173976CA11";
 
-/** One for each URL. Everybody sees at once what others did at their nodes. [docs/api.md] */
+/** One for each URL. Each client sees at once what the others did. [docs/develop/api.md] */
 export function people_at(urls, chain_id) {
     const fetchOptions = { headers: { "Holdfast-Consistency": "linearizable" } };
     return urls.map((url, addressIndex) => {
