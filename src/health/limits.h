@@ -1,5 +1,5 @@
 // How long until a peer counts as missing. Every duration that decides this is here, with its
-// reason. The ledger's rules have their own: docs/reference/stakes.md, `archivePatienceS` in
+// reason. The ledger's rules have their own: docs/concepts/stakes.md, `archivePatienceS` in
 // genesis.
 #pragma once
 

@@ -94,6 +94,12 @@ describe("cmake --install", { skip: not_built }, () => {
         assert.match(named, /\/etc\/holdfast\/%i\/config\.toml$/m);
     });
 
+    it("has the changelog, and each page of the manual in its folder", () => {
+        const pages = fs.readdirSync(path.join(root, "docs"), { recursive: true });
+        for (const page of ["../CHANGELOG.md", ...pages.filter((name) => name.endsWith(".md"))])
+            assert.match(installed(`share/doc/holdfast/docs/${page}`), /^# /, page);
+    });
+
     it("has the alerts and dashboards, and the licences of bundled libraries", () => {
         for (const file of ["alerts.yml", "prometheus.yml", "ledger.json", "node.json"])
             assert.match(installed(`share/holdfast/monitoring/${file}`), /holdfast/);
@@ -148,7 +154,7 @@ describe("in another project", { skip: no_repository }, () => {
         const folder = path.join(scratch, "project");
         fs.mkdirSync(folder);
         const commit = run("git", ["-C", root, "rev-parse", "HEAD"]).trim();
-        const [, lists] = fs.readFileSync(path.join(root, "docs/start/install.md"), "utf8").match(
+        const [, lists] = fs.readFileSync(path.join(root, "library/README.md"), "utf8").match(
             /```cmake\n([\s\S]*?)```/,
         );
         const here = lists.replace(/https:\S+ GIT_TAG \w+/, `file://${root} GIT_TAG ${commit}`);

@@ -1,7 +1,7 @@
 // Every command of README.md works as it stands there: each line of its shell blocks is either run
 // here, with other ports and another folder, or known as one that cannot be run inside a test.
 // @engines none
-// @covers README
+// @covers README docs/start/first-ledger
 // @slow
 import assert from "node:assert/strict";
 import { accessSync, constants, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -64,7 +64,8 @@ describe("the readme", () => {
     describe("./run, and what to try with it", () => {
         let folder, port, child, output = "", ended;
         const others = () =>
-            shell_lines("README.md").filter((line) => !first_screen.includes(line));
+            ["README.md", "docs/start/first-ledger.md"].flatMap(shell_lines)
+                .filter((line) => !first_screen.includes(line));
         // The same command against this test's nodes and folders.
         const here = (line) => line
             .replaceAll("build/release/holdfast", find_binary())

@@ -1,4 +1,4 @@
-// The project that docs/start/install.md shows, to the letter: it fetches Holdfast from a
+// The project that library/README.md shows, to the letter: it fetches Holdfast from a
 // repository, compiles what it links, and checks a proof that somebody has stored.
 import assert from "node:assert/strict";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -9,7 +9,7 @@ import { fileURLToPath } from "node:url";
 import { run } from "./clean_root.mjs";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
-const manual = readFileSync(path.join(root, "docs/start/install.md"), "utf8");
+const manual = readFileSync(path.join(root, "library/README.md"), "utf8");
 const shown = (language) => new RegExp(`\`\`\`${language}\\n([^]*?)\`\`\``).exec(manual)[1];
 const skip = existsSync(path.join(root, ".git")) ? false : "this is no repository";
 

@@ -123,7 +123,7 @@ describe("the package", { skip }, () => {
 
     it("the archive runs from /usr/local with the packages that the manual names", (t) => {
         tell(t);
-        const manual = readFileSync(path.join(root, "docs/start/install.md"), "utf8");
+        const manual = readFileSync(path.join(root, "packaging/README.md"), "utf8");
         const needed = run("dpkg-deb", ["-f", path.join(build, package_file), "Depends"]);
         const base = /^(libc6|libgcc-s1|libstdc\+\+6)$/; // on every system
         for (const name of needed.trim().split(/(?: \([^)]*\))?, |(?: \([^)]*\))$/).filter(Boolean))

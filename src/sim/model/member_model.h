@@ -1,4 +1,4 @@
-// A second implementation of docs/reference/stakes.md, for the members of Byzantine agreement. It
+// A second implementation of docs/concepts/stakes.md, for the members of Byzantine agreement. It
 // uses only the transactions of the chain, and shares no rule with ledger/.
 #pragma once
 
