@@ -12,6 +12,7 @@ from collections.abc import Iterable
 
 from check import run, try_rules
 from check_text import files_of
+from pages import anchors, check_citations, check_index, read
 from plain_words import blank, FENCED
 
 Problems = list[str]
@@ -27,24 +28,9 @@ DOTTED = re.compile(r"^[a-z_]+\.[a-z_]+$")
 METHOD = re.compile(r"^(?:eth|net|web3|txpool|debug|ots|erigon|holdfast)_[A-Za-z]\w*$")
 # Files that users make, or that belong to others.
 FOREIGN = re.compile(r"(?:^|/)(?:web3\.py|custom-jsonrpc\.md)$")
-# What a script makes pages of: its links hold where those are written.
-TEMPLATES = "tests/functional/"
-
-
-def read(root: str, path: str) -> str:
-    with open(os.path.join(root, path), encoding="utf-8", errors="replace") as file:
-        return file.read()
-
-
-def slug(heading: str) -> str:
-    """The anchor that a page makes of a heading."""
-    text = re.sub(r"\[([^\]]*)\]\([^)]*\)", r"\1", heading).strip().lower()
-    return re.sub(r"[^\w\- ]", "", text).replace(" ", "-")
-
-
-def anchors(text: str) -> set[str]:
-    plain = FENCED.sub("", text)
-    return {slug(title) for title in re.findall(r"^#+ (.+)$", plain, re.M)}
+# What a script makes pages of: its links hold where those are written. And the table of
+# differences, which names the methods of other programs.
+UNCHECKED = re.compile(r"tests/functional/\w+/(page|differences)\.md")
 
 
 class Names:
@@ -144,14 +130,16 @@ def check_comments(path: str, text: str, names: Names) -> Problems:
 
 
 def check(root: str) -> tuple[Problems, int]:
-    files = [f for f in files_of(root) if "/testdata/" not in f]
+    all_files = files_of(root)
+    files = [f for f in all_files if "/testdata/" not in f]
     names = Names(root, files)
-    pages = {f: read(root, f) for f in files if f.endswith(".md") and not f.startswith(TEMPLATES)}
+    pages = {f: read(root, f) for f in files if f.endswith(".md") and not UNCHECKED.match(f)}
     problems = [one for path, text in sorted(pages.items())
                 for one in check_page(path, text, names, pages)]
     code = sorted(f for f in files if f.endswith(SOURCES))
     for path in code:
         problems += check_comments(path, read(root, path), names)
+    problems += check_index(root, files) + check_citations(root, all_files)
     return problems, len(pages) + len(code)
 
 
@@ -163,8 +151,21 @@ def self_test() -> Problems:
                          'app.add_subcommand("init");\nadd("--out");\nmethod("eth_call");\n',
         "README.md": "# A page\n`api.batch_max` `api.full` `holdfast init --out X` `eth_call`\n"
                      "[here](#a-page) [there](src/app/a.cpp)\n",
+        "docs/README.md": "[a](start/a.md)\n",
+        "docs/start/a.md": "# Full disk\n```sh\n# Gone\n```\n",
+        "rules.yml": 'docs/start/a.md#full-disk, "Full disk" in docs/start/a.md\n'
+                     "[docs/start/a.md, Full disk] https://other.example/docs/b.md\n",
     }
     bad = {
+        "page outside the index": {"docs/start/b.md": "# B\n"},
+        "page in a message": {"src/app/b.cpp": 'print("see docs/"\n      "a.md");\n'},
+        "page in a patch": {"tests/mutants/a.patch": "Source: docs/gone.md\n"},
+        "page in test data": {"src/app/testdata/a.txt": "# See docs/gone.md.\n"},
+        "anchor in an alert": {"rules.yml": "runbook: docs/start/a.md#gone\n"},
+        "heading in a message": {"src/app/b.cpp": '"see \\"Gone\\" in "\n"docs/start/a.md"\n'},
+        "heading after a page": {"src/app/b.cpp": '"docs/start/a.md has it: \\"Gone\\""\n'},
+        "heading in a comment": {"a.js": "// [docs/start/a.md, Gone]\n"},
+        "link among tests": {"tests/functional/a/README.md": "[a](gone.md)\n"},
         "comment": {"src/app/b.cpp": "// See gone.h.\n"},
         "link": {"x.md": "[a](gone.md)\n"},
         "heading": {"x.md": "[a](README.md#gone)\n"},
