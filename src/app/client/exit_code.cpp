@@ -85,8 +85,8 @@ constexpr std::array advices{
     Advice{"genesis.unreadable", ExitCode::bad_config, "the genesis file cannot be read",
            "correct `genesis`; if the file is lost, copy it from another node of the ledger"},
     Advice{"genesis.malformed", ExitCode::bad_config, "the genesis file has the wrong format",
-           "correct it: docs/reference/genesis.md describes every field; if the ledger already runs, copy "
-           "the file from another node"},
+           "correct it: docs/reference/genesis.md describes every field; if the ledger already "
+           "runs, copy the file from another node"},
     Advice{"genesis.unknown_field", ExitCode::bad_config, "the genesis file has an unknown field",
            "correct or remove the field before the ledger starts; never afterwards"},
     Advice{"genesis.invalid", ExitCode::bad_config, "the genesis file breaks a rule",

@@ -1,5 +1,5 @@
-// Exit codes, and the message for each error. docs/operations.md has the same table, and a test
-// compares them.
+// Exit codes, and the message for each error. docs/reference/errors.md has the same table, and a
+// test compares them.
 #pragma once
 
 #include <span>

@@ -10,20 +10,19 @@
 namespace holdfast::app {
 namespace {
 
-std::string operations_page() {
-    std::ifstream in(std::string(HOLDFAST_SOURCE_DIR) + "/docs/operations.md");
+std::string errors_page() {
+    std::ifstream in(std::string(HOLDFAST_SOURCE_DIR) + "/docs/reference/errors.md");
     return {std::istreambuf_iterator<char>(in), {}};
 }
 
 TEST(ExitCode, EveryAdviceIsDocumented) {
-    const std::string document = operations_page();
+    const std::string document = errors_page();
     for (const Advice& advice : all_advice())
         EXPECT_NE(document.find(fmt::format("| `{}` | {} | {} | {} |", advice.name,
                                             static_cast<int>(advice.exit), advice.meaning,
                                             advice.repair)),
                   std::string::npos)
-            << fmt::format("| `{}` | {} | {} | {} |", advice.name, static_cast<int>(advice.exit),
-                           advice.meaning, advice.repair);
+            << advice.name << " is stale: run scripts/write_reference.py";
 }
 
 TEST(ExitCode, AnExplanationNamesWhatItMeansAndWhatToDo) {

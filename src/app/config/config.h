@@ -1,6 +1,6 @@
 // The configuration of one node: everything that may differ between nodes. What must be the same is
 // in genesis. The description of each field is next to it in config_fields.h: `holdfast config`
-// prints it, and docs/operations.md contains the output.
+// prints it, and docs/reference/settings.md contains the output.
 #pragma once
 
 #include <filesystem>

@@ -181,10 +181,9 @@ TEST(Config, SaysWhereTheMistakeIs) {
 }
 
 TEST(Config, IsDocumentedAsItIsPrinted) {
-    const std::string document = read_document("operations.md");
+    const std::string document = read_document("reference/settings.md");
     EXPECT_NE(document.find("```toml\n" + config_to_toml(Config{}) + "```"), std::string::npos)
-        << "docs/operations.md must hold what `holdfast config` prints:\n"
-        << config_to_toml(Config{});
+        << "docs/reference/settings.md is stale: run scripts/write_reference.py";
 }
 
 TEST(AddressOfANode, IsAnyUrlThatCurlOrViemTakes) {
