@@ -62,9 +62,9 @@ if(EXISTS /etc/debian_version AND NOT EXISTS "${HOLDFAST_SOURCE}/build/conda/cho
 endif()
 
 put(share/doc/holdfast "${HOLDFAST_SOURCE}/README.md" "${HOLDFAST_SOURCE}/LICENSE"
-    "${HOLDFAST_SOURCE}/SECURITY.md" "${HOLDFAST_SOURCE}/packaging/copyright")
-file(GLOB pages "${HOLDFAST_SOURCE}/docs/*")
-put(share/doc/holdfast/docs ${pages})
+    "${HOLDFAST_SOURCE}/CHANGELOG.md" "${HOLDFAST_SOURCE}/SECURITY.md"
+    "${HOLDFAST_SOURCE}/packaging/copyright")
+put(share/doc/holdfast "${HOLDFAST_SOURCE}/docs")
 if(place STREQUAL "/usr")
     put(/etc/logrotate.d "${HOLDFAST_MADE}/logrotate/holdfast")
 endif()
