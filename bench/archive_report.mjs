@@ -140,7 +140,7 @@ ${table(
 export const report = ({ coding, disk, repair, per_second }, machine) =>
     `# Old blocks in pieces, measured by bench/run --archive
 
-Members can keep old blocks [in pieces](../docs/backup.md#old-blocks-in-pieces). This page shows
+Members can keep old blocks [in pieces](../docs/operate/backup.md#archive). This page shows
 what that costs.
 
 ${facts([

@@ -1,5 +1,6 @@
 // Times `holdfast drill` on a large ledger, next to a copy of its backup. Prints the figures for
-// docs/backup.md. usage: node bench/drill.mjs [GB]; TMPDIR needs room for four times as much.
+// docs/operate/backup.md. usage: node bench/drill.mjs [GB]; TMPDIR needs room for four times as
+// much.
 import { statSync } from "node:fs";
 import path from "node:path";
 import { identity_files, recipients } from "../tests/functional/lib/age_keys.mjs";

@@ -1,4 +1,4 @@
-# What the four members share. docs/deploy.md has the steps.
+# What the four members share. docs/operate/deploy.md has the steps.
 apiVersion: v1
 kind: Service
 metadata:

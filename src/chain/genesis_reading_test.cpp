@@ -200,7 +200,7 @@ std::set<std::string> fields_read() {
 
 /// The first column of each table, after the object that its heading names.
 std::set<std::string> fields_of_page() {
-    std::ifstream in(HOLDFAST_SOURCE_DIR "/docs/genesis.md");
+    std::ifstream in(HOLDFAST_SOURCE_DIR "/docs/reference/genesis.md");
     std::set<std::string> named;
     std::string object;
     const std::regex code("`([^`]+)`");
@@ -217,7 +217,7 @@ std::set<std::string> fields_of_page() {
 }
 
 TEST(GenesisPage, HasAnExampleThatALedgerCanBeginWith) {
-    std::ifstream in(HOLDFAST_SOURCE_DIR "/docs/genesis.md");
+    std::ifstream in(HOLDFAST_SOURCE_DIR "/docs/reference/genesis.md");
     const std::string page(std::istreambuf_iterator<char>(in), {});
     const size_t from = page.find("```json\n") + 8;
     EXPECT_EQ(said_of(page.substr(from, page.find("```", from) - from), LedgerAge::begins), "");
@@ -229,7 +229,8 @@ TEST(GenesisPage, HasEveryFieldAndNoOther) {
     std::ranges::set_difference(read, page, std::back_inserter(missing));
     std::ranges::set_difference(page, read, std::back_inserter(invented));
     EXPECT_GT(read.size(), 80U);
-    EXPECT_EQ(fmt::format("{}", fmt::join(missing, " ")), "") << "docs/genesis.md lacks them";
+    EXPECT_EQ(fmt::format("{}", fmt::join(missing, " ")), "")
+        << "docs/reference/genesis.md lacks them";
     EXPECT_EQ(fmt::format("{}", fmt::join(invented, " ")), "") << "nothing reads them";
 }
 

@@ -1,4 +1,4 @@
-// The commands are those of docs/operations.md, with the names of files on that machine.
+// The commands are those of docs/operate/repair.md, with the names of files on that machine.
 #include "console/steps.h"
 
 #include <algorithm>

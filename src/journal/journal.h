@@ -1,6 +1,6 @@
 // The journal: an engine's promises, appended and synced before they are sent. It has the format,
-// group commit and recovery over a byte device, and touches no file. docs/operations.md explains
-// the operator's side.
+// group commit and recovery over a byte device, and touches no file. docs/operate/repair.md
+// explains the operator's side.
 //
 // Each segment file starts with a header that names ledger, node, birth, incarnation and the token
 // before it. format.h has the format, and recovery.h reads it. The mark (two checksummed copies in

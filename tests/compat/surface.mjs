@@ -42,7 +42,7 @@ async function settings() {
 
 /** What a script may compare an exit code with. */
 function exits() {
-    const page = readFileSync(path.join(root, "docs/operations.md"), "utf8");
+    const page = readFileSync(path.join(root, "docs/reference/errors.md"), "utf8");
     const rows = [...page.matchAll(/^\| `([a-z_.]+)` \| (\d+) \|/gm)];
     return rows.map(([, name, code]) => `exit ${name} ${code}`);
 }

@@ -1,5 +1,6 @@
-// All machines have new addresses, and their disks are whole: the four steps of docs/operations.md,
-// done as they are written, bring the ledger back with every payment that was acknowledged.
+// All machines have new addresses, and their disks are whole: the four steps of
+// docs/operate/recover.md, done as they are written, bring the ledger back with every payment that
+// was acknowledged.
 // @run none
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -17,10 +18,10 @@ import { until } from "./lib/wait.mjs";
 
 const senders = 2;
 const page = readFileSync(
-    fileURLToPath(new URL("../../docs/operations.md", import.meta.url)),
+    fileURLToPath(new URL("../../docs/operate/recover.md", import.meta.url)),
     "utf8",
 );
-const [, steps] = /^\*\*All machines have new addresses([\s\S]*?)^If disks are lost/m.exec(page);
+const [, steps] = /^## All machines have new addresses([\s\S]*?)^If disks are lost/m.exec(page);
 const [, move] = /`(holdfast member move [^`]*)`/.exec(steps.replaceAll(/\n */g, " "));
 
 const members_of = async (node) =>

@@ -1,5 +1,5 @@
 // What a command prints when it refuses is done as it stands there, and leads on; the ledger is
-// whole afterwards, with every payment that was acknowledged. [docs/operations.md, Refusals]
+// whole afterwards, with every payment that was acknowledged. [docs/reference/errors.md]
 // Members vote on their seats here; advice_stake.test.mjs has the advice about seats by stake.
 // @run none
 // @engines bft raft paxos

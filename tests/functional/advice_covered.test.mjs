@@ -1,5 +1,5 @@
 // A test follows each repair that names a command: those of src/app/client/refusals.cpp, and those
-// of docs/operations.md. The list below has the exceptions.
+// of docs/reference/errors.md. The list below has the exceptions.
 // @engines none
 // @covers src/app/client/refusals
 import assert from "node:assert/strict";
@@ -77,8 +77,8 @@ const elsewhere = {
 };
 
 it("each refusal of the manual that names a command is followed", () => {
-    const page = read("docs/operations.md");
-    const table = page.slice(page.indexOf("## Refusals and"), page.indexOf("## What to do when"));
+    const page = read("docs/reference/errors.md");
+    const table = page.slice(page.indexOf("## Errors and repairs"));
     const rows = [...table.matchAll(/^\| `([\w.]+)` \| \d+ \| .* \| (.*) \|$/gm)];
     assert.ok(rows.length > 60);
     const named = rows.flatMap(([, name, repair]) =>

@@ -1,5 +1,5 @@
 // Too many members are gone for ever, and what `holdfast recover` prints when it refuses leads on
-// to a ledger that has everything that was acknowledged. [docs/operations.md, Refusals]
+// to a ledger that has everything that was acknowledged. [docs/reference/errors.md]
 import { rmSync } from "node:fs";
 import path from "node:path";
 import { after, before, describe, it } from "node:test";

@@ -16,7 +16,7 @@ import { until } from "./lib/wait.mjs";
 
 const senders = 2;
 const page = readFileSync(
-    fileURLToPath(new URL("../../docs/operations.md", import.meta.url)),
+    fileURLToPath(new URL("../../docs/operate/upgrade.md", import.meta.url)),
     "utf8",
 );
 /** As the chapter has it for another operator, in a folder with all of them. */

@@ -1,6 +1,6 @@
-// What a node says of itself leads out of each situation that the table of docs/operations.md has:
-// the command is the one that the node, the doctor or the row names, typed as it stands there. The
-// ledger is healthy afterwards, and every payment that was acknowledged is there.
+// What a node says of itself leads out of each situation that the table of docs/reference/alerts.md
+// has: the command is the one that the node, the doctor or the row names, typed as it stands there.
+// The ledger is healthy afterwards, and every payment that was acknowledged is there.
 // @engines voting pow
 // @covers src/app/commands/status src/app/commands/ask_commands
 import assert from "node:assert/strict";
@@ -23,7 +23,7 @@ const named_by = (words, command) => {
     return command;
 };
 
-/** "Begin again from one store": as docs/backup.md has it where the newest is a member's. */
+/** "Begin again from one store": as docs/operate/recover.md has it if the newest is a member's. */
 async function give_all_the_newest_store(members) {
     const newest = await newest_of(members);
     const store_of = (node) => path.join(node.data, "store");

@@ -26,7 +26,8 @@ const to_run = (machine, ids) =>
     );
 
 describe("the operator's documents", { skip: Machines.lacking ?? false }, () => {
-    const page = new Page("operations.md");
+    const topics = "set-up keys-and-tls change-members repair recover upgrade migrate audit";
+    const page = new Page(...topics.split(" ").map((topic) => `operate/${topic}.md`));
     let machines;
     const of = (id) => machines.machine(id);
     const everybody = (act) => Promise.all(founders.map((id) => act(of(id), id)));
@@ -169,7 +170,7 @@ describe("the operator's documents", { skip: Machines.lacking ?? false }, () => 
     });
 
     it("a backup is made, checked, looked into and restored", { timeout: 180_000 }, async () => {
-        const backups = new Page("backup.md");
+        const backups = new Page("operate/backup.md");
         for (const id of founders) mkdirSync(path.join(of(id).folder, "backups"));
         const here = (lines) => lines.map((line) => line.replaceAll("/backups", "backups"));
         await follow(of(1), here(backups.take("holdfast backup")));
@@ -197,7 +198,7 @@ describe("the operator's documents", { skip: Machines.lacking ?? false }, () => 
         // All disks at once: each begins again with the same store.
         await Promise.all([...founders, 5].map((id) => of(id).stop("SIGKILL")));
         carry(of(1), "backups", of(3), of(4), of(5));
-        const refound = here(backups.take("--refound"));
+        const refound = here(page.take("--refound"));
         assert.deepEqual(backups.left, []);
         let before = null;
         for (const id of [...founders, 5]) {
@@ -235,6 +236,36 @@ describe("the operator's documents", { skip: Machines.lacking ?? false }, () => 
         for (const id of [1, 2, 5])
             await follow(of(id), [`holdfast node --config node${id}/config.toml`]);
         await to_run(of(1), [1, 2, 5]);
+        await Promise.all([1, 2, 5].map((id) => of(id).stop()));
+    });
+
+    it("roles are demanded, and gas is limited", { timeout: 120_000 }, async () => {
+        const rights = new Page("operate/rights.md");
+        for (const id of [1, 2, 5])
+            await follow(of(id), [`holdfast node --config node${id}/config.toml`]);
+        await to_run(of(1), [1, 2, 5]);
+        of(5).environment.HOLDFAST_RPC = "10.0.0.5:8545";
+        const [create, pay, approve, appoint] = rights.take("key new");
+        const [account] = (await of(1).run(create)).match(/0x[0-9a-fA-F]{40}\b/);
+        const run = (line, id = 1) =>
+            of(id).run(
+                line
+                    .replace("0x...", account)
+                    .replace("my.key", "admin.key")
+                    .replace(/operator\d\.key/, `node${id}/keys/operator.key`),
+            );
+        await run(pay);
+        let approvals = "";
+        for (const id of [2, 5])
+            approvals += ` --approval ${(await run(approve, id)).match(/0x[0-9a-f]{130}/)[0]}`;
+        await run(appoint.replaceAll(" --approval 0x...", "") + approvals);
+        for (const line of [...rights.take("rights list"), ...rights.take("rights limit")])
+            await run(line);
+        const [grant, demand, sign, read] = rights.take("holdfast pass");
+        for (const line of [grant, demand]) await run(line);
+        const [pass] = (await run(sign)).match(/\d+\.\w{130,}/);
+        assert.match(await run(read.replace("PASS", pass)), / ether/);
+        assert.deepEqual(rights.left, []);
         await Promise.all([1, 2, 5].map((id) => of(id).stop()));
     });
 

@@ -43,7 +43,7 @@ describe("a separate ledger", { skip: Machines.lacking ?? false }, () => {
 
     before(async () => {
         machines = await Machines.create(5);
-        const manual = new Page("operations.md");
+        const manual = new Page("operate/set-up.md");
         await each(members, manual.take("init --founder"));
         for (const id of members) hand_out(of(id), `node${id}/member${id}.json`, [1], `${id}.json`);
         await of(1).run("holdfast genesis new 1.json 2.json 3.json 4.json");

@@ -82,7 +82,7 @@ async function check_nobody_is_guilty(node, before, after) {
     assert.ok(accused.size >= 3, `only members ${[...accused]} signed twice in a view`);
 }
 
-/** The steps of docs/backup.md for one member. */
+/** The steps of docs/operate/recover.md for one member. */
 async function restart(node, backup) {
     rmSync(node.data, { recursive: true });
     await holdfast_ok(["restore", backup, "--config", node.config]);

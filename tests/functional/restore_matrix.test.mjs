@@ -1,5 +1,5 @@
 // Members come back from what is left of their stores and journals, by the commands that
-// docs/backup.md names. `./test --long restore` takes every state of both, and writes
+// docs/operate/repair.md names. `./test --long restore` takes every state of both, and writes
 // tests/reports/restore-matrix.md.
 // @run none
 // @engines bft

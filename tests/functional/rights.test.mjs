@@ -90,7 +90,7 @@ describe("rights", () => {
         assert.equal((await balance(with_pass)).code, 0);
         assert.equal((await transfer(user)).code, 0, "it signs a pass with the key that pays");
 
-        // As docs/rights.md has it for other programs.
+        // As docs/operate/rights.md has it for other programs.
         const until = Math.floor(Date.now() / 1000) + 86_400;
         const ledger = await provider.send("holdfast_genesisHash", []);
         const text = `Whoever shows this may read ledger ${ledger} for me until ${until}.`;
@@ -143,7 +143,7 @@ describe("rights", () => {
         // Where gas is free, ethers takes the oldest type, which has no such list.
         await send(user, { type: 1, nonce, accessList, gasLimit: 30_000n });
 
-        // As docs/rights.md has it for other programs.
+        // As docs/operate/rights.md has it for other programs.
         const { chainId } = await provider.getNetwork();
         const [[salt]] = accessList.map(({ storageKeys }) => storageKeys);
         const words = [chainId, user.address, nonce, salt].map((value) => toBeHex(value, 32));

@@ -1,4 +1,4 @@
-// The chapter on upgrades of docs/operations.md, followed as it is written on four members with
+// docs/operate/upgrade.md, followed as it is written on four members with
 // stakes, under load: nobody loses a seat, and transfers keep being acknowledged. Epochs are so
 // short that each restart takes several of them.
 // @run none
@@ -16,10 +16,10 @@ import { member_ids } from "./lib/operators.mjs";
 const senders = 4;
 const missed_per_mille = 500;
 const page = readFileSync(
-    fileURLToPath(new URL("../../docs/operations.md", import.meta.url)),
+    fileURLToPath(new URL("../../docs/operate/upgrade.md", import.meta.url)),
     "utf8",
 );
-const [, chapter] = /^## Upgrades\n([\s\S]*?)^## /m.exec(page);
+const [, chapter] = /^## Upgrade the nodes\n([\s\S]*?)^## /m.exec(page);
 const blocks = [...chapter.matchAll(/^```sh\n([\s\S]*?)^```/gm)].map(([, text]) =>
     text.split("\n").filter((line) => line.startsWith("holdfast ")),
 );

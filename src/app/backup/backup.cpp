@@ -131,7 +131,8 @@ std::string words_for(const Manifest& manifest, const Config& config) {
         "             holdfast restore THIS_FOLDER --config config.toml\n"
         "             holdfast node --config config.toml\n"
         "             If those are gone too, copy this folder there, put the keys into keys/, and\n"
-        "             run holdfast init --rejoin in place of the first. More: docs/backup.md\n",
+        "             run holdfast init --rejoin in place of the first.\n"
+        "             More: docs/operate/backup.md\n",
         manifest.height, utc_text(manifest.time_ms), to_hex0x(manifest.genesis.view()),
         manifest.engine, config.id);
 }

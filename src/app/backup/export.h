@@ -1,5 +1,5 @@
 // A ledger in files that need no Holdfast: its state as a genesis of geth and Besu, and its history
-// as lines of JSON. docs/export.md has the formats.
+// as lines of JSON. docs/reference/files.md has the formats.
 #pragma once
 
 #include <filesystem>

@@ -1,4 +1,4 @@
-// The formats of an export: docs/export.md.
+// The formats of an export: docs/reference/files.md.
 #pragma once
 
 #include "app/backup/new_file.h"

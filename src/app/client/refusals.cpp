@@ -174,9 +174,10 @@ constexpr std::array repairs{
     Repair{"out of gas", "give the transaction more gas"},
     // parameters of the ledger
     Repair{"no vote can change one of the parameters", "name one of those that votes can change"},
-    Repair{"a value is out of range", "docs/operations.md has the bounds: \"Changing parameters\""},
+    Repair{"a value is out of range",
+           "docs/reference/rules.md has the bounds: \"Parameter limits\""},
     Repair{"a value is beyond its limit",
-           "docs/operations.md has the limits: \"Changing parameters\""},
+           "docs/reference/rules.md has the limits: \"Parameter limits\""},
     Repair{"no operator could pay for another vote",
            "choose a lower fee, or first send money to an operator's account"},
     Repair{"a parameter is named twice", "name each parameter once"},

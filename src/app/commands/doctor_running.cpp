@@ -152,7 +152,7 @@ Diagnosis diagnose_missing(const json::value& member, const std::string& why, bo
             "start it, or repair the network to it; on its own machine, `holdfast doctor` shows "
             "the cause" +
             std::string(is_bad ? "; if too many members are lost permanently: `holdfast recover`; "
-                                 "if all machines have new addresses: docs/operations.md"
+                                 "if all machines have new addresses: docs/operate/recover.md"
                                : "")};
 }
 

@@ -1,6 +1,6 @@
-// A rehearsal of the loss of all sites: the steps of docs/backup.md, with the real keys, in a
-// temporary folder. A real node that heard of this restart would follow it or stop. So the nodes
-// run in a network of their own, and the approved restart is deleted with the folder.
+// A rehearsal of the loss of all sites: the steps of docs/operate/recover.md, with the real keys,
+// in a temporary folder. A real node that heard of this restart would follow it or stop. So the
+// nodes run in a network of their own, and the approved restart is deleted with the folder.
 #pragma once
 
 #include <chrono>

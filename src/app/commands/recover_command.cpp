@@ -100,7 +100,7 @@ void warn_if_moved(const Config& config, const chain::Continuation& next) {
     fmt::print(stderr,
                "holdfast: this node listens at {}, but its address in the ledger is {}. If the "
                "other nodes have new addresses too, they are not lost: see \"All machines have new "
-               "addresses\" in docs/operations.md\n",
+               "addresses\" in docs/operate/recover.md\n",
                config.listen.peers, self->endpoint);
 }
 

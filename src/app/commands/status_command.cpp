@@ -120,7 +120,7 @@ void print_table(const std::vector<Asked>& all) {
         fmt::print("parameters that were changed by a vote:\n{}", newest->parameters);
     for (const auto& [head, hashes] : hash_at)
         if (hashes.size() > 1)
-            fmt::print("THE NODES DISAGREE about block {}: see docs/operations.md\n", head);
+            fmt::print("THE NODES DISAGREE about block {}: see docs/operate/repair.md\n", head);
 }
 
 /// A node that abstains or learns can be ready too, but it adds nothing to the quorum.

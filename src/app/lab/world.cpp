@@ -1,5 +1,5 @@
 // Faults need no root: signals, a relay, and one byte of a file. A member comes back only in the
-// ways that docs/operations.md gives to operators.
+// ways that docs/operate/repair.md gives to operators.
 #include "app/lab/world.h"
 
 #include <csignal>

@@ -11,7 +11,7 @@ namespace holdfast::app {
 namespace {
 
 TEST(ExitCode, EveryVerdictOfASimulationHasAnExitCodeOfItsOwn) {
-    std::ifstream page("docs/operations.md");
+    std::ifstream page("docs/reference/errors.md");
     const std::string document{std::istreambuf_iterator<char>(page), {}};
     const std::string_view meanings[] = {
         "all rules held", "a node crashed, failed an internal check or did not finish",

@@ -1,6 +1,6 @@
 // The rights contract: which accounts may send, deploy and read, and how much gas each may use.
 // From rules 5 on. It has no effect until genesis or the operators appoint an administrator, who
-// then demands something. The manual page is docs/rights.md.
+// then demands something. The manual page is docs/operate/rights.md.
 //
 // Slots by area:
 //   1  globals  field 0 {roles demanded, hashes for a gas, seconds of a period, gas in a period}

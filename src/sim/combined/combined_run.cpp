@@ -267,7 +267,8 @@ bool CombinedRun::lose_quorum(Party& party) {
     return has_recovered;
 }
 
-// From a backup without a newer block. Under older rules, that can stop the ledger: docs/operate/recover.md.
+// From a backup without a newer block. Under older rules, that can stop the ledger:
+// docs/operate/recover.md.
 void CombinedRun::restart_after_recovery(Party& party, NodeId member) {
     const StoreDisk& store = party.site.machine(member).store_disk();
     const bool is_behind = ledger::reader_at_head(store).head() < party.site.newest().head();

@@ -1,4 +1,4 @@
-// Restarts and recoveries take the steps of docs/backup.md and docs/operations.md.
+// Restarts and recoveries take the steps of docs/operate/recover.md.
 #include "sim/combined/site.h"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-// Disasters as docs/backup.md and docs/operations.md describe them, and what operators do then.
+// Disasters as docs/operate/recover.md describes them, and what operators do then.
 #include "sim/run/cluster.h"
 
 #include <algorithm>

@@ -212,7 +212,7 @@ std::string BftAtlas::forbids_stakes(const Operation& operation) {
 }
 
 // All stores are from an old backup, older than the known sets. The voters of that time are needed
-// again (docs/backup.md), and may be any nodes.
+// again (docs/operate/recover.md), and may be any nodes.
 bool BftAtlas::is_set_back() const {
     const Height known(sets_.begin()->first * plan_.epoch_blocks);
     return std::ranges::all_of(machines_, [&](const auto& entry) {

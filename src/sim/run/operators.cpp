@@ -1,5 +1,5 @@
-// What operators do after the faults, as docs/operations.md says: a node that makes no progress,
-// and knows no node that could help it, gets the list of present members.
+// What operators do after the faults, as docs/operate/repair.md says: a node that makes no
+// progress, and knows no node that could help it, gets the list of present members.
 #include <fmt/format.h>
 
 #include "sim/plan/fixture.h"

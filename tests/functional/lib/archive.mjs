@@ -1,5 +1,5 @@
 // A ledger whose old blocks leave the nodes' stores for pieces on all of them, after some hundred
-// transfers. [docs/backup.md]
+// transfers. [docs/operate/backup.md]
 import { readdirSync, statSync } from "node:fs";
 import path from "node:path";
 import { Cluster } from "./cluster.mjs";

@@ -1,4 +1,5 @@
-// Checks the files of `holdfast export` as docs/export.md describes them, without Holdfast.
+// Checks the files of `holdfast export` as docs/reference/files.md describes them, without
+// Holdfast.
 import assert from "node:assert/strict";
 import { createHash, createPublicKey, verify } from "node:crypto";
 import { readFileSync } from "node:fs";

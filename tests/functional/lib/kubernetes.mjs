@@ -1,4 +1,4 @@
-// The files in packaging/kubernetes, filled in as docs/deploy.md does it.
+// The files in packaging/kubernetes, filled in as docs/operate/deploy.md does it.
 import { readFileSync } from "node:fs";
 import { parseAllDocuments } from "yaml";
 

@@ -7,10 +7,10 @@ import { fileURLToPath } from "node:url";
 
 const docs = fileURLToPath(new URL("../../../docs/", import.meta.url));
 
-/** The shell blocks of a page. */
+/** The shell blocks of one page, or of several in this order. */
 export class Page {
-    constructor(name) {
-        const text = readFileSync(path.join(docs, name), "utf8");
+    constructor(...names) {
+        const text = names.map((name) => readFileSync(path.join(docs, name), "utf8")).join("\n");
         this.blocks = [...text.matchAll(/^ *```sh\n([\s\S]*?)^ *```/gm)].map(([, block]) => ({
             lines: block
                 .replaceAll(/\\\n */g, "")

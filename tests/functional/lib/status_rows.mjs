@@ -1,11 +1,11 @@
-// The table of docs/operations.md that an operator reads beside `holdfast status`: what a node
-// says, and what to do.
+// The table of docs/reference/alerts.md that an operator reads beside `holdfast status`: what a
+// node says, and what to do.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { until } from "./wait.mjs";
 
-const page = fileURLToPath(new URL("../../../docs/operations.md", import.meta.url));
+const page = fileURLToPath(new URL("../../../docs/reference/alerts.md", import.meta.url));
 const [, , table] = /^(\| `\/health` and `holdfast status` say .*\n\|.*\n)((?:\|.*\n)+)/m.exec(
     readFileSync(page, "utf8"),
 );

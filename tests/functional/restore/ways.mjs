@@ -1,5 +1,5 @@
-// How an operator repairs the members of each cell, with only docs/backup.md and the error messages
-// of the nodes.
+// How an operator repairs the members of each cell, with only docs/operate/repair.md and the error
+// messages of the nodes.
 import assert from "node:assert/strict";
 import { cpSync, rmSync } from "node:fs";
 import path from "node:path";
