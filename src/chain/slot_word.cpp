@@ -18,24 +18,24 @@ void fields(auto& codec, Like<NextBlock> auto& it) {
     codec.bytes(it.mark, mark_bytes_max);
 }
 
-Bytes encode(const SlotWord& word) {
+Bytes encode(const StorageProof& proof) {
     Writer out;
-    out(word.members, word.block);
-    path(out, word.account_proof);
-    path(out, word.slot_proof);
-    if (word.next) out(*word.next);
+    out(proof.members, proof.block);
+    path(out, proof.account_proof);
+    path(out, proof.slot_proof);
+    if (proof.next) out(*proof.next);
     return out.take();
 }
 
-Result<SlotWord> decode_slot_word(ByteView bytes) {
+Result<StorageProof> decode_storage_proof(ByteView bytes) {
     Reader in(bytes);
-    SlotWord word;
-    in(word.members, word.block);
-    path(in, word.account_proof);
-    path(in, word.slot_proof);
-    if (word.members.members.empty()) in(word.next.emplace());
+    StorageProof proof;
+    in(proof.members, proof.block);
+    path(in, proof.account_proof);
+    path(in, proof.slot_proof);
+    if (proof.members.members.empty()) in(proof.next.emplace());
     TRY(in.finish());
-    return word;
+    return proof;
 }
 
 void fields(auto& codec, Like<MemberStep> auto& it) {

@@ -13,16 +13,16 @@ struct NextBlock {
     bool operator==(const NextBlock&) const = default;
 };
 
-struct SlotWord {
+struct StorageProof {
     MemberSet members;  ///< that certified the block; empty with proof of work...
     CertifiedHeader block;
     TriePath account_proof, slot_proof;
     std::optional<NextBlock> next = {};  ///< ...and this instead
-    bool operator==(const SlotWord&) const = default;
+    bool operator==(const StorageProof&) const = default;
 };
-Bytes encode(const SlotWord& word);
+Bytes encode(const StorageProof& proof);
 /// Errors: codec_errc, and those of headers.
-Result<SlotWord> decode_slot_word(ByteView bytes);
+Result<StorageProof> decode_storage_proof(ByteView bytes);
 
 /// A change of the members of a ledger that is followed: the known set, and what replaced it.
 struct MemberStep {

@@ -140,10 +140,10 @@ class FixedLedgers {
             parts[one->id] = {.record = decode_fate(one->slot(fate_slot(bundle.name()))),
                               .time = now(*one)};
         for (const LinkStep& step : next_steps(bundle, parts)) {
-            const chain::SlotWord word = step.word_of.is_zero()
-                                             ? chain::SlotWord{}
-                                             : named(step.word_of).word(bundle.name());
-            named(step.at).call(carrier, encode_step(step, bundle, word));
+            const chain::StorageProof proof = step.proof_from.is_zero()
+                                                  ? chain::StorageProof{}
+                                                  : named(step.proof_from).proof(bundle.name());
+            named(step.at).call(carrier, encode_step(step, bundle, proof));
         }
     }
 

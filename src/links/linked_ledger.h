@@ -26,7 +26,7 @@ inline constexpr Errc no_answer{"links.no_answer"};  ///< no node of the ledger 
 /// What a ledger reports of a bundle.
 struct Report {
     ledger::BundlePart part;
-    chain::SlotWord statement;  ///< proves `part` to other ledgers
+    chain::StorageProof statement;  ///< proves `part` to other ledgers
     /// With proof of work: as the newest block has it, which may be rolled back. Else as `part`.
     ledger::BundlePart newest;
 };

@@ -31,7 +31,7 @@ Result<Report> report_on_work(const ledger::Reader& reader, const Hash32& bundle
     const auto newest = TRY(part_after(reader, bundle, reader.head()));
     Report report{.part = part, .statement = {}, .newest = newest};
     if (height >= final) return report;
-    report.statement = TRY(ledger::buried_word(reader, bundle, height));
+    report.statement = TRY(ledger::pow_link_proof(reader, bundle, height));
     return report;
 }
 
@@ -40,7 +40,7 @@ Result<Report> report_on_work(const ledger::Reader& reader, const Hash32& bundle
 Result<Report> report_on(const ledger::Reader& reader, const Hash32& bundle,
                          std::optional<Height> height) {
     if (reader.is_final_by_work()) return report_on_work(reader, bundle, height);
-    auto statement = TRY(ledger::bundle_word(reader, bundle));
+    auto statement = TRY(ledger::link_proof(reader, bundle));
     const auto part = TRY(part_after(reader, bundle, statement.block.header.number));
     return Report{.part = part, .statement = std::move(statement), .newest = part};
 }

@@ -7,8 +7,8 @@
 namespace holdfast::links {
 
 /// As the API returns it too. With proof of work and no `height`: after the newest block that can
-/// be proven; its statement is empty for a block that is not final. Errors: those of bundle_word,
-/// buried_word and Reader::slot.
+/// be proven; its statement is empty for a block that is not final. Errors: those of link_proof,
+/// pow_link_proof and Reader::slot.
 Result<Report> report_on(const ledger::Reader& reader, const Hash32& bundle,
                          std::optional<Height> height = {});
 /// The other ledgers that this one knows, as of its newest block.

@@ -180,7 +180,7 @@ void Relayer::look_at(const Hash32& name, Open& open) {
     const Duration wait =
         ledgers_.is_own(open.bundle.coordinator()) ? wait_ : wait_ + neighbours_wait;
     for (const ledger::LinkStep& step : steps_of(name, open.bundle)) {
-        const StepKey key{name, step.act, step.at, step.word_of};
+        const StepKey key{name, step.act, step.at, step.proof_from};
         seen_.insert(key);
         const Due& due = due_.try_emplace(key, Due{.since = now_, .sent = {}}).first->second;
         const bool is_in_flight = due.sent && now_ < *due.sent + patience_with(step.at);
@@ -260,10 +260,10 @@ std::vector<ledger::LinkStep> Relayer::steps_of(const Hash32& name, const chain:
         for (const ledger::LinkStep& step : ledger::next_steps(bundle, final))
             if (step.at == at && step.act == ledger::LinkAct::forget) found.push_back(step);
         for (const ledger::LinkStep& step : ledger::next_steps(bundle, newest))
-            if (step.at == at && views_.contains({at, step.word_of}) &&
+            if (step.at == at && views_.contains({at, step.proof_from}) &&
                 std::ranges::find(found, step) == found.end())
-                work_.want(*ledgers_.find(at), *ledgers_.find(step.word_of), bundle,
-                           newest.at(step.word_of));
+                work_.want(*ledgers_.find(at), *ledgers_.find(step.proof_from), bundle,
+                           newest.at(step.proof_from));
     }
     return found;
 }
@@ -271,18 +271,18 @@ std::vector<ledger::LinkStep> Relayer::steps_of(const Hash32& name, const chain:
 void Relayer::add_step(const Hash32& name, const chain::Bundle& bundle,
                        const ledger::LinkStep& step) {
     LinkedLedger* at = ledgers_.find(step.at);
-    LinkedLedger* source = step.word_of.is_zero() ? nullptr : ledgers_.find(step.word_of);
-    if (at == nullptr || (source == nullptr && !step.word_of.is_zero())) return;
+    LinkedLedger* source = step.proof_from.is_zero() ? nullptr : ledgers_.find(step.proof_from);
+    if (at == nullptr || (source == nullptr && !step.proof_from.is_zero())) return;
     if (step.act == ledger::LinkAct::prepare || step.act == ledger::LinkAct::acknowledge)
         introduce_sources(bundle, *at);
-    chain::SlotWord statement;
-    if (const auto view = views_.find({step.at, step.word_of}); view != views_.end()) {
+    chain::StorageProof statement;
+    if (const auto view = views_.find({step.at, step.proof_from}); view != views_.end()) {
         statement = view->second.reports.at(name).statement;
     } else if (source != nullptr) {
-        statement = reports_.at(step.word_of).at(name).statement;
+        statement = reports_.at(step.proof_from).at(name).statement;
         if (!is_followed(*at, *source, statement.members.hash())) return;
     }
-    calls_[step.at].push_back({.step = StepKey{name, step.act, step.at, step.word_of},
+    calls_[step.at].push_back({.step = StepKey{name, step.act, step.at, step.proof_from},
                                .data = ledger::encode_step(step, bundle, statement)});
 }
 

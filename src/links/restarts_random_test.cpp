@@ -33,7 +33,7 @@ class RestartRun : testing::RestartingWorld {
     static constexpr uint64_t users[] = {ann, ben};
     struct Offer {
         chain::Bundle bundle;
-        std::map<Hash32, std::vector<chain::SlotWord>> proofs;  ///< by ledger
+        std::map<Hash32, std::vector<chain::StorageProof>> proofs;  ///< by ledger
     };
 
     template <class List>
@@ -112,7 +112,7 @@ class RestartRun : testing::RestartingWorld {
         keep_proofs(offer);
         const chain::Bundle& bundle = offer.bundle;
         testing::RestartingLedger& at = any_ledger();
-        const auto proof_of = [&](const Hash32& id) -> const chain::SlotWord& {
+        const auto proof_of = [&](const Hash32& id) -> const chain::StorageProof& {
             return random_.chance(1, 2) ? offer.proofs[id].back() : any_of(offer.proofs[id]);
         };
         std::vector<Bytes> calls;

@@ -16,10 +16,10 @@ class Restarts : public ::testing::Test, protected testing::RestartingWorld {
     explicit Restarts(chain::RuleSet of_bank = chain::newest_rules) : RestartingWorld(of_bank) {}
 
     /// The bank holds the bundle, and returns its proof. Then Ann cancels it at the branch.
-    chain::SlotWord hold_and_cancel(const chain::Bundle& bundle) {
+    chain::StorageProof hold_and_cancel(const chain::Bundle& bundle) {
         EXPECT_TRUE(branch.call(ann, encode_begin(bundle)));
         EXPECT_TRUE(bank.call(ann, encode_prepare(bundle, branch.statement(bundle))));
-        chain::SlotWord held = bank.statement(bundle);
+        chain::StorageProof held = bank.statement(bundle);
         EXPECT_TRUE(branch.call(ann, encode_cancel(bundle)));
         EXPECT_TRUE(bank.call(ann, encode_finish(bundle, branch.statement(bundle))));
         return held;
@@ -52,7 +52,7 @@ TEST_F(Restarts, AnOldProofOfHeldCreatesNoMoney) {
     const U256 issued = in_hands(bank.id);
     const auto backup = branch.back_up();
     const chain::Bundle bundle = exchange();
-    const chain::SlotWord held = hold_and_cancel(bundle);
+    const chain::StorageProof held = hold_and_cancel(bundle);
     branch.restart_from(backup);
     ASSERT_TRUE(branch.call(ann, encode_begin(bundle)));
     ASSERT_TRUE(branch.call(ann, encode_vote(bank.id, bundle, held)));
@@ -69,7 +69,7 @@ TEST_F(Restarts, MoneyReturnsFromALedgerThatHasClearedItsAbort) {
     const chain::Bundle bundle = exchange();
     ASSERT_TRUE(branch.call(ann, encode_begin(bundle)));
     const auto backup = branch.back_up();
-    const chain::SlotWord held = hold_and_cancel(bundle);
+    const chain::StorageProof held = hold_and_cancel(bundle);
     rest();
     branch.restart_from(backup);
     ASSERT_TRUE(branch.call(ben, encode_vote(bank.id, bundle, held)));
@@ -197,7 +197,7 @@ TEST_F(RestartsWithOldBank, ADishonestCoordinatorMakesNoMoneySeemMissing) {
         .nonce = 0,
         .code = {},
         .storage = {{ledger::fate_slot(bundle.name()), {record.to_big_endian()}}}};
-    chain::SlotWord forged = RestartingLedger(genesis, seconds).statement(bundle);
+    chain::StorageProof forged = RestartingLedger(genesis, seconds).statement(bundle);
     const chain::Header& header = forged.block.header;
     forged.block.signatures.front().second =
         chain::attest(ledger::testing::member_key(1), NodeId(1), judge.id, forged.members.epoch,
@@ -313,7 +313,7 @@ TEST_F(Restarts, OperatorsReleaseALostCreditOnce) {
     const chain::Bundle bundle = bundle_of({move(bank, ann, branch, ann, bank.id, 500)});
     ASSERT_TRUE(bank.call(ann, encode_begin(bundle)));
     relay_all();
-    const chain::SlotWord committed = bank.statement(bundle);
+    const chain::StorageProof committed = bank.statement(bundle);
     rest();
     branch.restart_from(backup);
     const Difference missing = only_difference();
@@ -343,7 +343,7 @@ TEST_F(Restarts, ALostCreditThatArrivesAgainVoidsItsRelease) {
     const chain::Bundle bundle = bundle_of({move(bank, ann, branch, ann, bank.id, 500)});
     ASSERT_TRUE(bank.call(ann, encode_begin(bundle)));
     relay_all();
-    const chain::SlotWord committed = bank.statement(bundle);
+    const chain::StorageProof committed = bank.statement(bundle);
     rest();
     branch.restart_from(backup);
     ASSERT_EQ(only_difference().amount, U256(500));

@@ -22,7 +22,7 @@ void check_decoder(ByteView input, Decode decode) {
 }
 
 void check_decoders(ByteView input) {
-    check_decoder(input, chain::decode_slot_word);
+    check_decoder(input, chain::decode_storage_proof);
     check_decoder(input, chain::decode_member_step);
     check_decoder(input, pow::decode_run);
     const auto founding = fuzz::bounded(input, chain::decode_founding);
@@ -93,8 +93,9 @@ class Caller {
 
     void act(uint8_t kind, const Bundle& bundle, uint8_t fate) {
         const Hash32 name = bundle.name(), &other = signer().id;
-        const auto word = [&] {
-            return signer().word(name, {.fate = chain::Fate(fate)}, world_.now() + others_ahead_s_);
+        const auto proof = [&] {
+            return signer().proof(name, {.fate = chain::Fate(fate)},
+                                  world_.now() + others_ahead_s_);
         };
         switch (kind) {
             case 7:
@@ -102,13 +103,13 @@ class Caller {
             case 8:
                 return call(ledger::encode_begin(bundle), &bundle);
             case 9:
-                return call(ledger::encode_prepare(bundle, word()), &bundle);
+                return call(ledger::encode_prepare(bundle, proof()), &bundle);
             case 10:
-                return call(ledger::encode_vote(other, bundle, word()), &bundle);
+                return call(ledger::encode_vote(other, bundle, proof()), &bundle);
             case 11:
-                return call(ledger::encode_finish(bundle, word()), &bundle);
+                return call(ledger::encode_finish(bundle, proof()), &bundle);
             case 12:
-                return call(ledger::encode_acknowledge(other, bundle, word()), &bundle);
+                return call(ledger::encode_acknowledge(other, bundle, proof()), &bundle);
             case 13:
                 return call(ledger::encode_forget(bundle), &bundle);
             case 14:

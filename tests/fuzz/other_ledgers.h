@@ -28,22 +28,23 @@ class SignedLedger {
     }
 
     /// In a block of that time its links contract holds this of the bundle.
-    chain::SlotWord word(const Hash32& bundle, const ledger::FateRecord& record, uint64_t time_s) {
+    chain::StorageProof proof(const Hash32& bundle, const ledger::FateRecord& record,
+                              uint64_t time_s) {
         chain::Account account = chain::new_account();
-        chain::SlotWord word{
+        chain::StorageProof proof{
             .members = members_, .block = {}, .account_proof = {}, .slot_proof = {}};
         if (const Bytes slot = ledger::encode_fate(record).to_minimal_bytes(); !slot.empty()) {
             chain::rlp::Encoder value;
             value.string(slot);
             account.storage_root =
-                leaf(ledger::fate_slot(bundle).view(), value.take(), word.slot_proof);
+                leaf(ledger::fate_slot(bundle).view(), value.take(), proof.slot_proof);
         }
         chain::Header header;
         header.timestamp = time_s;
         header.state_root = leaf(ledger::links_address().view(), chain::encode_account(account),
-                                 word.account_proof);
-        word.block = certified(std::move(header));
-        return word;
+                                 proof.account_proof);
+        proof.block = certified(std::move(header));
+        return proof;
     }
     /// Its member takes another key.
     chain::MemberStep change_members() {
@@ -80,9 +81,9 @@ class SignedLedger {
     }
     chain::CertifiedHeader certified(chain::Header header) {
         header.number = ++height_;
-        const auto word =
+        const auto attestation =
             chain::attest(key_, NodeId(1), id, members_.epoch, height_, chain::header_hash(header));
-        return {.header = std::move(header), .signatures = {{NodeId(1), word.signature}}};
+        return {.header = std::move(header), .signatures = {{NodeId(1), attestation.signature}}};
     }
 
     chain::MemberSet members_;

@@ -19,10 +19,10 @@ std::string name_of(const Hash32& ledger, const LedgerNames& names) {
 }
 
 std::string words_of(const ledger::LinkStep& step, const LedgerNames& names) {
-    return step.word_of.is_zero()
+    return step.proof_from.is_zero()
                ? fmt::format("{} on {}", to_string(step.act), name_of(step.at, names))
                : fmt::format("{} on {}, with a proof from {}", to_string(step.act),
-                             name_of(step.at, names), name_of(step.word_of, names));
+                             name_of(step.at, names), name_of(step.proof_from, names));
 }
 
 }  // namespace

@@ -108,8 +108,8 @@ Result<std::optional<ClosedLink>> closed_link(LinkedNode& at, LinkedNode& other)
 
 namespace {
 
-/// Under rules 5, a ledger credits all money of a payment on the word of the one that decides it.
-/// That can be a private ledger, where one dishonest member of two is enough.
+/// Under rules 5, a ledger credits all money of a payment on the statement of the one that decides
+/// it. That can be a private ledger, where one dishonest member of two is enough.
 Status check_private_links(const LinkedNodes& nodes) {
     std::string name_of_private, name_of_old;
     chain::RuleSet old;

@@ -75,10 +75,10 @@ Result<FarReceipt> run_bundle(LinkedNode& here, LinkedNode& there, std::vector<c
     const uint64_t newest = TRY(here.time());
     const uint64_t now =
         newest != 0 ? newest : static_cast<uint64_t>(std::time(nullptr));  // block 0
-    // Until all have voted, two of their words must have become final.
-    constexpr uint64_t words = 3;
+    // Until all have voted, two of their statements must have become final.
+    constexpr uint64_t proofs = 3;
     const uint64_t within_s =
-        how.within_s + words * (time_to_final_s(here) + time_to_final_s(there));
+        how.within_s + proofs * (time_to_final_s(here) + time_to_final_s(there));
     const chain::Bundle bundle{
         .deadline = now + within_s, .salt = random_number(), .moves = std::move(moves)};
     TRY(execute(here.client(), how.key,

@@ -68,7 +68,7 @@ Result<links::Report> report_in(const RpcClient& client, const RpcResponse& answ
     const std::string text = text_at(*answer, "/word");
     if (text.empty() && newest != nullptr) return report;  // no block is final yet
     const auto bytes = from_hex(text);
-    auto statement = bytes ? chain::decode_slot_word(*bytes) : fail(errc::rpc_malformed);
+    auto statement = bytes ? chain::decode_storage_proof(*bytes) : fail(errc::rpc_malformed);
     if (!statement) return malformed(client, "the statement about a bundle is invalid");
     report.statement = std::move(*statement);
     return report;

@@ -96,7 +96,7 @@ TEST_F(HomesTest, ALedgerThatIsNoPartMovesNobody) {
     takes.moves.insert(takes.moves.begin(), nothing);
     takes.moves.push_back(code_question(parts[1]->id, account_address(who)));
     ASSERT_EQ(stranger.call(mover, encode_begin(takes)), "");
-    EXPECT_EQ(parts[0]->call(mover, encode_prepare(takes, stranger.word(takes.name()))),
+    EXPECT_EQ(parts[0]->call(mover, encode_prepare(takes, stranger.proof(takes.name()))),
               "somebody does not agree");
 
     Bundle moves = takes;
@@ -107,10 +107,11 @@ TEST_F(HomesTest, ALedgerThatIsNoPartMovesNobody) {
     ASSERT_EQ(parts[1]->call(who, encode_agree(name)), "");
     ASSERT_EQ(stranger.call(mover, encode_begin(moves)), "");
     for (const size_t i : {0U, 1U}) {
-        ASSERT_EQ(parts[i]->call(mover, encode_prepare(moves, stranger.word(name))), "");
-        ASSERT_EQ(stranger.call(mover, encode_vote(parts[i]->id, moves, parts[i]->word(name))), "");
+        ASSERT_EQ(parts[i]->call(mover, encode_prepare(moves, stranger.proof(name))), "");
+        ASSERT_EQ(stranger.call(mover, encode_vote(parts[i]->id, moves, parts[i]->proof(name))),
+                  "");
     }
-    ASSERT_EQ(parts[0]->call(mover, encode_finish(moves, stranger.word(name))), "");
+    ASSERT_EQ(parts[0]->call(mover, encode_finish(moves, stranger.proof(name))), "");
     EXPECT_EQ(pay(*parts[0], who, plain_address(1), {}), "") << "still at home";
 }
 

@@ -79,7 +79,7 @@ TEST_F(HomesTest, WhoArrivesWhereHeNoLongerBelongsIsSeen) {
     const Astray one = astray(*parts[0]).front();
     const Bundle bundle = homeward_bundle(*parts[0], one);
     ASSERT_EQ(parts[0]->call(mover, encode_begin(bundle)), "");
-    ASSERT_EQ(parts[1]->call(mover, encode_prepare(bundle, parts[0]->word(bundle.name()))), "");
+    ASSERT_EQ(parts[1]->call(mover, encode_prepare(bundle, parts[0]->proof(bundle.name()))), "");
     spread_all({0, 0, 128});
     const Height seen = parts[1]->chain.ledger().head();
     ASSERT_EQ(carry(bundle), "");

@@ -47,7 +47,7 @@ Reason Links::read_case(abi::Decoder& in, Case& found) {
     return in.done() ? look_up(bundle, found) : malformed;
 }
 
-Reason Links::read_case(abi::Decoder& in, Case& found, ByteView& word, Hash32* participant) {
+Reason Links::read_case(abi::Decoder& in, Case& found, ByteView& proof, Hash32* participant) {
     uint64_t heads = 2 * abi::word_bytes;
     if (participant != nullptr) {
         *participant = in.hash();
@@ -56,7 +56,7 @@ Reason Links::read_case(abi::Decoder& in, Case& found, ByteView& word, Hash32* p
     in.expect(heads);
     const uint64_t second = in.number64();
     const ByteView bundle = in.bytes(argument_bytes_max);
-    word = in.bytes(argument_bytes_max);
+    proof = in.bytes(argument_bytes_max);
     const bool is_in_order = second == heads + abi::size_of_bytes(bundle.size());
     return in.done() && is_in_order ? look_up(bundle, found) : malformed;
 }
@@ -270,14 +270,14 @@ bool Links::knows_sources(const Bundle& bundle) {
 // Impossible after the deadline, so that both sides can forget the bundle.
 Reason Links::on_prepare(abi::Decoder& in) {
     Case it;
-    ByteView word;
-    if (const Reason why = read_case(in, it, word)) return why;
+    ByteView proof;
+    if (const Reason why = read_case(in, it, proof)) return why;
     if (is_coordinator(it)) return not_here;
     if (it.record.fate != Fate::unknown) return std::nullopt;
     if (now() >= it.bundle.deadline) return "the deadline has passed";
     if (!knows_sources(it.bundle)) return "a ledger of it is not known here";
     ForeignFate said;
-    if (const Reason why = read_fate(store_, rules_, it.bundle.coordinator(), it.name, word, said))
+    if (const Reason why = read_fate(store_, rules_, it.bundle.coordinator(), it.name, proof, said))
         return why;
     if (said.fate != Fate::preparing) return "its coordinator does not wait for it";
     if (const Reason why = hold(it)) return why;
@@ -290,16 +290,16 @@ Reason Links::on_prepare(abi::Decoder& in) {
 
 Reason Links::on_vote(abi::Decoder& in) {
     Case it;
-    ByteView word;
+    ByteView proof;
     Hash32 participant;
-    if (const Reason why = read_case(in, it, word, &participant)) return why;
+    if (const Reason why = read_case(in, it, proof, &participant)) return why;
     if (!is_coordinator(it)) return not_here;
     if (is_settled(it.record.fate)) return std::nullopt;
     if (it.record.fate != Fate::preparing) return "it was not begun";
     const uint64_t bit = participant_bit(it.bundle, participant);
     if (bit == 0) return "that ledger has no part in it";
     ForeignFate said;
-    if (const Reason why = read_fate(store_, rules_, participant, it.name, word, said)) return why;
+    if (const Reason why = read_fate(store_, rules_, participant, it.name, proof, said)) return why;
     if (has_failed(said.fate)) {
         decide(it, Fate::aborted);
         return std::nullopt;
@@ -350,15 +350,15 @@ bool Links::may_be_over(uint64_t deadline) {
 
 Reason Links::on_finish(abi::Decoder& in) {
     Case it;
-    ByteView word;
-    if (const Reason why = read_case(in, it, word)) return why;
+    ByteView proof;
+    if (const Reason why = read_case(in, it, proof)) return why;
     if (is_coordinator(it)) return not_here;
     if (is_settled(it.record.fate) || it.record.fate == Fate::refused) return std::nullopt;
     const bool is_unknown = it.record.fate == Fate::unknown;
     const bool is_late = now() >= it.bundle.deadline;
     if (is_unknown && is_late && may_be_over(it.bundle.deadline)) return std::nullopt;
     ForeignFate said;
-    if (const Reason why = read_fate(store_, rules_, it.bundle.coordinator(), it.name, word, said))
+    if (const Reason why = read_fate(store_, rules_, it.bundle.coordinator(), it.name, proof, said))
         return why;
     if (store_.storage().out_of_gas()) return std::nullopt;
     const bool is_lost =
@@ -383,9 +383,9 @@ Reason Links::on_finish(abi::Decoder& in) {
 
 Reason Links::on_acknowledge(abi::Decoder& in) {
     Case it;
-    ByteView word;
+    ByteView proof;
     Hash32 participant;
-    if (const Reason why = read_case(in, it, word, &participant)) return why;
+    if (const Reason why = read_case(in, it, proof, &participant)) return why;
     if (!is_coordinator(it) && !rules_.set.asks_each_source()) return not_here;
     const bool is_over = is_settled(it.record.fate) || it.record.fate == Fate::refused;
     // This ledger is the coordinator, but does not know the bundle: it has forgotten it, or lost
@@ -397,7 +397,7 @@ Reason Links::on_acknowledge(abi::Decoder& in) {
     const uint64_t bit = participant_bit(it.bundle, participant);
     if (bit == 0) return "that ledger has no part in it";
     ForeignFate said;
-    if (const Reason why = read_fate(store_, rules_, participant, it.name, word, said)) return why;
+    if (const Reason why = read_fate(store_, rules_, participant, it.name, proof, said)) return why;
     const bool is_gone = said.fate == Fate::unknown && said.time >= it.bundle.deadline;
     if (!is_gone && !is_settled(said.fate) && said.fate != Fate::refused)
         return "that ledger has not finished it";

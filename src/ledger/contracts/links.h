@@ -81,12 +81,13 @@ Bytes encode_retract(const Hash32& bundle);
 Bytes encode_claim(const Hash32& bundle);
 Bytes encode_refuse(const chain::Bundle& bundle);
 Bytes encode_begin(const chain::Bundle& bundle);
-Bytes encode_prepare(const chain::Bundle& bundle, const chain::SlotWord& word);
-Bytes encode_vote(const Hash32& ledger, const chain::Bundle& bundle, const chain::SlotWord& word);
+Bytes encode_prepare(const chain::Bundle& bundle, const chain::StorageProof& proof);
+Bytes encode_vote(const Hash32& ledger, const chain::Bundle& bundle,
+                  const chain::StorageProof& proof);
 Bytes encode_cancel(const chain::Bundle& bundle);
-Bytes encode_finish(const chain::Bundle& bundle, const chain::SlotWord& word);
+Bytes encode_finish(const chain::Bundle& bundle, const chain::StorageProof& proof);
 Bytes encode_acknowledge(const Hash32& ledger, const chain::Bundle& bundle,
-                         const chain::SlotWord& word);
+                         const chain::StorageProof& proof);
 Bytes encode_forget(const chain::Bundle& bundle);
 Bytes encode_send(const Hash32& asset, const Address& to, const U256& amount);
 Bytes encode_balance_of(const Hash32& asset, const Address& owner);

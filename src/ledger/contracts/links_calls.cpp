@@ -20,13 +20,13 @@ Bytes about(std::string_view signature, const Bundle& bundle) {
     return call_of(signature).word(abi::word_bytes).bytes(chain::encode(bundle)).take();
 }
 
-Bytes with_word(abi::Encoder out, uint64_t heads, const Bundle& bundle,
-                const chain::SlotWord& word) {
+Bytes with_proof(abi::Encoder out, uint64_t heads, const Bundle& bundle,
+                 const chain::StorageProof& proof) {
     const Bytes first = chain::encode(bundle);
     return out.word(heads * abi::word_bytes)
         .word(heads * abi::word_bytes + abi::size_of_bytes(first.size()))
         .bytes(first)
-        .bytes(chain::encode(word))
+        .bytes(chain::encode(proof))
         .take();
 }
 
@@ -67,20 +67,21 @@ Bytes encode_refuse(const Bundle& bundle) {
 Bytes encode_begin(const Bundle& bundle) {
     return about(begin_signature, bundle);
 }
-Bytes encode_prepare(const Bundle& bundle, const chain::SlotWord& word) {
-    return with_word(call_of(prepare_signature), 2, bundle, word);
+Bytes encode_prepare(const Bundle& bundle, const chain::StorageProof& proof) {
+    return with_proof(call_of(prepare_signature), 2, bundle, proof);
 }
-Bytes encode_vote(const Hash32& ledger, const Bundle& bundle, const chain::SlotWord& word) {
-    return with_word(call_of(vote_signature).hash(ledger), 3, bundle, word);
+Bytes encode_vote(const Hash32& ledger, const Bundle& bundle, const chain::StorageProof& proof) {
+    return with_proof(call_of(vote_signature).hash(ledger), 3, bundle, proof);
 }
 Bytes encode_cancel(const Bundle& bundle) {
     return about(cancel_signature, bundle);
 }
-Bytes encode_finish(const Bundle& bundle, const chain::SlotWord& word) {
-    return with_word(call_of(finish_signature), 2, bundle, word);
+Bytes encode_finish(const Bundle& bundle, const chain::StorageProof& proof) {
+    return with_proof(call_of(finish_signature), 2, bundle, proof);
 }
-Bytes encode_acknowledge(const Hash32& ledger, const Bundle& bundle, const chain::SlotWord& word) {
-    return with_word(call_of(acknowledge_signature).hash(ledger), 3, bundle, word);
+Bytes encode_acknowledge(const Hash32& ledger, const Bundle& bundle,
+                         const chain::StorageProof& proof) {
+    return with_proof(call_of(acknowledge_signature).hash(ledger), 3, bundle, proof);
 }
 Bytes encode_forget(const Bundle& bundle) {
     return about(forget_signature, bundle);

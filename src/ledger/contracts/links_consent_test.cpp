@@ -107,11 +107,11 @@ TEST_F(Consents, WhatIsHeldOrPaidCannotBeRetracted) {
         return answer(name);
     };
     ASSERT_EQ(bank.call(buyer, encode_begin(bundle)), "");
-    ASSERT_EQ(registry.call(buyer, encode_prepare(bundle, bank.word(name))), "");
+    ASSERT_EQ(registry.call(buyer, encode_prepare(bundle, bank.proof(name))), "");
     registry.pass(within_s);
     EXPECT_EQ(try_both(), chain::Fate::unknown);
-    ASSERT_EQ(bank.call(buyer, encode_vote(registry.id, bundle, registry.word(name))), "");
-    ASSERT_EQ(registry.call(buyer, encode_finish(bundle, bank.word(name))), "");
+    ASSERT_EQ(bank.call(buyer, encode_vote(registry.id, bundle, registry.proof(name))), "");
+    ASSERT_EQ(registry.call(buyer, encode_finish(bundle, bank.proof(name))), "");
     ASSERT_EQ(registry.call(buyer, encode_forget(bundle)), "");
     EXPECT_EQ(try_both(), chain::Fate::committed);
 }

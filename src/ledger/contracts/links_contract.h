@@ -98,7 +98,7 @@ class Links {
     Reason read_case(abi::Decoder& in, Case& found);
     /// The same with a proof from another ledger after the bundle. If `participant` is set, that
     /// ledger's name is before the bundle.
-    Reason read_case(abi::Decoder& in, Case& found, ByteView& word, Hash32* participant = nullptr);
+    Reason read_case(abi::Decoder& in, Case& found, ByteView& proof, Hash32* participant = nullptr);
     [[nodiscard]] bool is_coordinator(const Case& it) const {
         return it.bundle.coordinator() == here_;
     }

@@ -22,11 +22,11 @@ void charge_signatures(LinksStore& store, size_t signatures) {
     store.storage().meter().charge(signatures * contract_gas::signature);
 }
 
-Reason check_signers(LinksStore& store, const Link& link, const chain::SlotWord& word) {
-    if (word.members.hash() != link.members) return other_members;
-    charge_signatures(store, word.block.signatures.size());
+Reason check_signers(LinksStore& store, const Link& link, const chain::StorageProof& proof) {
+    if (proof.members.hash() != link.members) return other_members;
+    charge_signatures(store, proof.block.signatures.size());
     if (store.storage().out_of_gas()) return std::nullopt;
-    if (!history_of(link, word.members).check(word.block)) return "not certified";
+    if (!history_of(link, proof.members).check(proof.block)) return "not certified";
     return std::nullopt;
 }
 
@@ -107,10 +107,10 @@ Reason follow_steps(LinksStore& store, const Rules& rules, const Hash32& ledger,
 }
 
 Reason read_fate(LinksStore& store, const Rules& rules, const Hash32& ledger, const Hash32& bundle,
-                 ByteView word, ForeignFate& found) {
+                 ByteView proof, ForeignFate& found) {
     const auto link = store.link(ledger);
     if (!link) return unknown_ledger;
-    auto decoded = chain::decode_slot_word(word);
+    auto decoded = chain::decode_storage_proof(proof);
     if (!decoded) return "malformed word";
     const Reason why = chain::traits_of(link->engine).is_mined
                            ? check_work(store, ledger, *decoded)

@@ -21,6 +21,6 @@ struct ForeignFate {
     chain::RuleSet rules;   ///< of the block after the proven one
 };
 Reason read_fate(LinksStore& store, const Rules& rules, const Hash32& ledger, const Hash32& bundle,
-                 ByteView word, ForeignFate& found);
+                 ByteView proof, ForeignFate& found);
 
 }  // namespace holdfast::ledger

@@ -135,10 +135,10 @@ class World {
         size_t waiting = 0;
         for (const LinkStep& step : steps) {
             if (step.act == LinkAct::forget && !may_forget) continue;
-            const bool takes_word = !step.word_of.is_zero();
-            const chain::SlotWord word =
-                takes_word ? named(step.word_of).word(bundle.name()) : chain::SlotWord{};
-            const std::string why = named(step.at).call(0, encode_step(step, bundle, word));
+            const bool takes_proof = !step.proof_from.is_zero();
+            const chain::StorageProof proof =
+                takes_proof ? named(step.proof_from).proof(bundle.name()) : chain::StorageProof{};
+            const std::string why = named(step.at).call(0, encode_step(step, bundle, proof));
             // An account may not have agreed, or has too little money: then the deadline ends the
             // bundle. The same applies if a ledger has lost the consent.
             const bool may_wait =
@@ -210,9 +210,9 @@ class World {
         if (decides.call(who, encode_begin(bundle)).empty()) begun_.push_back(bundle);
     }
     /// A new or an old proof from this ledger.
-    const chain::SlotWord& word(LinkedLedger& ledger, const Hash32& bundle) {
+    const chain::StorageProof& proof(LinkedLedger& ledger, const Hash32& bundle) {
         auto& said = said_[{ledger.id, bundle}];
-        if (said.empty() || random_.chance(2, 3)) said.push_back(ledger.word(bundle));
+        if (said.empty() || random_.chance(2, 3)) said.push_back(ledger.proof(bundle));
         return random_.chance(3, 4) ? said.back() : said[random_.below(said.size())];
     }
     void act(const Bundle& bundle) {
@@ -231,18 +231,18 @@ class World {
         switch (random_.below(7)) {
             case 0:
             case 1:
-                other.call(by, encode_prepare(bundle, word(decides, name)));
+                other.call(by, encode_prepare(bundle, proof(decides, name)));
                 break;
             case 2:
             case 3:
-                decides.call(by, encode_vote(other.id, bundle, word(other, name)));
+                decides.call(by, encode_vote(other.id, bundle, proof(other, name)));
                 break;
             case 4:
-                other.call(by, encode_finish(bundle, word(decides, name)));
+                other.call(by, encode_finish(bundle, proof(decides, name)));
                 break;
             case 5: {
                 LinkedLedger& hears = random_.chance(1, 2) ? decides : any();
-                hears.call(by, encode_acknowledge(other.id, bundle, word(other, name)));
+                hears.call(by, encode_acknowledge(other.id, bundle, proof(other, name)));
                 break;
             }
             default:
@@ -261,7 +261,7 @@ class World {
     /// Bundles that others have not forgotten arrive again at the ledger that lost them.
     bool is_remembering_ = false;
     std::vector<Bundle> begun_;
-    std::map<std::pair<Hash32, Hash32>, std::vector<chain::SlotWord>> said_;
+    std::map<std::pair<Hash32, Hash32>, std::vector<chain::StorageProof>> said_;
 };
 
 TEST(LinksAtRandom, NothingIsMadeAndNothingIsLost) {

@@ -64,18 +64,18 @@ struct Three {
     void hold(const Bundle& bundle) {
         const Hash32 name = bundle.name();
         for (LinkedLedger* one : {&bank, &shop})
-            EXPECT_EQ(one->call(relayer, encode_prepare(bundle, judge.word(name))), "");
+            EXPECT_EQ(one->call(relayer, encode_prepare(bundle, judge.proof(name))), "");
     }
     void vote(const Bundle& bundle) {
         for (LinkedLedger* one : {&bank, &shop})
-            EXPECT_EQ(judge.call(relayer, encode_vote(one->id, bundle, one->word(bundle.name()))),
+            EXPECT_EQ(judge.call(relayer, encode_vote(one->id, bundle, one->proof(bundle.name()))),
                       "");
     }
     std::string finish(LinkedLedger& at, const Bundle& bundle, LinkedLedger& decides) {
-        return at.call(relayer, encode_finish(bundle, decides.word(bundle.name())));
+        return at.call(relayer, encode_finish(bundle, decides.proof(bundle.name())));
     }
     std::string tell(LinkedLedger& at, LinkedLedger& source, const Bundle& bundle) {
-        return at.call(relayer, encode_acknowledge(source.id, bundle, source.word(bundle.name())));
+        return at.call(relayer, encode_acknowledge(source.id, bundle, source.proof(bundle.name())));
     }
     /// Takes all remaining steps, like a relayer.
     void carry(const Bundle& bundle) {
@@ -89,10 +89,10 @@ struct Three {
                 const auto named = [&](const Hash32& id) {
                     return id == bank.id ? &bank : id == shop.id ? &shop : &judge;
                 };
-                const chain::SlotWord word = step.word_of.is_zero()
-                                                 ? chain::SlotWord{}
-                                                 : named(step.word_of)->word(bundle.name());
-                ASSERT_EQ(named(step.at)->call(relayer, encode_step(step, bundle, word)), "")
+                const chain::StorageProof proof =
+                    step.proof_from.is_zero() ? chain::StorageProof{}
+                                              : named(step.proof_from)->proof(bundle.name());
+                ASSERT_EQ(named(step.at)->call(relayer, encode_step(step, bundle, proof)), "")
                     << to_string(step.act);
             }
             steps = due.size();
@@ -123,7 +123,7 @@ TEST(LinkSources, MoneyArrivesWhenItsOwnLedgerHasPaid) {
     EXPECT_EQ(three.at_shop(), U256{}) << "the bank has taken nothing yet";
     EXPECT_EQ(three.tell(three.shop, three.bank, bundle), "that ledger has not finished it");
     EXPECT_EQ(three.finish(three.bank, bundle, three.judge), "");
-    const chain::SlotWord paid = three.bank.word(bundle.name());
+    const chain::StorageProof paid = three.bank.proof(bundle.name());
     for (int times = 0; times < 2; ++times) {
         EXPECT_EQ(three.shop.call(relayer, encode_acknowledge(three.bank.id, bundle, paid)), "");
         EXPECT_EQ(three.at_shop(), ether);
@@ -295,7 +295,7 @@ TEST(LinkSources, WhatCanNeverArriveIsNotTaken) {
     three.carry(there);
     const Bundle bundle =
         three.begin({Three::move(three.bank, ann, three.shop, ben, three.judge.id, ether)});
-    EXPECT_EQ(three.shop.call(relayer, encode_prepare(bundle, three.judge.word(bundle.name()))),
+    EXPECT_EQ(three.shop.call(relayer, encode_prepare(bundle, three.judge.proof(bundle.name()))),
               "more than went there");
     EXPECT_EQ(three.shop.fate(bundle.name()), Fate::unknown);
 }
@@ -323,9 +323,10 @@ TEST(LinkSources, AConsentWhereItIsDecidedWaitsForThePayer) {
         } else {
             LinkedLedger other_face(three.bank.chain.genesis());  // where it was never held
             other_face.pass(2 * time_to_agree);
-            EXPECT_EQ(three.judge.call(relayer, encode_acknowledge(three.bank.id, bundle,
-                                                                   other_face.word(bundle.name()))),
-                      "");
+            EXPECT_EQ(
+                three.judge.call(relayer, encode_acknowledge(three.bank.id, bundle,
+                                                             other_face.proof(bundle.name()))),
+                "");
             EXPECT_EQ(fate_of(), U256(static_cast<uint64_t>(Fate::aborted)));
         }
         three.pass(time_to_agree);
@@ -389,12 +390,12 @@ TEST(LinkSources, AVoteThatCannotBeProvenEndsWithTheDeadline) {
                                    .amount = 1}}};
     std::map<Hash32, BundlePart> parts{{decides, {.record = {.fate = Fate::preparing}, .time = 99}},
                                        {other, {.record = {.fate = Fate::held}, .time = 99}}};
-    const std::vector<LinkStep> vote{{.act = LinkAct::vote, .at = decides, .word_of = other}};
+    const std::vector<LinkStep> vote{{.act = LinkAct::vote, .at = decides, .proof_from = other}};
     EXPECT_EQ(next_steps(bundle, parts), vote);
     parts[decides].time = 100;
     EXPECT_EQ(next_steps(bundle, parts), vote);
     parts[other].is_provable = false;
-    const std::vector<LinkStep> cancel{{.act = LinkAct::cancel, .at = decides, .word_of = {}}};
+    const std::vector<LinkStep> cancel{{.act = LinkAct::cancel, .at = decides, .proof_from = {}}};
     EXPECT_EQ(next_steps(bundle, parts), cancel);
 }
 

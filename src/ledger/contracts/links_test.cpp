@@ -57,11 +57,11 @@ class LinksTest : public ::testing::Test {
     /// All steps of a bundle, sent by an account that has no part in it.
     void carry(const Bundle& bundle) {
         const Hash32 name = bundle.name();
-        ASSERT_EQ(second.call(carrier, encode_prepare(bundle, first.word(name))), "");
-        ASSERT_EQ(first.call(carrier, encode_vote(second.id, bundle, second.word(name))), "");
-        ASSERT_EQ(second.call(carrier, encode_finish(bundle, first.word(name))), "");
+        ASSERT_EQ(second.call(carrier, encode_prepare(bundle, first.proof(name))), "");
+        ASSERT_EQ(first.call(carrier, encode_vote(second.id, bundle, second.proof(name))), "");
+        ASSERT_EQ(second.call(carrier, encode_finish(bundle, first.proof(name))), "");
         if (decode_fate(first.slot(fate_slot(name))).awaited == 0) return;
-        ASSERT_EQ(first.call(carrier, encode_acknowledge(second.id, bundle, second.word(name))),
+        ASSERT_EQ(first.call(carrier, encode_acknowledge(second.id, bundle, second.proof(name))),
                   "");
     }
     /// A ledger whose members invented a genesis with this value in the links contract. The first
@@ -103,9 +103,9 @@ TEST_F(LinksTest, MoneyArrivesAsATokenAndComesBack) {
     back.moves[0].amount = ether * U256(4);
     ASSERT_EQ(second.call(bob, encode_begin(back)), "");
     const Hash32 name = back.name();
-    ASSERT_EQ(first.call(carrier, encode_prepare(back, second.word(name))), "");
-    ASSERT_EQ(second.call(carrier, encode_vote(first.id, back, first.word(name))), "");
-    ASSERT_EQ(first.call(carrier, encode_finish(back, second.word(name))), "");
+    ASSERT_EQ(first.call(carrier, encode_prepare(back, second.proof(name))), "");
+    ASSERT_EQ(second.call(carrier, encode_vote(first.id, back, first.proof(name))), "");
+    ASSERT_EQ(first.call(carrier, encode_finish(back, second.proof(name))), "");
     EXPECT_EQ(first.balance(account_address(alice)), before - ether);
     EXPECT_EQ(second.ask(encode_supply_of(first.id)), ether);
 }
@@ -115,14 +115,14 @@ TEST_F(LinksTest, WhoeverGoesBackGetsEverything) {
     const Bundle bundle = payment(ether);
     const Hash32 name = bundle.name();
     ASSERT_EQ(first.call(alice, encode_begin(bundle)), "");
-    ASSERT_EQ(second.call(carrier, encode_prepare(bundle, first.word(name))), "");
+    ASSERT_EQ(second.call(carrier, encode_prepare(bundle, first.proof(name))), "");
     EXPECT_EQ(first.call(carrier, encode_cancel(bundle)),
               "the deadline has not come, and it takes nothing from the caller");
     ASSERT_EQ(first.call(alice, encode_cancel(bundle)), "");
     EXPECT_EQ(first.balance(account_address(alice)), before);
-    ASSERT_EQ(first.call(carrier, encode_vote(second.id, bundle, second.word(name))), "");
+    ASSERT_EQ(first.call(carrier, encode_vote(second.id, bundle, second.proof(name))), "");
     EXPECT_EQ(first.fate(name), Fate::aborted) << "the first decision stays";
-    ASSERT_EQ(second.call(carrier, encode_finish(bundle, first.word(name))), "");
+    ASSERT_EQ(second.call(carrier, encode_finish(bundle, first.proof(name))), "");
     EXPECT_EQ(second.fate(name), Fate::aborted);
     EXPECT_EQ(second.ask(encode_supply_of(first.id)), U256{});
 }
@@ -130,7 +130,7 @@ TEST_F(LinksTest, WhoeverGoesBackGetsEverything) {
 TEST_F(LinksTest, WhatWasDoneIsDoneOnce) {
     const Bundle bundle = payment(ether);
     ASSERT_EQ(first.call(alice, encode_begin(bundle)), "");
-    const chain::SlotWord preparing = first.word(bundle.name());
+    const chain::StorageProof preparing = first.proof(bundle.name());
     carry(bundle);
     carry(bundle);
     ASSERT_EQ(first.call(alice, encode_begin(bundle)), "");
@@ -145,7 +145,7 @@ TEST_F(LinksTest, NothingIsTakenFromWhoDoesNotAgree) {
     EXPECT_EQ(first.call(carrier, encode_begin(trade)), "somebody does not agree");
     ASSERT_EQ(first.call(alice, encode_begin(trade)), "");
     const auto prepare = [&](uint64_t by) {
-        return second.call(by, encode_prepare(trade, first.word(name)));
+        return second.call(by, encode_prepare(trade, first.proof(name)));
     };
     EXPECT_EQ(prepare(carrier), "somebody does not agree");
     EXPECT_EQ(second.fate(name), Fate::unknown) << "he may agree later";
@@ -163,9 +163,9 @@ TEST_F(LinksTest, ARefusalEndsItAtOnce) {
     ASSERT_EQ(first.call(alice, encode_begin(trade)), "");
     EXPECT_EQ(second.call(carrier, encode_refuse(trade)), "it takes nothing from the caller");
     ASSERT_EQ(second.call(bob, encode_refuse(trade)), "");
-    ASSERT_EQ(second.call(bob, encode_prepare(trade, first.word(name))), "");
+    ASSERT_EQ(second.call(bob, encode_prepare(trade, first.proof(name))), "");
     EXPECT_EQ(second.fate(name), Fate::refused);
-    ASSERT_EQ(first.call(carrier, encode_vote(second.id, trade, second.word(name))), "");
+    ASSERT_EQ(first.call(carrier, encode_vote(second.id, trade, second.proof(name))), "");
     EXPECT_EQ(first.fate(name), Fate::aborted);
     EXPECT_EQ(first.balance(account_address(alice)), ether * U256(1000));
 }
@@ -218,7 +218,7 @@ TEST_F(LinksTest, NoMoreComesBackThanWentThere) {
                      .asset = first.id,
                      .amount = ether};
     ASSERT_EQ(liar.call(bob, encode_begin(back)), "");
-    EXPECT_EQ(first.call(bob, encode_prepare(back, liar.word(back.name()))),
+    EXPECT_EQ(first.call(bob, encode_prepare(back, liar.proof(back.name()))),
               "more than went there");
 }
 
@@ -233,7 +233,7 @@ TEST_F(LinksTest, AStrangersLedgerTakesNothing) {
     EXPECT_EQ(liar.call(carrier, encode_begin(bundle)), "somebody does not agree") << "no code";
     bundle.moves[0].asset = liar.id;
     ASSERT_EQ(liar.call(carrier, encode_begin(bundle)), "");
-    EXPECT_EQ(first.call(carrier, encode_prepare(bundle, liar.word(bundle.name()))),
+    EXPECT_EQ(first.call(carrier, encode_prepare(bundle, liar.proof(bundle.name()))),
               "somebody does not agree");
 }
 
@@ -272,8 +272,8 @@ TEST_F(LinksTest, WhatCannotBePaidOutIsUndone) {
     const Hash32 name = bundle.name();
     ASSERT_EQ(liar.call(bob, encode_agree(name)), "");
     ASSERT_EQ(first.call(alice, encode_begin(bundle)), "");
-    ASSERT_EQ(liar.call(carrier, encode_prepare(bundle, first.word(name))), "");
-    ASSERT_EQ(first.call(carrier, encode_vote(liar.id, bundle, liar.word(name))), "");
+    ASSERT_EQ(liar.call(carrier, encode_prepare(bundle, first.proof(name))), "");
+    ASSERT_EQ(first.call(carrier, encode_vote(liar.id, bundle, liar.proof(name))), "");
     EXPECT_EQ(first.fate(name), Fate::aborted);
     EXPECT_EQ(first.balance(account_address(alice)), before);
     EXPECT_EQ(first.ask(encode_money_with(second.id, first.id)), ether);
@@ -283,7 +283,7 @@ TEST_F(LinksTest, BothForgetWhatIsOver) {
     const Bundle bundle = payment(ether);
     const Hash32 name = bundle.name();
     ASSERT_EQ(first.call(alice, encode_begin(bundle)), "");
-    const chain::SlotWord preparing = first.word(name);
+    const chain::StorageProof preparing = first.proof(name);
     carry(bundle);
     EXPECT_EQ(second.call(carrier, encode_forget(bundle)), "the deadline has not come");
     const auto pass = [&] {
@@ -292,7 +292,7 @@ TEST_F(LinksTest, BothForgetWhatIsOver) {
     pass();
     EXPECT_EQ(first.call(carrier, encode_forget(bundle)), "others have not finished it");
     ASSERT_EQ(second.call(carrier, encode_forget(bundle)), "");
-    ASSERT_EQ(first.call(carrier, encode_acknowledge(second.id, bundle, second.word(name))), "");
+    ASSERT_EQ(first.call(carrier, encode_acknowledge(second.id, bundle, second.proof(name))), "");
     ASSERT_EQ(first.call(carrier, encode_forget(bundle)), "");
     EXPECT_EQ(first.slot(fate_slot(name)), U256{});
     EXPECT_EQ(second.slot(fate_slot(name)), U256{});
@@ -310,11 +310,11 @@ TEST_F(LinksTest, WhatItHadHeldAndLostArrivesNevertheless) {
         const Bundle bundle = payment(ether);
         const Hash32 name = bundle.name();
         ASSERT_EQ(first.call(alice, encode_begin(bundle)), "");
-        ASSERT_EQ(second.call(carrier, encode_prepare(bundle, first.word(name))), "");
-        ASSERT_EQ(first.call(carrier, encode_vote(second.id, bundle, second.word(name))), "");
+        ASSERT_EQ(second.call(carrier, encode_prepare(bundle, first.proof(name))), "");
+        ASSERT_EQ(first.call(carrier, encode_vote(second.id, bundle, second.proof(name))), "");
         second.chain.begin_again_from(backup);
         second.pass(later);
-        const chain::SlotWord decided = first.word(name);
+        const chain::StorageProof decided = first.proof(name);
         for (int times = 0; times < 2; ++times) {
             ASSERT_EQ(second.call(carrier, encode_finish(bundle, decided)), "");
             EXPECT_EQ(of_bob(), before + ether);
@@ -334,11 +334,11 @@ TEST_F(LinksTest, WhatWasLostTakesNothingAfterItsDeadline) {
     bundle.moves.push_back(from_bob(first, alice, ether));
     const Hash32 name = bundle.name();
     ASSERT_EQ(first.call(alice, encode_begin(bundle)), "");
-    ASSERT_EQ(second.call(bob, encode_prepare(bundle, first.word(name))), "");
-    ASSERT_EQ(first.call(carrier, encode_vote(second.id, bundle, second.word(name))), "");
+    ASSERT_EQ(second.call(bob, encode_prepare(bundle, first.proof(name))), "");
+    ASSERT_EQ(first.call(carrier, encode_vote(second.id, bundle, second.proof(name))), "");
     second.chain.begin_again_from(backup);
     const U256 before = second.balance(account_address(bob));
-    const chain::SlotWord decided = first.word(name);
+    const chain::StorageProof decided = first.proof(name);
     EXPECT_EQ(second.call(carrier, encode_finish(bundle, decided)), "somebody does not agree");
     ASSERT_EQ(second.call(bob, encode_agree(name)), "");
     second.pass(soon);
@@ -352,13 +352,13 @@ TEST_F(LinksTest, AHoldEndsThoughWhoDecidesHasLostIt) {
     const Bundle bundle = payment(ether);
     const Hash32 name = bundle.name();
     ASSERT_EQ(first.call(alice, encode_begin(bundle)), "");
-    ASSERT_EQ(second.call(carrier, encode_prepare(bundle, first.word(name))), "");
+    ASSERT_EQ(second.call(carrier, encode_prepare(bundle, first.proof(name))), "");
     first.chain.begin_again_from(backup);
     EXPECT_EQ(first.balance(account_address(alice)), before);
     first.pass(soon);
-    EXPECT_EQ(second.call(carrier, encode_finish(bundle, first.word(name))), "it is not decided");
+    EXPECT_EQ(second.call(carrier, encode_finish(bundle, first.proof(name))), "it is not decided");
     first.pass(loss_is_certain_after);
-    ASSERT_EQ(second.call(carrier, encode_finish(bundle, first.word(name))), "");
+    ASSERT_EQ(second.call(carrier, encode_finish(bundle, first.proof(name))), "");
     EXPECT_EQ(second.fate(name), Fate::aborted);
     EXPECT_EQ(of_bob(), U256{});
 }
@@ -374,15 +374,15 @@ TEST_F(LinksTest, MembersAreFollowed) {
     const auto changes = member_changes_after(reader, Height{}, reader.head()).value();
     ASSERT_EQ(changes.size(), 1U);
     first.chain.execute({});
-    const chain::SlotWord word = first.word(bundle.name());
-    EXPECT_EQ(second.call(carrier, encode_prepare(bundle, word)),
+    const chain::StorageProof proof = first.proof(bundle.name());
+    EXPECT_EQ(second.call(carrier, encode_prepare(bundle, proof)),
               "other members than those that are known");
     chain::MemberChange forged = changes.front();
     forged.block.signatures.resize(1);
     EXPECT_EQ(second.call(carrier, encode_follow(first.id, {.members = before, .next = forged})),
               "not certified");
     ASSERT_EQ(second.call(carrier, encode_follow(first.id, {before, changes.front()})), "");
-    EXPECT_EQ(second.call(carrier, encode_prepare(bundle, word)), "");
+    EXPECT_EQ(second.call(carrier, encode_prepare(bundle, proof)), "");
 }
 
 // After a restart from a backup, only signatures of the new instance can move money.
@@ -390,7 +390,7 @@ TEST_F(LinksTest, ARestartIsFollowedFromRulesSixOn) {
     const auto backup = env::copy_of(*first.chain.store);
     const Bundle discarded = payment(ether);
     ASSERT_EQ(first.call(alice, encode_begin(discarded)), "");
-    chain::SlotWord old_word = first.word(discarded.name());
+    chain::StorageProof old_word = first.proof(discarded.name());
     first.chain.begin_again_from(backup);
     first.chain.certify_all();
     const Reader before = first.chain.reader();
@@ -409,7 +409,7 @@ TEST_F(LinksTest, ARestartIsFollowedFromRulesSixOn) {
     ASSERT_TRUE(first.chain.ledger().adopt({restart}));
     const Bundle bundle = payment(ether);
     ASSERT_EQ(first.call(alice, encode_begin(bundle)), "");
-    const chain::SlotWord word = first.word(bundle.name());
+    const chain::StorageProof proof = first.proof(bundle.name());
 
     for (const uint64_t rules : {5U, 6U}) {
         chain::Genesis genesis = make_side(1005, chain::EngineKind::raft);
@@ -422,10 +422,10 @@ TEST_F(LinksTest, ARestartIsFollowedFromRulesSixOn) {
         EXPECT_EQ(other.call(carrier, encode_follow(first.id, steps->front().step)),
                   rules == 5 ? "not approved" : "");
     }
-    EXPECT_EQ(second.call(carrier, encode_prepare(bundle, word)),
+    EXPECT_EQ(second.call(carrier, encode_prepare(bundle, proof)),
               "other members than those that are known");
     ASSERT_EQ(second.call(carrier, encode_follow(first.id, {members, restart})), "");
-    EXPECT_EQ(second.call(carrier, encode_prepare(bundle, word)), "");
+    EXPECT_EQ(second.call(carrier, encode_prepare(bundle, proof)), "");
     old_word.members = restart.members;
     EXPECT_EQ(second.call(carrier, encode_prepare(discarded, old_word)), "not certified");
 }
@@ -445,9 +445,9 @@ TEST_F(LinksTest, AFamilySharesItsMoney) {
     there.moves[0].to_ledger = later.id;
     const Hash32 name = there.name();
     ASSERT_EQ(first.call(alice, encode_begin(there)), "");
-    ASSERT_EQ(later.call(carrier, encode_prepare(there, first.word(name))), "");
-    ASSERT_EQ(first.call(carrier, encode_vote(later.id, there, later.word(name))), "");
-    ASSERT_EQ(later.call(carrier, encode_finish(there, first.word(name))), "");
+    ASSERT_EQ(later.call(carrier, encode_prepare(there, first.proof(name))), "");
+    ASSERT_EQ(first.call(carrier, encode_vote(later.id, there, later.proof(name))), "");
+    ASSERT_EQ(later.call(carrier, encode_finish(there, first.proof(name))), "");
     EXPECT_EQ(later.balance(account_address(bob)), ether) << "money, and no token";
     EXPECT_EQ(later.balance(links_address()), ether * U256(7999));
 }
@@ -468,10 +468,10 @@ TEST_F(LinksTest, AReservePromisesNothingWithoutGas) {
     bundle.moves[0].from_ledger = later.id;  // and thereby is the coordinator
     bundle.moves[0].amount = {};
     ASSERT_EQ(later.call(alice, encode_begin(bundle)), "");
-    ASSERT_EQ(first.call(alice, encode_prepare(bundle, later.word(bundle.name()))), "");
+    ASSERT_EQ(first.call(alice, encode_prepare(bundle, later.proof(bundle.name()))), "");
 
     // Another contract forwards the call, with any amount of gas.
-    const Bytes vote = encode_vote(first.id, bundle, first.word(bundle.name()));
+    const Bytes vote = encode_vote(first.id, bundle, first.proof(bundle.name()));
     const Address other = plain_address(1);
     for (uint64_t gas = 0; gas < 50'000; gas += contract_gas::slot_read) {
         const Bytes code =

@@ -197,19 +197,19 @@ Reason follow_work(LinksStore& store, const Hash32& ledger, ByteView run) {
     return std::nullopt;
 }
 
-Reason check_work(LinksStore& store, const Hash32& ledger, const chain::SlotWord& word) {
+Reason check_work(LinksStore& store, const Hash32& ledger, const chain::StorageProof& proof) {
     const auto trail = trail_of(store, ledger);
-    if (!trail || !word.next) return "malformed word";
-    const auto mark = decoded<pow::Mark>(word.next->mark);
+    if (!trail || !proof.next) return "malformed word";
+    const auto mark = decoded<pow::Mark>(proof.next->mark);
     if (!mark) return "malformed word";
     const auto end = trail->milestones.begin() + static_cast<std::ptrdiff_t>(trail->final) + 1;
     if (std::find_if(trail->milestones.begin(), end,
                      [&](const Milestone& one) { return one.mark == name_of_mark(*mark); }) == end)
         return "not final, as far as that is known here";
-    const chain::Header& block = word.block.header;
+    const chain::Header& block = proof.block.header;
     if (mark->header.height != block.number.next() ||
         mark->header.payload !=
-            consensus::payload_digest(chain::header_hash(block).view(), word.next->payload))
+            consensus::payload_digest(chain::header_hash(block).view(), proof.next->payload))
         return "that work was done on top of another block";
     return std::nullopt;
 }

@@ -61,6 +61,6 @@ Reason admit_work(LinksStore& store, const Hash32& ledger, const chain::Founding
 void restart_work(LinksStore& store, const Hash32& ledger, Height height, const Hash32& mark);
 Reason follow_work(LinksStore& store, const Hash32& ledger, ByteView run);
 /// Whether the proven block counts.
-Reason check_work(LinksStore& store, const Hash32& ledger, const chain::SlotWord& word);
+Reason check_work(LinksStore& store, const Hash32& ledger, const chain::StorageProof& proof);
 
 }  // namespace holdfast::ledger

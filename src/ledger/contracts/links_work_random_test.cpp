@@ -196,12 +196,12 @@ class MinedWorld {
         const Hash32 name = bundle.name();
         for (const Side& at : sides_) {
             std::map<Hash32, BundlePart> parts;
-            std::map<Hash32, chain::SlotWord> words;
+            std::map<Hash32, chain::StorageProof> proofs;
             for (const Side& told : sides_) {
                 parts[told.id] = told.part(name);
                 if (told.id == at.id) continue;
                 if (told.id != mined_.id) {
-                    words[told.id] = (told.id == bank_.id ? bank_ : shop_).word(name);
+                    proofs[told.id] = (told.id == bank_.id ? bank_ : shop_).proof(name);
                     continue;
                 }
                 parts.erase(told.id);
@@ -209,16 +209,16 @@ class MinedWorld {
                 const Height final = known.milestones[known.final].height;
                 const Reader reader = mined_.chain.reader();
                 if (final == Height{} || final.previous() < reader.oldest_state()) continue;
-                words[told.id] = buried_word(reader, name, final.previous()).value();
+                proofs[told.id] = pow_link_proof(reader, name, final.previous()).value();
                 const U256 fate =
                     reader.slot(links_address(), fate_slot(name), final.previous()).value();
                 parts[told.id] = {.record = decode_fate(fate),
-                                  .time = words[told.id].block.header.timestamp};
+                                  .time = proofs[told.id].block.header.timestamp};
             }
             for (const LinkStep& step : next_steps(bundle, parts)) {
                 if (step.at != at.id || (is_lazy && random_.chance(1, 2))) continue;
                 const bool is_good =
-                    at.call(carries, encode_step(step, bundle, words[step.word_of]));
+                    at.call(carries, encode_step(step, bundle, proofs[step.proof_from]));
                 // An account may have too little money: then the deadline ends the bundle.
                 EXPECT_TRUE(is_good || step.act == LinkAct::prepare) << to_string(step.act);
                 if (is_good && step.act == LinkAct::vote &&

@@ -69,8 +69,8 @@ class LinksWorkTest : public ::testing::Test {
         return *found;
     }
     Height final() { return trail().milestones[trail().final].height; }
-    std::string prepare(const chain::SlotWord& word) {
-        return home.call(anybody, encode_prepare(bundle, word));
+    std::string prepare(const chain::StorageProof& proof) {
+        return home.call(anybody, encode_prepare(bundle, proof));
     }
     /// The call that makes the link continue from this block of `mined`.
     Bytes reopening_at(Height height, std::initializer_list<uint64_t> operators) {
@@ -98,12 +98,12 @@ TEST_F(LinksWorkTest, ABlockCountsOnceItIsBuriedAndWasKnownForAWhile) {
     mined.mine_many(1);
     ASSERT_EQ(follow(mined.run()), "");
     mined.mine_many(depth);
-    const chain::SlotWord word = mined.word(bundle.name(), begun);
+    const chain::StorageProof proof = mined.proof(bundle.name(), begun);
     wait();
-    EXPECT_EQ(prepare(word), "not final, as far as that is known here") << "nothing is on top";
+    EXPECT_EQ(prepare(proof), "not final, as far as that is known here") << "nothing is on top";
     ASSERT_EQ(follow(mined.run(begun.next())), "");
     EXPECT_EQ(final(), begun.next()) << "it has been known for long enough";
-    EXPECT_EQ(prepare(word), "");
+    EXPECT_EQ(prepare(proof), "");
     EXPECT_EQ(home.fate(bundle.name()), Fate::held);
 }
 
@@ -112,11 +112,11 @@ TEST_F(LinksWorkTest, WhatComesAtOnceHasToWait) {
     const Height begun = mined.chain.ledger().head();
     mined.mine_many(1 + depth);
     ASSERT_EQ(follow(mined.run()), "");
-    const chain::SlotWord word = mined.word(bundle.name(), begun);
+    const chain::StorageProof proof = mined.proof(bundle.name(), begun);
     EXPECT_EQ(final(), Height{});
-    EXPECT_EQ(prepare(word), "not final, as far as that is known here");
+    EXPECT_EQ(prepare(proof), "not final, as far as that is known here");
     wait();
-    EXPECT_EQ(prepare(word), "") << "without more headers";
+    EXPECT_EQ(prepare(proof), "") << "without more headers";
 }
 
 TEST_F(LinksWorkTest, AHeavierChainReplacesALighterOneThatDoesNotCountYet) {
@@ -191,7 +191,7 @@ TEST_F(LinksWorkTest, OperatorsReopenALinkToAChainThatWentBack) {
     EXPECT_NE(follow(rival.run(height)), "") << "the discarded chain is heavier, but void";
     ASSERT_EQ(follow(mined.run(height)), "");
     wait();
-    EXPECT_EQ(prepare(mined.word(bundle.name(), height.next())), "");
+    EXPECT_EQ(prepare(mined.proof(bundle.name(), height.next())), "");
     EXPECT_NE(home.call(0, reopening), "");
 }
 
@@ -260,20 +260,20 @@ TEST_F(LinksWorkTest, AWordIsOfTheBlockThatWorkWasDoneOn) {
     mined.mine_many(1 + depth);
     ASSERT_EQ(follow(mined.run()), "");
     wait();
-    const chain::SlotWord word = mined.word(bundle.name(), final().previous());
-    chain::SlotWord other = word;
+    const chain::StorageProof proof = mined.proof(bundle.name(), final().previous());
+    chain::StorageProof other = proof;
     other.block.header.state_root.bytes[0] ^= 1;
     EXPECT_EQ(prepare(other), "that work was done on top of another block");
-    other = word;
+    other = proof;
     other.next->payload.bytes[0] ^= 1;
     EXPECT_EQ(prepare(other), "that work was done on top of another block");
-    other = word;
+    other = proof;
     other.slot_proof.pop_back();
     EXPECT_EQ(prepare(other), "does not lead to the block");
-    other = word;
+    other = proof;
     other.next->mark.pop_back();
     EXPECT_EQ(prepare(other), "malformed word");
-    EXPECT_EQ(prepare(word), "");
+    EXPECT_EQ(prepare(proof), "");
 }
 
 TEST_F(LinksWorkTest, WhoeverFollowsKeepsLittleHoweverOftenHeIsTold) {

@@ -42,18 +42,18 @@ class BegunBundles {
 
 }  // namespace
 
-Result<chain::SlotWord> bundle_word(const Reader& reader, const Hash32& bundle) {
+Result<chain::StorageProof> link_proof(const Reader& reader, const Hash32& bundle) {
     if (const Height final = reader.final(); reader.is_final_by_work())
-        return buried_word(reader, bundle, final == Height{} ? final : final.previous());
+        return pow_link_proof(reader, bundle, final == Height{} ? final : final.previous());
     auto evidence = TRY(prove_slot(reader, links_address(), fate_slot(bundle), {}));
     const Height height = evidence.block.header.number;
     auto members = height == Height{} ? std::nullopt : reader.members(height.previous());
     if (!members) return fail(errc::history_unknown, fmt::format("block {}", height));
     auto claim = std::get<chain::SlotClaim>(std::move(evidence.claim));
-    return chain::SlotWord{.members = std::move(*members),
-                           .block = std::move(evidence.block),
-                           .account_proof = std::move(claim.account_proof),
-                           .slot_proof = std::move(claim.slot_proof)};
+    return chain::StorageProof{.members = std::move(*members),
+                               .block = std::move(evidence.block),
+                               .account_proof = std::move(claim.account_proof),
+                               .slot_proof = std::move(claim.slot_proof)};
 }
 
 Result<std::vector<StepAt>> member_steps(const Reader& reader, Height after) {

@@ -10,7 +10,7 @@ namespace holdfast::ledger {
 
 /// Proves the bundle's slot after the newest certified block, or with proof of work, after the
 /// newest block below a final one. Errors: those of prove_slot.
-Result<chain::SlotWord> bundle_word(const Reader& reader, const Hash32& bundle);
+Result<chain::StorageProof> link_proof(const Reader& reader, const Hash32& bundle);
 
 /// A step, and the height from which on it was the newest one.
 struct StepAt {

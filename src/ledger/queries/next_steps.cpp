@@ -52,7 +52,7 @@ class Payments {
             if (has_paid && part != parts_.end() && !part->second.record.is_kept &&
                 part->second.record.fate == Fate::committed &&
                 part->second.time >= bundle_.deadline)
-                steps.push_back({.act = LinkAct::acknowledge, .at = decides, .word_of = ledger});
+                steps.push_back({.act = LinkAct::acknowledge, .at = decides, .proof_from = ledger});
         }
     }
     /// The coordinator hears everybody anyway.
@@ -63,7 +63,7 @@ class Payments {
                 if (has_place(part.record.awaited, i) && source != parts_.end() &&
                     is_done(source->second))
                     steps.push_back(
-                        {.act = LinkAct::acknowledge, .at = ledger, .word_of = all_[i]});
+                        {.act = LinkAct::acknowledge, .at = ledger, .proof_from = all_[i]});
             }
     }
 
@@ -118,13 +118,13 @@ std::vector<LinkStep> next_steps(const chain::Bundle& bundle,
         const auto part = parts.find(participants[i]);
         if (part == parts.end() || !is_over(part->second.record.fate) || !is_late(part->second))
             continue;
-        // While its word may still count, it stays.
-        // A coordinator that has lost its decision takes that word from its own deadline on.
+        // While its proof may still count, it stays.
+        // A coordinator that has lost its decision takes that proof from its own deadline on.
         const bool is_early = coordinator != parts.end() && decided.fate == Fate::unknown &&
                               !is_late(coordinator->second);
         if (!is_preparing && !is_early && !part->second.record.is_kept &&
             part->second.record.awaited == 0 && !payments.is_needed(i))
-            steps.push_back({.act = LinkAct::forget, .at = participants[i], .word_of = {}});
+            steps.push_back({.act = LinkAct::forget, .at = participants[i], .proof_from = {}});
     }
     const bool is_lost = coordinator != parts.end() && decided.fate == Fate::unknown &&
                          coordinator->second.time >= bundle.deadline + loss_is_certain_after;
@@ -140,37 +140,38 @@ std::vector<LinkStep> next_steps(const chain::Bundle& bundle,
         const bool is_gone = fate == Fate::unknown && decided.fate == Fate::committed &&
                              (!is_late(part->second) || is_late(coordinator->second));
         if (is_gone || (fate == Fate::held && !is_preparing))
-            steps.push_back({.act = LinkAct::finish, .at = ledger, .word_of = decides});
+            steps.push_back({.act = LinkAct::finish, .at = ledger, .proof_from = decides});
         if (is_lost || (fate == Fate::held && !is_preparing)) continue;
         if (fate == Fate::unknown && is_preparing && !is_late(part->second))
-            steps.push_back({.act = LinkAct::prepare, .at = ledger, .word_of = decides});
+            steps.push_back({.act = LinkAct::prepare, .at = ledger, .proof_from = decides});
         else if (fate != Fate::unknown && is_preparing && !is_heard) {
             if (part->second.is_provable || !is_late(coordinator->second))
-                steps.push_back({.act = LinkAct::vote, .at = decides, .word_of = ledger});
+                steps.push_back({.act = LinkAct::vote, .at = decides, .proof_from = ledger});
         } else if (!is_preparing && !is_heard && (is_over(fate) || is_late(part->second)))
-            steps.push_back({.act = LinkAct::acknowledge, .at = decides, .word_of = ledger});
+            steps.push_back({.act = LinkAct::acknowledge, .at = decides, .proof_from = ledger});
     }
     if (is_lost || !is_late(coordinator->second)) return steps;
     const bool is_voted = std::ranges::find(steps, LinkAct::vote, &LinkStep::act) != steps.end();
     if (is_preparing && !is_voted)
-        steps.push_back({.act = LinkAct::cancel, .at = decides, .word_of = {}});
+        steps.push_back({.act = LinkAct::cancel, .at = decides, .proof_from = {}});
     else if (!is_preparing && has_heard_all(decided, bundle))
-        steps.push_back({.act = LinkAct::forget, .at = decides, .word_of = {}});
+        steps.push_back({.act = LinkAct::forget, .at = decides, .proof_from = {}});
     return steps;
 }
 
-Bytes encode_step(const LinkStep& step, const chain::Bundle& bundle, const chain::SlotWord& word) {
+Bytes encode_step(const LinkStep& step, const chain::Bundle& bundle,
+                  const chain::StorageProof& proof) {
     switch (step.act) {
         case LinkAct::prepare:
-            return encode_prepare(bundle, word);
+            return encode_prepare(bundle, proof);
         case LinkAct::vote:
-            return encode_vote(step.word_of, bundle, word);
+            return encode_vote(step.proof_from, bundle, proof);
         case LinkAct::cancel:
             return encode_cancel(bundle);
         case LinkAct::finish:
-            return encode_finish(bundle, word);
+            return encode_finish(bundle, proof);
         case LinkAct::acknowledge:
-            return encode_acknowledge(step.word_of, bundle, word);
+            return encode_acknowledge(step.proof_from, bundle, proof);
         case LinkAct::forget:
             return encode_forget(bundle);
     }

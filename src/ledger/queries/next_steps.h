@@ -28,8 +28,8 @@ std::string_view to_string(LinkAct act);
 
 struct LinkStep {
     LinkAct act = LinkAct::prepare;
-    Hash32 at;       ///< the ledger to call
-    Hash32 word_of;  ///< whose word the call takes; zero: nobody's
+    Hash32 at;          ///< the ledger to call
+    Hash32 proof_from;  ///< the ledger whose proof the call takes; zero: none
     bool operator==(const LinkStep&) const = default;
 };
 /// Of ledgers that are not in `parts` nothing is known just now. Empty: it waits for them, for time
@@ -37,7 +37,8 @@ struct LinkStep {
 std::vector<LinkStep> next_steps(const chain::Bundle& bundle,
                                  const std::map<Hash32, BundlePart>& parts);
 
-/// The call's data. `word`: of `step.word_of`, if it takes one.
-Bytes encode_step(const LinkStep& step, const chain::Bundle& bundle, const chain::SlotWord& word);
+/// The call's data. `proof`: of `step.proof_from`, if it takes one.
+Bytes encode_step(const LinkStep& step, const chain::Bundle& bundle,
+                  const chain::StorageProof& proof);
 
 }  // namespace holdfast::ledger

@@ -24,7 +24,8 @@ Result<pow::Mark> mark_at(const Reader& reader, Height height) {
 
 }  // namespace
 
-Result<chain::SlotWord> buried_word(const Reader& reader, const Hash32& bundle, Height height) {
+Result<chain::StorageProof> pow_link_proof(const Reader& reader, const Hash32& bundle,
+                                           Height height) {
     if (height >= reader.final())
         return fail(errc::not_certified, fmt::format("no block above {} is final yet", height));
     auto header = reader.header(height);
@@ -34,7 +35,7 @@ Result<chain::SlotWord> buried_word(const Reader& reader, const Hash32& bundle, 
     auto mark = reader.mark(height.next());
     if (!header || !extra || !mark)
         return fail(errc::unknown_height, fmt::format("block {}", height.next()));
-    return chain::SlotWord{
+    return chain::StorageProof{
         .members = {},
         .block = {.header = std::move(*header), .signatures = {}},
         .account_proof = std::move(proof.account_proof),

@@ -9,7 +9,8 @@ namespace holdfast::ledger {
 
 /// Proves the bundle's slot after this block. It must be below the newest final one, which is part
 /// of the proof. Errors: errc::not_certified, errc::unknown_height.
-Result<chain::SlotWord> buried_word(const Reader& reader, const Hash32& bundle, Height height);
+Result<chain::StorageProof> pow_link_proof(const Reader& reader, const Hash32& bundle,
+                                           Height height);
 
 /// The proof of work on top of a block.
 struct WorkOnTop {

@@ -58,7 +58,7 @@ class LinkedLedger {
                                         chain.genesis().chain_id)});
     }
     /// The proof of a bundle's slot from the newest block.
-    [[nodiscard]] chain::SlotWord word(const Hash32& bundle) {
+    [[nodiscard]] chain::StorageProof proof(const Hash32& bundle) {
         chain.certify_head();
         const Reader reader = chain.reader();
         const Height head = reader.head();

@@ -52,9 +52,10 @@ class MinedLedger {
         return executed.receipts.size() == 1 && executed.receipts.front().success;
     }
     /// Proves a bundle in the state after a final block. The default is the newest possible one.
-    [[nodiscard]] chain::SlotWord word(const Hash32& bundle, std::optional<Height> height = {}) {
+    [[nodiscard]] chain::StorageProof proof(const Hash32& bundle,
+                                            std::optional<Height> height = {}) {
         const Reader reader = chain.reader();
-        return buried_word(reader, bundle, height.value_or(reader.final().previous())).value();
+        return pow_link_proof(reader, bundle, height.value_or(reader.final().previous())).value();
     }
     /// The headers with which another ledger can follow this one from a block on.
     [[nodiscard]] pow::Run run(Height after = {}, size_t headers_max = pow::run_headers_max) {

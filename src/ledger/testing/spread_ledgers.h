@@ -95,14 +95,14 @@ class HomesTest : public ::testing::Test {
         if (others.empty()) return "no other ledger takes part";
         LinkedLedger& to = part(others.front());
         const Hash32 name = bundle.name();
-        if (auto why = to.call(mover, encode_prepare(bundle, from.word(name))); !why.empty())
+        if (auto why = to.call(mover, encode_prepare(bundle, from.proof(name))); !why.empty())
             return why;
-        if (auto why = from.call(mover, encode_vote(to.id, bundle, to.word(name))); !why.empty())
+        if (auto why = from.call(mover, encode_vote(to.id, bundle, to.proof(name))); !why.empty())
             return why;
-        if (auto why = to.call(mover, encode_finish(bundle, from.word(name))); !why.empty())
+        if (auto why = to.call(mover, encode_finish(bundle, from.proof(name))); !why.empty())
             return why;
         if (decode_fate(from.slot(fate_slot(name))).awaited == 0) return "";
-        return from.call(mover, encode_acknowledge(to.id, bundle, to.word(name)));
+        return from.call(mover, encode_acknowledge(to.id, bundle, to.proof(name)));
     }
     static std::vector<Astray> astray(LinkedLedger& at) {
         return find_astray(at.chain.reader(), Height{},

@@ -95,8 +95,8 @@ class RestartingLedger {
     [[nodiscard]] U256 slot(const Hash32& key) const {
         return ledger::links_slots(chain.reader())(key);
     }
-    [[nodiscard]] chain::SlotWord statement(const chain::Bundle& bundle) const {
-        return ledger::bundle_word(chain.reader(), bundle.name()).value();
+    [[nodiscard]] chain::StorageProof statement(const chain::Bundle& bundle) const {
+        return ledger::link_proof(chain.reader(), bundle.name()).value();
     }
     [[nodiscard]] std::optional<ledger::Link> link(const Hash32& other) const {
         return ledger::read_link([this](const Hash32& key) { return slot(key); }, other);

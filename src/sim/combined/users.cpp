@@ -108,7 +108,7 @@ Users::Offer& Users::offer_exchange(Site& coordinator, Site& other) {
 
 void Users::keep_proofs(Offer& offer) {
     for (const Site* site : homes_)
-        if (auto proof = ledger::bundle_word(site->newest(), offer.bundle.name()))
+        if (auto proof = ledger::link_proof(site->newest(), offer.bundle.name()))
             offer.proofs[site->id()].push_back(std::move(*proof));
 }
 
@@ -155,7 +155,7 @@ void Users::replay_steps(Offer& offer) {
     Site& at = site_named(at_coordinator ? bundle.coordinator() : participant);
     const auto& proofs = offer.proofs[at_coordinator ? participant : bundle.coordinator()];
     if (proofs.empty()) return;
-    const chain::SlotWord& proof = script_.any_of(proofs);
+    const chain::StorageProof& proof = script_.any_of(proofs);
     const bool is_first_phase = script_.random().chance(1, 2);
     if (at_coordinator)
         return at.call_links(is_first_phase

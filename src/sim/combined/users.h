@@ -14,7 +14,7 @@ class Users {
   public:
     struct Offer {
         chain::Bundle bundle;
-        std::map<Hash32, std::vector<chain::SlotWord>> proofs;  ///< by ledger, the oldest first
+        std::map<Hash32, std::vector<chain::StorageProof>> proofs;  ///< by ledger, the oldest first
     };
 
     /// All must outlive it.

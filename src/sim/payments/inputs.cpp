@@ -94,8 +94,8 @@ std::vector<Input> inputs_of(const Setting& setting, size_t ledger) {
 
 Input input_for(const Setting& setting, size_t bundle, const ledger::LinkStep& step,
                 size_t statement) {
-    if (step.word_of.is_zero()) return {.bundle = bundle, .act = step.act};
-    const size_t source = setting.number_of(step.word_of);
+    if (step.proof_from.is_zero()) return {.bundle = bundle, .act = step.act};
+    const size_t source = setting.number_of(step.proof_from);
     return {.bundle = bundle,
             .act = step.act,
             .named = names_a_ledger(step.act) ? source : 0,
@@ -103,14 +103,14 @@ Input input_for(const Setting& setting, size_t bundle, const ledger::LinkStep& s
             .statement = statement};
 }
 
-Bytes call_data(const Setting& setting, const Input& input, const chain::SlotWord& proof) {
+Bytes call_data(const Setting& setting, const Input& input, const chain::StorageProof& proof) {
     const chain::Bundle& bundle = setting.bundles[input.bundle];
     if (input.kind == Input::Kind::begin) return ledger::encode_begin(bundle);
     if (input.kind == Input::Kind::agree) return ledger::encode_agree(bundle.name());
     if (input.kind == Input::Kind::refuse) return ledger::encode_refuse(bundle);
     if (input.kind == Input::Kind::cancel) return ledger::encode_cancel(bundle);
-    return ledger::encode_step({.act = input.act, .word_of = setting.ledgers[input.named]}, bundle,
-                               proof);
+    return ledger::encode_step({.act = input.act, .proof_from = setting.ledgers[input.named]},
+                               bundle, proof);
 }
 
 std::string in_words(const Setting& setting, size_t bundle) {

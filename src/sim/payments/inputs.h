@@ -42,7 +42,7 @@ std::vector<Input> inputs_of(const Setting& setting, size_t ledger);
 Input input_for(const Setting& setting, size_t bundle, const ledger::LinkStep& step,
                 size_t statement);
 /// For an input that is a call. `proof`: of its statement, if it has one.
-Bytes call_data(const Setting& setting, const Input& input, const chain::SlotWord& proof);
+Bytes call_data(const Setting& setting, const Input& input, const chain::StorageProof& proof);
 
 std::string in_words(const Setting& setting, size_t bundle);
 std::string in_words(const Setting& setting, const Input& input);

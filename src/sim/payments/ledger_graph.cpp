@@ -63,8 +63,9 @@ std::optional<LedgerImage> LedgerGraph::execute(const LedgerImage& image,
         const auto later = std::ranges::upper_bound(times_, image.time_s());
         return later == times_.end() ? std::nullopt : std::optional(image.at_time(*later));
     }
-    const chain::SlotWord none;
-    const chain::SlotWord& proof = input.source ? *proofs_[*input.source][input.statement] : none;
+    const chain::StorageProof none;
+    const chain::StorageProof& proof =
+        input.source ? *proofs_[*input.source][input.statement] : none;
     return image.after_call(input.kind == Input::Kind::step ? relayer : payer,
                             call_data(setting_, input, proof));
 }

@@ -12,7 +12,8 @@ namespace holdfast::sim::payments {
 
 using StateId = uint32_t;
 /// For each ledger and statement, the first proof of it that was made.
-using Proofs = std::array<std::array<std::optional<chain::SlotWord>, statements_max>, ledgers_max>;
+using Proofs =
+    std::array<std::array<std::optional<chain::StorageProof>, statements_max>, ledgers_max>;
 
 /// What the rules and the relayers see of a ledger's state.
 struct LedgerState {

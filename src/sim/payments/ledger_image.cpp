@@ -135,8 +135,8 @@ U256 LedgerImage::ask(const Bytes& question) const {
     return ledger::abi::Decoder(answer->output).number();
 }
 
-chain::SlotWord LedgerImage::statement(const Hash32& bundle) const {
-    auto proof = ledger::bundle_word(reader(), bundle);
+chain::StorageProof LedgerImage::statement(const Hash32& bundle) const {
+    auto proof = ledger::link_proof(reader(), bundle);
     CHECK(proof.has_value(), "a certified block has a proof of each slot");
     return std::move(*proof);
 }

@@ -32,7 +32,7 @@ class LedgerImage {
     /// The answer of a view function of the links contract.
     [[nodiscard]] U256 ask(const Bytes& question) const;
     /// The proof of the bundle's slot, as a relayer gets it.
-    [[nodiscard]] chain::SlotWord statement(const Hash32& bundle) const;
+    [[nodiscard]] chain::StorageProof statement(const Hash32& bundle) const;
     /// A hash of the time, all balances and all slots of the links contract, without the heights at
     /// which `bundles` became known. The README says why the rest decides nothing.
     [[nodiscard]] Hash32 identity(std::span<const Hash32> bundles) const;

@@ -72,10 +72,11 @@ const std::vector<Search::Step>& Search::honest_steps(const AllSeen& seen, size_
         if (setting_.takes_part(at, bundle))
             parts.emplace(setting_.ledgers[at], seen[at].state->bundles[bundle].part);
     for (const ledger::LinkStep& step : ledger::next_steps(setting_.bundles[bundle], parts)) {
-        CHECK(parts.contains(step.at) && (step.word_of.is_zero() || parts.contains(step.word_of)),
+        CHECK(parts.contains(step.at) &&
+                  (step.proof_from.is_zero() || parts.contains(step.proof_from)),
               "a step names only ledgers of its bundle");
         const size_t at = setting_.number_of(step.at);
-        const size_t source = step.word_of.is_zero() ? at : setting_.number_of(step.word_of);
+        const size_t source = step.proof_from.is_zero() ? at : setting_.number_of(step.proof_from);
         const size_t statement = seen[source].state->bundles[bundle].statement;
         const std::vector<Input>& inputs = ledgers_[at]->graph().inputs();
         const auto input = std::ranges::find(inputs, input_for(setting_, bundle, step, statement));

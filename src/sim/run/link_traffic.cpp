@@ -210,8 +210,8 @@ void LinkTraffic::take_step(uint64_t relayer, const Begun& one, const ledger::Li
     const bool is_decided =
         step.act == ledger::LinkAct::finish || step.act == ledger::LinkAct::acknowledge;
     if (is_decided && at == one.left_out && now_ < one.left_out_until) return;
-    const Heard* heard = step.word_of.is_zero() ? nullptr : &view.at(step.word_of);
-    const chain::SlotWord none;
+    const Heard* heard = step.proof_from.is_zero() ? nullptr : &view.at(step.proof_from);
+    const chain::StorageProof none;
     const bool lies = heard != nullptr && random_.chance(1, 6);
     Bytes call = ledger::encode_step(step, one.bundle,
                                      heard == nullptr ? none
@@ -231,7 +231,7 @@ void LinkTraffic::take_step(uint64_t relayer, const Begun& one, const ledger::Li
 }
 
 // Of an earlier time, of another ledger, or about another bundle.
-const chain::SlotWord& LinkTraffic::another_statement(const Heard& heard) {
+const chain::StorageProof& LinkTraffic::another_statement(const Heard& heard) {
     const bool is_about_it = random_.chance(2, 3);
     std::vector<const Heard*> fit;
     for (const Heard& old : heard_)
@@ -252,7 +252,7 @@ void LinkTraffic::invent_step(uint64_t relayer, const Begun& one) {
     const bool is_between = act == ledger::LinkAct::acknowledge && random_.chance(1, 2);
     const Hash32& hears = is_between ? others[random_.below(others.size())] : decides;
     const ledger::LinkStep step{
-        .act = act, .at = is_there ? other : hears, .word_of = is_there ? decides : other};
+        .act = act, .at = is_there ? other : hears, .proof_from = is_there ? decides : other};
     std::vector<const Heard*> fit;
     for (const Heard& heard : heard_)
         if (heard.bundle == one.name) fit.push_back(&heard);

@@ -35,7 +35,7 @@ class LinkTraffic {
     /// A statement that was true once.
     struct Heard {
         Hash32 ledger, bundle;
-        chain::SlotWord statement;
+        chain::StorageProof statement;
     };
     using View = std::map<Hash32, Heard>;  ///< by ledger
 
@@ -53,7 +53,7 @@ class LinkTraffic {
     void cancel(const Begun& one);
     void forget(const Begun& one);
     void repeat_call();
-    [[nodiscard]] const chain::SlotWord& another_statement(const Heard& heard);
+    [[nodiscard]] const chain::StorageProof& another_statement(const Heard& heard);
     void end_when_all_is_done();
 
     void send(size_t at, uint64_t caller, Bytes call, Duration after = {});

@@ -20,7 +20,7 @@ chain::TrieUpdate trie_of(ByteView key, Bytes value) {
 
 }  // namespace
 
-ledger::BundlePart part_in(const chain::SlotWord& statement, const Hash32& bundle) {
+ledger::BundlePart part_in(const chain::StorageProof& statement, const Hash32& bundle) {
     const auto slot =
         chain::check_slot(statement.block.header, {.address = ledger::links_address(),
                                                    .slot = ledger::fate_slot(bundle),
@@ -30,8 +30,8 @@ ledger::BundlePart part_in(const chain::SlotWord& statement, const Hash32& bundl
     return {.record = ledger::decode_fate(slot->value), .time = statement.block.header.timestamp};
 }
 
-std::optional<chain::SlotWord> forged_statement(Cluster& ledger, const Hash32& bundle,
-                                                chain::Fate fate) {
+std::optional<chain::StorageProof> forged_statement(Cluster& ledger, const Hash32& bundle,
+                                                    chain::Fate fate) {
     const auto reader = ledger.ask();
     const auto head = reader ? reader->header(reader->head()) : std::nullopt;
     const auto members = reader ? reader->members(reader->head()) : std::nullopt;
@@ -42,10 +42,10 @@ std::optional<chain::SlotWord> forged_statement(Cluster& ledger, const Hash32& b
     chain::Account contract = chain::new_account();
     contract.storage_root = storage.root;
     const auto state = trie_of(ledger::links_address().view(), chain::encode_account(contract));
-    chain::SlotWord made{.members = *members,
-                         .block = {.header = *head, .signatures = {}},
-                         .account_proof = {*state.nodes.front().now},
-                         .slot_proof = {*storage.nodes.front().now}};
+    chain::StorageProof made{.members = *members,
+                             .block = {.header = *head, .signatures = {}},
+                             .account_proof = {*state.nodes.front().now},
+                             .slot_proof = {*storage.nodes.front().now}};
     made.block.header.state_root = state.root;
     const Hash32 hash = chain::header_hash(made.block.header), instance = ledger.instance();
     for (const chain::Member& member : members->members)

@@ -7,10 +7,10 @@
 namespace holdfast::sim {
 
 /// The state of the bundle on the ledger, by this statement.
-ledger::BundlePart part_in(const chain::SlotWord& statement, const Hash32& bundle);
+ledger::BundlePart part_in(const chain::StorageProof& statement, const Hash32& bundle);
 
 /// Signed by all members, and false. Null if no node of the ledger can be asked now.
-std::optional<chain::SlotWord> forged_statement(Cluster& ledger, const Hash32& bundle,
-                                                chain::Fate fate);
+std::optional<chain::StorageProof> forged_statement(Cluster& ledger, const Hash32& bundle,
+                                                    chain::Fate fate);
 
 }  // namespace holdfast::sim
