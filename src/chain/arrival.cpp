@@ -3,7 +3,7 @@
 
 namespace holdfast::chain {
 
-Bytes words_of(const Arrival& arrival, const Hash32& instance) {
+Bytes bytes_to_sign(const Arrival& arrival, const Hash32& instance) {
     Writer body;
     body.ordinal(arrival.id);
     body.fixed(arrival.block);
@@ -12,12 +12,12 @@ Bytes words_of(const Arrival& arrival, const Hash32& instance) {
 
 crypto::NodeSignature sign(const Arrival& arrival, const crypto::NodeKey& key,
                            const Hash32& instance) {
-    return key.sign(words_of(arrival, instance));
+    return key.sign(bytes_to_sign(arrival, instance));
 }
 
 bool verify(const Arrival& arrival, const crypto::NodeSignature& signature,
             const crypto::NodePublicKey& key, const Hash32& instance) {
-    return crypto::verify(key, words_of(arrival, instance), signature);
+    return crypto::verify(key, bytes_to_sign(arrival, instance), signature);
 }
 
 }  // namespace holdfast::chain

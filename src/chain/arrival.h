@@ -19,7 +19,7 @@ void fields(auto& codec, Like<Arrival> auto& it) {
 }
 
 /// What a voting key signs. `instance`: the hash of genesis, or the name of the newest recovery.
-Bytes words_of(const Arrival& arrival, const Hash32& instance);
+Bytes bytes_to_sign(const Arrival& arrival, const Hash32& instance);
 crypto::NodeSignature sign(const Arrival& arrival, const crypto::NodeKey& key,
                            const Hash32& instance);
 bool verify(const Arrival& arrival, const crypto::NodeSignature& signature,

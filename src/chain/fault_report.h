@@ -22,7 +22,7 @@ void fields(auto& codec, Like<FaultReport> auto& it) {
 }
 
 /// What a member signs.
-Bytes words_of(const FaultReport& report, const Hash32& instance);
+Bytes bytes_to_sign(const FaultReport& report, const Hash32& instance);
 Voice sign(const FaultReport& report, const crypto::NodeKey& key, NodeId signer,
            const Hash32& instance);
 /// False for a report of a member about itself.

@@ -3,7 +3,7 @@
 
 namespace holdfast::chain {
 
-Bytes words_of(const SealedRange& range, const Hash32& instance) {
+Bytes bytes_to_sign(const SealedRange& range, const Hash32& instance) {
     return crypto::signing_bytes("sealed range", instance, 0, encoded(range));
 }
 

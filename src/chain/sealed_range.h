@@ -16,6 +16,6 @@ void fields(auto& codec, Like<SealedRange> auto& it) {
     codec(it.number, it.from, it.upto, it.manifest);
 }
 /// What a member signs for it.
-Bytes words_of(const SealedRange& range, const Hash32& instance);
+Bytes bytes_to_sign(const SealedRange& range, const Hash32& instance);
 
 }  // namespace holdfast::chain

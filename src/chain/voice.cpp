@@ -16,12 +16,12 @@ std::vector<Voice> decode_voices(ByteView bytes) {
     return voices;
 }
 
-bool verify(ByteView words, const Voice& voice, const MemberSet& members) {
+bool verify(ByteView message, const Voice& voice, const MemberSet& members) {
     const Member* member = members.find(voice.signer);
-    return member != nullptr && crypto::verify(member->voting_key, words, voice.signature);
+    return member != nullptr && crypto::verify(member->voting_key, message, voice.signature);
 }
 
-Status check_voices(ByteView words, std::span<const Voice> voices, const MemberSet& members,
+Status check_voices(ByteView message, std::span<const Voice> voices, const MemberSet& members,
                     QuorumRule rule, NodeId but) {
     uint64_t weight = 0;
     NodeId previous;
@@ -35,7 +35,7 @@ Status check_voices(ByteView words, std::span<const Voice> voices, const MemberS
     if (!is_quorum(weight, members.total_weight(), rule))
         return fail(errc::no_quorum, "too few say so");
     for (const Voice& voice : voices)
-        if (!verify(words, voice, members))
+        if (!verify(message, voice, members))
             return fail(errc::no_quorum, "a voice is not signed by its member");
     return {};
 }

@@ -28,10 +28,10 @@ Bytes encode_voices(std::span<const Voice> voices);
 /// Reads the complete ones and ignores the rest.
 std::vector<Voice> decode_voices(ByteView bytes);
 
-bool verify(ByteView words, const Voice& voice, const MemberSet& members);
+bool verify(ByteView message, const Voice& voice, const MemberSet& members);
 /// Checks for distinct members by ascending id, without `but`, valid signatures and enough weight.
 /// Errors: errc::no_quorum.
-Status check_voices(ByteView words, std::span<const Voice> voices, const MemberSet& members,
+Status check_voices(ByteView message, std::span<const Voice> voices, const MemberSet& members,
                     QuorumRule rule, NodeId but = {});
 
 }  // namespace holdfast::chain

@@ -132,7 +132,7 @@ std::vector<Detector::PulseTo> Detector::tick(Instant now,
 
 // Determines the peer's present state, and when to look again.
 void Detector::settle(Instant now, NodeId id, Peer& peer) {
-    peer.word = peer.is_reported ? Word::silent : Word::heard;
+    peer.liveness = peer.is_reported ? Liveness::silent : Liveness::heard;
     if (!peer.doubted_at) {
         wake_at_ = std::min(wake_at_, patience_ends(peer));
         return;
@@ -140,12 +140,12 @@ void Detector::settle(Instant now, NodeId id, Peer& peer) {
     const Instant heard_by_then = *peer.doubted_at + Limits::hearing;
     if (now < heard_by_then) wake_at_ = std::min(wake_at_, heard_by_then);
     const bool is_silent = peer.is_reported || (now >= heard_by_then && !is_vouched_for(id, peer));
-    peer.word = is_silent ? Word::silent : Word::unheard;
+    peer.liveness = is_silent ? Liveness::silent : Liveness::unheard;
 }
 
-Word Detector::word(NodeId peer) const {
+Liveness Detector::liveness(NodeId peer) const {
     const auto at = peers_.find(peer);
-    return at == peers_.end() ? Word::heard : at->second.word;
+    return at == peers_.end() ? Liveness::heard : at->second.liveness;
 }
 
 uint64_t Detector::incarnation_of(NodeId peer) const {

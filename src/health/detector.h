@@ -11,7 +11,7 @@
 
 namespace holdfast::health {
 
-enum class Word : uint8_t {
+enum class Liveness : uint8_t {
     heard,
     unheard,  ///< by this node; another node hears it, or may
     silent,   ///< no node that answers hears it
@@ -42,7 +42,7 @@ class Detector {
     [[nodiscard]] Instant deadline() const { return wake_at_; }
 
     /// As of the last tick. A peer that is not watched counts as heard.
-    [[nodiscard]] Word word(NodeId peer) const;
+    [[nodiscard]] Liveness liveness(NodeId peer) const;
     [[nodiscard]] uint64_t incarnation() const { return incarnation_; }
     /// The highest that the peer has reported; 0 if none.
     [[nodiscard]] uint64_t incarnation_of(NodeId peer) const;
@@ -55,7 +55,7 @@ class Detector {
         std::optional<Instant> unlinked_at = {};
         uint64_t incarnation = 0;
         std::optional<Instant> doubted_at = {};
-        Word word = Word::heard;
+        Liveness liveness = Liveness::heard;
         bool is_reported = false;
         std::optional<Instant> pulse_at = {};  ///< when it sent `unheard`; null: never
         std::vector<NodeId> unheard = {};

@@ -44,7 +44,7 @@ class Cluster {
         }
     }
     Detector& of(uint64_t id) { return nodes_.at(NodeId(id)).detector; }
-    Word word(uint64_t by, uint64_t about) { return of(by).word(NodeId(about)); }
+    Liveness liveness(uint64_t by, uint64_t about) { return of(by).liveness(NodeId(about)); }
     [[nodiscard]] size_t said() const { return said_; }
     [[nodiscard]] Instant now() const { return now_; }
 
@@ -95,12 +95,13 @@ TEST(Detector, WhoIsGoneIsSilentForAllOthersInTwoSeconds) {
     for (uint64_t nodes = 2; nodes <= 7; ++nodes) {
         Cluster cluster(nodes);
         cluster.run(10s);
-        for (uint64_t by = 1; by < nodes; ++by) EXPECT_EQ(cluster.word(by, nodes), Word::heard);
+        for (uint64_t by = 1; by < nodes; ++by)
+            EXPECT_EQ(cluster.liveness(by, nodes), Liveness::heard);
         cluster.kill(NodeId(nodes));
         cluster.run(2s);
         for (uint64_t by = 1; by < nodes; ++by)
-            EXPECT_EQ(cluster.word(by, nodes), Word::silent) << by << " of " << nodes;
-        for (uint64_t by = 2; by < nodes; ++by) EXPECT_EQ(cluster.word(by, 1), Word::heard);
+            EXPECT_EQ(cluster.liveness(by, nodes), Liveness::silent) << by << " of " << nodes;
+        for (uint64_t by = 2; by < nodes; ++by) EXPECT_EQ(cluster.liveness(by, 1), Liveness::heard);
     }
 }
 
@@ -109,16 +110,17 @@ TEST(Detector, ABrokenLinkIsNoDeath) {
     cluster.run(5s);
     cluster.cut(4, 1);
     cluster.run(5s);
-    EXPECT_EQ(cluster.word(1, 4), Word::unheard);
-    EXPECT_EQ(cluster.word(2, 4), Word::heard);
+    EXPECT_EQ(cluster.liveness(1, 4), Liveness::unheard);
+    EXPECT_EQ(cluster.liveness(2, 4), Liveness::heard);
     cluster.cut(4, 2);
     cluster.cut(4, 3);
     cluster.run(5s);
-    for (uint64_t by = 1; by < 4; ++by) EXPECT_EQ(cluster.word(by, 4), Word::silent) << by;
-    EXPECT_EQ(cluster.word(4, 1), Word::heard);  // it hears the others, which do not hear it
+    for (uint64_t by = 1; by < 4; ++by) EXPECT_EQ(cluster.liveness(by, 4), Liveness::silent) << by;
+    EXPECT_EQ(cluster.liveness(4, 1),
+              Liveness::heard);  // it hears the others, which do not hear it
     cluster.heal();
     cluster.run(1s);
-    for (uint64_t by = 1; by < 4; ++by) EXPECT_EQ(cluster.word(by, 4), Word::heard) << by;
+    for (uint64_t by = 1; by < 4; ++by) EXPECT_EQ(cluster.liveness(by, 4), Liveness::heard) << by;
 }
 
 // When all nodes exchange messages anyway, pulses are rare, and one may be lost.
@@ -130,12 +132,12 @@ TEST(Detector, AWordThatWasLostIsSaidAgain) {
     cluster.run(200ms);
     cluster.kill(NodeId(3));
     cluster.run(1500ms);
-    EXPECT_EQ(cluster.word(2, 3), Word::unheard);  // node 1 still hears it
+    EXPECT_EQ(cluster.liveness(2, 3), Liveness::unheard);  // node 1 still hears it
     cluster.cut(1, 2);
     cluster.run(300ms);
     cluster.heal();
     cluster.run(2s);
-    EXPECT_EQ(cluster.word(2, 3), Word::silent);
+    EXPECT_EQ(cluster.liveness(2, 3), Liveness::silent);
 }
 
 // A suspended node could not hear its peers. The others notice that it is suspended.
@@ -144,13 +146,13 @@ TEST(Detector, ItsOwnPauseIsNobodysSilence) {
     cluster.run(5s);
     cluster.pause(NodeId(1));
     cluster.run(20s);
-    EXPECT_EQ(cluster.word(2, 1), Word::silent);
+    EXPECT_EQ(cluster.liveness(2, 1), Liveness::silent);
     cluster.resume(NodeId(1));
     cluster.run(step * 2);
-    EXPECT_EQ(cluster.word(1, 2), Word::heard);
-    EXPECT_EQ(cluster.word(1, 3), Word::heard);
+    EXPECT_EQ(cluster.liveness(1, 2), Liveness::heard);
+    EXPECT_EQ(cluster.liveness(1, 3), Liveness::heard);
     cluster.run(100ms);
-    EXPECT_EQ(cluster.word(2, 1), Word::heard);
+    EXPECT_EQ(cluster.liveness(2, 1), Liveness::heard);
 }
 
 TEST(Detector, ALostLinkCountsAtOnceUnlessItComesBack) {
@@ -158,13 +160,13 @@ TEST(Detector, ALostLinkCountsAtOnceUnlessItComesBack) {
     cluster.run(5s);
     cluster.of(1).on_links(cluster.now(), {});
     cluster.run(Limits::relink / 2);
-    EXPECT_EQ(cluster.word(1, 2), Word::heard);
+    EXPECT_EQ(cluster.liveness(1, 2), Liveness::heard);
     cluster.of(1).on_links(cluster.now(), {NodeId(2)});
     cluster.run(2s);
-    EXPECT_EQ(cluster.word(1, 2), Word::heard);
+    EXPECT_EQ(cluster.liveness(1, 2), Liveness::heard);
     cluster.of(1).on_links(cluster.now(), {});
     cluster.run(Limits::relink + 100ms);
-    EXPECT_NE(cluster.word(1, 2), Word::heard);
+    EXPECT_NE(cluster.liveness(1, 2), Liveness::heard);
 }
 
 // However regular or busy the peer was before. [known bugs: no floor under the deviation]
@@ -175,9 +177,9 @@ TEST(Detector, ARegularPeerMayBeLateOnce) {
         cluster.run(60s);
         cluster.pause(NodeId(2));
         cluster.run(1s);
-        EXPECT_EQ(cluster.word(1, 2), Word::heard) << gap.count();
+        EXPECT_EQ(cluster.liveness(1, 2), Liveness::heard) << gap.count();
         cluster.run(2s);
-        EXPECT_EQ(cluster.word(1, 2), Word::silent) << gap.count();
+        EXPECT_EQ(cluster.liveness(1, 2), Liveness::silent) << gap.count();
     }
 }
 
@@ -191,7 +193,7 @@ TEST(Detector, APeerThatIsOftenLateIsGivenMoreTime) {
     }
     cluster.pause(NodeId(2));
     cluster.run(2s);
-    EXPECT_EQ(cluster.word(1, 2), Word::heard);
+    EXPECT_EQ(cluster.liveness(1, 2), Liveness::heard);
 }
 
 // One pulse in two seconds if the nodes exchange messages anyway, and four if they do not.
@@ -212,11 +214,11 @@ TEST(Detector, WhoWasReportedIsSilentUntilItSpeaks) {
     Detector detector(NodeId(1), 1, now);
     detector.watch(now, {NodeId(2), NodeId(3)}, {NodeId(3)});
     std::ignore = detector.tick(now, {});
-    EXPECT_EQ(detector.word(NodeId(2)), Word::heard);
-    EXPECT_EQ(detector.word(NodeId(3)), Word::silent);
+    EXPECT_EQ(detector.liveness(NodeId(2)), Liveness::heard);
+    EXPECT_EQ(detector.liveness(NodeId(3)), Liveness::silent);
     detector.on_heard(now + step, NodeId(3));
     std::ignore = detector.tick(now + step, {});
-    EXPECT_EQ(detector.word(NodeId(3)), Word::heard);
+    EXPECT_EQ(detector.liveness(NodeId(3)), Liveness::heard);
 }
 
 // So a node's incarnation never falls, and a doubt about one run does not count for another.
@@ -229,7 +231,7 @@ TEST(Detector, WhoHearsOfADoubtAboutItselfGoesOnUnderAHigherNumber) {
     cluster.start(NodeId(3), 1);  // its clock was set back
     cluster.run(1s);
     EXPECT_GT(cluster.of(3).incarnation(), 7U);
-    EXPECT_EQ(cluster.word(1, 3), Word::heard);
+    EXPECT_EQ(cluster.liveness(1, 3), Liveness::heard);
     EXPECT_EQ(cluster.of(1).incarnation_of(NodeId(3)), cluster.of(3).incarnation());
 
     // No node has failed, but one link is broken: the new number shows that node 2 is alive.

@@ -71,7 +71,7 @@ TEST_P(PatienceTest, ASeatWaitsForTheNode) {
 TEST_P(PatienceTest, OnlyANewWordOfTheNodeCounts) {
     ASSERT_TRUE(chain.stake(5, bond_of(5), ether));
     ASSERT_TRUE(arrive(chain, 5));
-    const Bytes old_word = arrival_of(chain, 5, member_key(5));
+    const Bytes old_arrival = arrival_of(chain, 5, member_key(5));
     const crypto::NodeKey voting = member_key(105), transport = member_key(205);
     const auto change_to = [&](const crypto::NodeKey& one, const crypto::NodeKey& other) {
         return chain.call(5, validators_address(),
@@ -81,7 +81,7 @@ TEST_P(PatienceTest, OnlyANewWordOfTheNodeCounts) {
                                              chain::prove_keys(NodeId(5), one, other)));
     };
     ASSERT_TRUE(change_to(voting, transport));
-    EXPECT_EQ(chain.reason(0, validators_address(), old_word), "signed before it was expected");
+    EXPECT_EQ(chain.reason(0, validators_address(), old_arrival), "signed before it was expected");
     chain.next();
     EXPECT_TRUE(chain.call(0, validators_address(), arrival_of(chain, 5, voting)));
 }

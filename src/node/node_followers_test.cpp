@@ -124,9 +124,9 @@ TEST_F(FollowerTest, BringsTransactionsOfItsClients) {
 
 TEST_F(FollowerTest, HasNoVoice) {
     bond(1);
-    Writer words;
-    words.ordinal(machine(2).engine->next() + 100);
-    const Buffer message = encode_message(EngineMessage{words.take()});
+    Writer writer;
+    writer.ordinal(machine(2).engine->next() + 100);
+    const Buffer message = encode_message(EngineMessage{writer.take()});
     const uint64_t refused = machine(2).status().counters.messages_refused;
     machine(2).node->on_message(NodeId(4), message);
     EXPECT_EQ(machine(2).status().counters.messages_refused, refused + 1);
@@ -163,7 +163,7 @@ TEST_F(FollowerTest, GetsTheCertificateThatItAsksForByAnAttestation) {
     ASSERT_EQ(wire_.items.size(), 1U);
     EXPECT_EQ(wire_.items.front().to, NodeId(4));
     EXPECT_TRUE(is_about_certificates(wire_.items.front().bytes));
-    // Its own word is not kept.
+    // Its own message is not kept.
     const uint64_t before = uncertified();
     ask(machine(1).status().head + 100);
     EXPECT_EQ(uncertified(), before);
@@ -197,9 +197,9 @@ TEST_F(FollowerTest, TakesPartAsSoonAsTheLastBlockBeforeItsSeatIsCertified) {
     end_epoch();
     ASSERT_EQ(machine(1).status().head, boundary);
     ASSERT_LT(machine(4).status().head, boundary.previous());
-    Writer words;
-    words.ordinal(boundary);
-    machine(4).node->on_message(NodeId(1), encode_message(EngineMessage{words.take()}));
+    Writer writer;
+    writer.ordinal(boundary);
+    machine(4).node->on_message(NodeId(1), encode_message(EngineMessage{writer.take()}));
     run_and_deliver();
     ASSERT_EQ(machine(4).status().head, boundary);
     ASSERT_TRUE(machine(4).status().is_member);

@@ -39,14 +39,14 @@ bool Core::must_wait() {
         delivered_->height().value <= tree_.final().height().value + at_once)
         return false;
     HF_SOMETIMES("pow.lets_others_follow");
-    Writer words;
-    words.fixed(delivered_->hash);
-    words.ordinal(config_.self);
+    Writer preimage;
+    preimage.fixed(delivered_->hash);
+    preimage.ordinal(config_.self);
     constexpr int64_t lots = 256;
     const std::chrono::milliseconds interval(rules.interval_ms);
     const Duration wait = interval;
     mine_at_ = delivered_at_ + wait / 2 +
-               wait * int64_t{crypto::sha256(words.take()).bytes[0]} / (2 * lots);
+               wait * int64_t{crypto::sha256(preimage.take()).bytes[0]} / (2 * lots);
     return now_ < *mine_at_;
 }
 

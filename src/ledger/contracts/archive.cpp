@@ -116,7 +116,7 @@ Reason Archive::on_seal(abi::Decoder& in) {
     storage_.meter().charge(contract_gas::signature * voices.size());
     if (storage_.out_of_gas()) return std::nullopt;  // no expensive check without gas
     const chain::MemberSet members = load_members(storage_.host());
-    if (!chain::check_voices(chain::words_of(range, rules_.genesis), voices, members,
+    if (!chain::check_voices(chain::bytes_to_sign(range, rules_.genesis), voices, members,
                              chain::quorum_rule_of(rules_.engine)))
         return "not the word of a quorum";
     place(members, counts);

@@ -390,7 +390,7 @@ TEST_F(LinksTest, ARestartIsFollowedFromRulesSixOn) {
     const auto backup = env::copy_of(*first.chain.store);
     const Bundle discarded = payment(ether);
     ASSERT_EQ(first.call(alice, encode_begin(discarded)), "");
-    chain::StorageProof old_word = first.proof(discarded.name());
+    chain::StorageProof old_arrival = first.proof(discarded.name());
     first.chain.begin_again_from(backup);
     first.chain.certify_all();
     const Reader before = first.chain.reader();
@@ -426,8 +426,8 @@ TEST_F(LinksTest, ARestartIsFollowedFromRulesSixOn) {
               "other members than those that are known");
     ASSERT_EQ(second.call(carrier, encode_follow(first.id, {members, restart})), "");
     EXPECT_EQ(second.call(carrier, encode_prepare(bundle, proof)), "");
-    old_word.members = restart.members;
-    EXPECT_EQ(second.call(carrier, encode_prepare(discarded, old_word)), "not certified");
+    old_arrival.members = restart.members;
+    EXPECT_EQ(second.call(carrier, encode_prepare(discarded, old_arrival)), "not certified");
 }
 
 // A later ledger of a family starts with its share of the money in the reserve.

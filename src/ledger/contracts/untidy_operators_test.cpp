@@ -71,14 +71,14 @@ struct Consortium {
     }
 
     /// Signatures of members, valid only if they are all right, ascending, and none is of `but`.
-    std::pair<std::vector<chain::Voice>, bool> draw_voices(const Bytes& words, uint64_t but = 0) {
+    std::pair<std::vector<chain::Voice>, bool> draw_voices(const Bytes& message, uint64_t but = 0) {
         std::vector<chain::Voice> all;
         std::set<uint64_t> signers;
         bool is_tidy = true;
         const auto add = [&](uint64_t id, uint64_t key) {
             is_tidy &= id == key && id != but && weight_of.contains(id) &&
                        (all.empty() || all.back().signer.value < id);
-            all.push_back({NodeId(id), member_key(key).sign(words)});
+            all.push_back({NodeId(id), member_key(key).sign(message)});
             signers.insert(id);
         };
         for (const auto& [id, weight] : weight_of) {
@@ -186,7 +186,8 @@ TEST(UntidyMembers, EachCountsOnceInCertificatesAndSealedRanges) {
                                            .from = Height(sealed + 1),
                                            .upto = Height(sealed + 1),
                                            .manifest = {{1}}};
-            auto [voices, is_valid] = it.draw_voices(chain::words_of(range, it.chain.genesis_hash));
+            auto [voices, is_valid] =
+                it.draw_voices(chain::bytes_to_sign(range, it.chain.genesis_hash));
             EXPECT_EQ(it.call(validators_address(), encode_seal_range(range, voices)), is_valid);
             sealed += is_valid ? 1 : 0;
             std::tie(voices, is_valid) =
@@ -219,7 +220,7 @@ TEST(UntidyMembers, AreReportedSilentAndBackAgainAndAgain) {
                                                              : chain::Condition::back,
                                             .number = before.size()};
             const auto [voices, is_valid] =
-                it.draw_voices(chain::words_of(report, it.chain.genesis_hash), about);
+                it.draw_voices(chain::bytes_to_sign(report, it.chain.genesis_hash), about);
             const Bytes data = encode_report(report, voices);
             ASSERT_EQ(it.chain.reason(0, validators_address(), data).empty(), is_valid);
             if (!is_valid) continue;

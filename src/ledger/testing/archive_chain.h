@@ -25,9 +25,9 @@ class ArchiveChain : public TestChain {
         std::vector<chain::Voice> voices;
         voices.reserve(signers.size());
         for (const uint64_t id : signers)
-            voices.push_back(
-                {.signer = NodeId(id),
-                 .signature = member_key(id).sign(chain::words_of(range, reader().genesis()))});
+            voices.push_back({.signer = NodeId(id),
+                              .signature = member_key(id).sign(
+                                  chain::bytes_to_sign(range, reader().genesis()))});
         return call(0, encode_seal_range(range, voices));
     }
 

@@ -15,7 +15,7 @@ class Archive {
             EarlierBlocks::IsFetching is_fetching);
 
     void start();
-    void on_word(NodeId from, const SealWord& word) { sealer_.on_word(from, word); }
+    void on_message(NodeId from, const SealVote& vote) { sealer_.on_message(from, vote); }
     void on_kept(NodeId from, Kept& said) { keeper_.on_kept(from, said); }
     void on_request(NodeId from, const PieceRequest& it) { keeper_.on_request(from, it); }
     void on_reply(NodeId from, PieceReply& reply) { fetch_.on_reply(from, reply); }

@@ -24,10 +24,10 @@ void seal(ledger::testing::ArchiveChain& ledger_chain, uint64_t number) {
     const archive::Manifest manifest = manifest_of(number);
     const chain::SealedRange range{number, manifest.from, manifest.upto,
                                    archive::name_of(manifest)};
-    const Bytes words = chain::words_of(range, ledger_chain.reader().genesis());
+    const Bytes message = chain::bytes_to_sign(range, ledger_chain.reader().genesis());
     std::vector<chain::Voice> voices;
     for (uint64_t id = 1; id <= 3; ++id)
-        voices.push_back({NodeId(id), ledger::testing::member_key(id).sign(words)});
+        voices.push_back({NodeId(id), ledger::testing::member_key(id).sign(message)});
     ledger_chain.ledger().execute(ledger_chain.payload(
         {ledger::testing::make_transaction({.nonce = number,
                                             .to = ledger::validators_address(),

@@ -158,14 +158,14 @@ void PieceKeeper::flush_what_is_claimed() {
 
 void PieceKeeper::announce() {
     if (have_.empty() || !is_examined_) return;
-    Kept word{.placement = placement_, .ranges = Bytes((have_.size() + 7) / 8)};
+    Kept inventory{.placement = placement_, .ranges = Bytes((have_.size() + 7) / 8)};
     for (size_t range = 0; range < have_.size(); ++range)
-        if (keeps(range)) word.ranges[range / 8] |= static_cast<uint8_t>(1U << (range % 8));
-    const bool is_new = word.ranges != announced_;
+        if (keeps(range)) inventory.ranges[range / 8] |= static_cast<uint8_t>(1U << (range % 8));
+    const bool is_new = inventory.ranges != announced_;
     if (!is_new && context_.now() < announce_at_) return;
-    announced_ = word.ranges;
+    announced_ = inventory.ranges;
     announce_at_ = context_.now() + announce_interval;
-    context_.broadcast(env::Priority::bulk, word);
+    context_.broadcast(env::Priority::bulk, inventory);
 }
 
 // By the placement of the map. A confirmation for another placement is about other pieces.
@@ -420,7 +420,7 @@ void PieceKeeper::count_losses() {
         if (range.sealed.number >= known) continue;
         std::vector<NodeId> holders = holders_of(range);
         if (range.keepers.empty())
-            for (const auto& [id, word] : said_)
+            for (const auto& [id, inventory] : said_)
                 if (is_kept(range.sealed.number, id))
                     holders.insert(holders.end(), range.code.needed, id);
         std::erase_if(holders, [this](NodeId one) { return context_.is_unheard(one); });

@@ -45,21 +45,21 @@ std::vector<Prepared> decode(ByteView bytes) {
 }  // namespace
 
 Hash32 PieceQuestions::answer_to(const Hash32& nonce, NodeId self, ByteView piece) {
-    Writer words(Hash32::size_bytes + sizeof(uint64_t) + piece.size());
-    words.fixed(nonce);
-    words.ordinal(self);
-    words.raw(piece);
-    return crypto::sha256(words.take());
+    Writer preimage(Hash32::size_bytes + sizeof(uint64_t) + piece.size());
+    preimage.fixed(nonce);
+    preimage.ordinal(self);
+    preimage.raw(piece);
+    return crypto::sha256(preimage.take());
 }
 
 /// Not predictable by others.
 Hash32 PieceQuestions::nonce(const PieceId& id, NodeId keeper, uint64_t number) const {
-    Writer words;
-    words.u64(id.range);
-    words.u8(id.piece);
-    words.ordinal(keeper);
-    words.u64(number);
-    return context_.config.private_hash("holdfast/question", words.take());
+    Writer preimage;
+    preimage.u64(id.range);
+    preimage.u8(id.piece);
+    preimage.ordinal(keeper);
+    preimage.u64(number);
+    return context_.config.private_hash("holdfast/question", preimage.take());
 }
 
 void PieceQuestions::prepare(uint64_t range, const std::vector<NodeId>& keepers,

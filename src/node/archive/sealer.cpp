@@ -14,13 +14,14 @@ constexpr Duration speak_again = 2s;
 
 }  // namespace
 
-void Sealer::on_word(NodeId from, const SealWord& word) {
-    if (word.voice.signer != from || !chain::verify(chain::words_of(word.range, context_.instance),
-                                                    word.voice, context_.members)) {
+void Sealer::on_message(NodeId from, const SealVote& vote) {
+    if (vote.voice.signer != from ||
+        !chain::verify(chain::bytes_to_sign(vote.range, context_.instance), vote.voice,
+                       context_.members)) {
         ++context_.counters.messages_refused;
         return;
     }
-    heard_.insert_or_assign(from, word);
+    heard_.insert_or_assign(from, vote);
 }
 
 void Sealer::on_look() {
@@ -84,12 +85,12 @@ void Sealer::speak() {
                                    .upto = own_->upto,
                                    .manifest = archive::name_of(*own_)};
     context_.signing->sign(
-        context_.key_in(context_.members), chain::words_of(range, context_.instance),
+        context_.key_in(context_.members), chain::bytes_to_sign(range, context_.instance),
         [this, range](const crypto::NodeSignature& signature) {
-            const SealWord word{.range = range,
+            const SealVote vote{.range = range,
                                 .voice = {.signer = context_.config.self, .signature = signature}};
-            heard_.insert_or_assign(context_.config.self, word);
-            context_.broadcast(env::Priority::bulk, word);
+            heard_.insert_or_assign(context_.config.self, vote);
+            context_.broadcast(env::Priority::bulk, vote);
         });
 }
 
@@ -106,13 +107,13 @@ void Sealer::bring_due() {
     const chain::SealedRange& range = own->second.range;
     std::vector<chain::Voice> voices;
     int64_t before = 0;  // so many other members try first
-    for (const auto& [signer, word] : heard_) {
-        if (word.range != range || context_.members.find(signer) == nullptr) continue;
-        voices.push_back(word.voice);
+    for (const auto& [signer, vote] : heard_) {
+        if (vote.range != range || context_.members.find(signer) == nullptr) continue;
+        voices.push_back(vote.voice);
         if (signer < context_.config.self) ++before;
     }
-    if (!chain::check_voices(chain::words_of(range, context_.instance), voices, context_.members,
-                             context_.genesis.quorum_rule()))
+    if (!chain::check_voices(chain::bytes_to_sign(range, context_.instance), voices,
+                             context_.members, context_.genesis.quorum_rule()))
         return;
     if (!bring_at_) bring_at_ = context_.now() + before * turn_to_bring;
     if (context_.now() < *bring_at_) return;

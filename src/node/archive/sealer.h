@@ -13,7 +13,7 @@ class Sealer {
     Sealer(const Context& context, Payer& payer, ArchiveMap& map)
         : context_(context), payer_(payer), map_(map) {}
 
-    void on_word(NodeId from, const SealWord& word);
+    void on_message(NodeId from, const SealVote& vote);
     /// The map is up to date.
     void on_look();
     /// A range waits for the ledger.
@@ -33,7 +33,7 @@ class Sealer {
     bool is_busy_ = false;
     std::optional<archive::Manifest> own_;  ///< of the next range, as this node has cut it
     uint64_t own_epoch_ = 0;                ///< of the members at that time
-    std::map<NodeId, SealWord> heard_;      ///< each member's newest signature
+    std::map<NodeId, SealVote> heard_;      ///< each member's newest signature
     std::optional<Instant> bring_at_;       ///< if a quorum has the same result
     Instant speak_at_, place_at_;
 };

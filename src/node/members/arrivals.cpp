@@ -1,4 +1,4 @@
-// A word is said again until the ledger has it: nothing else remembers it.
+// A notice is sent again until the ledger has it: nothing else remembers it.
 #include "node/members/arrivals.h"
 
 #include "base/sometimes.h"
@@ -8,36 +8,36 @@
 namespace holdfast::node {
 namespace {
 
-constexpr Duration word_interval = 1s;
+constexpr Duration notice_interval = 1s;
 /// Between the turns of two members to bring it.
 constexpr Duration bringing_turn = 2s;
 constexpr Duration bring_again = 10s;
 constexpr uint64_t arrive_gas = 1'000'000;
-/// So many blocks may come before the word is executed: on a busy ledger, those of a tenth of a
+/// So many blocks may come before the notice is executed: on a busy ledger, those of a tenth of a
 /// second.
 constexpr uint64_t blocks_to_spare = 32;
 
 }  // namespace
 
-void Arrivals::on_word(NodeId from, const ArrivalWord& word) {
+void Arrivals::on_message(NodeId from, const ArrivalNotice& notice) {
     const auto sender = ledger::expected_member(context_.reader(), context_.genesis, from);
-    if (!sender || word.arrival.id != from ||
-        !chain::verify(word.arrival, word.signature, sender->voting_key, context_.instance)) {
+    if (!sender || notice.arrival.id != from ||
+        !chain::verify(notice.arrival, notice.signature, sender->voting_key, context_.instance)) {
         ++context_.counters.messages_refused;
         return;
     }
-    note(word);
+    note(notice);
     bring_due();  // a busy ledger makes it too old within a second
 }
 
-void Arrivals::note(const ArrivalWord& word) {
+void Arrivals::note(const ArrivalNotice& notice) {
     const Instant first = context_.now() + context_.place() * bringing_turn;
-    heard_.try_emplace(word.arrival.id, Heard{word, first}).first->second.word = word;
+    heard_.try_emplace(notice.arrival.id, Heard{notice, first}).first->second.notice = notice;
 }
 
 void Arrivals::on_tick() {
     if (context_.now() < look_at_) return;
-    look_at_ = context_.now() + word_interval;
+    look_at_ = context_.now() + notice_interval;
     if (!context_.rules.hears_of_members() || context_.awaited) return;
     // With stakes, a member may have to arrive too: if no candidate qualifies, the members stay.
     const bool may_speak =
@@ -56,12 +56,13 @@ void Arrivals::speak() {
     is_signing_ = true;
     const chain::Arrival arrival{
         .id = context_.config.self, .height = context_.head.number, .block = context_.head_hash};
-    context_.signing->sign(context_.config.voting_key, chain::words_of(arrival, context_.instance),
+    context_.signing->sign(context_.config.voting_key,
+                           chain::bytes_to_sign(arrival, context_.instance),
                            [this, arrival](const crypto::NodeSignature& signature) {
                                is_signing_ = false;
-                               const ArrivalWord word{arrival, signature};
-                               context_.broadcast(env::Priority::bulk, word);
-                               note(word);
+                               const ArrivalNotice notice{arrival, signature};
+                               context_.broadcast(env::Priority::bulk, notice);
+                               note(notice);
                            });
 }
 
@@ -70,14 +71,14 @@ void Arrivals::bring_due() {
     std::erase_if(heard_, [this](const auto& entry) { return !is_expected(entry.first); });
     const ledger::Reader reader = context_.reader();
     for (auto& [id, heard] : heard_) {
-        const chain::Arrival& arrival = heard.word.arrival;
+        const chain::Arrival& arrival = heard.notice.arrival;
         if (context_.now() < heard.bring_at || reader.block_hash(arrival.height) != arrival.block ||
             arrival.height + (ledger::arrival_age_max - blocks_to_spare) < reader.head())
             continue;
         heard.bring_at = context_.now() + bring_again;
         HF_SOMETIMES("node.arrival_brought");
         payer_.try_pay({.to = ledger::validators_address(),
-                        .data = ledger::encode_arrive(arrival, heard.word.signature),
+                        .data = ledger::encode_arrive(arrival, heard.notice.signature),
                         .gas = arrive_gas},
                        fmt::format("the arrival of member {}", id));
     }

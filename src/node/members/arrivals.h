@@ -15,17 +15,17 @@ class Arrivals {
     Arrivals(const Context& context, Payer& payer, std::function<bool()> is_caught_up)
         : context_(context), payer_(payer), is_caught_up_(std::move(is_caught_up)) {}
 
-    void on_word(NodeId from, const ArrivalWord& word);
+    void on_message(NodeId from, const ArrivalNotice& notice);
     void on_tick();
     [[nodiscard]] std::optional<Instant> deadline() const { return look_at_; }
 
   private:
     struct Heard {
-        ArrivalWord word;
+        ArrivalNotice notice;
         Instant bring_at;
     };
     void speak();
-    void note(const ArrivalWord& word);
+    void note(const ArrivalNotice& notice);
     void bring_due();
     [[nodiscard]] bool is_expected(NodeId id) const;
 

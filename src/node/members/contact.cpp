@@ -57,9 +57,9 @@ void Contact::on_tick() {
     }
     std::vector<NodeId> unheard, silent;
     for (const chain::Member& member : context_.members.members) {
-        const health::Word word = detector_.word(member.id);
-        if (word != health::Word::heard) unheard.push_back(member.id);
-        if (word == health::Word::silent) silent.push_back(member.id);
+        const health::Liveness liveness = detector_.liveness(member.id);
+        if (liveness != health::Liveness::heard) unheard.push_back(member.id);
+        if (liveness == health::Liveness::silent) silent.push_back(member.id);
     }
     if (unheard != hearing_.unheard) {
         hearing_.unheard = std::move(unheard);
@@ -135,7 +135,7 @@ bool Contact::is_silent(const Peer& peer) const {
 }
 
 bool Contact::is_here(NodeId id) const {
-    if (!is_reachable(id) || detector_.word(id) != health::Word::heard) return false;
+    if (!is_reachable(id) || detector_.liveness(id) != health::Liveness::heard) return false;
     const auto at = peers_.find(id);
     return at == peers_.end() || !is_silent(at->second);
 }

@@ -14,14 +14,14 @@ constexpr size_t reports_max = 256;
 
 }  // namespace
 
-void FaultReports::on_word(NodeId from, const FaultWord& word) {
-    if (!context_.rules.hears_of_members() || word.voice.signer != from ||
-        !chain::verify(word.report, word.voice, context_.members, context_.instance)) {
+void FaultReports::on_message(NodeId from, const FaultVote& vote) {
+    if (!context_.rules.hears_of_members() || vote.voice.signer != from ||
+        !chain::verify(vote.report, vote.voice, context_.members, context_.instance)) {
         ++context_.counters.messages_refused;
         return;
     }
-    if (heard_.size() >= reports_max && !heard_.contains(word.report)) return;
-    heard_[word.report].insert_or_assign(from, word.voice);
+    if (heard_.size() >= reports_max && !heard_.contains(vote.report)) return;
+    heard_[vote.report].insert_or_assign(from, vote.voice);
 }
 
 void FaultReports::on_tick() {
@@ -54,14 +54,14 @@ void FaultReports::look_at(const chain::Member& member, bool is_missing,
 
     const chain::FaultReport report{
         .about = member.id, .condition = condition, .number = known.reports};
-    context_.signing->sign(context_.config.voting_key, chain::words_of(report, context_.instance),
-                           [this, report](const crypto::NodeSignature& signature) {
-                               const chain::Voice voice{.signer = context_.config.self,
-                                                        .signature = signature};
-                               heard_[report].insert_or_assign(context_.config.self, voice);
-                               context_.broadcast(env::Priority::bulk, FaultWord{report, voice});
-                               bring_due(report);
-                           });
+    context_.signing->sign(
+        context_.config.voting_key, chain::bytes_to_sign(report, context_.instance),
+        [this, report](const crypto::NodeSignature& signature) {
+            const chain::Voice voice{.signer = context_.config.self, .signature = signature};
+            heard_[report].insert_or_assign(context_.config.self, voice);
+            context_.broadcast(env::Priority::bulk, FaultVote{report, voice});
+            bring_due(report);
+        });
 }
 
 // All members soon have the same signatures, and one transaction is enough.

@@ -17,7 +17,7 @@ class FaultReports {
                  std::function<std::vector<MissingMember>()> missing)
         : context_(context), payer_(payer), missing_(std::move(missing)) {}
 
-    void on_word(NodeId from, const FaultWord& word);
+    void on_message(NodeId from, const FaultVote& vote);
     void on_tick();
     [[nodiscard]] std::optional<Instant> deadline() const { return look_at_; }
 

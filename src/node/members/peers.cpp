@@ -134,7 +134,8 @@ void Peers::look_for_followers() {
 bool Peers::follower_may_say(const Message& message) {
     return is_any_of<Transactions, AttestationAgain, CertificatesRequest, BlocksRequest,
                      BlocksReply, SnapshotRequest, HistoryRequest, ChunkRequest, RulesKnown,
-                     ArrivalWord, PieceRequest, PieceReply, EarlierRequest, EarlierReply>(message);
+                     ArrivalNotice, PieceRequest, PieceReply, EarlierRequest, EarlierReply>(
+        message);
 }
 
 bool Peers::anybody_may_say(const Message& message) {

@@ -66,14 +66,14 @@ void OldCopies::tell(NodeId to) {
     const auto heard = heard_.find(to);
     context_.send(
         to, env::Priority::consensus,
-        JournalWord{.mine = now(),
-                    .yours = heard == heard_.end() ? JournalLife{} : heard->second.reminder});
+        JournalNotice{.mine = now(),
+                      .yours = heard == heard_.end() ? JournalLife{} : heard->second.reminder});
 }
 
-void OldCopies::on_word(NodeId from, const JournalWord& word) {
+void OldCopies::on_message(NodeId from, const JournalNotice& notice) {
     if (is_idle() || context_.members.find(from) == nullptr) return;
-    hear(from, word);
-    judge(from, word.yours);
+    hear(from, notice);
+    judge(from, notice.yours);
 }
 
 // A peer repeats the last report of this node. If that is newer than the moment when this node
@@ -83,11 +83,11 @@ bool OldCopies::is_newest(const Heard& heard, const JournalLife& answered) const
     return answered.life == mine_.life && (!heard.since || answered.last > *heard.since);
 }
 
-void OldCopies::hear(NodeId from, const JournalWord& word) {
-    const JournalLife& said = word.mine;
+void OldCopies::hear(NodeId from, const JournalNotice& notice) {
+    const JournalLife& said = notice.mine;
     if (said.incarnation == 0) return;
     Heard& heard = heard_[from];
-    const bool is_new = is_newest(heard, word.yours);
+    const bool is_new = is_newest(heard, notice.yours);
     if (!is_new && std::ranges::find(heard.earlier, said.life) != heard.earlier.end()) return;
     auto& all = heard.journals;
     const auto known = std::ranges::find(all, said.incarnation, &JournalLife::incarnation);
@@ -109,7 +109,7 @@ void OldCopies::hear(NodeId from, const JournalWord& word) {
         // The message may be late, and must not end the journal in use. If it is not late, the peer
         // repeats this node's answer, and that decides.
         heard.reminder = said;
-        if (word.yours.life == mine_.life && word.yours.last >= now().last) return;
+        if (notice.yours.life == mine_.life && notice.yours.last >= now().last) return;
     }
     tell(from);
 }

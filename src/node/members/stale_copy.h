@@ -27,7 +27,7 @@ class OldCopies {
     [[nodiscard]] journal::Ending journal_ending() const;
     /// The engine is about to send a message.
     void before_speaking();
-    void on_word(NodeId from, const JournalWord& word);
+    void on_message(NodeId from, const JournalNotice& notice);
     /// The messages of the peer's engine do not count, since they may contradict earlier ones. If
     /// members may lie, engines expect that, and this is always false.
     [[nodiscard]] bool has_forgotten(NodeId peer) const;
@@ -52,7 +52,7 @@ class OldCopies {
     [[nodiscard]] JournalLife now() const;
     void tell(NodeId to);
     void tell_all();
-    void hear(NodeId from, const JournalWord& word);
+    void hear(NodeId from, const JournalNotice& notice);
     [[nodiscard]] bool is_newest(const Heard& heard, const JournalLife& answered) const;
     void accept(NodeId from, const JournalLife& said);
     void keep(NodeId of, bool durably) const;

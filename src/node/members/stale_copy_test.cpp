@@ -22,7 +22,7 @@ class OldCopiesTest : public NodeTest {
                 {{env::Column::meta, to_bytes(ledger::keys::journal_ending), std::nullopt}});
         machine(1).start();
     }
-    /// Whether a word shows that it was sent after all that node 2 said before, or may be late.
+    /// Whether a notice shows that it was sent after all that node 2 said before, or may be late.
     enum class Sent : uint8_t { now, before };
     /// Node 2 hears this of node 1's journal, and may answer what it remembers of it.
     std::optional<JournalLife> answer_to(const JournalLife& said, Sent sent = Sent::now) {
@@ -32,11 +32,11 @@ class OldCopiesTest : public NodeTest {
             heard = {.incarnation = 1,
                      .life = 1000 * machine(2).lives + 2,
                      .last = consensus::Token(++answers_ + 1'000'000)};
-        const JournalWord word{.mine = said, .yours = heard};
-        machine(2).node->on_message(NodeId(1), encode_message(word));
+        const JournalNotice notice{.mine = said, .yours = heard};
+        machine(2).node->on_message(NodeId(1), encode_message(notice));
         for (const Wire::Item& item : wire_.items) {
             const auto message = decode_message(*item.bytes);
-            if (const auto* word = std::get_if<JournalWord>(&*message)) return word->yours;
+            if (const auto* notice = std::get_if<JournalNotice>(&*message)) return notice->yours;
         }
         return std::nullopt;
     }
@@ -110,9 +110,10 @@ TEST_F(OldCopiesTest, TheJournalIsSpokenOfBeforeTheFirstWordAndBeforeTheFirstPro
     make(2);
     const Buffer said = make_buffer({1});
     machine(1).restore = [&](const RestoreArguments& arguments) {
-        const consensus::Send word{.to = NodeId(2), .bytes = said};
-        arguments.effects = {word, consensus::Persist{.token = consensus::Token(5), .record = said},
-                             word, word};
+        const consensus::Send outgoing{.to = NodeId(2), .bytes = said};
+        arguments.effects = {outgoing,
+                             consensus::Persist{.token = consensus::Token(5), .record = said},
+                             outgoing, outgoing};
         return std::make_unique<ScriptedEngine>([](const auto&, auto&) {});
     };
     machine(1).start();
@@ -122,8 +123,8 @@ TEST_F(OldCopiesTest, TheJournalIsSpokenOfBeforeTheFirstWordAndBeforeTheFirstPro
     for (const Wire::Item& item : wire_.items) {
         const auto message = decode_message(*item.bytes);
         if (std::holds_alternative<EngineMessage>(*message)) heard += "engine ";
-        if (const auto* word = std::get_if<JournalWord>(&*message))
-            heard += fmt::format("{} ", word->mine.last);
+        if (const auto* notice = std::get_if<JournalNotice>(&*message))
+            heard += fmt::format("{} ", notice->mine.last);
     }
     EXPECT_EQ(heard, "0 engine 5 engine engine ");
 }
@@ -131,11 +132,11 @@ TEST_F(OldCopiesTest, TheJournalIsSpokenOfBeforeTheFirstWordAndBeforeTheFirstPro
 TEST_F(OldCopiesTest, WhereMembersMayLieOneOfThemIsNotEnough) {
     make(4, [](chain::Genesis& genesis) { genesis.engine = chain::EngineKind::bft; });
     start_all();
-    const JournalWord word{.yours = {.incarnation = 1, .life = 1, .last = consensus::Token(9)}};
-    for (int i = 0; i < 2; ++i) machine(1).node->on_message(NodeId(2), encode_message(word));
+    const JournalNotice notice{.yours = {.incarnation = 1, .life = 1, .last = consensus::Token(9)}};
+    for (int i = 0; i < 2; ++i) machine(1).node->on_message(NodeId(2), encode_message(notice));
     settle();
     EXPECT_FALSE(machine(1).is_to_start_again);
-    machine(1).node->on_message(NodeId(3), encode_message(word));
+    machine(1).node->on_message(NodeId(3), encode_message(notice));
     settle();
     EXPECT_TRUE(machine(1).is_to_start_again);
 }
@@ -194,7 +195,7 @@ TEST_F(OldCopiesTest, LateWordsOfAnEarlierJournalEndNone) {
     EXPECT_EQ(remembered->life, 3U) << "it lost nothing, and must not be told that it did";
 }
 
-// The late word came first, and was taken for the newest.
+// The late notice came first, and was taken for the newest.
 TEST_F(OldCopiesTest, ALifeThatIsInUseIsBelievedAgain) {
     make(3);
     start_all();
@@ -206,7 +207,7 @@ TEST_F(OldCopiesTest, ALifeThatIsInUseIsBelievedAgain) {
     EXPECT_EQ(remembered->last, consensus::Token(9)) << "it has forgotten what life 2 promised";
 }
 
-// The first word of a new journal knows nothing of node 2 yet, and a late one looks the same.
+// The first notice of a new journal knows nothing of node 2 yet, and a late one looks the same.
 TEST_F(OldCopiesTest, AJournalIsReplacedOnceTheNewOneHasHeardOfThisNode) {
     make(3);
     start_all();

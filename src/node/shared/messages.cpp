@@ -67,13 +67,13 @@ void fields(auto& codec, Like<HistoryReply> auto& it) {
 void fields(auto& codec, Like<RulesKnown> auto& it) {
     codec(it.newest.number);
 }
-void fields(auto& codec, Like<FaultWord> auto& it) {
+void fields(auto& codec, Like<FaultVote> auto& it) {
     codec(it.report, it.voice);
 }
-void fields(auto& codec, Like<ArrivalWord> auto& it) {
+void fields(auto& codec, Like<ArrivalNotice> auto& it) {
     codec(it.arrival, it.signature);
 }
-void fields(auto& codec, Like<SealWord> auto& it) {
+void fields(auto& codec, Like<SealVote> auto& it) {
     codec(it.range, it.voice);
 }
 void fields(auto& codec, Like<Kept> auto& it) {
@@ -103,7 +103,7 @@ void fields(auto& codec, Like<EarlierReply> auto& it) {
     codec(it.upto, it.offset, it.total);
     codec.bytes(it.bytes, chunk_bytes);
 }
-void fields(auto& codec, Like<JournalWord> auto& it) {
+void fields(auto& codec, Like<JournalNotice> auto& it) {
     codec(it.mine, it.yours);
 }
 void fields(auto& codec, Like<Echo> auto& it) {

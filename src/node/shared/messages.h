@@ -95,19 +95,19 @@ struct RulesKnown {
 };
 
 /// A member's statement that another one is silent, or back: see node/members/fault_reports.h.
-struct FaultWord {
+struct FaultVote {
     chain::FaultReport report;
     chain::Voice voice;
 };
 
 /// From a future member: see node/members/arrivals.h.
-struct ArrivalWord {
+struct ArrivalNotice {
     chain::Arrival arrival;
     crypto::NodeSignature signature;
 };
 
 /// A member's signature for old blocks that it has cut into pieces: see node/archive/sealer.h.
-struct SealWord {
+struct SealVote {
     chain::SealedRange range;
     chain::Voice voice;
 };
@@ -158,7 +158,7 @@ struct EarlierReply {
 };
 
 /// Detects older copies of journals: see node/members/stale_copy.h.
-struct JournalWord {
+struct JournalNotice {
     JournalLife mine;
     JournalLife yours;  ///< by its last report to the sender
 };
@@ -173,9 +173,9 @@ using Message =
     std::variant<EngineMessage, Transactions, Attestations, chain::Certificate, BlocksRequest,
                  BlocksReply, SnapshotRequest, SnapshotOffer, ChunkRequest, ChunkReply,
                  AttestationAgain, CertificatesRequest, Certificates, HistoryRequest, HistoryReply,
-                 RulesKnown, health::Pulse, FaultWord, ArrivalWord, SealWord, Kept, PieceRequest,
-                 PieceReply, PieceQuestion, PieceAnswer, EarlierRequest, EarlierReply, JournalWord,
-                 Echo>;
+                 RulesKnown, health::Pulse, FaultVote, ArrivalNotice, SealVote, Kept, PieceRequest,
+                 PieceReply, PieceQuestion, PieceAnswer, EarlierRequest, EarlierReply,
+                 JournalNotice, Echo>;
 
 /// The sender repeats this message, or asks another peer. So it is dropped first under load.
 bool can_be_missed(ByteView message);

@@ -146,7 +146,7 @@ Counting::Outcome Counting::take_payload(const Post& post) {
     auto content = sealing::open_payload_post(post.data, *key_, *place);
     if (!content) return Skipped{std::move(content).error()};
     if (content->type == sealing::ContentType::messages)
-        return Words{.from = content->member, .bytes = std::move(content->bytes)};
+        return Messages{.from = content->member, .bytes = std::move(content->bytes)};
     if (content->type == sealing::ContentType::approval)
         return Approval{.from = content->member, .bytes = std::move(content->bytes)};
     if (content->type != sealing::ContentType::payload)

@@ -34,7 +34,7 @@ class Counting {
         Mark mark;
     };
     /// What a member tells the others.
-    struct Words {
+    struct Messages {
         NodeId from;
         Bytes bytes;
     };
@@ -56,7 +56,7 @@ class Counting {
     struct Stop {
         Error why;
     };
-    using Outcome = std::variant<Payload, Words, Approval, NewKey, Skipped, Later, NoKey, Stop>;
+    using Outcome = std::variant<Payload, Messages, Approval, NewKey, Skipped, Later, NoKey, Stop>;
 
     explicit Counting(Setup setup) : setup_(std::move(setup)) {}
 

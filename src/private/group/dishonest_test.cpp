@@ -40,8 +40,8 @@ void replace_key(TestGroup& group, const GroupKey& key, std::vector<ReceiverKey>
     group.run(3);
 }
 
-/// Whether the owner of this sealing key can read a post with the word.
-bool can_read(const TestGroup& group, const SealingKey& own, std::string_view word) {
+/// Whether the owner of this sealing key can read a post with the label.
+bool can_read(const TestGroup& group, const SealingKey& own, std::string_view label) {
     for (const Post& from : group.shared.posts()) {
         const auto key = open_key(from.data, std::vector{own});
         if (!key) continue;
@@ -52,7 +52,7 @@ bool can_read(const TestGroup& group, const SealingKey& own, std::string_view wo
             bound.raw(ByteView(post.data).first(clear_bytes));
             bound(post.sender, post.nonce);
             const auto text = key->open(bound.take(), ByteView(post.data).subspan(clear_bytes));
-            if (text && text_of(*text).contains(word)) return true;
+            if (text && text_of(*text).contains(label)) return true;
         }
     }
     return false;
@@ -65,7 +65,7 @@ TEST(dishonest, a_reader_that_a_member_added_leaves_with_it) {
     group.run(8);
     group[1].submit("secret");
     group.run(8);
-    EXPECT_EQ(group[2].words(), (Written{"remove 3", "secret"}));
+    EXPECT_EQ(group[2].transactions(), (Written{"remove 3", "secret"}));
     EXPECT_FALSE(can_read(group, sealing_key_of(33), "secret"));
 }
 
@@ -77,7 +77,7 @@ TEST(dishonest, who_has_left_does_not_get_a_lost_post) {
     group.run(1);
     group[2].submit("remove 3");
     group.run(20);
-    EXPECT_EQ(group[2].words(), (Written{"remove 3", "secret"}));
+    EXPECT_EQ(group[2].transactions(), (Written{"remove 3", "secret"}));
     EXPECT_FALSE(can_read(group, sealing_key_of(3), "secret"));
 }
 
@@ -89,7 +89,7 @@ TEST(dishonest, who_has_left_does_not_get_what_waits_for_the_new_key) {
     group[2].submit("secret");
     group.run(1, {1});
     group.run(8);
-    EXPECT_EQ(group[1].words(), (Written{"remove 3", "secret"}));
+    EXPECT_EQ(group[1].transactions(), (Written{"remove 3", "secret"}));
     EXPECT_FALSE(can_read(group, sealing_key_of(3), "secret"));
 }
 
@@ -107,12 +107,12 @@ TEST(dishonest, who_was_a_member_for_a_moment_reads_nothing_new) {
     group.run(3);  // 2 leaves the first turn to 1
     group[1].submit("remove 4");
     group.run(2);
-    ASSERT_EQ(group[2].words(), (Written{"add 4", "remove 4"}));
+    ASSERT_EQ(group[2].transactions(), (Written{"add 4", "remove 4"}));
     ASSERT_EQ(key_posts(), 2);
     group[1].host.cut_off_after = SIZE_MAX;
     group[2].submit("secret");
     group.run(8);
-    EXPECT_EQ(group[1].words(), (Written{"add 4", "remove 4", "secret"}));
+    EXPECT_EQ(group[1].transactions(), (Written{"add 4", "remove 4", "secret"}));
     EXPECT_EQ(key_posts(), 3);
     EXPECT_FALSE(can_read(group, sealing_key_of(4), "secret"));
 }
@@ -127,15 +127,15 @@ TEST(dishonest, who_has_left_gets_nothing_from_a_member_that_is_cut_off) {
     group.run(8);
     group[2].host.cut_off_after = SIZE_MAX;
     group.run(8);
-    EXPECT_EQ(group[1].words(), (Written{"remove 3", "secret"}));
+    EXPECT_EQ(group[1].transactions(), (Written{"remove 3", "secret"}));
     EXPECT_FALSE(can_read(group, sealing_key_of(3), "secret"));
 }
 
 /// A payload that member 3 sealed with this key.
-Bytes payload_by_3(const KeyInForce& key, uint64_t nonce, const Written& words) {
+Bytes payload_by_3(const KeyInForce& key, uint64_t nonce, const Written& transactions) {
     Writer payload;
     payload.raw(Bytes(32));
-    payload.list(words, SIZE_MAX, [&](const std::string& word) { payload.text(word); });
+    payload.list(transactions, SIZE_MAX, [&](const std::string& label) { payload.text(label); });
     const auto draft = draft_payload_post(
         key, {stranger, nonce},
         {.member = NodeId(3), .type = ContentType::payload, .bytes = payload.take()});
@@ -151,7 +151,7 @@ TEST(dishonest, who_has_left_posts_nothing_with_the_former_key) {
     group.run(8);
     group.shared.send(stranger, 1, payload_by_3(former, 1, {"b"}));
     group.run(3);
-    EXPECT_EQ(group[1].words(), (Written{"a", "remove 3"}));
+    EXPECT_EQ(group[1].transactions(), (Written{"a", "remove 3"}));
 }
 
 /// Member 3 has left, and writes a second beginning, up to the arrival of member 4.
@@ -195,10 +195,10 @@ TEST(dishonest, a_new_member_waits_until_others_confirm_its_history) {
     group[4].start();
     group.run(10);
     EXPECT_EQ(group[4].status().leader, std::nullopt);
-    EXPECT_EQ(group[1].words(), Written{"add 4"});
+    EXPECT_EQ(group[1].transactions(), Written{"add 4"});
     group[4].is_doubted = false;
     group.run(10);
-    EXPECT_EQ(group[1].words(), (Written{"add 4", "secret"}));
+    EXPECT_EQ(group[1].transactions(), (Written{"add 4", "secret"}));
 }
 
 TEST(dishonest, a_key_of_zeros_does_not_stop_the_group) {
@@ -208,7 +208,7 @@ TEST(dishonest, a_key_of_zeros_does_not_stop_the_group) {
     group.run(8);
     group[1].submit("b");
     group.run(20);
-    EXPECT_EQ(group[2].words(), (Written{"remove 3", "b"}));
+    EXPECT_EQ(group[2].transactions(), (Written{"remove 3", "b"}));
 }
 
 TEST(dishonest, many_readers_do_not_stop_the_group) {
@@ -222,7 +222,7 @@ TEST(dishonest, many_readers_do_not_stop_the_group) {
     group.run(8);
     group[1].submit("b");
     group.run(20);
-    EXPECT_EQ(group[2].words(), (Written{"add 4", "b"}));
+    EXPECT_EQ(group[2].transactions(), (Written{"add 4", "b"}));
 }
 
 TEST(dishonest, a_stranger_does_not_keep_out_a_new_member) {
@@ -239,7 +239,7 @@ TEST(dishonest, a_stranger_does_not_keep_out_a_new_member) {
     group.run(2);
     group.join(4);
     group.run(60);
-    EXPECT_EQ(group[4].words(), Written{"add 4"});
+    EXPECT_EQ(group[4].transactions(), Written{"add 4"});
 }
 
 TEST(dishonest, a_node_without_its_voting_key_posts_nothing) {

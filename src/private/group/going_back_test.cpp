@@ -7,7 +7,7 @@
 namespace holdfast::group {
 namespace {
 
-using AllWords = std::vector<std::string>;
+using AllTransactions = std::vector<std::string>;
 
 uint64_t newest_of(const TestGroup& group) {
     return group.shared.blocks().back().number;
@@ -46,7 +46,7 @@ TEST(going_back, stops_a_member_that_was_down_during_the_lost_blocks) {
         group[2].submit("c");
         group.run(5, {1});
         EXPECT_TRUE(has_gone_back(group[2]));
-        EXPECT_EQ(group[2].words(), has_blocks ? AllWords{"a"} : AllWords{});
+        EXPECT_EQ(group[2].transactions(), has_blocks ? AllTransactions{"a"} : AllTransactions{});
     }
 }
 
@@ -59,7 +59,7 @@ TEST(going_back, a_recovery_that_lost_no_post_stops_no_member) {
     group[2].submit("b");
     group.run(15);
     EXPECT_FALSE(group[1].stopped || group[2].stopped);
-    EXPECT_EQ(group[1].words(), (AllWords{"a", "b"}));
+    EXPECT_EQ(group[1].transactions(), (AllTransactions{"a", "b"}));
 }
 
 TEST(going_back, an_earlier_restart_stops_no_new_node_and_none_of_an_older_program) {
@@ -78,7 +78,7 @@ TEST(going_back, an_earlier_restart_stops_no_new_node_and_none_of_an_older_progr
     group[2].submit("b");
     group.run(5);
     EXPECT_FALSE(group[2].stopped);
-    EXPECT_EQ(group[2].words(), (AllWords{"a", "b"}));
+    EXPECT_EQ(group[2].transactions(), (AllTransactions{"a", "b"}));
 }
 
 // Under older rules it does: older programs have counted such posts.
@@ -101,10 +101,11 @@ TEST(going_back, a_discarded_post_that_a_stranger_sends_again_does_not_count) {
         group[2].start();
         group[2].submit("new");
         group.run(4, {1});
-        EXPECT_EQ(group[2].words(), rules == 8 ? AllWords{"new"} : (AllWords{"deposit", "new"}));
+        EXPECT_EQ(group[2].transactions(),
+                  rules == 8 ? AllTransactions{"new"} : (AllTransactions{"deposit", "new"}));
         group[1].lose_disk();
         group.run(2);
-        EXPECT_EQ(group[1].words(), group[2].words());
+        EXPECT_EQ(group[1].transactions(), group[2].transactions());
     }
 }
 
@@ -118,13 +119,13 @@ TEST(going_back, a_recovery_between_two_requests_hides_no_post) {
     const auto recoveries = std::exchange(group.shared.recoveries, {});
     group[2].host.before_posts = [&] { group.shared.recoveries = recoveries; };
     group.run(3, {1});
-    EXPECT_EQ(group[2].words(), AllWords{"a"});
+    EXPECT_EQ(group[2].transactions(), AllTransactions{"a"});
 }
 
 TEST(going_back, a_node_starts_with_a_key_post_that_the_shared_ledger_has_pruned) {
     TestGroup group{1, 2, 3};
-    for (const char* word : {"remove 3", "a"}) {
-        group[1].submit(word);
+    for (const char* label : {"remove 3", "a"}) {
+        group[1].submit(label);
         group.run(5);
     }
     group[2].host.disk.clear();  // as an older program left it
@@ -137,7 +138,7 @@ TEST(going_back, a_node_starts_with_a_key_post_that_the_shared_ledger_has_pruned
         group[id].submit(std::to_string(id));
         group.run(4, {3});
     }
-    EXPECT_EQ(group[1].words(), (AllWords{"remove 3", "a", "b", "1", "2"}));
+    EXPECT_EQ(group[1].transactions(), (AllTransactions{"remove 3", "a", "b", "1", "2"}));
     EXPECT_EQ(group[2].blocks(), group[1].blocks());
 }
 
@@ -161,7 +162,7 @@ TEST(going_back, a_damaged_record_is_fetched_again) {
     group[1].start();
     group[1].submit("b");
     group.run(5);
-    EXPECT_EQ(group[1].words(), (AllWords{"a", "b"}));
+    EXPECT_EQ(group[1].transactions(), (AllTransactions{"a", "b"}));
 }
 
 }  // namespace

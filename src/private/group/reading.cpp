@@ -202,7 +202,7 @@ Result<Counting::Outcome> Room::judge(Instant now, const Post& post) {
 Result<bool> Room::take(Instant now, const Post& post, Round& round) {
     auto outcome = TRY(judge(now, post));
     const bool counts = std::holds_alternative<Counting::Payload>(outcome) ||
-                        std::holds_alternative<Counting::Words>(outcome) ||
+                        std::holds_alternative<Counting::Messages>(outcome) ||
                         std::holds_alternative<Counting::Approval>(outcome) ||
                         std::holds_alternative<Counting::NewKey>(outcome);
     if (!carry_out(std::move(outcome), post, round)) return false;
@@ -221,13 +221,13 @@ bool Room::carry_out(Counting::Outcome outcome, const Post& post, Round& round) 
                                   .payload = with_time(std::move(it.bytes), post.block.time_s)});
                               return true;
                           },
-                          [&](const Counting::Words& it) {
-                              const auto words = Words::read(it.bytes);
+                          [&](const Counting::Messages& it) {
+                              const auto messages = Outbox::read(it.bytes);
                               // A node that has lost its data needs its own signatures too.
                               const bool is_own = it.from == setup_.counting.self;
-                              if (words && (!is_own || !has_caught_up_))
-                                  for (const Buffer& word : *words)
-                                      round.words.emplace_back(it.from, word);
+                              if (messages && (!is_own || !has_caught_up_))
+                                  for (const Buffer& message : *messages)
+                                      round.messages.emplace_back(it.from, message);
                               return true;
                           },
                           [&](const Counting::Approval& it) { return take_approval(it, round); },

@@ -87,7 +87,7 @@ Status Room::go_on(Instant now, uint64_t clock_s, Round& round) {
     TRY(read(now, round));
     if (!is_all_read_ || round.stop || !has_to_write(now)) return {};
     // After a crash, a node must still know which blocks it has signed.
-    if (words_.are_due(now)) setup_.sync_blocks();
+    if (outbox_.are_due(now)) setup_.sync_blocks();
     // Reading may have taken long. What is sealed now must be for the members of now.
     const bool is_old = TRY(is_newest_old(clock_s));
     newest_ = TRY(host_.newest(is_old));

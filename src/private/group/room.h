@@ -34,7 +34,7 @@ class Room {
 
     void on_engine(hosted::ToHost message);
     /// For the other members.
-    void on_word(Instant now, Buffer word) { words_.add(now, std::move(word)); }
+    void queue_message(Instant now, Buffer message) { outbox_.add(now, std::move(message)); }
     /// Posts it: see approvals.h.
     void on_approval(Bytes content) {
         waiting_.push_back({.type = sealing::ContentType::approval, .content = std::move(content)});
@@ -45,10 +45,10 @@ class Room {
 
     struct Round {
         std::vector<hosted::FromHost> to_engine;
-        std::vector<std::pair<NodeId, Buffer>> words;  ///< of other members
-        std::vector<Error> warnings;                   ///< such as a dishonest member
-        std::optional<Error> stop;                     ///< the node must not go on
-        std::optional<sealing::KeyRecord> key;         ///< in force, if it is a new one
+        std::vector<std::pair<NodeId, Buffer>> messages;  ///< of other members
+        std::vector<Error> warnings;                      ///< such as a dishonest member
+        std::optional<Error> stop;                        ///< the node must not go on
+        std::optional<sealing::KeyRecord> key;            ///< in force, if it is a new one
         /// The ledger restarts: the node has to adopt these, and start again with a new room.
         std::optional<chain::Continuations> restarts;
         Duration pause{};  ///< until the next round, if nothing happens
@@ -118,7 +118,7 @@ class Room {
     Setup setup_;
     Host& host_;
     Counting counting_;
-    Words words_;
+    Outbox outbox_;
 
     std::optional<hosted::Follow> follow_;  ///< where to begin, until that place is found
     Place at_;                              ///< everything up to here is read
@@ -149,7 +149,7 @@ class Room {
     std::optional<Place> closed_at_;  ///< the key post there did not open then
 
     std::vector<consensus::ReadId> reads_;
-    std::deque<Item> waiting_;                   ///< to be posted: a payload, words, or both
+    std::deque<Item> waiting_;                   ///< to be posted: a payload, messages, or both
     uint64_t last_number_ = 0;                   ///< of hosted::Post
     std::optional<hosted::TooLarge> too_large_;  ///< the last payload that was given up
     bool tells_too_large_ = false;

@@ -11,8 +11,8 @@ namespace {
 
 using Said = std::vector<std::string>;
 
-bool has(const Said& all, std::string_view word) {
-    return std::ranges::find(all, word) != all.end();
+bool has(const Said& all, std::string_view label) {
+    return std::ranges::find(all, label) != all.end();
 }
 
 TEST(room, members_find_the_same_order) {
@@ -23,8 +23,8 @@ TEST(room, members_find_the_same_order) {
     group.run(10);
     group[2].submit("d");
     group.run(5);
-    EXPECT_EQ(group[1].words().size(), 4);
-    EXPECT_EQ(group[1].words().back(), "d");
+    EXPECT_EQ(group[1].transactions().size(), 4);
+    EXPECT_EQ(group[1].transactions().back(), "d");
     EXPECT_EQ(group[2].blocks(), group[1].blocks());
     EXPECT_EQ(group[3].blocks(), group[1].blocks());
     EXPECT_EQ(group[1].blocks().back().proposer, NodeId(2));
@@ -39,8 +39,8 @@ TEST(room, one_of_two_goes_on_alone) {
         group[1].submit(std::to_string(i));
         group.run(2, {2});
     }
-    EXPECT_EQ(group[1].words().size(), 5);
-    EXPECT_TRUE(group[2].words().empty());
+    EXPECT_EQ(group[1].transactions().size(), 5);
+    EXPECT_TRUE(group[2].transactions().empty());
     group.run(3);
     EXPECT_EQ(group[2].blocks(), group[1].blocks());
 }
@@ -52,14 +52,14 @@ TEST(room, a_member_continues_from_its_ledger) {
     group[2].start();
     group[2].submit("b");
     group.run(5);
-    EXPECT_EQ(group[2].words(), (Said{"a", "b"}));
+    EXPECT_EQ(group[2].transactions(), (Said{"a", "b"}));
     EXPECT_EQ(group[1].blocks(), group[2].blocks());
 }
 
 TEST(room, the_sealing_key_brings_everything_back) {
     TestGroup group{1, 2};
-    for (const char* word : {"a", "b", "add 3", "c"}) {
-        group[1].submit(word);
+    for (const char* label : {"a", "b", "add 3", "c"}) {
+        group[1].submit(label);
         group.run(4);
     }
     const auto before = group[1].blocks();
@@ -75,9 +75,9 @@ TEST(room, who_has_left_reads_nothing_new) {
     group[1].submit("secret");
     group[3].submit("from outside");
     group.run(20);
-    EXPECT_EQ(group[1].words(), (Said{"remove 3", "secret"}));
+    EXPECT_EQ(group[1].transactions(), (Said{"remove 3", "secret"}));
     EXPECT_EQ(group[2].blocks(), group[1].blocks());
-    EXPECT_EQ(group[3].words(), (Said{"remove 3"}));
+    EXPECT_EQ(group[3].transactions(), (Said{"remove 3"}));
 }
 
 TEST(room, who_joins_reads_everything) {
@@ -86,13 +86,13 @@ TEST(room, who_joins_reads_everything) {
     group.run(4);
     group.join(4);
     group.run(4);
-    EXPECT_TRUE(group[4].words().empty());
+    EXPECT_TRUE(group[4].transactions().empty());
     EXPECT_EQ(group[4].status().leader, std::nullopt);
     group[1].submit("add 4");
     group.run(8);
     group[4].submit("after");
     group.run(8);
-    EXPECT_EQ(group[4].words(), (Said{"before", "add 4", "after"}));
+    EXPECT_EQ(group[4].transactions(), (Said{"before", "add 4", "after"}));
     EXPECT_EQ(group[1].blocks(), group[4].blocks());
     // It starts again at a time whose key it never received.
     group[4].lose_disk();
@@ -112,7 +112,7 @@ TEST(room, an_auditor_reads_everything_and_writes_nothing) {
     group[4].say("hello");
     group[1].submit("after");
     group.run(8);
-    EXPECT_EQ(group[4].words(), (Said{"before", "add 4 as auditor", "after"}));
+    EXPECT_EQ(group[4].transactions(), (Said{"before", "add 4 as auditor", "after"}));
     EXPECT_EQ(group[4].blocks(), group[1].blocks());
     EXPECT_TRUE(group[1].heard.empty());
     group[4].lose_disk();
@@ -122,8 +122,8 @@ TEST(room, an_auditor_reads_everything_and_writes_nothing) {
     group.run(4);
     group[1].submit("secret");
     group.run(8);
-    EXPECT_EQ(group[4].words(), (Said{"before", "add 4 as auditor", "after", "remove 4"}));
-    EXPECT_TRUE(has(group[2].words(), "secret"));
+    EXPECT_EQ(group[4].transactions(), (Said{"before", "add 4 as auditor", "after", "remove 4"}));
+    EXPECT_TRUE(has(group[2].transactions(), "secret"));
 }
 
 TEST(room, posts_of_strangers_and_copies_do_not_count) {
@@ -137,7 +137,7 @@ TEST(room, posts_of_strangers_and_copies_do_not_count) {
         group.shared.send(filled_with<Address>(700), nonce++, data);
     group[2].submit("b");
     group.run(5);
-    EXPECT_EQ(group[1].words(), (Said{"a", "b"}));
+    EXPECT_EQ(group[1].transactions(), (Said{"a", "b"}));
     EXPECT_EQ(group[1].blocks().size(), 2);
     EXPECT_EQ(group[2].blocks(), group[1].blocks());
 }
@@ -148,7 +148,7 @@ TEST(room, a_lost_transaction_is_sent_again) {
     group[1].host.lost = 2;
     group[1].submit("a");
     group.run(20);
-    EXPECT_EQ(group[2].words(), (Said{"a"}));
+    EXPECT_EQ(group[2].transactions(), (Said{"a"}));
 }
 
 TEST(room, a_payload_whose_nonce_was_taken_gets_another) {
@@ -159,15 +159,15 @@ TEST(room, a_payload_whose_nonce_was_taken_gets_another) {
     group.run(1);
     group.shared.send(group[1].host.payer(), 0, to_bytes("another use of this account"));
     group.run(20);
-    EXPECT_EQ(group[2].words(), (Said{"a"}));
+    EXPECT_EQ(group[2].transactions(), (Said{"a"}));
     EXPECT_EQ(group[2].blocks().size(), 1);
 }
 
 TEST(room, a_gap_that_a_former_process_left_is_filled) {
     TestGroup group{1, 2};
     group.run(2);
-    const auto post = [&](const std::string& word) {
-        group[1].submit(word);
+    const auto post = [&](const std::string& label) {
+        group[1].submit(label);
         for (int rounds = 0; rounds < 3; ++rounds) group[1].work();
     };
     post("a");
@@ -175,7 +175,7 @@ TEST(room, a_gap_that_a_former_process_left_is_filled) {
     post("b");
     group.shared.lose_pool();
     group.run(20);
-    EXPECT_TRUE(has(group[2].words(), "b"));
+    EXPECT_TRUE(has(group[2].transactions(), "b"));
 }
 
 TEST(room, lost_messages_leave_no_gap) {
@@ -187,7 +187,7 @@ TEST(room, lost_messages_leave_no_gap) {
         group.run(2);
     }
     group.run(5);
-    EXPECT_EQ(group[2].words().size(), 6);
+    EXPECT_EQ(group[2].transactions().size(), 6);
     EXPECT_EQ(group[1].blocks(), group[2].blocks());
 }
 
@@ -205,7 +205,7 @@ TEST(room, words_reach_the_others_once) {
     EXPECT_TRUE(group[2].blocks().empty());
 }
 
-// On a slow shared ledger, a post takes as long as it takes new words to be due.
+// On a slow shared ledger, a post takes as long as it takes new messages to be due.
 TEST(room, payloads_do_not_wait_behind_words) {
     TestGroup group{1, 2};
     group.run(3);
@@ -216,7 +216,7 @@ TEST(room, payloads_do_not_wait_behind_words) {
         group.run(1);
     }
     group.run(3);
-    EXPECT_EQ(group[2].words().size(), 10);
+    EXPECT_EQ(group[2].transactions().size(), 10);
 }
 
 TEST(room, reads_include_what_was_acknowledged) {
@@ -224,7 +224,7 @@ TEST(room, reads_include_what_was_acknowledged) {
     group.run(3);
     group[1].submit("a");
     group.run(3, {2});
-    ASSERT_EQ(group[1].words().size(), 1);
+    ASSERT_EQ(group[1].transactions().size(), 1);
     group[2].host.behind = 3;  // its node of the shared ledger lags
     group[2].read(7);
     group.run(1);
@@ -258,7 +258,7 @@ TEST(room, says_when_its_posts_are_refused) {
     EXPECT_LE(group[1].host.refusals, tries + 3) << "each may cost money";
     group[1].host.refuses = false;
     group.run(10);
-    EXPECT_EQ(group[2].words(), Said{"a"});
+    EXPECT_EQ(group[2].transactions(), Said{"a"});
     EXPECT_EQ(group[1].status().leader, NodeId(1));
 }
 
@@ -271,7 +271,7 @@ TEST(room, gives_up_a_payload_above_the_whole_quota_and_posts_the_others) {
         group[1].submit("a");
         group[1].messages_lost = lost;
         group.run(lost == 0 ? 3 : 10);
-        EXPECT_EQ(group[2].words(), Said{"a"});
+        EXPECT_EQ(group[2].transactions(), Said{"a"});
         EXPECT_EQ(group[1].host.refusals, 1);
         EXPECT_EQ(group[1].status().note, "");
     }
@@ -286,7 +286,7 @@ TEST(room, keeps_a_payload_while_the_quota_allows_no_post) {
     EXPECT_TRUE(group[1].status().note.contains("shared.refused"));
     group[1].host.quota_bytes = SIZE_MAX;
     group.run(10);
-    EXPECT_EQ(group[2].words(), Said{"a"});
+    EXPECT_EQ(group[2].transactions(), Said{"a"});
 }
 
 TEST(room, splits_words_that_exceed_the_whole_quota) {
@@ -307,7 +307,7 @@ TEST(room, a_search_without_an_answer_skips_nothing) {
     group.run(3, {1});
     group[1].host.unanswered = 1;
     group.run(5);
-    EXPECT_EQ(group[1].words(), Said{"a"});
+    EXPECT_EQ(group[1].transactions(), Said{"a"});
 }
 
 // The other members may have left while it was away.
@@ -324,7 +324,7 @@ TEST(room, posts_nothing_while_its_shared_node_is_behind) {
     EXPECT_EQ(group[1].status().leader, std::nullopt);
     group[1].host.behind = 0;
     group.run(5);
-    EXPECT_EQ(group[2].words(), (Said{"a", "b"}));
+    EXPECT_EQ(group[2].transactions(), (Said{"a", "b"}));
 }
 
 TEST(room, stops_if_the_shared_ledger_went_back) {
@@ -348,7 +348,7 @@ TEST(room, reads_again_what_the_shared_ledger_replaced) {
     group.run(3);
     group[1].submit("c");
     group.run(5);
-    EXPECT_EQ(group[1].words(), (Said{"a", "b", "c"}));
+    EXPECT_EQ(group[1].transactions(), (Said{"a", "b", "c"}));
     EXPECT_EQ(group[2].blocks(), group[1].blocks());
 }
 
@@ -369,12 +369,12 @@ void storm(uint64_t seed) {
     SCOPED_TRACE(fmt::format("seed {}", seed));
     Random random(seed);
     TestGroup group{1, 2, 3};
-    int word = 0;
+    int label = 0;
     for (int step = 0; step < 60; ++step) {
         std::set<uint64_t> away;
         for (auto& [id, member] : group.members) {
             if (random.chance(1, 5)) away.insert(id);
-            if (random.chance(1, 3)) member->submit(fmt::format("{} of {}", ++word, id));
+            if (random.chance(1, 3)) member->submit(fmt::format("{} of {}", ++label, id));
             if (random.chance(1, 10)) member->host.lost = 1;
             if (random.chance(1, 10)) member->messages_lost = 2;
             if (random.chance(1, 20)) member->host.is_down = !member->host.is_down;
@@ -395,22 +395,22 @@ void storm(uint64_t seed) {
     }
     for (auto& [id, member] : group.members) member->host.is_down = false;
     group.run(60);
-    const auto words = group[1].words();
-    ASSERT_GT(words.size(), 20);
+    const auto transactions = group[1].transactions();
+    ASSERT_GT(transactions.size(), 20);
     EXPECT_EQ(group[2].blocks(), group[1].blocks());
     EXPECT_EQ(group[4].blocks(), group[1].blocks());
-    EXPECT_TRUE(has(words, "remove 3")) << "remove 3";
+    EXPECT_TRUE(has(transactions, "remove 3")) << "remove 3";
     // All that members wrote is there.
-    for (int one = 1; one <= word; ++one)
+    for (int one = 1; one <= label; ++one)
         for (const uint64_t id : {1U, 2U, 4U}) {
             const std::string text = fmt::format("{} of {}", one, id);
             if (group.members.contains(id) && group[id].was_submitted(text)) {
-                EXPECT_TRUE(has(words, text)) << text;
+                EXPECT_TRUE(has(transactions, text)) << text;
             }
         }
-    const auto left = group[3].words();
-    ASSERT_LE(left.size(), words.size());
-    EXPECT_TRUE(std::equal(left.begin(), left.end(), words.begin()));
+    const auto left = group[3].transactions();
+    ASSERT_LE(left.size(), transactions.size());
+    EXPECT_TRUE(std::equal(left.begin(), left.end(), transactions.begin()));
 }
 
 TEST(room, holds_in_storms) {

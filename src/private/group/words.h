@@ -1,4 +1,4 @@
-// What a node has to say to the other members, beside its payloads. It waits a little for company,
+// A node's messages to the other members, apart from its payloads. They wait to form a batch,
 // since each post costs the shared ledger a transaction.
 #pragma once
 
@@ -14,18 +14,18 @@
 
 namespace holdfast::group {
 
-class Words {
+class Outbox {
   public:
-    /// Nothing that was said of late is said again: a post is never lost. If there is too much, the
+    /// A recent message is not sent again: a post is never lost. If there is too much, the
     /// oldest go.
-    void add(Instant now, Buffer word);
+    void add(Instant now, Buffer message);
     [[nodiscard]] bool are_due(Instant now) const { return since_ && now >= *since_ + wait; }
     /// All that wait, as the content of a post.
     Bytes take();
 
     /// Errors: codec_errc.
     static Result<std::vector<Buffer>> read(ByteView content);
-    /// The same words, in contents of at most `bytes_max`. A word that fits none is left out.
+    /// The same messages, in contents of at most `bytes_max`. A message that fits none is left out.
     static std::vector<Bytes> split(ByteView content, size_t bytes_max);
 
   private:

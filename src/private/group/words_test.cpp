@@ -6,13 +6,13 @@
 namespace holdfast::group {
 namespace {
 
-TEST(words, each_is_said_again_ten_minutes_after_its_own_time) {
-    Words words;
-    const auto said_at = [&words](Duration time, const Bytes& all) {
-        for (const uint8_t word : all) words.add(Instant(time), make_buffer(Bytes{word}));
+TEST(outbox, each_is_said_again_ten_minutes_after_its_own_time) {
+    Outbox outbox;
+    const auto said_at = [&outbox](Duration time, const Bytes& all) {
+        for (const uint8_t message : all) outbox.add(Instant(time), make_buffer(Bytes{message}));
         Bytes said;
-        const auto taken = Words::read(words.take());
-        for (const Buffer& word : taken.value()) said.push_back(word->front());
+        const auto taken = Outbox::read(outbox.take());
+        for (const Buffer& message : taken.value()) said.push_back(message->front());
         return said;
     };
     EXPECT_EQ(said_at(0s, {1}), (Bytes{1}));

@@ -53,7 +53,7 @@ bool Room::has_to_write(Instant now) const {
     if (!may_write()) return false;
     if (refused_) return true;
     if (sent_) return now >= sent_->at + send_again_after;
-    if (!waiting_.empty() || words_.are_due(now)) return true;
+    if (!waiting_.empty() || outbox_.are_due(now)) return true;
     const auto group = setup_.counting.group_after(counting_.height());
     const sealing::KeyRecord& key = counting_.key()->record;
     return group && (key.is_shown || group->members != key.members);
@@ -77,10 +77,10 @@ Status Room::write(Instant now) {
     if (sent_) return send_again(now, *group, wants_key);
     // One post at a time has them, or payloads would wait behind many: with proof of work, each
     // post takes minutes.
-    const bool has_words = std::ranges::any_of(
+    const bool has_messages = std::ranges::any_of(
         waiting_, [](const Item& it) { return it.type == sealing::ContentType::messages; });
-    if (!has_words && words_.are_due(now))
-        waiting_.push_back({.type = sealing::ContentType::messages, .content = words_.take()});
+    if (!has_messages && outbox_.are_due(now))
+        waiting_.push_back({.type = sealing::ContentType::messages, .content = outbox_.take()});
     if (!wants_key) key_differs_since_.reset();
     if (!wants_key && waiting_.empty()) return {};
     const Status done = wants_key ? write_key(now, *group) : write_next(now);
@@ -155,7 +155,7 @@ bool Room::give_up_if_too_large(size_t post_bytes) {
         tells_too_large_ = true;
         return true;
     }
-    for (Bytes& part : Words::split(item.content, bytes_max))
+    for (Bytes& part : Outbox::split(item.content, bytes_max))
         waiting_.push_back({.type = item.type, .content = std::move(part)});
     return true;
 }

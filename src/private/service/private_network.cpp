@@ -62,7 +62,7 @@ void PrivateNetwork::send(NodeId to, env::Priority /*priority*/, Buffer message)
     if (to != hosted::host_ledger) {
         if (!node::is_worth_a_post(*message)) return;
         const MutexLock lock(mutex_);
-        waiting_.words.push_back(std::move(message));
+        waiting_.messages.push_back(std::move(message));
         return;
     }
     const auto wrapped = node::decode_message(*message);
@@ -89,7 +89,7 @@ void PrivateNetwork::work() {
         lock.unlock();
         const Instant now = moment_now();
         for (hosted::ToHost& message : waiting.from_engine) room_.on_engine(std::move(message));
-        for (Buffer& word : waiting.words) room_.on_word(now, std::move(word));
+        for (Buffer& message : waiting.messages) room_.queue_message(now, std::move(message));
         if (plan_) pass_approval();
         group::Room::Round round = room_.work(now, clock_s());
         for (const hosted::FromHost& message : round.to_engine) {
@@ -99,7 +99,7 @@ void PrivateNetwork::work() {
             setup_.node.received(hosted::host_ledger,
                                  node::encode_message(node::EngineMessage{*bytes}));
         }
-        for (auto& [from, word] : round.words) setup_.node.received(from, std::move(word));
+        for (auto& [from, message] : round.messages) setup_.node.received(from, std::move(message));
         for (const Error& warning : round.warnings)
             logger_.warn("private", "{}", describe(warning));
         if (round.key) tell_key(*round.key);

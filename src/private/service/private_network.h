@@ -45,8 +45,8 @@ class PrivateNetwork final : public net::Network {
   private:
     struct Waiting {
         std::vector<hosted::ToHost> from_engine;
-        std::vector<Buffer> words;
-        [[nodiscard]] bool is_empty() const { return from_engine.empty() && words.empty(); }
+        std::vector<Buffer> messages;
+        [[nodiscard]] bool is_empty() const { return from_engine.empty() && messages.empty(); }
     };
     void work();
     void offer_plan(Instant now);

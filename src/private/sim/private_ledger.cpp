@@ -121,8 +121,8 @@ SharedView::Setup PrivateLedger::view_of(NodeId member) {
 }
 
 // It signs another hash than that of its block.
-void PrivateLedger::say_nonsense(const Machine& forger, Buffer& word) const {
-    auto message = node::decode_message(*word);
+void PrivateLedger::say_nonsense(const Machine& forger, Buffer& encoded_message) const {
+    auto message = node::decode_message(*encoded_message);
     auto* said = message ? std::get_if<node::Attestations>(&*message) : nullptr;
     if (said == nullptr) return;
     const ledger::Reader reader = ledger::reader_at_head(forger.store_disk());
@@ -135,7 +135,7 @@ void PrivateLedger::say_nonsense(const Machine& forger, Buffer& word) const {
                 .sign(chain::attestation_bytes(chain::genesis_hash(run_->genesis()), members->epoch,
                                                one.height, one.block_hash));
     }
-    word = node::encode_message(*message);
+    encoded_message = node::encode_message(*message);
 }
 
 // Half of its new group keys are not the same for all receivers.

@@ -32,7 +32,7 @@ void RoomThread::at(Duration when, std::function<void(RoomThread&)> action) {
 
 void RoomThread::take(NodeId to, const Buffer& message) {
     if (to != hosted::host_ledger) {
-        if (node::is_worth_a_post(*message)) words_.push_back(message);
+        if (node::is_worth_a_post(*message)) outgoing_.push_back(message);
         return wake(50ms);
     }
     const auto wrapped = node::decode_message(*message);
@@ -57,8 +57,8 @@ void RoomThread::begin() {
         has_reads_ = has_reads_ || std::holds_alternative<hosted::Ask>(message);
         room_.on_engine(std::move(message));
     }
-    for (Buffer& word : std::exchange(words_, {}))
-        room_.on_word(machine_.clock().now(), std::move(word));
+    for (Buffer& message : std::exchange(outgoing_, {}))
+        room_.queue_message(machine_.clock().now(), std::move(message));
     const uint64_t clock_s = machine_.clock().wall_millis() / 1000;
     if (has_reads_ || clock_s > shared_.newest_s() + may_be_old_s) return confirm();
     work();
@@ -93,7 +93,7 @@ void RoomThread::work() {
         hand_over(busy_until_, hosted::host_ledger,
                   node::encode_message(node::EngineMessage{*bytes}));
     }
-    for (const auto& [from, word] : round.words) hand_over(busy_until_, from, word);
+    for (const auto& [from, message] : round.messages) hand_over(busy_until_, from, message);
     if (round.restarts && on_restart) on_restart(*round.restarts);
     if (round.stop && on_stop)
         on_stop(*round.stop);

@@ -40,7 +40,7 @@ class RoomThread : public std::enable_shared_from_this<RoomThread> {
     group::Room room_;
 
     std::vector<hosted::ToHost> from_engine_;
-    std::vector<Buffer> words_;
+    std::vector<Buffer> outgoing_;
     std::optional<Duration> next_;  ///< the next round
     Duration busy_until_{};
     bool is_waiting_ = false;  ///< for the shared ledger to confirm how far it is

@@ -69,7 +69,7 @@ class ArchiveMarginTest : public ::testing::Test {
         for (uint64_t id = 1; id <= nodes_there; ++id)
             voices.push_back({.signer = NodeId(id),
                               .signature = ledger::testing::member_key(id).sign(
-                                  chain::words_of(range, chain_.reader().genesis()))});
+                                  chain::bytes_to_sign(range, chain_.reader().genesis()))});
         stage_.before_sealing = env::copy_of(*chain_.store);
         sealed_ = chain_.execute(
             {ledger::testing::make_transaction({.to = ledger::validators_address(),

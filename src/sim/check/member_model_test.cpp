@@ -132,11 +132,11 @@ ledger::TransactionPtr MemberModelTest::some_call() {
     if (kind >= 13) {
         const chain::Arrival arrival{
             .id = id, .height = ledger_->head(), .block = ledger_->head_block().hash};
-        const auto word =
+        const auto signature =
             chain::sign(arrival, crypto::NodeKey(voting_seed(id)), chain::genesis_hash(genesis_));
         return sign(holder, {.to = ledger::validators_address(),
                              .value = {},
-                             .data = ledger::encode_arrive(arrival, word)});
+                             .data = ledger::encode_arrive(arrival, signature)});
     }
     if (kind == 0) {
         const uint64_t back = random_.below(std::min<uint64_t>(epoch_ + 1, 6));

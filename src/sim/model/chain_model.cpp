@@ -302,10 +302,10 @@ void Interpreter::pay_from_stakes(Height height, const std::vector<Paid>& paymen
     }
 }
 
-void Interpreter::pay_for_bundles(Height height, const std::vector<BundleEvent>& words) {
-    if (!words.empty() && !work_reward_.is_zero()) links_before_.try_emplace(height, links_);
-    for (const BundleEvent& word : words)
-        for (const auto& [from, to, amount] : links_.take(word)) {
+void Interpreter::pay_for_bundles(Height height, const std::vector<BundleEvent>& events) {
+    if (!events.empty() && !work_reward_.is_zero()) links_before_.try_emplace(height, links_);
+    for (const BundleEvent& event : events)
+        for (const auto& [from, to, amount] : links_.take(event)) {
             U256& payer = open(from, height).balance;
             if (payer < amount) return problem(height, "a bundle moves more than there is");
             payer -= amount;

@@ -124,7 +124,7 @@ class Interpreter {
                                     const chain::Transaction& call);
     void run_slate(Height height, const ChainBlock::Ran& ran, const chain::Transaction& call);
     void pay_from_stakes(Height height, const std::vector<Paid>& payments);
-    void pay_for_bundles(Height height, const std::vector<BundleEvent>& words);
+    void pay_for_bundles(Height height, const std::vector<BundleEvent>& events);
     void call_contract(Height height, const chain::RecoveredTransaction& call,
                        const ChainBlock::Ran& ran);
     void close(Height height, const ChainBlock& block);

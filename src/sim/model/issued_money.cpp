@@ -58,7 +58,7 @@ bool IssuedMoney::take(size_t place, const ledger::Executed& executed,
     bool is_touched = common < books.blocks.size();
     if (is_touched) go_back(books, common);
     for (uint64_t number = common + 1; number <= height; ++number) {
-        Kept kept{.hash = reader.block_hash(Height(number)).value_or(Hash32{}), .words = {}};
+        Kept kept{.hash = reader.block_hash(Height(number)).value_or(Hash32{}), .events = {}};
         const auto receipts = reader.receipts(Height(number));
         const auto block = reader.block(Height(number));
         if (receipts && block)
@@ -66,8 +66,8 @@ bool IssuedMoney::take(size_t place, const ledger::Executed& executed,
                 is_touched = true;
                 if (block->transactions[i]->transaction.to)
                     add_payee(books, *block->transactions[i]->transaction.to);
-                for (BundleEvent& word : bundle_events_in((*receipts)[i]))
-                    kept.words.push_back(std::move(word));
+                for (BundleEvent& event : bundle_events_in((*receipts)[i]))
+                    kept.events.push_back(std::move(event));
             }
         apply(books, kept);
         books.blocks.push_back(std::move(kept));
@@ -84,13 +84,13 @@ void IssuedMoney::add_payee(const Books& books, const Address& account) {
 }
 
 void IssuedMoney::apply(Books& books, const Kept& block) {
-    for (const BundleEvent& word : block.words) {
-        if (word.payer) {  // `unknown`: the payer has lost the bundle, and never pays
-            books.paid[{word.name, *word.payer}] = word.fate == Fate::committed;
+    for (const BundleEvent& event : block.events) {
+        if (event.payer) {  // `unknown`: the payer has lost the bundle, and never pays
+            books.paid[{event.name, *event.payer}] = event.fate == Fate::committed;
             continue;
         }
-        if (word.fate != Fate::unknown) {
-            books.fates[word.name] = word.fate;
+        if (event.fate != Fate::unknown) {
+            books.fates[event.name] = event.fate;
             continue;
         }
         const auto note = [&](const Address& account, const Hash32& asset) {
@@ -99,11 +99,11 @@ void IssuedMoney::apply(Books& books, const Kept& block) {
             else
                 books.claimants.emplace(asset, account);
         };
-        for (const chain::Move& move : word.bundle.moves) {
+        for (const chain::Move& move : event.bundle.moves) {
             if (move.from_ledger == books.id) note(move.from, move.asset);
             if (move.to_ledger == books.id) note(move.to, move.asset);
         }
-        books.bundles[word.name] = word.bundle;
+        books.bundles[event.name] = event.bundle;
     }
 }
 

@@ -48,7 +48,7 @@ class IssuedMoney {
     };
     struct Kept {
         Hash32 hash;
-        std::vector<BundleEvent> words;
+        std::vector<BundleEvent> events;
     };
     struct Books {
         const chain::Genesis* genesis = nullptr;

@@ -65,32 +65,32 @@ std::vector<BundleEvent> bundle_events_in(const chain::Receipt& receipt) {
     return all;
 }
 
-std::vector<LinkModel::Payment> LinkModel::take(const BundleEvent& word) {
-    Part& part = parts_[word.name];
-    if (word.payer) {
-        hear_payer(part, *word.payer, word.fate);
+std::vector<LinkModel::Payment> LinkModel::take(const BundleEvent& event) {
+    Part& part = parts_[event.name];
+    if (event.payer) {
+        hear_payer(part, *event.payer, event.fate);
         return std::exchange(payments_, {});
     }
-    if (word.fate == Fate::unknown) {
+    if (event.fate == Fate::unknown) {
         if (!part.bundle.moves.empty())
             problems_.push_back(
-                fmt::format("bundle {} begins a second time", to_hex(word.name.view())));
-        part.bundle = word.bundle;
+                fmt::format("bundle {} begins a second time", to_hex(event.name.view())));
+        part.bundle = event.bundle;
         return {};
     }
-    const Fate before = std::exchange(part.fate, word.fate);
-    if (!may_follow(before, word.fate))
-        problems_.push_back(fmt::format("bundle {} was {} and is {}", to_hex(word.name.view()),
-                                        to_string(before), to_string(word.fate)));
+    const Fate before = std::exchange(part.fate, event.fate);
+    if (!may_follow(before, event.fate))
+        problems_.push_back(fmt::format("bundle {} was {} and is {}", to_hex(event.name.view()),
+                                        to_string(before), to_string(event.fate)));
     for (const chain::Move& move : part.bundle.moves) {
         const bool is_shown = is_shown_at_first(part.bundle, move);
-        if (is_under_way(word.fate) && is_shown) hold(move);
+        if (is_under_way(event.fate) && is_shown) hold(move);
         if (!is_under_way(before)) continue;
-        if (word.fate == Fate::committed && !comes_later(part.bundle, move)) {
+        if (event.fate == Fate::committed && !comes_later(part.bundle, move)) {
             if (!is_shown) hold(move);
             if (!is_awaited(part.bundle, move)) settle(move);
         }
-        if (word.fate == Fate::aborted && is_shown) undo(move);
+        if (event.fate == Fate::aborted && is_shown) undo(move);
     }
     return std::exchange(payments_, {});
 }

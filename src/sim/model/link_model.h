@@ -44,7 +44,7 @@ class LinkModel {
     LinkModel(const Hash32& here, chain::RuleSet rules) : here_(here), rules_(rules) {}
 
     /// Returns the payments that follow from it.
-    std::vector<Payment> take(const BundleEvent& word);
+    std::vector<Payment> take(const BundleEvent& event);
 
     /// All bundles that were ever known here.
     [[nodiscard]] const std::map<Hash32, Part>& parts() const { return parts_; }

@@ -60,12 +60,12 @@ void LinkedChain::follow() {
         for (size_t i = 0; i < block.transactions.size(); ++i) {
             if (block.transactions[i]->transaction.to != ledger::links_address()) continue;
             touched_at_ = at_;
-            for (const BundleEvent& word : block.ran[i].bundles) {
-                if (forgotten_.contains(word.name))
+            for (const BundleEvent& event : block.ran[i].bundles) {
+                if (forgotten_.contains(event.name))
                     problems_.push_back(fmt::format("bundle {} was forgotten and is {} again",
-                                                    to_hex(word.name.view()),
-                                                    to_string(word.fate)));
-                model_.take(word);
+                                                    to_hex(event.name.view()),
+                                                    to_string(event.fate)));
+                model_.take(event);
             }
         }
     }

@@ -34,8 +34,8 @@ bool first_release_reads(ByteView message, chain::EngineKind engine) {
             return body && body->index() < bft_kinds;
         }
         if (engine != chain::EngineKind::raft) return true;
-        const auto word = raft::decode(said->bytes);
-        return word && word->body.index() < raft_kinds;
+        const auto raft_message = raft::decode(said->bytes);
+        return raft_message && raft_message->body.index() < raft_kinds;
     }
     if (const auto* reply = std::get_if<node::BlocksReply>(&*decoded))
         return std::ranges::all_of(reply->blocks, [](const auto& it) { return reads(it); });

@@ -69,7 +69,7 @@ bool Liar::forge(node::Message& message, NodeId to) {
     }
     auto* offer = std::get_if<node::SnapshotOffer>(&message);
     if (offer == nullptr && !std::holds_alternative<node::BlocksReply>(message))
-        return forge_words(message);
+        return forge_node_message(message);
     forged_handovers_.erase(to);
     // Snapshots are rare.
     if (!random_.chance(offer != nullptr ? 50 : forges_, 100)) return false;

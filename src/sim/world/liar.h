@@ -38,7 +38,7 @@ class Liar {
     void remember(const bft::Certificate& certificate);
     void forge(chain::Attestation& attestation);
     void forge(chain::Certificate& certificate);
-    bool forge_words(node::Message& message);
+    bool forge_node_message(node::Message& message);
     /// Adds other versions of a message that is not the engine's, before and after it.
     void add_versions(NodeId to, const Buffer& message, std::vector<Buffer>& out);
     void attest_another(chain::Attestation& attestation, uint64_t version) const;

@@ -79,7 +79,7 @@ void Liar::add_versions(NodeId to, const Buffer& message, std::vector<Buffer>& o
     }
 }
 
-bool Liar::forge_words(node::Message& message) {
+bool Liar::forge_node_message(node::Message& message) {
     if (!random_.chance(forges_, 100)) return false;
     const auto cut = [this](ByteView bytes) {
         return bytes.first(random_.below(bytes.size() + 1));
@@ -107,13 +107,13 @@ bool Liar::forge_words(node::Message& message) {
                        it.unheard = {NodeId(1 + random_.below(self_.value + 2))};
                        it.yours += random_.below(far);
                    },
-                   [&](node::FaultWord& it) {
+                   [&](node::FaultVote& it) {
                        it.report.about = NodeId(1 + random_.below(self_.value + 2));
                        it.voice = chain::sign(it.report, key_, self_, genesis_);
                    },
-                   [&](node::SealWord& it) {
+                   [&](node::SealVote& it) {
                        it.range.manifest.bytes[0] ^= 1;
-                       it.voice.signature = key_.sign(chain::words_of(it.range, genesis_));
+                       it.voice.signature = key_.sign(chain::bytes_to_sign(it.range, genesis_));
                    },
                    // Claims to have every range, and then sends something else, or nothing.
                    [&](node::Kept& it) { it.ranges.assign(it.ranges.size() + 1, 0xff); },
@@ -131,7 +131,7 @@ bool Liar::forge_words(node::Message& message) {
                    [&](node::Echo& it) { it.number += random_.below(3); },
                    [&](node::RulesKnown& it) { it.newest.number = random_.between(1, 4); },
                    // Claims that the other node has forgotten what it said.
-                   [&](node::JournalWord& it) {
+                   [&](node::JournalNotice& it) {
                        it.yours.life ^= 1;
                        it.yours.last = it.yours.last + random_.between(1, far);
                    },

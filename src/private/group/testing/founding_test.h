@@ -34,11 +34,11 @@ inline chain::Genesis private_genesis(std::initializer_list<uint64_t> members,
     return genesis;
 }
 
-/// What a private block did: here, each transaction is a word.
+/// What a private block did: here, each transaction is a short text.
 struct Executed {
     NodeId proposer;
     uint64_t time_ms = 0;
-    std::vector<std::string> words;
+    std::vector<std::string> transactions;
     bool operator==(const Executed&) const = default;
 };
 

@@ -14,7 +14,8 @@
 
 namespace holdfast::group {
 
-/// One member's node. Its words are executed once each. "add 4" and "remove 3" change the members.
+/// One member's node. Its transactions are executed once each. "add 4" and "remove 3" change the
+/// members.
 class TestMember {
   public:
     TestMember(SharedLedger& shared, const chain::Genesis& genesis, uint64_t id)
@@ -65,15 +66,17 @@ class TestMember {
         start();
     }
 
-    void submit(const std::string& word) {
-        waiting_.push_back(word);
-        submitted_.insert(word);
+    void submit(const std::string& label) {
+        waiting_.push_back(label);
+        submitted_.insert(label);
         answer();
     }
-    [[nodiscard]] bool was_submitted(const std::string& word) const {
-        return submitted_.contains(word);
+    [[nodiscard]] bool was_submitted(const std::string& label) const {
+        return submitted_.contains(label);
     }
-    void say(const std::string& word) { room_->on_word(now(), make_buffer(to_bytes(word))); }
+    void say(const std::string& label) {
+        room_->queue_message(now(), make_buffer(to_bytes(label)));
+    }
     void read(uint64_t id) { step(consensus::Read{consensus::ReadId(id)}); }
 
     void work() {
@@ -83,16 +86,16 @@ class TestMember {
             if (std::exchange(messages_lost, std::max(messages_lost - 1, 0)) > 0) continue;
             step(consensus::Received{.from = hosted::host_ledger, .bytes = encode(message)});
         }
-        for (const auto& [from, word] : round.words)
-            heard.insert(fmt::format("{}: {}", from, text_of(*word)));
+        for (const auto& [from, label] : round.messages)
+            heard.insert(fmt::format("{}: {}", from, text_of(*label)));
         if (round.stop) stopped = round.stop;
     }
 
     [[nodiscard]] const std::vector<Executed>& blocks() const { return blocks_; }
-    [[nodiscard]] std::vector<std::string> words() const {
+    [[nodiscard]] std::vector<std::string> transactions() const {
         std::vector<std::string> all;
         for (const Executed& block : blocks_)
-            all.insert(all.end(), block.words.begin(), block.words.end());
+            all.insert(all.end(), block.transactions.begin(), block.transactions.end());
         return all;
     }
     [[nodiscard]] consensus::EngineStatus status() const { return engine_->status(); }
@@ -145,7 +148,7 @@ class TestMember {
         Writer out;
         out.u64(0);  // its time
         out.raw(Bytes(24, 0));
-        out.list(waiting_, SIZE_MAX, [&](const std::string& word) { out.text(word); });
+        out.list(waiting_, SIZE_MAX, [&](const std::string& label) { out.text(label); });
         const auto ask = *std::exchange(ask_, std::nullopt);
         step(consensus::PayloadReady{.ask = ask, .payload = make_buffer(out.take())});
     }
@@ -155,23 +158,23 @@ class TestMember {
         Executed block{.proposer = it.origin.proposer, .time_ms = in.u64()};
         in.raw(24);
         const size_t count = in.left() == 0 ? 0 : in.count(1000);
-        const auto before = words();
+        const auto before = transactions();
         std::set<std::string> known(before.begin(), before.end());
         chain::MemberSet set = members();
         for (size_t i = 0; i < count; ++i) {
-            const std::string word = in.text(1000);
-            if (!known.insert(word).second) continue;  // as a used nonce
-            block.words.push_back(word);
-            if (word.starts_with("add ")) {
-                set.members.push_back(member_of(std::stoull(word.substr(4))));
-                set.members.back().weight = word.ends_with("auditor") ? 0 : 1;
+            const std::string label = in.text(1000);
+            if (!known.insert(label).second) continue;  // as a used nonce
+            block.transactions.push_back(label);
+            if (label.starts_with("add ")) {
+                set.members.push_back(member_of(std::stoull(label.substr(4))));
+                set.members.back().weight = label.ends_with("auditor") ? 0 : 1;
             }
-            if (word.starts_with("remove "))
+            if (label.starts_with("remove "))
                 std::erase_if(set.members, [&](const chain::Member& member) {
-                    return member.id.value == std::stoull(word.substr(7));
+                    return member.id.value == std::stoull(label.substr(7));
                 });
         }
-        std::erase_if(waiting_, [&](const std::string& word) { return known.contains(word); });
+        std::erase_if(waiting_, [&](const std::string& label) { return known.contains(label); });
         blocks_.push_back(block);
         marks_.push_back(it.mark);
         if (set.members != members().members) {
