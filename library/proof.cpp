@@ -13,7 +13,7 @@ std::string hex(const Fixed& bytes) {
     return to_hex0x(bytes.view());
 }
 
-Account words_of(const chain::ProvenAccount& proven) {
+Account to_public(const chain::ProvenAccount& proven) {
     const chain::Account account = proven.account.value_or(chain::Account{});
     return {.address = hex(proven.address),
             .exists = proven.account.has_value(),
@@ -23,13 +23,13 @@ Account words_of(const chain::ProvenAccount& proven) {
             .storage_root = hex(account.storage_root)};
 }
 
-Slot words_of(const chain::ProvenSlot& proven) {
+Slot to_public(const chain::ProvenSlot& proven) {
     return {.address = hex(proven.address),
             .slot = hex(proven.slot),
             .value = to_hex0x(proven.value.to_big_endian())};
 }
 
-Receipt words_of(const chain::ProvenReceipt& proven) {
+Receipt to_public(const chain::ProvenReceipt& proven) {
     const chain::Transaction& transaction = proven.transaction.transaction;
     Receipt receipt{.transaction = hex(proven.transaction.hash),
                     .from = hex(proven.transaction.sender),
@@ -39,10 +39,10 @@ Receipt words_of(const chain::ProvenReceipt& proven) {
                     .succeeded = proven.receipt.success,
                     .logs = {}};
     for (const chain::Log& log : proven.receipt.logs) {
-        Log& words = receipt.logs.emplace_back();
-        words.address = hex(log.address);
-        words.data = to_hex0x(log.data);
-        for (const Hash32& topic : log.topics) words.topics.push_back(hex(topic));
+        Log& public_log = receipt.logs.emplace_back();
+        public_log.address = hex(log.address);
+        public_log.data = to_hex0x(log.data);
+        for (const Hash32& topic : log.topics) public_log.topics.push_back(hex(topic));
     }
     return receipt;
 }
@@ -66,9 +66,9 @@ Checked check(std::string_view file, std::string_view genesis_hash) {
     checked.block = proven->height.value;
     checked.block_hash = hex(proven->block_hash);
     checked.time_ms = proven->time_ms;
-    std::visit(Overload{[&](const chain::ProvenAccount& one) { checked.account = words_of(one); },
-                        [&](const chain::ProvenSlot& one) { checked.slot = words_of(one); },
-                        [&](const chain::ProvenReceipt& one) { checked.receipt = words_of(one); }},
+    std::visit(Overload{[&](const chain::ProvenAccount& one) { checked.account = to_public(one); },
+                        [&](const chain::ProvenSlot& one) { checked.slot = to_public(one); },
+                        [&](const chain::ProvenReceipt& one) { checked.receipt = to_public(one); }},
                proven->value);
     return checked;
 }

@@ -14,13 +14,13 @@ namespace {
 
 using InterruptedCommands = StoppedNodes;
 
-Result<ExitCode> run_command(std::vector<std::string> words) {
+Result<ExitCode> run_command(std::vector<std::string> command_line) {
     CLI::App program;
     Run chosen;
     add_restore_command(program, chosen);
     add_recover_command(program, chosen);
-    std::ranges::reverse(words);
-    program.parse(std::move(words));
+    std::ranges::reverse(command_line);
+    program.parse(std::move(command_line));
     return chosen();
 }
 

@@ -16,8 +16,8 @@ namespace holdfast {
 
 /// Called once with the message before `check_failed` and `fatal` end the process. It can flush
 /// logs. In the simulator, it leaves the broken node instead of ending the process.
-using LastWords = void (*)(std::string_view message);
-void set_last_words(LastWords handler);
+using FatalHandler = void (*)(std::string_view message);
+void set_fatal_handler(FatalHandler handler);
 
 }  // namespace holdfast
 

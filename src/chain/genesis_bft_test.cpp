@@ -33,11 +33,12 @@ std::string staked_with(std::string_view old_text, std::string_view new_text) {
     return testing::replaced(staked, old_text, new_text);
 }
 
-void expect_refused(const std::string& json, Errc code, std::string_view word) {
+void expect_refused(const std::string& json, Errc code, std::string_view expected_text) {
     const auto genesis = parse_genesis(json);
-    ASSERT_FALSE(genesis) << word;
+    ASSERT_FALSE(genesis) << expected_text;
     EXPECT_EQ(genesis.error().code, code) << describe(genesis.error());
-    EXPECT_NE(genesis.error().detail.find(word), std::string::npos) << describe(genesis.error());
+    EXPECT_NE(genesis.error().detail.find(expected_text), std::string::npos)
+        << describe(genesis.error());
 }
 
 TEST(GenesisBft, IsRead) {
@@ -134,8 +135,8 @@ TEST(GenesisBft, RefusesWhatDoesNotCount) {
 
 TEST(GenesisBft, RefusesImpossibleNumbers) {
     const auto bad = [](std::string_view old_text, std::string_view new_text,
-                        std::string_view word) {
-        expect_refused(staked_with(old_text, new_text), errc::genesis_invalid, word);
+                        std::string_view expected_text) {
+        expect_refused(staked_with(old_text, new_text), errc::genesis_invalid, expected_text);
     };
     bad("\"epochBlocks\": 100", "\"epochBlocks\": 0", "epochBlocks");
     bad("\"evidenceEpochsMax\": 3", "\"evidenceEpochsMax\": 65", "evidenceEpochsMax");

@@ -24,10 +24,12 @@ constexpr std::string_view mined = R"({
   }
 })";
 
-void expect_refused(std::string_view old_text, std::string_view new_text, std::string_view word) {
+void expect_refused(std::string_view old_text, std::string_view new_text,
+                    std::string_view expected_text) {
     const auto genesis = parse_genesis(testing::replaced(mined, old_text, new_text));
-    ASSERT_FALSE(genesis) << word;
-    EXPECT_NE(genesis.error().detail.find(word), std::string::npos) << describe(genesis.error());
+    ASSERT_FALSE(genesis) << expected_text;
+    EXPECT_NE(genesis.error().detail.find(expected_text), std::string::npos)
+        << describe(genesis.error());
 }
 
 TEST(GenesisPow, IsReadAndWritten) {

@@ -57,11 +57,12 @@ std::string refusal(std::string_view json) {
     return genesis ? "" : describe(genesis.error());
 }
 
-#define EXPECT_REFUSED(json, code, words)                                                     \
-    do {                                                                                      \
-        const std::string refused = refusal(json);                                            \
-        EXPECT_TRUE(refused.starts_with(code.name)) << refused;                               \
-        EXPECT_NE(refused.find(words), std::string::npos) << refused << " lacks " << (words); \
+#define EXPECT_REFUSED(json, code, expected_text)                 \
+    do {                                                          \
+        const std::string refused = refusal(json);                \
+        EXPECT_TRUE(refused.starts_with(code.name)) << refused;   \
+        EXPECT_NE(refused.find(expected_text), std::string::npos) \
+            << refused << " lacks " << (expected_text);           \
     } while (false)
 
 TEST(Genesis, ReadsAFileOfGethsAndOurs) {

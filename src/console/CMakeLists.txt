@@ -2,7 +2,7 @@ find_package(Boost 1.81 REQUIRED COMPONENTS json)
 holdfast_module(console DEPS base crypto chain ledger node_shared LIBRARIES Boost::json EXCEPTIONS
                 COLD)
 
-# Words, styles and scripts are served as they stand in the repository.
+# Texts, styles and scripts are served as they stand in the repository.
 file(GLOB resources RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} CONFIGURE_DEPENDS
      words/*.json *.css *.js *.svg stage/*.html stage/*.css stage/*.js stage/words-*.json
      stage/liar-run.json)

@@ -8,7 +8,7 @@
 namespace holdfast::console {
 namespace {
 
-std::optional<Check> clocks_check(const Overview& overview, const Words& words) {
+std::optional<Check> clocks_check(const Overview& overview, const Texts& texts) {
     uint64_t apart_ms = 0, known = 0;
     std::vector<NodeId> wrong;
     for (const MemberView& member : overview.members) {
@@ -19,57 +19,57 @@ std::optional<Check> clocks_check(const Overview& overview, const Words& words) 
         if (is_clock_wrong(member.vitals->clock_ahead_ms)) wrong.push_back(member.id);
     }
     if (!overview.is_watching || known < 2) return std::nullopt;
-    return Check{words.say("check.clocks"),
+    return Check{texts.say("check.clocks"),
                  wrong.empty()
-                     ? words.say("check.clocks.well", {grouped(std::max<uint64_t>(apart_ms, 1))})
-                     : words.say("check.clocks.wrong", {words.list(wrong)}),
+                     ? texts.say("check.clocks.well", {grouped(std::max<uint64_t>(apart_ms, 1))})
+                     : texts.say("check.clocks.wrong", {texts.list(wrong)}),
                  wrong.empty()};
 }
 
-Check rules_check(const node::NodeStatus& status, const Words& words) {
+Check rules_check(const node::NodeStatus& status, const Texts& texts) {
     const std::string in_force = std::to_string(status.rules.number);
     std::vector<NodeId> older;
     for (const auto& [id, rules] : status.peers_know)
         if (rules < status.newest_rules) older.push_back(id);
     const std::string newest = std::to_string(status.newest_rules.number);
-    return {words.say("check.rules"),
-            status.rules >= status.newest_rules ? words.say("check.rules.newest", {in_force})
+    return {texts.say("check.rules"),
+            status.rules >= status.newest_rules ? texts.say("check.rules.newest", {in_force})
             : older.empty()
-                ? words.say("check.rules.newer", {in_force, newest})
-                : words.say("check.rules.unknown", {in_force, newest, words.list(older)})};
+                ? texts.say("check.rules.newer", {in_force, newest})
+                : texts.say("check.rules.unknown", {in_force, newest, texts.list(older)})};
 }
 
-Check lies_check(const std::map<NodeId, uint64_t>& lies, const Words& words) {
+Check lies_check(const std::map<NodeId, uint64_t>& lies, const Texts& texts) {
     std::vector<NodeId> dishonest;
     for (const auto& [id, count] : lies)
         if (count != 0) dishonest.push_back(id);
-    return {words.say("check.lies"),
-            dishonest.empty() ? words.say("check.lies.none")
-                              : words.say("check.lies.some", {words.list(dishonest)}),
+    return {texts.say("check.lies"),
+            dishonest.empty() ? texts.say("check.lies.none")
+                              : texts.say("check.lies.some", {texts.list(dishonest)}),
             dishonest.empty()};
 }
 
-Check archive_check(const node::ArchiveStatus& archive, const Words& words) {
-    return {words.say("check.archive"),
+Check archive_check(const node::ArchiveStatus& archive, const Texts& texts) {
+    return {texts.say("check.archive"),
             archive.out_of_reach != 0
-                ? words.say("check.archive.lost", {grouped(archive.out_of_reach)})
-            : archive.at_risk != 0 ? words.say("check.archive.risk", {grouped(archive.at_risk)})
-                                   : words.say("check.archive.well", {grouped(archive.upto.value)}),
+                ? texts.say("check.archive.lost", {grouped(archive.out_of_reach)})
+            : archive.at_risk != 0 ? texts.say("check.archive.risk", {grouped(archive.at_risk)})
+                                   : texts.say("check.archive.well", {grouped(archive.upto.value)}),
             archive.out_of_reach + archive.at_risk == 0};
 }
 
 }  // namespace
 
 std::vector<Check> checks_of(const Overview& overview, const node::NodeStatus& status,
-                             const std::map<NodeId, uint64_t>& lies, const Words& words) {
+                             const std::map<NodeId, uint64_t>& lies, const Texts& texts) {
     std::vector<Check> all{
-        {words.say("check.executed"),
-         words.say("check.executed.count", {grouped(status.counters.transactions_executed)})},
-        {words.say("check.waiting"), grouped(status.pending_transactions)}};
-    if (auto clocks = clocks_check(overview, words)) all.push_back(std::move(*clocks));
-    all.push_back(rules_check(status, words));
-    if (!lies.empty()) all.push_back(lies_check(lies, words));
-    if (status.archive.ranges != 0) all.push_back(archive_check(status.archive, words));
+        {texts.say("check.executed"),
+         texts.say("check.executed.count", {grouped(status.counters.transactions_executed)})},
+        {texts.say("check.waiting"), grouped(status.pending_transactions)}};
+    if (auto clocks = clocks_check(overview, texts)) all.push_back(std::move(*clocks));
+    all.push_back(rules_check(status, texts));
+    if (!lies.empty()) all.push_back(lies_check(lies, texts));
+    if (status.archive.ranges != 0) all.push_back(archive_check(status.archive, texts));
     return all;
 }
 

@@ -12,6 +12,6 @@ struct Check {
 };
 /// `lies`: how many were proven of each member; empty: the engine does not prove any.
 std::vector<Check> checks_of(const Overview& overview, const node::NodeStatus& status,
-                             const std::map<NodeId, uint64_t>& lies, const Words& words);
+                             const std::map<NodeId, uint64_t>& lies, const Texts& texts);
 
 }  // namespace holdfast::console

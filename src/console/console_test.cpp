@@ -38,8 +38,8 @@ class Console : public ::testing::Test {
                             .heard_ms = status.clock_ms});
         return *contacts.back().vitals;
     }
-    std::string title() { return verdict_of(overview(), status, words).title; }
-    std::string said() { return verdict_of(overview(), status, words).text; }
+    std::string title() { return verdict_of(overview(), status, texts).title; }
+    std::string said() { return verdict_of(overview(), status, texts).text; }
     std::vector<std::string> commands(const std::string& config = "node1/config.toml") {
         std::vector<std::string> all;
         for (const Step& step : steps_of(overview(), status.self, config))
@@ -55,13 +55,13 @@ class Console : public ::testing::Test {
                             .config = "node1/config.toml",
                             .api = "localhost:8545",
                             .contacts = contacts},
-                           words, Links(""));
+                           texts, Links(""));
     }
 
     node::NodeStatus status;
     chain::Genesis genesis;
     std::vector<Contact> contacts;
-    const Words& words = Words::in("en");
+    const Texts& texts = Texts::in("en");
 };
 
 using Commands = std::vector<std::string>;
@@ -194,7 +194,7 @@ TEST_F(Console, ListsFewEventsOfWhatKeepsChanging) {
         for (int second = 0; second < hour_s + calm_s; ++second, status.clock_ms += 1000) {
             if (second < hour_s) change(second % 2 == 0);
             for (const Event& event : finder.look(status, contacts, {{NodeId(2), lies}}))
-                all.push_back(sentence_of(event, words));
+                all.push_back(sentence_of(event, texts));
         }
         ASSERT_LT(all.size(), 20U) << end;
         EXPECT_TRUE(all.at(10).contains("keeps recurring")) << end;
@@ -220,7 +220,7 @@ TEST_F(Console, NamesWhatElseNeedsALook) {
     status.archive.ranges = status.archive.at_risk = 2;
     std::vector<std::string> found;
     for (const Check& check :
-         checks_of(overview(), status, {{NodeId(1), 0}, {NodeId(3), 1}}, words))
+         checks_of(overview(), status, {{NodeId(1), 0}, {NodeId(3), 1}}, texts))
         if (!check.is_well) found.push_back(check.name + ": " + check.text);
     ASSERT_EQ(found.size(), 3U);
     EXPECT_TRUE(found[0].starts_with("Clocks: wrong at member 2"));
@@ -235,7 +235,7 @@ TEST_F(Console, FindsEachChangeOnce) {
         status.members_in_touch = 3 - status.missing.size();
         std::string all;
         for (const Event& event : finder.look(status, contacts, {{NodeId(2), lies}}))
-            all += sentence_of(event, words) + "|";
+            all += sentence_of(event, texts) + "|";
         return all;
     };
     status.phase = node::Phase::starting;
@@ -262,7 +262,7 @@ TEST(Events, HaveWordsAndSurviveAFile) {
         const Event event{.number = 9, .time_ms = 8, .what = Happening{what}, .args = {1, 2, 3}};
         EXPECT_EQ(decoded<Event>(encoded(event)).value(), event);
         for (const std::string_view language : {"en", "zh"})
-            EXPECT_FALSE(sentence_of(event, Words::in(language)).contains('{'));
+            EXPECT_FALSE(sentence_of(event, Texts::in(language)).contains('{'));
     }
 }
 
@@ -298,7 +298,7 @@ TEST_F(Console, ShowsStrangersNoAddresses) {
                                           .api = "localhost:8545",
                                           .contacts = contacts,
                                           .is_for_reader = false},
-                                         words, Links(""));
+                                         texts, Links(""));
     const std::string& html = shown.html;
     EXPECT_TRUE(html.contains("without member 2"));
     EXPECT_FALSE(html.contains("10.0.0.2"));
@@ -388,7 +388,7 @@ TEST(Frame, NamesFurtherFilesAndOnlyALabOnThisMachine) {
     const auto page = [] {
         return framed(
             {.title = "", .main = "", .foot = "", .styles = {"a.css"}, .scripts = {"b.js"}},
-            Words::in("en"), Links(""));
+            Texts::in("en"), Links(""));
     };
     EXPECT_TRUE(page().contains(R"(<link rel="stylesheet" href="/console/a.css">)"));
     EXPECT_TRUE(page().contains(R"(<script type="module" src="/console/b.js">)"));
@@ -402,15 +402,15 @@ TEST(Frame, NamesFurtherFilesAndOnlyALabOnThisMachine) {
     }
 }
 
-TEST(Words, LeaveValuesAsTheyAre) {
-    EXPECT_EQ(Words::in("en").say("foot", {"{1}", "{0}"}), "Node {1} of ledger {0}");
+TEST(Texts, LeaveValuesAsTheyAre) {
+    EXPECT_EQ(Texts::in("en").say("foot", {"{1}", "{0}"}), "Node {1} of ledger {0}");
 }
 
-TEST(Words, AreTheSameInAllLanguages) {
-    const Words &english = Words::in("en-GB,en;q=0.9"), &chinese = Words::in("zh-CN,zh;q=0.9,en");
+TEST(Texts, AreTheSameInAllLanguages) {
+    const Texts &english = Texts::in("en-GB,en;q=0.9"), &chinese = Texts::in("zh-CN,zh;q=0.9,en");
     ASSERT_NE(&english, &chinese);
-    EXPECT_EQ(&Words::in(""), &english);
-    EXPECT_EQ(&Words::in("fr"), &english);
+    EXPECT_EQ(&Texts::in(""), &english);
+    EXPECT_EQ(&Texts::in("fr"), &english);
     const auto places = [](const std::string& text) { return std::ranges::count(text, '{'); };
     ASSERT_EQ(english.all().size(), chinese.all().size());
     for (const auto& [key, text] : english.all()) {

@@ -42,13 +42,13 @@ const HappeningName& name_of(Happening what) {
     return names[static_cast<size_t>(what)];
 }
 
-std::string sentence_of(const Event& event, const Words& words) {
+std::string sentence_of(const Event& event, const Texts& texts) {
     const HappeningName& name = name_of(event.what);
     std::vector<std::string> values(name.args.size());
     for (size_t i = 0; i < values.size(); ++i)
         values[i] =
             name.args[i] == "member" ? std::to_string(event.args[i]) : grouped(event.args[i]);
-    return words.say("event." + std::string(name.code), values);
+    return texts.say("event." + std::string(name.code), values);
 }
 
 void EventFinder::follow(const Key& key, uint64_t value, Event event) {

@@ -60,7 +60,7 @@ struct HappeningName {
     Level level = Level::well;
 };
 const HappeningName& name_of(Happening what);
-std::string sentence_of(const Event& event, const Words& words);
+std::string sentence_of(const Event& event, const Texts& texts);
 
 /// Finds events by comparing each status of a node with the one before. One subject, such as a
 /// member's presence, gets a few events at once, and then one for each interval. Otherwise a

@@ -61,6 +61,6 @@ struct Frame {
     std::string node = {};
 };
 /// A whole HTML document.
-std::string framed(const Frame& frame, const Words& words, const Links& links);
+std::string framed(const Frame& frame, const Texts& texts, const Links& links);
 
 }  // namespace holdfast::console

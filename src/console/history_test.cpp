@@ -22,7 +22,7 @@ Sample sample_at(uint64_t index, uint64_t transactions) {
 std::string drawn(const std::deque<Sample>& all, WallMillis until_ms, const std::string& query) {
     const Links links(query);
     return plots_of(in_steps(all, plot_range(links.range()).steps(until_ms)), until_ms,
-                    Words::in("en"), links);
+                    Texts::in("en"), links);
 }
 
 TEST(History, KeepsTheWorstOfALongerTime) {

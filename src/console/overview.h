@@ -45,7 +45,7 @@ enum class Cause : uint8_t {
     failed,
 };
 
-/// Codes for programs, and for the keys of words.
+/// Codes for programs, and for the keys of texts.
 std::string_view name_of(Level level);
 std::string_view name_of(Finding finding);
 std::string_view name_of(Cause cause);

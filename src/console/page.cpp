@@ -16,7 +16,7 @@
 namespace holdfast::console {
 namespace {
 
-std::string command_box(const std::string& command, const Words& words) {
+std::string command_box(const std::string& command, const Texts& texts) {
     constexpr size_t command_bytes_max = 16'384;  // half a command must not be run
     // A line ends between words. Only a word that is too long for any line ends after a slash.
     std::string spans;
@@ -30,18 +30,18 @@ std::string command_box(const std::string& command, const Words& words) {
     return fmt::format(
         R"(<div class="command"><code translate="no"><span><span>{}</span></span></code>)"
         R"(<button type="button" data-copied="{}" hidden>{}</button></div>)",
-        spans, words.say("copied"), words.say("copy"));
+        spans, texts.say("copied"), texts.say("copy"));
 }
 
 class Page {
   public:
-    Page(const PageFacts& facts, const Words& words, const Links& links)
+    Page(const PageFacts& facts, const Texts& texts, const Links& links)
         : facts_(facts),
           status_(facts.status),
-          words_(words),
+          texts_(texts),
           links_(links),
           overview_(overview_of(facts.status, facts.genesis.engine, facts.contacts)),
-          verdict_(verdict_of(overview_, facts.status, words)),
+          verdict_(verdict_of(overview_, facts.status, texts)),
           self_(fmt::format("{}", facts.status.self)) {
         if (!facts.is_for_reader) hide_places(overview_);
         others_ = other_nodes(overview_, facts.api);
@@ -71,7 +71,7 @@ class Page {
         lost();
         head();
         steps();
-        if (has_past) html_ += plots_of(facts_.past->steps, facts_.past->until_ms, words_, links_);
+        if (has_past) html_ += plots_of(facts_.past->steps, facts_.past->until_ms, texts_, links_);
         members();
         if (facts_.is_for_reader) {
             add(R"(<div class="pair">)");
@@ -98,7 +98,7 @@ class Page {
                        .is_live = true,
                        .styles = {"health.css"},
                        .scripts = {"health.js"}},
-                      words_, links_);
+                      texts_, links_);
     }
     template <class... Args>
     void add(fmt::format_string<Args...> format, Args&&... args) {
@@ -107,7 +107,7 @@ class Page {
     /// The values are HTML.
     [[nodiscard]] std::string say(std::string_view key,
                                   const std::vector<std::string>& values = {}) const {
-        return words_.say(key, values);
+        return texts_.say(key, values);
     }
     [[nodiscard]] std::string time(WallMillis then) const { return moment(then, status_.clock_ms); }
 
@@ -127,7 +127,7 @@ class Page {
         if (!tried.empty())
             add(R"(<span id="going" hidden></span><button id="stay" type="button" hidden>{}</button>)"
                 R"(<span id="alone" hidden>{}</span>)",
-                say("live.stay"), say("live.alone", {words_.list(tried)}));
+                say("live.stay"), say("live.alone", {texts_.list(tried)}));
         add("</div>");
     }
 
@@ -148,7 +148,7 @@ class Page {
             add("<figure><figcaption>{} <b>{}</b></figcaption>{}</figure>",
                 say(is_short ? "bears.wanted" : "bears"),
                 count == 0 ? say("bears.none") : std::to_string(count),
-                picture_of(overview_, words_));
+                picture_of(overview_, texts_));
         }
         add("</div>");
     }
@@ -162,12 +162,12 @@ class Page {
         add(R"(<ol class="card steps">)");
         for (const Step& step : all) {
             const std::string key = fmt::format("step.{}", step.code);
-            const std::string members = words_.list(step.members);
+            const std::string members = texts_.list(step.members);
             add(R"(<li data-step="{}"><span><b>{}</b>{}{}</span>{}</li>)", step.code,
                 step.bytes == 0 ? say(key, {members})
                                 : say(key + ".amount", {members, size_text(step.bytes)}),
                 say(key + ".more"), machine_of(step),
-                step.command.empty() ? "" : command_box(step.command, words_));
+                step.command.empty() ? "" : command_box(step.command, texts_));
         }
         add("</ol></section>");
     }
@@ -185,7 +185,7 @@ class Page {
             *std::ranges::find(overview_.members, overview_.away.front(), &MemberView::id);
         const uint64_t ms = status_.clock_ms - std::min(member.away_since, status_.clock_ms);
         return say("away.for",
-                   {fmt::format("{}", member.id), words_.duration(ms / 1000), why(member)});
+                   {fmt::format("{}", member.id), texts_.duration(ms / 1000), why(member)});
     }
     [[nodiscard]] std::string why(const MemberView& member) const {
         if (member.cause == Cause::unknown) return {};
@@ -197,7 +197,7 @@ class Page {
             R"(<th>{}<th>{}<th class="number">{}<th class="number wide">{}<th class="number wide">{})"
             "<tbody>",
             say("members"),
-            say("members.seen", {self_, words_.duration(status_.head_age_ms / 1000)}),
+            say("members.seen", {self_, texts_.duration(status_.head_age_ms / 1000)}),
             say("member"), say("state"), say("member.block"), say("member.disk"),
             say("member.clock"));
         for (const MemberView& member : overview_.members) {
@@ -243,7 +243,7 @@ class Page {
             if (count++ == events_shown)
                 add("</ol><details><summary>{}</summary><ol>", say("events.earlier"));
             add(R"(<li class="{}"><time>{}</time>{})", name_of(name_of(event.what).level),
-                time(event.time_ms), sentence_of(event, words_));
+                time(event.time_ms), sentence_of(event, texts_));
         }
         add("</ol>{}</div></section>", count > events_shown ? "</details>" : "");
     }
@@ -251,7 +251,7 @@ class Page {
     void checks() {
         const auto all =
             checks_of(overview_, status_,
-                      facts_.past ? facts_.past->lies : std::map<NodeId, uint64_t>{}, words_);
+                      facts_.past ? facts_.past->lies : std::map<NodeId, uint64_t>{}, texts_);
         const bool is_well = std::ranges::all_of(all, &Check::is_well);
         add(R"(<section id="checks"><h2>{}</h2><dl class="card">)",
             say(!is_well                            ? "checks.look"
@@ -266,7 +266,7 @@ class Page {
 
     const PageFacts& facts_;
     const node::NodeStatus& status_;
-    const Words& words_;
+    const Texts& texts_;
     const Links& links_;
     Overview overview_;
     Verdict verdict_;
@@ -277,8 +277,8 @@ class Page {
 
 }  // namespace
 
-HealthPage health_page(const PageFacts& facts, const Words& words, const Links& links) {
-    Page page(facts, words, links);
+HealthPage health_page(const PageFacts& facts, const Texts& texts, const Links& links) {
+    Page page(facts, texts, links);
     std::string policy = page.policy();
     return {.html = page.whole(), .policy = std::move(policy)};
 }
@@ -288,24 +288,24 @@ std::string health_query(const Links& links, bool keeps_pass, WallMillis until_m
     const bool is_range = plot_range(links.range()).name == links.range();
     const bool is_drawn = links.drawn() == std::to_string(until_ms / sample_ms);
     return fmt::format("lang={}&range={}&drawn={}&pass={}",
-                       language.empty() ? "" : Words::in(language).say("code"),
+                       language.empty() ? "" : Texts::in(language).say("code"),
                        is_range ? links.range() : "", is_drawn ? links.drawn() : "",
                        keeps_pass ? links.pass() : "");
 }
 
-Frame operator_page(const Words& words) {
-    return {.title = words.say("operator"),
-            .main = fmt::format(R"(<h1>{}</h1><p class="sentence">{}</p>{})", words.say("operator"),
-                                words.say("operator.how"),
-                                command_box("holdfast console --config FILE", words)),
+Frame operator_page(const Texts& texts) {
+    return {.title = texts.say("operator"),
+            .main = fmt::format(R"(<h1>{}</h1><p class="sentence">{}</p>{})", texts.say("operator"),
+                                texts.say("operator.how"),
+                                command_box("holdfast console --config FILE", texts)),
             .foot = ""};
 }
 
-void offer_wallet(Frame& frame, const Words& words) {
+void offer_wallet(Frame& frame, const Texts& texts) {
     frame.main += fmt::format(
         R"(<p class="pass"><button id="wallet" type="button" hidden>{}</button>)"
         R"(<span id="pass-said" role="status" data-refused="{}" data-failed="{}"></span></p>)",
-        words.say("wallet"), words.say("wallet.refused"), words.say("wallet.failed"));
+        texts.say("wallet"), texts.say("wallet.refused"), texts.say("wallet.failed"));
     frame.scripts.emplace_back("pass.js");
 }
 

@@ -35,14 +35,14 @@ struct HealthPage {
     std::string html;    ///< a whole document
     std::string policy;  ///< plain_policy, but the page may ask the other nodes if they are there
 };
-HealthPage health_page(const PageFacts& facts, const Words& words, const Links& links);
+HealthPage health_page(const PageFacts& facts, const Texts& texts, const Links& links);
 /// Only those parts of a query that change the page. `until_ms`: as in Past.
 std::string health_query(const Links& links, bool keeps_pass, WallMillis until_ms);
 
 /// For a browser at the operator's listener that has not shown the console's key.
-Frame operator_page(const Words& words);
+Frame operator_page(const Texts& texts);
 /// Lets a page that asks for a pass get one from a wallet, and keep it out of its address.
-void offer_wallet(Frame& frame, const Words& words);
+void offer_wallet(Frame& frame, const Texts& texts);
 
 /// Only files of this node, and nothing inline.
 inline constexpr std::string_view plain_policy =

@@ -16,7 +16,7 @@ std::string icon(Level level) {
         shape);
 }
 
-std::string picture_of(const Overview& overview, const Words& words) {
+std::string picture_of(const Overview& overview, const Texts& texts) {
     constexpr size_t members_max = 9, step = 48, radius = 18, top = 20;
     const size_t members = overview.members.size();
     if (members > members_max || !overview.needed) return {};
@@ -33,7 +33,7 @@ std::string picture_of(const Overview& overview, const Words& words) {
         }
     const size_t end = *overview.needed * step - 6;
     svg += fmt::format(R"(<path d="M6 46v6h{}v-6"/><text x="{}" y="68">{}</text></svg>)", end - 6,
-                       end / 2 + 3, words.say("needed", {std::to_string(*overview.needed)}));
+                       end / 2 + 3, texts.say("needed", {std::to_string(*overview.needed)}));
     return svg;
 }
 

@@ -12,6 +12,6 @@ namespace holdfast::console {
 std::string icon(Level level);
 /// The members, and how many of them are needed. Empty if there are too many to draw, or if their
 /// votes differ.
-std::string picture_of(const Overview& overview, const Words& words);
+std::string picture_of(const Overview& overview, const Texts& texts);
 
 }  // namespace holdfast::console

@@ -18,7 +18,7 @@ namespace {
 using ValueOf = std::optional<double> (*)(const Sample&);
 
 struct Curve {
-    std::string_view name;  ///< of its words, "plot.NAME"
+    std::string_view name;  ///< of its texts, "plot.NAME"
     ValueOf value;
     std::string (*text)(double value);
     ValueOf second = nullptr;  ///< a dotted line above the first
@@ -52,8 +52,8 @@ double round_above(double value) {
 class Plot {
   public:
     Plot(const Curve& curve, std::span<const Sample> steps, const PlotRange& range,
-         const Words& words)
-        : curve_(curve), steps_(steps), range_(range), words_(words) {
+         const Texts& texts)
+        : curve_(curve), steps_(steps), range_(range), texts_(texts) {
         for (const Sample& step : steps_)
             highest_ =
                 std::max(highest_, (curve.second ? curve.second : curve.value)(step).value_or(0));
@@ -70,12 +70,12 @@ class Plot {
         }
         const auto usual = curve_.value(all);
         add(R"(<figure class="plot"><figcaption><h3>{}</h3><b>{}</b></figcaption>)",
-            words_.say(name), newest ? curve_.text(*newest) : "–");
+            texts_.say(name), newest ? curve_.text(*newest) : "–");
         picture(usual.has_value());
         add("<p>{}</p>",
-            usual ? words_.say(name + ".says", {curve_.text(*usual), curve_.text(highest_)})
-                  : words_.say(all.ran_ms == 0 ? "plot.nothing" : "plot.no_receipt"));
-        if (usual) table(words_.say(name));
+            usual ? texts_.say(name + ".says", {curve_.text(*usual), curve_.text(highest_)})
+                  : texts_.say(all.ran_ms == 0 ? "plot.nothing" : "plot.no_receipt"));
+        if (usual) table(texts_.say(name));
         return html_ + "</figure>";
     }
 
@@ -139,10 +139,10 @@ class Plot {
             label =
                 fmt::format(R"(<text class="{} {}" x="{:.1f}%" y="14">{}</text>)", level,
                             is_right ? "left" : "right", is_right ? to : from,
-                            step.lacked_quorum ? words_.say("plot.no_quorum", {then})
+                            step.lacked_quorum ? texts_.say("plot.no_quorum", {then})
                             : step.members_away == 1
-                                ? words_.say("plot.away", {fmt::format("{}", step.away), then})
-                                : words_.say("plot.away.many", {grouped(step.members_away), then}));
+                                ? texts_.say("plot.away", {fmt::format("{}", step.away), then})
+                                : texts_.say("plot.away.many", {grouped(step.members_away), then}));
         }
         html_ += label;
     }
@@ -173,9 +173,9 @@ class Plot {
         constexpr size_t rows_max = 10;
         const size_t joined = (steps_.size() + rows_max - 1) / rows_max;
         add(R"(<div class="unseen"><table><caption>{0}</caption><tr><th>{1}<th>{0}{2}<th>{3})",
-            title, words_.say("plot.from"),
-            curve_.second ? "<th>" + words_.say("plot.slowest") : "",
-            words_.say("plot.members_away"));
+            title, texts_.say("plot.from"),
+            curve_.second ? "<th>" + texts_.say("plot.slowest") : "",
+            texts_.say("plot.members_away"));
         for (size_t at = 0; at < steps_.size(); at += joined) {
             Sample row;
             for (const Sample& step : steps_.subspan(at, std::min(joined, steps_.size() - at)))
@@ -192,7 +192,7 @@ class Plot {
     const Curve& curve_;
     std::span<const Sample> steps_;
     const PlotRange& range_;
-    const Words& words_;
+    const Texts& texts_;
     double highest_ = 0, top_ = 1;
     std::string html_;
 };
@@ -209,7 +209,7 @@ const PlotRange& plot_range(std::string_view name) {
     return found == plot_ranges.end() ? plot_ranges.front() : *found;
 }
 
-std::string plots_of(std::span<const Sample> steps, WallMillis until_ms, const Words& words,
+std::string plots_of(std::span<const Sample> steps, WallMillis until_ms, const Texts& texts,
                      const Links& links) {
     const std::string mark = std::to_string(until_ms / sample_ms);
     if (links.drawn() == mark) return R"(<section id="plots" data-same></section>)";
@@ -221,16 +221,16 @@ std::string plots_of(std::span<const Sample> steps, WallMillis until_ms, const W
         steps = steps.subspan(1);
     std::string html = fmt::format(
         R"(<section id="plots" data-drawn="{}"><div class="heading"><h2>{}</h2><nav aria-label="{}">)",
-        mark, words.say("plots"), words.say("plots.range"));
+        mark, texts.say("plots"), texts.say("plots.range"));
     const std::string here = links.to("/console");
     for (const PlotRange& one : plot_ranges)
         html += fmt::format(R"(<a href="{}{}range={}#plots"{}>{}</a>)", here,
                             here.contains('?') ? "&amp;" : "?", one.name,
                             &one == &range ? R"( aria-current="true")" : "",
-                            words.say(fmt::format("range.{}", one.name)));
+                            texts.say(fmt::format("range.{}", one.name)));
     html += R"(</nav></div><div class="pair">)";
     for (const Curve& curve : std::span(curves).first(is_shortest ? 2 : curves.size()))
-        html += Plot(curve, steps, range, words).whole();
+        html += Plot(curve, steps, range, texts).whole();
     return html + "</div></section>";
 }
 

@@ -26,7 +26,7 @@ const PlotRange& plot_range(std::string_view name);
 
 /// As HTML. `steps`: those of `range`. live.js sends a mark of the plots that it has, and while
 /// that is still right, they are left out.
-std::string plots_of(std::span<const Sample> steps, WallMillis until_ms, const Words& words,
+std::string plots_of(std::span<const Sample> steps, WallMillis until_ms, const Texts& texts,
                      const Links& links);
 
 }  // namespace holdfast::console

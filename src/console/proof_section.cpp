@@ -12,11 +12,11 @@
 namespace holdfast::console {
 namespace {
 
-/// The script's words. Each is an element of its own, because `escaped` ends long texts.
-std::string words_of_script(const Words& words) {
+/// The script's texts. Each is an element of its own, because `escaped` ends long texts.
+std::string script_texts(const Texts& texts) {
     constexpr std::string_view prefix = "proof.script.";
     std::string html;
-    for (const auto& [key, text] : words.all())
+    for (const auto& [key, text] : texts.all())
         if (key.starts_with(prefix))
             html +=
                 fmt::format(R"(<i title="{}">{}</i>)", key.substr(prefix.size()), escaped(text));
@@ -46,22 +46,22 @@ std::string outcome_element() {
         icon(Level::well), icon(Level::attention), icon(Level::stopped));
 }
 
-std::string file_check_element(const Words& words) {
+std::string file_check_element(const Texts& texts) {
     return fmt::format(
         R"(<details hidden><summary>{}</summary><label>{}<textarea rows="3" spellcheck="false" )"
         R"(maxlength="80"></textarea></label><label class="drop">{}<input type="file"></label>{})"
         "</details>",
-        escaped(words.say("proof.file")), escaped(words.say("proof.file.genesis")),
-        escaped(words.say("proof.file.choose")), outcome_element());
+        escaped(texts.say("proof.file")), escaped(texts.say("proof.file.genesis")),
+        escaped(texts.say("proof.file.choose")), outcome_element());
 }
 
 }  // namespace
 
-std::string proof_section(ProofKind kind, std::string_view subject_hex, const Words& words,
+std::string proof_section(ProofKind kind, std::string_view subject_hex, const Texts& texts,
                           const PageClaims& claims) {
     const bool has_checker = std::ranges::any_of(
         resources(), [](const Resource& file) { return file.name == "proof_checker.js"; });
-    const auto say = [&words](std::string_view key) { return escaped(words.say(key)); };
+    const auto say = [&texts](std::string_view key) { return escaped(texts.say(key)); };
     return fmt::format(
         R"(<section class="proof" data-keep data-proof="{0}" data-subject="{1}"{2}><h2>{3}</h2>)"
         R"(<div class="plain"><p>{4}</p><code>holdfast proof {0} {1}</code></div>{5})"
@@ -69,8 +69,8 @@ std::string proof_section(ProofKind kind, std::string_view subject_hex, const Wo
         R"(<small></small><button type="button" hidden></button></p>{8}{9}</section>{10})",
         kind == ProofKind::receipt ? "receipt" : "account", escaped(subject_hex),
         has_checker ? " data-checker" : "", say("proof"), say("proof.command"), outcome_element(),
-        say("proof.trust"), say("proof.download"), has_checker ? file_check_element(words) : "",
-        words_of_script(words), claims_element(claims));
+        say("proof.trust"), say("proof.download"), has_checker ? file_check_element(texts) : "",
+        script_texts(texts), claims_element(claims));
 }
 
 }  // namespace holdfast::console

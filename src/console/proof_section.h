@@ -22,7 +22,7 @@ struct PageClaims {
 
 /// HTML for a page that loads proof.css, and proof.js as a module. `subject_hex`: the hash of the
 /// transaction, or the address. Without JavaScript it shows the command that writes the proof.
-std::string proof_section(ProofKind kind, std::string_view subject_hex, const Words& words,
+std::string proof_section(ProofKind kind, std::string_view subject_hex, const Texts& texts,
                           const PageClaims& claims = {});
 
 }  // namespace holdfast::console

@@ -1,4 +1,4 @@
-// Files that are part of the program: the words, styles, scripts and pictures of this folder.
+// Files that are part of the program: the texts, styles, scripts and pictures of this folder.
 #pragma once
 
 #include <span>

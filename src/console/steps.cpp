@@ -14,7 +14,7 @@ namespace {
 /// More would hide what is below.
 constexpr size_t advised_max = 4;
 
-std::string shell_word(const std::string& text) {
+std::string shell_quoted(const std::string& text) {
     constexpr std::string_view plain =
         "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._@+-";
     if (text.find_first_not_of(plain) == std::string::npos) return text;
@@ -31,18 +31,18 @@ class Installation {
 
     [[nodiscard]] std::string start() const {
         if (!is_service()) return run("node");
-        return "systemctl start " + shell_word(node::service_unit_of(config_));
+        return "systemctl start " + shell_quoted(node::service_unit_of(config_));
     }
     /// If root ran it, the user of the service could not open the new files.
     [[nodiscard]] std::string run(std::string_view what) const {
         return fmt::format("{}holdfast {} --config {}",
                            is_service() ? "runuser -u holdfast -- " : "", what,
-                           shell_word(config_));
+                           shell_quoted(config_));
     }
     [[nodiscard]] std::string largest_files() const {
         if (data_.empty()) return "df -h";
         return fmt::format(R"sh(du -axh "$(stat -c %m {})" | sort -rh | head -20)sh",
-                           shell_word(data_));
+                           shell_quoted(data_));
     }
 
   private:

@@ -6,7 +6,7 @@
 namespace holdfast::console {
 
 struct Step {
-    std::string_view code;        ///< its words are "step.CODE" and "step.CODE.more"
+    std::string_view code;        ///< its texts are "step.CODE" and "step.CODE.more"
     std::vector<NodeId> members;  ///< that it is about
     std::string command;          ///< empty: none
     NodeId place;                 ///< the member on whose machine the command runs

@@ -9,6 +9,6 @@ namespace holdfast::console {
 struct Verdict {
     std::string label, title, text;
 };
-Verdict verdict_of(const Overview& overview, const node::NodeStatus& status, const Words& words);
+Verdict verdict_of(const Overview& overview, const node::NodeStatus& status, const Texts& texts);
 
 }  // namespace holdfast::console

@@ -11,7 +11,7 @@
 
 namespace holdfast::console {
 
-Words::Words(std::string_view code) {
+Texts::Texts(std::string_view code) {
     const std::string end = fmt::format(".{}.json", code);
     for (const Resource& file : resources()) {
         if (!file.name.ends_with(end)) continue;
@@ -21,14 +21,14 @@ Words::Words(std::string_view code) {
     }
 }
 
-const Words& Words::in(std::string_view accepted) {
-    static const Words english("en"), chinese("zh");
+const Texts& Texts::in(std::string_view accepted) {
+    static const Texts english("en"), chinese("zh");
     // Browsers name the preferred one first.
     const size_t zh = accepted.find("zh"), en = accepted.find("en");
     return zh < en ? chinese : english;
 }
 
-std::string Words::say(std::string_view key, const std::vector<std::string>& values) const {
+std::string Texts::say(std::string_view key, const std::vector<std::string>& values) const {
     const auto found = texts_.find(key);
     CHECK(found != texts_.end(), "the page has words for everything that it says");
     // One pass over the text, since a value may look like a place.
@@ -45,7 +45,7 @@ std::string Words::say(std::string_view key, const std::vector<std::string>& val
     return text.append(rest);
 }
 
-std::string Words::list(const std::vector<NodeId>& ids) const {
+std::string Texts::list(const std::vector<NodeId>& ids) const {
     std::string text;
     for (size_t i = 0; i < ids.size(); ++i) {
         if (i > 0) text += say(i + 1 == ids.size() ? "list.last" : "list.next");
@@ -54,7 +54,7 @@ std::string Words::list(const std::vector<NodeId>& ids) const {
     return text;
 }
 
-std::string Words::duration(uint64_t seconds) const {
+std::string Texts::duration(uint64_t seconds) const {
     struct Unit {
         uint64_t seconds;
         std::string_view key;

@@ -1,4 +1,4 @@
-// What the page says, in each of its languages.
+// The texts of the page, in each of its languages.
 #pragma once
 
 #include <map>
@@ -10,11 +10,11 @@
 
 namespace holdfast::console {
 
-class Words {
+class Texts {
   public:
     /// `accepted`: a browser's Accept-Language, such as "zh-CN,zh;q=0.9,en;q=0.8". English, unless
     /// the browser prefers Chinese.
-    static const Words& in(std::string_view accepted);
+    static const Texts& in(std::string_view accepted);
 
     /// "{0}" stands for the first value.
     [[nodiscard]] std::string say(std::string_view key,
@@ -29,7 +29,7 @@ class Words {
     }
 
   private:
-    explicit Words(std::string_view code);
+    explicit Texts(std::string_view code);
 
     std::map<std::string, std::string, std::less<>> texts_;
 };

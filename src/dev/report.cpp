@@ -68,7 +68,7 @@ bool is_mark(std::string_view rest) {
 
 std::string reason_text(const evm::Result& result, evm::Exit first_exit) {
     if (first_exit != evm::Exit::revert)
-        return "Failed: " + std::string(evm::words_for(first_exit));
+        return "Failed: " + std::string(evm::error_text(first_exit));
     if (result.output.empty()) return "Reverted without a reason";
     if (const std::string reason = api::revert_reason(result.output); !reason.empty())
         return "Reverted: " + reason;

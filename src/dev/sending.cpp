@@ -78,7 +78,7 @@ std::optional<RpcError> failure_of(const Request& request, const ledger::Execute
         for (size_t i = 0; i <= index; ++i) (*replay)->next(i == index ? &tracer : nullptr);
     const evm::Result& last = tracer.last;
     if (last.exit != evm::Exit::revert)
-        return failed(api::rpc_code::server_error, std::string(evm::words_for(last.exit)), hash,
+        return failed(api::rpc_code::server_error, std::string(evm::error_text(last.exit)), hash,
                       {});
     RpcError reverted = api::reverted(last.output, {});
     return failed(reverted.code, std::move(reverted.message), hash, last.output);

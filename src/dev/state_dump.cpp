@@ -146,8 +146,8 @@ std::expected<StateDump, std::string> read_dump(ByteView data) {
     const auto text = is_plain ? to_bytes(data) : gunzip(data, dump_bytes_max);
     if (!text) return std::unexpected("it is not the result of dumpState: no gzip");
     boost::system::error_code error;
-    const std::string_view words = text_of(*text);
-    const json::value parsed = json::parse({words.begin(), words.end()}, error);
+    const std::string_view content = text_of(*text);
+    const json::value parsed = json::parse({content.begin(), content.end()}, error);
     const json::value* accounts =
         !error && parsed.is_object() ? parsed.get_object().if_contains("accounts") : nullptr;
     if (accounts == nullptr || !accounts->is_object())

@@ -29,8 +29,8 @@ struct Field {
 };
 using Types = std::map<std::string, std::vector<Field>, std::less<>>;
 
-std::unexpected<std::string> bad(std::string words) {
-    return std::unexpected(std::move(words));
+std::unexpected<std::string> bad(std::string error_text) {
+    return std::unexpected(std::move(error_text));
 }
 
 std::string text_or_empty(const json::value* value) {

@@ -3,7 +3,7 @@
 
 namespace holdfast::evm {
 
-std::string_view words_for(Exit exit) {
+std::string_view error_text(Exit exit) {
     switch (exit) {
         case Exit::revert:
             return "execution reverted";

@@ -33,7 +33,7 @@ enum class Exit : uint8_t {
 };
 
 /// Empty if nothing went wrong.
-std::string_view words_for(Exit exit);
+std::string_view error_text(Exit exit);
 
 enum class CallKind : uint8_t { call, callcode, delegatecall, staticcall, create, create2 };
 constexpr bool is_creation(CallKind kind) {

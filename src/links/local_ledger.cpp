@@ -1,4 +1,4 @@
-// Reading a store, in the words of linked_ledger.h.
+// Reading a store, behind the interface of linked_ledger.h.
 #include "links/local_ledger.h"
 
 #include "chain/genesis_encoding.h"

@@ -190,12 +190,13 @@ TEST(Refusal, a_peer_with_the_right_key_and_another_id) {
 TEST(Refusal, plain_text) {
     TestNode a(1), b(2);
     a.start({});
-    for (const std::string words :
+    for (const std::string content :
          {"GET / HTTP/1.1\r\n\r\n", "\x16\x03\x01\xff\xff garbage", "hello\n"}) {
         RawClient client(a, 2);
         tcp::socket& socket = client.connect();
         error_code cut_off;  // the node may close before all is written
-        boost::asio::write(socket, boost::asio::buffer(words + std::string(70'000, 'x')), cut_off);
+        boost::asio::write(socket, boost::asio::buffer(content + std::string(70'000, 'x')),
+                           cut_off);
         EXPECT_LE(RawClient::read_to_end(socket), 100U) << "an alert at most";
     }
     EXPECT_TRUE(node_works(a, b));

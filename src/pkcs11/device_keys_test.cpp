@@ -96,10 +96,10 @@ TEST_F(DeviceKeys, KeysOnOtherCurvesAreRefusedWithTheirNames) {
         EXPECT_TRUE(Session(name, kind, pin("1234")).create_key()) << label;
         return name;
     };
-    const auto expect_refused = [](const auto& key, std::string_view words) {
-        ASSERT_FALSE(key) << words;
+    const auto expect_refused = [](const auto& key, std::string_view expected_text) {
+        ASSERT_FALSE(key) << expected_text;
         EXPECT_EQ(key.error().code, errc::wrong_curve);
-        EXPECT_TRUE(key.error().detail.ends_with(words)) << key.error().detail;
+        EXPECT_TRUE(key.error().detail.ends_with(expected_text)) << key.error().detail;
     };
     expect_refused(open_account_key(create(CKK_EC, "a", "06082a8648ce3d030107"), pin("1234")),
                    "P-256, not on secp256k1");

@@ -42,7 +42,7 @@ class Module {
 /// errc::device_failed.
 Result<std::vector<Module*>> modules_at(const std::string& path);
 
-/// What a library reports, in words.
+/// What a library reports, as text.
 Error failure(std::string_view what, CK_RV code);
 
 }  // namespace holdfast::pkcs11

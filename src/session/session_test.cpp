@@ -21,8 +21,8 @@ Identity identity_of(uint64_t self, uint64_t incarnation) {
     return identity;
 }
 
-Buffer text(std::string_view words) {
-    return make_buffer(to_bytes(words));
+Buffer text(std::string_view content) {
+    return make_buffer(to_bytes(content));
 }
 Buffer filled(size_t size, uint8_t with = 1) {
     return make_buffer(Bytes(size, with));
@@ -176,7 +176,7 @@ TEST_F(SessionTest, the_list_of_replaced_incarnations_is_bounded) {
 
 TEST_F(SessionTest, messages_arrive_in_order_whole_and_once) {
     connect();
-    for (const char* words : {"a", "", "c"}) (void)one.send(now, Priority::gossip, text(words));
+    for (const char* content : {"a", "", "c"}) (void)one.send(now, Priority::gossip, text(content));
     exchange();
     EXPECT_EQ(at_two, (Strings{"a", "", "c"}));
     EXPECT_EQ(one.counters().sent, 3U);
@@ -221,7 +221,8 @@ TEST_F(SessionTest, taking_back_an_acknowledgement_ends_the_connection) {
 
 TEST_F(SessionTest, only_what_the_peer_has_not_got_is_sent_again) {
     connect();
-    for (const char* words : {"a", "b", "c"}) (void)one.send(now, Priority::consensus, text(words));
+    for (const char* content : {"a", "b", "c"})
+        (void)one.send(now, Priority::consensus, text(content));
     const Bytes frames = written(one);
     const size_t frame = frame_overhead_bytes + 1;
     (void)feed(two, ByteView(frames).first(2 * frame + 5));  // dies within the third
@@ -321,10 +322,10 @@ TEST_F(SessionTest, a_beginning_in_place_of_a_rest_replaces_the_unfinished_messa
     Fragment beginning = fragment(1, part);
     beginning.last = false;
     EXPECT_EQ(give_to_one(encoded(beginning)), Errc{"open"});
-    const Bytes words = to_bytes("b");
-    EXPECT_EQ(give_to_one(encoded(fragment(2, words))), Errc{"open"});
+    const Bytes content = to_bytes("b");
+    EXPECT_EQ(give_to_one(encoded(fragment(2, content))), Errc{"open"});
     EXPECT_EQ(at_one, (Strings{"b"}));
-    Fragment rest = fragment(3, words);
+    Fragment rest = fragment(3, content);
     rest.first = false;
     EXPECT_EQ(give_to_one(encoded(rest)), errc::unexpected);
 }
@@ -357,7 +358,8 @@ TEST_F(SessionTest, the_largest_message_passes_and_one_over_it_is_refused) {
 TEST_F(SessionTest, a_full_queue_drops_its_own_oldest_unsent) {
     limit({.queue_bytes_max = {2 * (message_cost_bytes + 1), 10'000, 10'000}});
     (void)one.send(now, Priority::gossip, text("g"));
-    for (const char* words : {"a", "b", "c"}) (void)one.send(now, Priority::consensus, text(words));
+    for (const char* content : {"a", "b", "c"})
+        (void)one.send(now, Priority::consensus, text(content));
     EXPECT_EQ(one.counters().dropped, 1U);
     connect();
     exchange();

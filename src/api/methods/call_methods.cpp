@@ -163,7 +163,7 @@ std::expected<uint64_t, RpcError> search_gas(Service& service, const Call& call,
     auto result = run(service, reader, *simulation);
     if (!result) return std::unexpected(result.error());
     if (!result->success) {
-        if (result->halted == evm::words_for(evm::Exit::out_of_gas))
+        if (result->halted == evm::error_text(evm::Exit::out_of_gas))
             return rpc_fail(rpc_code::server_error,
                             fmt::format("gas required exceeds allowance ({})", high));
         return std::unexpected(failed(*result));

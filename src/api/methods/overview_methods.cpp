@@ -12,10 +12,10 @@ namespace {
 
 /// {"en": ..., "zh": ...}
 void write_in_each_language(JsonOut& out,
-                            const std::function<std::string(const console::Words&)>& say) {
+                            const std::function<std::string(const console::Texts&)>& say) {
     out.object();
     for (const std::string_view code : {"en", "zh"})
-        out.key(code).text(say(console::Words::in(code)));
+        out.key(code).text(say(console::Texts::in(code)));
     out.end_object();
 }
 
@@ -47,8 +47,8 @@ std::string overview_json(const console::Overview& overview, const node::NodeSta
     JsonOut out;
     out.object().key("self").number(status.self.value).key("timeMs").number(status.clock_ms);
     out.key("verdict").text(name_of(overview.finding)).key("level").text(name_of(overview.level));
-    write_in_each_language(out.key("text"), [&](const console::Words& words) {
-        return console::verdict_of(overview, status, words).title;
+    write_in_each_language(out.key("text"), [&](const console::Texts& texts) {
+        return console::verdict_of(overview, status, texts).title;
     });
     if (!overview.reason.empty()) out.key("reason").text(overview.reason);
     if (overview.may_lose) {
@@ -152,8 +152,8 @@ Answer method::events(Service& service, const Call& call, const ledger::Reader& 
         out.key("code").text(name.code).key("args").object();
         for (size_t i = 0; i < name.args.size() && !name.args[i].empty(); ++i)
             out.key(name.args[i]).number(event.args[i]);
-        write_in_each_language(out.end_object().key("text"), [&](const console::Words& words) {
-            return console::sentence_of(event, words);
+        write_in_each_language(out.end_object().key("text"), [&](const console::Texts& texts) {
+            return console::sentence_of(event, texts);
         });
         out.end_object();
     }

@@ -225,7 +225,7 @@ Answer parity_block(Service& service, const Call& call, const ledger::Reader& re
     JsonOut out;
     out.array();
     const bool is_whole = trace_each(**replay, [&](const TracedCalls& traced) {
-        return write_flat_calls(out, traced.calls, {.has_parity_words = true}, traced.where);
+        return write_flat_calls(out, traced.calls, {.has_parity_errors = true}, traced.where);
     });
     if (!is_whole) return trace_too_large();
     return out.end_array().take();

@@ -33,7 +33,7 @@ struct Chain {
 struct Refused {
     Errc code;
     int rpc_code;
-    std::string_view words;  ///< geth's text before the detail
+    std::string_view prefix;  ///< geth's text before the detail
 };
 constexpr int too_much = -38026;
 constexpr auto refusals = std::to_array<Refused>({
@@ -58,7 +58,7 @@ std::unexpected<RpcError> refuse_simulation(const Error& error) {
     if (const auto* known = std::ranges::find(refusals, error.code, &Refused::code);
         known != refusals.end()) {
         answer.code = known->rpc_code;
-        answer.message = std::string(known->words) + error.detail;
+        answer.message = std::string(known->prefix) + error.detail;
     }
     return std::unexpected(std::move(answer));
 }

@@ -21,23 +21,23 @@ using MakeExplorerPage = std::function<explorer::Page(const explorer::Context& c
 struct Visit {
     Visit(const RestRequest& request, RestReply to_client)
         : links(request.query, request.path),
-          words(
-              &console::Words::in(links.language().empty() ? request.language : links.language())),
+          texts(
+              &console::Texts::in(links.language().empty() ? request.language : links.language())),
           asked(explorer::asked_in(request.query)),
           reply(std::move(to_client)) {}
 
     [[nodiscard]] RestResponse response(const explorer::Page& page) const {
         return {.status = page.status,
-                .body = console::framed(page.frame, *words, links),
+                .body = console::framed(page.frame, *texts, links),
                 .content_type = "text/html; charset=utf-8",
                 .policy = std::string(console::plain_policy)};
     }
     void fail(const Error& error) const {
-        reply(response(explorer::failure_page(error, *words, links)));
+        reply(response(explorer::failure_page(error, *texts, links)));
     }
 
     console::Links links;
-    const console::Words* words;
+    const console::Texts* texts;
     explorer::Asked asked;
     RestReply reply;
     bool may_replay = false;  ///< the page of a failed transaction executes its block again
@@ -52,7 +52,7 @@ void write_page(Service& service, const Visit& visit, MakeExplorerPage make) {
             const explorer::Context context{
                 .reader = reader,
                 .genesis = self->backend().genesis(),
-                .words = *visit.words,
+                .texts = *visit.texts,
                 .links = visit.links,
                 .asked = visit.asked,
                 .here_from = self->backend().reader().lowest_block(),

@@ -15,10 +15,10 @@ constexpr Duration filter_sweep_interval = 1s;
 /// For all connections together: comparing a block with so many takes about a millisecond.
 constexpr size_t filter_terms_max = 100'000;
 
-size_t words_in(const Subject& subject) {
-    size_t words = subject.logs.addresses.size() + subject.transactions.size();
-    for (const auto& any_of : subject.logs.topics) words += any_of.size();
-    return words;
+size_t terms_in(const Subject& subject) {
+    size_t terms = subject.logs.addresses.size() + subject.transactions.size();
+    for (const auto& any_of : subject.logs.topics) terms += any_of.size();
+    return terms;
 }
 
 /// Unpredictable: over HTTP, only the id separates one client's filter from another's. It is a
@@ -77,7 +77,7 @@ Answer Hub::subscribe(Subject subject, const std::shared_ptr<Subscriber>& subscr
             return entry.second.key == subscriber.get() && wants_all_receipts(entry.second.subject);
         }))
         return too_many("subscriptions of one connection to all receipts", 1);
-    if (filter_terms_ + words_in(subject) > filter_terms_max)
+    if (filter_terms_ + terms_in(subject) > filter_terms_max)
         return too_many("addresses and topics in the subscriptions of all clients",
                         filter_terms_max);
     std::string id = new_id();
@@ -288,7 +288,7 @@ void Hub::count_listeners() {
                                              std::ranges::count_if(filters_, follows));
     filter_terms_ = 0;
     for (const auto& [id, subscription] : subscriptions_)
-        filter_terms_ += words_in(subscription.subject);
+        filter_terms_ += terms_in(subscription.subject);
     count_block_listeners();
 }
 

@@ -1,5 +1,5 @@
-// For tests: a call of each method and route, and the data that it shows to a reader. The $words
-// are those of TellingLedger.
+// For tests: a call of each method and route, and the data that it shows to a reader. The
+// $placeholders are those of TellingLedger.
 #pragma once
 
 #include <array>

@@ -1,5 +1,5 @@
-// For tests: a ledger for readers only, with data for every method to show, and the $words that
-// stand for this data in a table of calls ($balance).
+// For tests: a ledger for readers only, with data for every method to show, and the $placeholders
+// that stand for this data in a table of calls ($balance).
 #pragma once
 
 #include <map>
@@ -35,11 +35,11 @@ class TellingLedger : public ServerTest {
         backend.submit(led::make_transaction({.from = led::stranger, .nonce = 3, .to = payee}), {});
     }
 
-    /// Replaces each $word with its present value.
+    /// Replaces each $placeholder with its present value.
     std::string fill(std::string_view text) {
-        words["head"] = quantity(backend.reader().head().value);
-        if (text.contains("$signed")) words["signed"] = sign_call();
-        if (text.contains("$news")) words["news"] = make_filter_with_news();
+        placeholders["head"] = quantity(backend.reader().head().value);
+        if (text.contains("$signed")) placeholders["signed"] = sign_call();
+        if (text.contains("$news")) placeholders["news"] = make_filter_with_news();
         std::string filled;
         while (!text.empty()) {
             const size_t begin = std::min(text.find('$'), text.size());
@@ -48,7 +48,7 @@ class TellingLedger : public ServerTest {
             if (text.empty()) break;
             const size_t end =
                 std::min(text.find_first_not_of("abcdefghijklmnopqrstuvwxyz_"), text.size());
-            filled.append(words.at(std::string(text.substr(0, end))));
+            filled.append(placeholders.at(std::string(text.substr(0, end))));
             text.remove_prefix(end);
         }
         return filled;
@@ -62,18 +62,19 @@ class TellingLedger : public ServerTest {
     /// What a client without the right to read must not find. No request contains any of it.
     static constexpr std::array planted{"$kept",    "$data", "$payee",    "$balance",
                                         "$decimal", "$fee",  "$newcomer", "$other"};
-    std::map<std::string, std::string> words{{"kept", fmt::format("{:x}", kept)},
-                                             {"data", "f00dfeed"},
-                                             {"payee", to_hex(payee.view())},
-                                             {"balance", fmt::format("{:x}", riches)},
-                                             {"decimal", std::to_string(riches)},
-                                             {"nonce", quantity(nonce)},
-                                             {"fee", fmt::format("{:x}", base_fee)},
-                                             {"rich", hex(rich)},
-                                             {"teller", hex(teller)},
-                                             {"refuser", hex(refuser)},
-                                             {"payer", hex(led::account_address(payer))},
-                                             {"waiting", hex(led::account_address(led::stranger))}};
+    std::map<std::string, std::string> placeholders{
+        {"kept", fmt::format("{:x}", kept)},
+        {"data", "f00dfeed"},
+        {"payee", to_hex(payee.view())},
+        {"balance", fmt::format("{:x}", riches)},
+        {"decimal", std::to_string(riches)},
+        {"nonce", quantity(nonce)},
+        {"fee", fmt::format("{:x}", base_fee)},
+        {"rich", hex(rich)},
+        {"teller", hex(teller)},
+        {"refuser", hex(refuser)},
+        {"payer", hex(led::account_address(payer))},
+        {"waiting", hex(led::account_address(led::stranger))}};
 
   private:
     static chain::Genesis make_telling_genesis() {
@@ -114,22 +115,23 @@ class TellingLedger : public ServerTest {
                                       .gas_limit = 4'000'000});
     }
     void call_contracts() {
-        const auto called = run(payer, teller, from_hex(words["data"]).value());
+        const auto called = run(payer, teller, from_hex(placeholders["data"]).value());
         const Height height = backend.reader().head();
-        words["tx"] = hex(called->hash);
-        words["block"] = quantity(height.value);
-        words["block_hash"] = hex(backend.reader().block_hash(height).value());
-        words["reverted"] = hex(run(payer, refuser, {})->hash);
+        placeholders["tx"] = hex(called->hash);
+        placeholders["block"] = quantity(height.value);
+        placeholders["block_hash"] = hex(backend.reader().block_hash(height).value());
+        placeholders["reverted"] = hex(run(payer, refuser, {})->hash);
         const auto making = run(payer, std::nullopt, led::creation_of(led::counter));
-        words["making"] = hex(making->hash);
-        words["made"] = hex(chain::contract_address(making->sender, making->transaction.nonce));
+        placeholders["making"] = hex(making->hash);
+        placeholders["made"] =
+            hex(chain::contract_address(making->sender, making->transaction.nonce));
     }
     /// Adds a second ledger, to which all accounts now belong, and a report of a silent member.
     void tell_of_others() {
         chain::Genesis second = led::free_genesis();
         second.parameters.part = 1;
         const Hash32 here = backend.genesis_hash(), there = chain::genesis_hash(second);
-        words["other"] = to_hex(there.view());
+        placeholders["other"] = to_hex(there.view());
         run(payer, ledger::links_address(),
             ledger::encode_admit(chain::encode_genesis(second), {}));
 
@@ -148,7 +150,7 @@ class TellingLedger : public ServerTest {
                                               .to = owner,
                                               .asset = here,
                                               .amount = U256(kept)}}};
-        words["bundle"] = hex(bundle.name());
+        placeholders["bundle"] = hex(bundle.name());
         run(payer, ledger::links_address(), ledger::encode_begin(bundle));
 
         const chain::FaultReport silent{.about = NodeId(3)};
@@ -160,7 +162,7 @@ class TellingLedger : public ServerTest {
     }
     void change_members() {
         const chain::Member newcomer = led::make_member(9);
-        words["newcomer"] = to_hex(newcomer.voting_key.view());
+        placeholders["newcomer"] = to_hex(newcomer.voting_key.view());
         for (const uint64_t by : {1U, 2U})
             run(by, ledger::validators_address(), ledger::encode_add_member(newcomer));
         const ledger::Reader now = backend.reader();
@@ -173,7 +175,7 @@ class TellingLedger : public ServerTest {
     }
     std::string sign_call() {
         const auto call = make(payer, teller, {});
-        words["sent"] = hex(call->hash);
+        placeholders["sent"] = hex(call->hash);
         return to_hex0x(call->raw);
     }
     /// Creates a filter of logs, and then one more log.

@@ -102,7 +102,8 @@ void CallTracer::write_fields(JsonOut& out, const Seen& call) {
     if (call.to) out.key("to").data(*call.to);
     out.key("input").data(call.input);
     if (!call.output.empty()) out.key("output").data(call.output);
-    if (const auto words = evm::words_for(call.exit); !words.empty()) out.key("error").text(words);
+    if (const auto failure_text = evm::error_text(call.exit); !failure_text.empty())
+        out.key("error").text(failure_text);
     if (call.exit == evm::Exit::revert)
         if (const std::string reason = revert_reason(call.output); !reason.empty())
             out.key("revertReason").text(reason);
@@ -118,7 +119,7 @@ void CallTracer::write_fields(JsonOut& out, const Seen& call) {
 const std::vector<CallTracer::Seen>& CallTracer::finish() {
     // Callers come before the calls that they make.
     for (Seen& call : all_) {
-        call.is_undone = call.is_undone || !evm::words_for(call.exit).empty();
+        call.is_undone = call.is_undone || !evm::error_text(call.exit).empty();
         for (const size_t other : call.calls) all_[other].is_undone = call.is_undone;
     }
     return all_;

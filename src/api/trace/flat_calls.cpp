@@ -25,7 +25,7 @@ std::string in_lower_case(std::string_view text) {
     return lower;
 }
 
-std::string_view parity_words_for(evm::Exit exit) {
+std::string_view parity_error_text(evm::Exit exit) {
     using enum evm::Exit;
     switch (exit) {
         case revert:
@@ -60,7 +60,7 @@ std::string_view parity_words_for(evm::Exit exit) {
         case code_reserved:
             break;
     }
-    return evm::words_for(exit);
+    return evm::error_text(exit);
 }
 
 void write_action(JsonOut& out, const CallTracer::Seen& call) {
@@ -83,7 +83,7 @@ void write_action(JsonOut& out, const CallTracer::Seen& call) {
 
 /// Only success and a revert have an output.
 void write_result(JsonOut& out, const CallTracer::Seen& call) {
-    const bool has_failed = !evm::words_for(call.exit).empty();
+    const bool has_failed = !evm::error_text(call.exit).empty();
     out.key("result");
     if (call.type == "SELFDESTRUCT" || (has_failed && call.exit != evm::Exit::revert)) {
         out.null();
@@ -127,12 +127,12 @@ void visit_flat_calls(const std::vector<CallTracer::Seen>& calls, const CallTrac
     }
 }
 
-void write_flat_call(JsonOut& out, const FlatCall& flat, bool has_parity_words,
+void write_flat_call(JsonOut& out, const FlatCall& flat, bool has_parity_errors,
                      const TracedTransaction* where) {
     const CallTracer::Seen& call = flat.call;
     write_action(out.object(), call);
     const std::string_view error =
-        has_parity_words ? parity_words_for(call.exit) : evm::words_for(call.exit);
+        has_parity_errors ? parity_error_text(call.exit) : evm::error_text(call.exit);
     if (!error.empty()) out.key("error").text(error);
     write_result(out, call);
     out.key("subtraces").number(uint64_t{flat.calls}).key("traceAddress").array();
@@ -146,7 +146,7 @@ void write_flat_call(JsonOut& out, const FlatCall& flat, bool has_parity_words,
 bool write_flat_calls(JsonOut& out, const std::vector<CallTracer::Seen>& calls,
                       const CallTracerOptions& options, const TracedTransaction& where) {
     visit_flat_calls(calls, options, [&](const FlatCall& flat) {
-        write_flat_call(out, flat, options.has_parity_words, &where);
+        write_flat_call(out, flat, options.has_parity_errors, &where);
         return out.size() <= trace_bytes_max;
     });
     return out.size() <= trace_bytes_max;

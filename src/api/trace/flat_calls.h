@@ -18,7 +18,7 @@ void visit_flat_calls(const std::vector<CallTracer::Seen>& calls, const CallTrac
                       const std::function<bool(const FlatCall&)>& visit);
 
 /// `where`: the transaction, if its place belongs to the result.
-void write_flat_call(JsonOut& out, const FlatCall& flat, bool has_parity_words,
+void write_flat_call(JsonOut& out, const FlatCall& flat, bool has_parity_errors,
                      const TracedTransaction* where);
 /// Writes all into an array. False: it would take more than trace_bytes_max.
 bool write_flat_calls(JsonOut& out, const std::vector<CallTracer::Seen>& calls,

@@ -53,7 +53,7 @@ void StepTracer::end_step(const evm::Frame& frame, evm::Exit exit) {
     const int64_t cost = is_unpaid ? evm::traits[op_].gas : gas_before_ - frame.registers.gas;
     steps_.key("gasCost").number(static_cast<uint64_t>(cost));
     if (const uint64_t refund = host_->refund(); refund != 0) steps_.key("refund").number(refund);
-    if (is_broken) steps_.key("error").text(evm::words_for(exit));
+    if (is_broken) steps_.key("error").text(evm::error_text(exit));
     if (options_.storage && !is_broken) write_storage(frame);
     steps_.end_object();
 }

@@ -19,11 +19,11 @@ std::string read_call_tracer(const json::object& object, TracerChoice& choice) {
 }
 
 std::string read_flat_call_tracer(const json::object& object, TracerChoice& choice) {
-    bool has_parity_words = false;
-    std::string problem = read_flag(object, "convertParityErrors", has_parity_words, true);
+    bool has_parity_errors = false;
+    std::string problem = read_flag(object, "convertParityErrors", has_parity_errors, true);
     if (problem.empty())
         problem = read_flag(object, "includePrecompiles", choice.calls.with_precompiles, true);
-    choice.calls.has_parity_words = has_parity_words;
+    choice.calls.has_parity_errors = has_parity_errors;
     return problem;
 }
 

@@ -17,13 +17,13 @@ namespace holdfast::api {
 
 namespace {
 
-struct Words {
+struct GethMessage {
     Errc code;
     int rpc_code;
     std::string_view message;
 };
 
-constexpr auto geth_messages = std::to_array<Words>({
+constexpr auto geth_messages = std::to_array<GethMessage>({
     {chain::errc::tx_type_unknown, rpc_code::server_error, "transaction type not supported"},
     {chain::errc::tx_type_refused, rpc_code::server_error, "transaction type not supported"},
     {chain::errc::tx_too_large, rpc_code::server_error, "oversized data"},
@@ -80,9 +80,9 @@ constexpr auto geth_messages = std::to_array<Words>({
     {errc::overloaded, rpc_code::limit_exceeded, "too many requests in flight"},
 });
 
-const Words* find_words(Errc code) {
-    for (const Words& words : geth_messages)
-        if (words.code == code) return &words;
+const GethMessage* find_geth_message(Errc code) {
+    for (const GethMessage& known : geth_messages)
+        if (known.code == code) return &known;
     return nullptr;
 }
 
@@ -101,20 +101,20 @@ std::unexpected<RpcError> history_pruned() {
 }
 
 std::string message_of(const Error& error) {
-    const Words* words = find_words(error.code);
-    if (words == nullptr) return describe(error);
-    std::string message(words->message);
+    const GethMessage* known = find_geth_message(error.code);
+    if (known == nullptr) return describe(error);
+    std::string message(known->message);
     if (!error.detail.empty()) message.append(message.empty() ? "" : ": ").append(error.detail);
     return message;
 }
 
 RpcError to_rpc_error(const Error& error) {
-    const Words* words = find_words(error.code);
+    const GethMessage* known = find_geth_message(error.code);
     JsonOut data;
     data.object().key("code").text(error.code.name);
     if (!error.detail.empty()) data.key("detail").text(error.detail);
     data.end_object();
-    return {words != nullptr ? words->rpc_code : rpc_code::server_error, message_of(error),
+    return {known != nullptr ? known->rpc_code : rpc_code::server_error, message_of(error),
             data.take(), error.code};
 }
 

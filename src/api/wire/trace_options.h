@@ -18,7 +18,7 @@ struct CallTracerOptions {
     CallForm form = CallForm::nested;
     // In a flat list:
     bool with_precompiles = false;
-    bool has_parity_words = false;  ///< for failures
+    bool has_parity_errors = false;  ///< for failures
 };
 struct StepTracerOptions {
     bool stack = true, storage = true, memory = false, return_data = false;

@@ -121,7 +121,7 @@ Config settings_for_backup(const Config& of_node) {
 }
 
 /// For readers that have nothing but this folder.
-std::string words_for(const Manifest& manifest, const Config& config) {
+std::string readme_text(const Manifest& manifest, const Config& config) {
     return fmt::format(
         "A backup of a Holdfast ledger, up to block {} of {}.\n"
         "Genesis {}, engine {}. It holds no keys and no journal.\n\n"
@@ -150,7 +150,7 @@ Result<Manifest> write_parts(const fs::path& folder, BackupOrigin& origin,
         return fail(storage::errc::cannot_write, folder.string() + ": " + error.message());
     TRY(storage::write_file(folder / config.genesis,
                             view_of(chain::genesis_to_json(origin.genesis)), 0644));
-    TRY(storage::write_file(folder / "README.txt", view_of(words_for(manifest, config)), 0644));
+    TRY(storage::write_file(folder / "README.txt", view_of(readme_text(manifest, config)), 0644));
     // Last: a folder with settings is complete.
     TRY(storage::write_file(folder / "config.toml", view_of(config_to_toml(config)), 0644));
     return manifest;

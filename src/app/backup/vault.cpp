@@ -18,7 +18,7 @@ namespace {
 
 constexpr std::string_view latest = "latest";
 
-constexpr std::string_view words_on_encryption =
+constexpr std::string_view encryption_notice =
     "The backups of a Holdfast ledger are here, encrypted in the format of the program `age`.\n"
     "list them:     holdfast backup list THIS_PLACE\n"
     "check them:    holdfast backup check THIS_PLACE\n"
@@ -91,7 +91,7 @@ Status prepare(storage::Objects& vault, const VaultBackup* newest, const PartCip
     const auto begun = TRY(vault.get(std::string(unfinished_parts)));
     if (newest != nullptr || (parts && !parts->empty()) || (begun && !begun->empty()))
         return fail(errc::backup_not_empty, "the backups there are not encrypted");
-    return vault.put(std::string(encrypted_mark), view_of(words_on_encryption));
+    return vault.put(std::string(encrypted_mark), view_of(encryption_notice));
 }
 
 /// Fails unless the place has the backup's list, as `text`, and an encrypted one's own list too.

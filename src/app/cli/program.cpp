@@ -25,7 +25,7 @@ ExitCode parse_and_run(const Program& program, int argc, char** argv) {
         app.parse(argc, argv);
     } catch (const CLI::ParseError& error) {
         const bool is_wrong = error.get_exit_code() != 0;  // otherwise --help or --version
-        const std::string found = is_wrong ? unknown_word(app, argc, argv) : "";
+        const std::string found = is_wrong ? unknown_argument(app, argc, argv) : "";
         if (found.empty()) app.exit(error);
         fmt::print(stderr, "{}", found);
         return is_wrong ? ExitCode::usage : ExitCode::ok;

@@ -7,7 +7,7 @@
 namespace holdfast::app {
 namespace {
 
-using Words = std::vector<std::string>;
+using Strings = std::vector<std::string>;
 
 class RepeatedOptions : public testing::Test {
   protected:
@@ -19,24 +19,24 @@ class RepeatedOptions : public testing::Test {
         app.add_subcommand("status")->add_option("--rpc", rpc);
         take_one_value_each(app);
     }
-    void parse(Words words) {
-        std::ranges::reverse(words);
-        app.parse(std::move(words));
+    void parse(Strings command_line) {
+        std::ranges::reverse(command_line);
+        app.parse(std::move(command_line));
     }
     CLI::App app{"", "holdfast"};
-    Words parts, keys, approvals, rpc;
+    Strings parts, keys, approvals, rpc;
 };
 
 TEST_F(RepeatedOptions, LeaveArgumentsAlone) {
     parse({"spread", "--key", "one", "first:0", "--approval", "two", "second", "--key", "three"});
-    EXPECT_EQ(keys, (Words{"one", "three"}));
-    EXPECT_EQ(approvals, Words{"two"});
-    EXPECT_EQ(parts, (Words{"first:0", "second"}));
+    EXPECT_EQ(keys, (Strings{"one", "three"}));
+    EXPECT_EQ(approvals, Strings{"two"});
+    EXPECT_EQ(parts, (Strings{"first:0", "second"}));
 }
 
 TEST_F(RepeatedOptions, TakeSeveralValuesWhereNothingElseCanBeMeant) {
     parse({"status", "--rpc", "one", "two"});
-    EXPECT_EQ(rpc, (Words{"one", "two"}));
+    EXPECT_EQ(rpc, (Strings{"one", "two"}));
 }
 
 }  // namespace

@@ -47,7 +47,7 @@ std::string told(std::string_view kind, std::string_view typed, std::string_view
 
 }  // namespace
 
-std::string unknown_word(const CLI::App& app, int argc, const char* const* argv) {
+std::string unknown_argument(const CLI::App& app, int argc, const char* const* argv) {
     const CLI::App* at = &app;
     std::string command = app.get_name();
     for (int i = 1; i < argc; ++i) {

@@ -11,6 +11,6 @@ namespace holdfast::app {
 
 /// Names the unknown command or option, and the nearest known one. If a subcommand is missing,
 /// returns the help. Empty if something else is wrong.
-std::string unknown_word(const CLI::App& app, int argc, const char* const* argv);
+std::string unknown_argument(const CLI::App& app, int argc, const char* const* argv);
 
 }  // namespace holdfast::app

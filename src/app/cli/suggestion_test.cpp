@@ -7,14 +7,14 @@
 namespace holdfast::app {
 namespace {
 
-std::string told_of(std::vector<const char*> words) {
+std::string told_of(std::vector<const char*> command_line) {
     CLI::App app("", "holdfast");
     app.require_subcommand(1);
     app.add_subcommand("status")->add_option("--cluster");
     app.add_subcommand("stake")->add_subcommand("unbond")->add_option("--value");
     app.add_subcommand("relay")->alias("carry")->add_flag("--print-approval,--word");
-    words.insert(words.begin(), "holdfast");
-    return unknown_word(app, static_cast<int>(words.size()), words.data());
+    command_line.insert(command_line.begin(), "holdfast");
+    return unknown_argument(app, static_cast<int>(command_line.size()), command_line.data());
 }
 
 TEST(Suggestion, NamesTheNearestCommand) {

@@ -6,7 +6,7 @@
 namespace holdfast::app {
 namespace {
 
-std::string words(size_t borne, size_t all, std::string_view what) {
+std::string tolerance_phrase(size_t borne, size_t all, std::string_view what) {
     return fmt::format("{} of {} {}{}", borne == 0 ? "none" : fmt::format("any {}", borne), all,
                        what, all == 1 ? "" : "s");
 }
@@ -19,15 +19,15 @@ std::string losses_text(const chain::MemberSet& now, const chain::MemberSet& the
     const auto borne = [engine](const chain::MemberSet& set) {
         return chain::tolerance_of(set, engine).failing;
     };
-    const auto words_for = [&](const chain::MemberSet& set) {
-        std::string text = words(borne(set), set.members.size(), "member");
+    const auto set_text = [&](const chain::MemberSet& set) {
+        std::string text = tolerance_phrase(borne(set), set.members.size(), "member");
         if (!zones.empty())
-            text += " or " + words(chain::tolerance_of(set, engine, zones).failing,
-                                   chain::count_zones(set, zones), "zone");
+            text += " or " + tolerance_phrase(chain::tolerance_of(set, engine, zones).failing,
+                                              chain::count_zones(set, zones), "zone");
         return text;
     };
     return fmt::format(
-        "the ledger can lose {} now, and {} after this change{}", words_for(now), words_for(then),
+        "the ledger can lose {} now, and {} after this change{}", set_text(now), set_text(then),
         borne(then) < borne(now) ? ": if one more is away, the ledger may stop" : "");
 }
 

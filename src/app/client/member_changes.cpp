@@ -26,7 +26,7 @@ std::string short_name(const Hash32& hash) {
     return to_hex0x(hash.view()).substr(0, shown_digits);
 }
 
-std::string words_of(const ledger::PendingChange& change) {
+std::string change_text(const ledger::PendingChange& change) {
     const chain::Member& member = change.member;
     if (change.action == Action::remove) return fmt::format("remove member {}", member.id);
     if (change.action == Action::move)
@@ -112,7 +112,7 @@ std::string changes_text(const MemberChanges& changes) {
         text += fmt::format(
             "{}  {}\n"
             "            approved by {} of {} needed operators:",
-            short_name(open.hash), words_of({open.action, open.member}), open.approvals.size(),
+            short_name(open.hash), change_text({open.action, open.member}), open.approvals.size(),
             changes.needed());
         for (const Address& account : open.approvals) text += ' ' + crypto::with_checksum(account);
         text += fmt::format(
@@ -120,11 +120,11 @@ std::string changes_text(const MemberChanges& changes) {
             open.expires, short_name(open.hash));
     }
     for (const ledger::PendingChange& change : changes.decided.changes)
-        text += fmt::format("decided     {}, in force after block {}\n", words_of(change),
+        text += fmt::format("decided     {}, in force after block {}\n", change_text(change),
                             changes.decided.boundary);
     for (const chain::Member& member : changes.expected)
         text += fmt::format("expected    {}: it becomes a member once its node has caught up\n",
-                            words_of({Action::add, member}));
+                            change_text({Action::add, member}));
     return text;
 }
 
@@ -180,7 +180,7 @@ std::vector<std::string> doubts_about(const MemberChanges& changes,
             doubts.push_back(
                 fmt::format("proposal {} is also open, and differs: {}. To approve that one: "
                             "holdfast member approve {}",
-                            short_name(open.hash), words_of({open.action, open.member}),
+                            short_name(open.hash), change_text({open.action, open.member}),
                             short_name(open.hash)));
     return doubts;
 }

@@ -70,20 +70,20 @@ Result<OperatorApprovals> collect_approvals(const std::string& text,
                                             const std::vector<std::string>& approvals,
                                             const std::vector<std::string>& keys,
                                             const Errc& malformed) {
-    OperatorApprovals words;
+    OperatorApprovals collected;
     for (const std::string& typed : approvals) {
         const auto approval = read_approval(typed);
         if (!approval)
             return fail(malformed,
                         "--approval must be 65 bytes in hex, as --print-approval printed them");
-        words.approvals.push_back(*approval);
+        collected.approvals.push_back(*approval);
     }
     for (const std::string& typed : keys) {
         const auto key = TRY(read_account_key(typed));
-        if (!words.payer) words.payer = key;
-        words.approvals.push_back(TRY(sign_approval(text, key)));
+        if (!collected.payer) collected.payer = key;
+        collected.approvals.push_back(TRY(sign_approval(text, key)));
     }
-    return words;
+    return collected;
 }
 
 void print_approvals(const std::string& text,

@@ -26,7 +26,7 @@ std::string lower(std::string_view name) {
     return letters;
 }
 
-std::string words_for(const chain::ValueRange& range) {
+std::string range_text(const chain::ValueRange& range) {
     return range.kind == chain::ValueKind::flag
                ? "true or false"
                : fmt::format("{} to {}", range.least.to_decimal(), range.most.to_decimal());
@@ -51,7 +51,7 @@ Result<chain::NamedValue> typed_parameter(const std::string& typed, chain::Engin
         number = value == "true" ? 1 : 0;
     if (!number || *number < range.least || *number > range.most)
         return fail(errc::parameters_invalid,
-                    fmt::format("{} cannot be \"{}\": use {}", *known, value, words_for(range)));
+                    fmt::format("{} cannot be \"{}\": use {}", *known, value, range_text(range)));
     return chain::NamedValue{*known, *number};
 }
 

@@ -10,7 +10,7 @@ namespace holdfast::app {
 namespace {
 
 struct Repair {
-    std::string_view words, repair;
+    std::string_view error_text, repair;
 };
 
 constexpr std::array repairs{
@@ -208,9 +208,9 @@ constexpr std::array repairs{
 
 }  // namespace
 
-std::string_view repair_of(std::string_view words) {
+std::string_view repair_of(std::string_view error_text) {
     const auto* found = std::ranges::find_if(
-        repairs, [&](const Repair& one) { return words.starts_with(one.words); });
+        repairs, [&](const Repair& one) { return error_text.starts_with(one.error_text); });
     return found == repairs.end() ? std::string_view{} : found->repair;
 }
 

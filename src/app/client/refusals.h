@@ -5,9 +5,9 @@
 
 namespace holdfast::app {
 
-/// `words` as the node returned them: a contract's reason, or geth's text for a refused
+/// `error_text` as the node returned it: a contract's reason, or geth's text for a refused
 /// transaction. Empty if there is no repair.
-std::string_view repair_of(std::string_view words);
+std::string_view repair_of(std::string_view error_text);
 /// `detail` has the system's text for an error number. Empty if there is no repair.
 std::string_view repair_of_file_error(std::string_view detail);
 

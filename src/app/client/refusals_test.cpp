@@ -36,9 +36,9 @@ TEST(Refusals, EachReasonOfAContractHasARepair) {
         ASSERT_TRUE(bytes);
         const std::string text(text_of(*bytes));
         for (std::sregex_iterator at(text.begin(), text.end(), reason), end; at != end; ++at) {
-            const std::string words = (*at)[1];
-            if (nobodys.contains(words)) continue;
-            EXPECT_FALSE(repair_of(words).empty()) << words;
+            const std::string error_text = (*at)[1];
+            if (nobodys.contains(error_text)) continue;
+            EXPECT_FALSE(repair_of(error_text).empty()) << error_text;
             ++found;
         }
     }

@@ -9,7 +9,7 @@
 
 namespace holdfast::app {
 
-void add_all_commands(CLI::App& app, Run& chosen, std::span<char*> words) {
+void add_all_commands(CLI::App& app, Run& chosen, std::span<char*> command_line) {
     app.require_subcommand(1);
     add_init_command(app, chosen);
     add_node_command(app, chosen);
@@ -46,7 +46,7 @@ void add_all_commands(CLI::App& app, Run& chosen, std::span<char*> words) {
     add_dev_command(app, chosen);
     add_import_command(app, chosen);
     add_explore_command(app, chosen);
-    add_sim_command(app, chosen, words);
+    add_sim_command(app, chosen, command_line);
     add_install_command(app, chosen);
     add_manual_command(app, chosen);
     add_completion_command(app, chosen);

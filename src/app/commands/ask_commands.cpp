@@ -146,9 +146,9 @@ Result<ExitCode> leader(const AskArguments& options) {
 
 void add_ask_commands(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<AskArguments>();
-    const auto command = [&](const char* name, const char* words,
+    const auto command = [&](const char* name, const char* description,
                              Result<ExitCode> (*act)(const AskArguments&)) {
-        CLI::App* made = app.add_subcommand(name, words);
+        CLI::App* made = app.add_subcommand(name, description);
         made->add_flag("--json", options->json, "Print JSON");
         on_verb(*made, chosen, options, act);
         return made;

@@ -33,7 +33,7 @@ struct BackupArguments {
 constexpr std::string_view identity_option = " --identity FILE";
 
 /// For readers that have nothing but the unpacked file.
-constexpr std::string_view words_on_unpacked =
+constexpr std::string_view unpacked_notice =
     "A backup of a Holdfast ledger. It holds no keys.\n\n"
     "look into it:  holdfast restore THIS_FOLDER --out NEW_FOLDER\n"
     "restore it:    holdfast restore THIS_FOLDER --config config.toml, on the node's machine\n";
@@ -230,7 +230,7 @@ Result<ExitCode> back_up_to_file(const BackupArguments& options) {
     const auto recipients = TRY(read_recipients(options.recipients));
     BackupFile file(TRY(NewFile::create(options.folder, recipients)), now_ms());
     auto origin = TRY(find_origin(options));
-    TRY(file.put("README.txt", view_of(words_on_unpacked)));
+    TRY(file.put("README.txt", view_of(unpacked_notice)));
     const auto added = TRY(add_to(file, origin, nullptr));
     TRY(file.finish());
     return print_added(options, added, origin);
@@ -250,7 +250,7 @@ boost::json::value first_block(const VaultBackup& backup) {
                               : boost::json::value();
 }
 
-std::string words_on_first_block(const VaultBackup& backup) {
+std::string first_block_text(const VaultBackup& backup) {
     return backup.first_block.value_or(Height{}) == Height{}
                ? ""
                : fmt::format(", without blocks before {}", *backup.first_block);
@@ -270,7 +270,7 @@ Result<ExitCode> list(const BackupArguments& options) {
                                                {"bytes", one.bytes}});
         else
             fmt::print("{}  {}  up to block {}, {}{}\n", one.name, utc_text(one.time_ms),
-                       one.height, size_text(one.bytes), words_on_first_block(one));
+                       one.height, size_text(one.bytes), first_block_text(one));
     }
     if (options.json) print_json(list);
     for (const std::string& problem : all.problems)

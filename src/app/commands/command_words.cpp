@@ -17,26 +17,26 @@ std::vector<std::string> choices_in(const std::string& type) {
     return CLI::detail::split(type.substr(begin + 1, end - begin - 1), ',');
 }
 
-OptionWords words_of(const CLI::Option& option) {
+OptionHelp help_of(const CLI::Option& option) {
     const std::string type = option.get_type_name();
-    OptionWords words{.names = shown_names(option),
-                      .value = {},
-                      .choices = choices_in(type),
-                      .words = option.get_description(),
-                      .fallback = option.get_default_str(),
-                      .is_required = option.get_required()};
-    for (const std::string& name : option.get_snames()) words.names.push_back("-" + name);
-    if (words.names.empty()) words.names.push_back(option.get_name());
+    OptionHelp help{.names = shown_names(option),
+                    .value = {},
+                    .choices = choices_in(type),
+                    .description = option.get_description(),
+                    .fallback = option.get_default_str(),
+                    .is_required = option.get_required()};
+    for (const std::string& name : option.get_snames()) help.names.push_back("-" + name);
+    if (help.names.empty()) help.names.push_back(option.get_name());
     if (option.get_items_expected_max() != 0) {
-        words.value = type.substr(0, type.find(':'));
-        if (words.value.empty()) words.value = "VALUE";
+        help.value = type.substr(0, type.find(':'));
+        if (help.value.empty()) help.value = "VALUE";
     }
-    return words;
+    return help;
 }
 
 struct Found {
     const CLI::App* app;
-    CommandWords words;
+    CommandHelp help;
 };
 
 /// Collects the command's options and subcommands. A command without a name is a group of its
@@ -47,18 +47,18 @@ std::vector<Found> look_into(Found& command) {
     for (size_t i = 0; i < parts.size(); ++i) {
         const CLI::App* part = parts[i];
         for (const CLI::Option* option : part->get_options())
-            if (!option->get_group().empty()) command.words.options.push_back(words_of(*option));
+            if (!option->get_group().empty()) command.help.options.push_back(help_of(*option));
         for (const CLI::App* app : part->get_subcommands([](const CLI::App*) { return true; })) {
             if (app->get_name().empty()) {
                 parts.push_back(app);
             } else if (!app->get_group().empty()) {
-                command.words.below.push_back(app->get_name());
+                command.help.below.push_back(app->get_name());
                 below.push_back({.app = app,
-                                 .words = {.path = command.words.path_of(app->get_name()),
-                                           .words = app->get_description(),
-                                           .footer = app->get_footer(),
-                                           .options = {},
-                                           .below = {}}});
+                                 .help = {.path = command.help.path_of(app->get_name()),
+                                          .description = app->get_description(),
+                                          .footer = app->get_footer(),
+                                          .options = {},
+                                          .below = {}}});
             }
         }
     }
@@ -67,19 +67,19 @@ std::vector<Found> look_into(Found& command) {
 
 }  // namespace
 
-ProgramWords words_of(const CLI::App& program) {
-    ProgramWords all;
+ProgramHelp help_of(const CLI::App& program) {
+    ProgramHelp all;
     std::vector<Found> waiting{{.app = &program,
-                                .words = {.path = {},
-                                          .words = program.get_description(),
-                                          .footer = program.get_footer(),
-                                          .options = {},
-                                          .below = {}}}};
+                                .help = {.path = {},
+                                         .description = program.get_description(),
+                                         .footer = program.get_footer(),
+                                         .options = {},
+                                         .below = {}}}};
     while (!waiting.empty()) {
         Found next = std::move(waiting.back());
         waiting.pop_back();
         std::vector<Found> below = look_into(next);
-        all.push_back(std::move(next.words));
+        all.push_back(std::move(next.help));
         std::ranges::move(below.rbegin(), below.rend(), std::back_inserter(waiting));
     }
     return all;

@@ -11,21 +11,21 @@ class App;
 
 namespace holdfast::app {
 
-struct OptionWords {
+struct OptionHelp {
     std::vector<std::string> names;    ///< "--out", "-h"; or of a positional argument: "file"
     std::string value;                 ///< the type of its value; empty: it takes none
     std::vector<std::string> choices;  ///< allowed values; empty: any
-    std::string words;
+    std::string description;
     std::string fallback;  ///< the default; empty: not shown
     bool is_required = false;
 
     [[nodiscard]] bool is_positional() const { return !names.front().starts_with('-'); }
 };
 
-struct CommandWords {
+struct CommandHelp {
     std::string path;  ///< " member add"; empty: the program itself
-    std::string words, footer;
-    std::vector<OptionWords> options;
+    std::string description, footer;
+    std::vector<OptionHelp> options;
     std::vector<std::string> below;  ///< names of the subcommands
 
     /// The path of a subcommand or option.
@@ -33,15 +33,15 @@ struct CommandWords {
 };
 
 /// The program first, and each command before its subcommands.
-using ProgramWords = std::vector<CommandWords>;
-ProgramWords words_of(const CLI::App& program);
+using ProgramHelp = std::vector<CommandHelp>;
+ProgramHelp help_of(const CLI::App& program);
 
 /// The page for `man`, with all commands, settings and errors.
-std::string manual_page(const ProgramWords& program);
+std::string manual_page(const ProgramHelp& program);
 
 /// Scripts that shells load to complete commands and options.
-std::string bash_completion(const ProgramWords& program);
-std::string zsh_completion(const ProgramWords& program);
-std::string fish_completion(const ProgramWords& program);
+std::string bash_completion(const ProgramHelp& program);
+std::string zsh_completion(const ProgramHelp& program);
+std::string fish_completion(const ProgramHelp& program);
 
 }  // namespace holdfast::app

@@ -9,7 +9,7 @@
 namespace holdfast::app {
 namespace {
 
-ProgramWords example() {
+ProgramHelp example() {
     CLI::App app("Example: it's a program.", "holdfast");
     CLI::App* fruit = app.add_subcommand("fruit", "what grows");
     CLI::App* pick = fruit->add_subcommand("pick", "take one: it's free");
@@ -19,22 +19,22 @@ ProgramWords example() {
     pick->add_option_group("more")->add_flag("--ripe")->description("only\n.such");
     pick->add_option("place", "a file\\");
     app.add_subcommand("hidden", "not to be seen")->group("");
-    return words_of(app);
+    return help_of(app);
 }
 
 bool has(const std::string& text, std::string_view part) {
     return text.contains(part);
 }
 
-TEST(CommandWords, AreThoseOfTheWholeTree) {
-    const ProgramWords program = example();
+TEST(CommandHelp, AreThoseOfTheWholeTree) {
+    const ProgramHelp program = example();
     ASSERT_EQ(program.size(), 3U);
     EXPECT_EQ(program[0].below, std::vector<std::string>{"fruit"});
     EXPECT_EQ(program[2].path, " fruit pick");
     const auto& options = program[2].options;
     const auto option = [&](const std::string& name) {
         return std::ranges::find_if(
-            options, [&](const OptionWords& one) { return one.names.front() == name; });
+            options, [&](const OptionHelp& one) { return one.names.front() == name; });
     };
     ASSERT_NE(option("--kind"), options.end());
     EXPECT_EQ(option("--kind")->choices, (std::vector<std::string>{"apple", "pear"}));
@@ -44,7 +44,7 @@ TEST(CommandWords, AreThoseOfTheWholeTree) {
     EXPECT_EQ(option("--secret"), options.end());
 }
 
-TEST(CommandWords, MakeThePageOfTheManual) {
+TEST(CommandHelp, MakeThePageOfTheManual) {
     const std::string page = manual_page(example());
     EXPECT_TRUE(has(page, "holdfast \\- it's a program\n"));
     EXPECT_TRUE(has(page, ".SS holdfast fruit pick\ntake one: it's free\n"));
@@ -57,8 +57,8 @@ TEST(CommandWords, MakeThePageOfTheManual) {
     EXPECT_FALSE(has(page, "not to be seen"));
 }
 
-TEST(CommandWords, MakeTheCompletionsOfShells) {
-    const ProgramWords program = example();
+TEST(CommandHelp, MakeTheCompletionsOfShells) {
+    const ProgramHelp program = example();
     for (const std::string& script :
          {bash_completion(program), zsh_completion(program), fish_completion(program)}) {
         EXPECT_TRUE(has(script, "' fruit pick'"));

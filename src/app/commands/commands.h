@@ -16,8 +16,8 @@ namespace holdfast::app {
 using Run = std::function<Result<ExitCode>()>;
 struct InitOptions;
 
-/// `words`: the whole command line, for a command that passes it on to another program.
-void add_all_commands(CLI::App& app, Run& chosen, std::span<char*> words);
+/// `command_line`: the whole command line, for a command that passes it on to another program.
+void add_all_commands(CLI::App& app, Run& chosen, std::span<char*> command_line);
 
 /// Options about engine and rules, for every command that can create a ledger.
 void add_ledger_options(CLI::App& command, InitOptions& options);
@@ -51,7 +51,7 @@ void add_import_command(CLI::App& app, Run& chosen);
 void add_explore_command(CLI::App& app, Run& chosen);
 
 // simulated clusters
-void add_sim_command(CLI::App& app, Run& chosen, std::span<char*> words);
+void add_sim_command(CLI::App& app, Run& chosen, std::span<char*> command_line);
 
 // ask a running node
 void add_status_command(CLI::App& app, Run& chosen);

@@ -11,7 +11,7 @@
 namespace holdfast::app {
 namespace {
 
-using Words = std::vector<std::string>;
+using Strings = std::vector<std::string>;
 
 /// Puts the text into single quotes. `escape` replaces each single quote in it.
 std::string quoted(std::string_view text, std::string_view escape) {
@@ -26,29 +26,28 @@ std::string quoted(std::string_view text, std::string_view escape) {
 }
 
 /// The paths of all commands, as a pattern for the shell's `case`.
-std::string paths(const ProgramWords& program, std::string_view between) {
-    Words all;
+std::string paths(const ProgramHelp& program, std::string_view between) {
+    Strings all;
     for (size_t i = 1; i < program.size(); ++i) all.push_back(quoted(program[i].path, ""));
     return fmt::format("{}", fmt::join(all, between));
 }
 
 /// Calls `take` for every option with a value, with the path of its command and its name.
-void each_valued(
-    const ProgramWords& program,
-    const std::function<void(const std::string& at, const OptionWords& option)>& take) {
-    for (const CommandWords& command : program)
-        for (const OptionWords& option : command.options)
+void each_valued(const ProgramHelp& program,
+                 const std::function<void(const std::string& at, const OptionHelp& option)>& take) {
+    for (const CommandHelp& command : program)
+        for (const OptionHelp& option : command.options)
             if (!option.value.empty() && !option.is_positional())
                 for (const std::string& name : option.names) take(command.path_of(name), option);
 }
 
 /// The branches of `case "$at $previous"` in bash and zsh. `choose` completes a value from a list,
 /// `free` any other value.
-std::string value_branches(const ProgramWords& program, std::string_view choose,
+std::string value_branches(const ProgramHelp& program, std::string_view choose,
                            std::string_view free) {
     std::string branches;
-    Words others;
-    each_valued(program, [&](const std::string& at, const OptionWords& option) {
+    Strings others;
+    each_valued(program, [&](const std::string& at, const OptionHelp& option) {
         if (option.choices.empty())
             others.push_back(quoted(at, ""));
         else
@@ -61,21 +60,21 @@ std::string value_branches(const ProgramWords& program, std::string_view choose,
     return branches;
 }
 
-const std::string& words_at(const ProgramWords& program, const std::string& path) {
-    return std::ranges::find(program, path, &CommandWords::path)->words;
+const std::string& description_at(const ProgramHelp& program, const std::string& path) {
+    return std::ranges::find(program, path, &CommandHelp::path)->description;
 }
 
 /// Words that can follow a command: its subcommands, and the allowed values of its arguments.
-Words arguments_of(const CommandWords& command) {
-    Words words = command.below;
-    for (const OptionWords& option : command.options)
+Strings arguments_of(const CommandHelp& command) {
+    Strings candidates = command.below;
+    for (const OptionHelp& option : command.options)
         if (option.is_positional())
-            words.insert(words.end(), option.choices.begin(), option.choices.end());
-    return words;
+            candidates.insert(candidates.end(), option.choices.begin(), option.choices.end());
+    return candidates;
 }
 
 /// The names and the value of an option, as arguments of fish's `complete`.
-std::string fish_option(const OptionWords& option) {
+std::string fish_option(const OptionHelp& option) {
     std::string what;
     for (const std::string& name : option.names)
         what +=
@@ -87,15 +86,15 @@ std::string fish_option(const OptionWords& option) {
 
 }  // namespace
 
-std::string bash_completion(const ProgramWords& program) {
+std::string bash_completion(const ProgramHelp& program) {
     std::string branches;
-    for (const CommandWords& command : program) {
-        Words words = arguments_of(command);
-        for (const OptionWords& option : command.options)
+    for (const CommandHelp& command : program) {
+        Strings candidates = arguments_of(command);
+        for (const OptionHelp& option : command.options)
             if (!option.is_positional())
-                words.insert(words.end(), option.names.begin(), option.names.end());
+                candidates.insert(candidates.end(), option.names.begin(), option.names.end());
         branches += fmt::format("        ({}) words='{}' ;;\n", quoted(command.path, ""),
-                                fmt::join(words, " "));
+                                fmt::join(candidates, " "));
     }
     return fmt::format(R"(# bash completion for holdfast, as `holdfast completion bash` prints it
 _holdfast() {{
@@ -117,18 +116,18 @@ complete -o default -F _holdfast holdfast
                        value_branches(program, "words='{}'", "words="));
 }
 
-std::string zsh_completion(const ProgramWords& program) {
-    const auto item = [](const std::string& name, std::string_view words) {
-        return " " + quoted(fmt::format("{}:{}", name, words), R"('\'')");
+std::string zsh_completion(const ProgramHelp& program) {
+    const auto item = [](const std::string& name, std::string_view description) {
+        return " " + quoted(fmt::format("{}:{}", name, description), R"('\'')");
     };
     std::string branches;
-    for (const CommandWords& command : program) {
+    for (const CommandHelp& command : program) {
         std::string commands, options;
         for (const std::string& name : command.below)
-            commands += item(name, words_at(program, command.path_of(name)));
-        for (const OptionWords& option : command.options)
+            commands += item(name, description_at(program, command.path_of(name)));
+        for (const OptionHelp& option : command.options)
             for (const std::string& name : option.is_positional() ? option.choices : option.names)
-                (option.is_positional() ? commands : options) += item(name, option.words);
+                (option.is_positional() ? commands : options) += item(name, option.description);
         branches += fmt::format("        ({}) commands=({} ) options=({} ) ;;\n",
                                 quoted(command.path, ""), commands, options);
     }
@@ -158,24 +157,24 @@ if [[ $funcstack[1] == _holdfast ]]; then _holdfast "$@"; else compdef _holdfast
         branches);
 }
 
-std::string fish_completion(const ProgramWords& program) {
+std::string fish_completion(const ProgramHelp& program) {
     std::string lines;
-    const auto complete = [&](const CommandWords& command, std::string_view what,
-                              std::string_view words) {
+    const auto complete = [&](const CommandHelp& command, std::string_view what,
+                              std::string_view description) {
         lines += fmt::format("complete -c holdfast -n \"__holdfast_at '{}'\" {} -d {}\n",
-                             command.path, what, quoted(words, "\\'"));
+                             command.path, what, quoted(description, "\\'"));
     };
-    for (const CommandWords& command : program) {
+    for (const CommandHelp& command : program) {
         if (!command.below.empty()) complete(command, "-f", "");
         for (const std::string& name : command.below)
-            complete(command, "-a " + name, words_at(program, command.path_of(name)));
-        for (const OptionWords& option : command.options) {
+            complete(command, "-a " + name, description_at(program, command.path_of(name)));
+        for (const OptionHelp& option : command.options) {
             if (option.is_positional()) {
                 for (const std::string& choice : option.choices)
-                    complete(command, "-fa " + choice, option.words);
+                    complete(command, "-fa " + choice, option.description);
                 continue;
             }
-            complete(command, fish_option(option), option.words);
+            complete(command, fish_option(option), option.description);
         }
     }
     return fmt::format(R"(# fish completion for holdfast, as `holdfast completion fish` prints it

@@ -51,7 +51,7 @@ void print_welcome(const DevArguments& options, const DevLedger& ledger, uint16_
         ledger.is_new ? fmt::format(" with {} ether each", options.ledger.balance_ether) : "");
     for (const DevelopmentAccount& account : ledger.accounts)
         fmt::print("  {}  {}\n", to_hex0x(account.address.view()), to_hex0x(account.key.view()));
-    fmt::print("Mnemonic: {}\n", options.ledger.words);
+    fmt::print("Mnemonic: {}\n", options.ledger.phrase);
     fmt::print("These keys are public: do not use them on another network.\n");
     fmt::print("\nCtrl-C stops it.\n\n");
     std::fflush(stdout);
@@ -105,8 +105,8 @@ ExitCode run_dev(DevArguments options) {
     return ExitCode::ok;
 }
 
-std::string problem_with_words(const std::string& words) {
-    const auto seed = mnemonic::seed_of(words);
+std::string problem_with_mnemonic(const std::string& phrase) {
+    const auto seed = mnemonic::seed_of(phrase);
     return seed ? std::string() : seed.error().detail;
 }
 
@@ -129,11 +129,11 @@ void add_genesis_options(CLI::App& command, DevLedgerOptions& options) {
     command.add_option("--balance", options.balance_ether, "Ether that each of them starts with")
         ->capture_default_str();
     command
-        .add_option("--mnemonic", options.words,
+        .add_option("--mnemonic", options.phrase,
                     "Words that the accounts are derived from (default: those of anvil and "
                     "Hardhat)")
         ->type_name("WORDS")
-        ->check(CLI::Validator(problem_with_words, ""));
+        ->check(CLI::Validator(problem_with_mnemonic, ""));
     command.add_option("--state", options.folder,
                        "Folder that keeps the ledger for the next start (default: in memory)");
 }

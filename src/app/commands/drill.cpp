@@ -173,11 +173,12 @@ class Drill {
     // In a child: this process must have only one thread when it changes its network.
     Status restore() {
         const fs::path out = folder_ / "backup", log = folder_ / "restore.log";
-        std::vector<std::string> words{"restore", options_.backup, "--out", out.string()};
-        if (!options_.name.empty()) words.insert(words.end(), {"--name", options_.name});
+        std::vector<std::string> command_line{"restore", options_.backup, "--out", out.string()};
+        if (!options_.name.empty())
+            command_line.insert(command_line.end(), {"--name", options_.name});
         for (const std::string& file : options_.identities)
-            words.insert(words.end(), {"--identity", file});
-        auto child = TRY(Process::start(words, log, {.is_disposable = true}));
+            command_line.insert(command_line.end(), {"--identity", file});
+        auto child = TRY(Process::start(command_line, log, {.is_disposable = true}));
         while (!child.ended()) std::this_thread::sleep_for(drill_pause);
         if (child.ended() != 0) {
             fmt::print(stderr, "{}\n", last_line_of(log));

@@ -29,7 +29,7 @@ U256 balance_of(const chain::Genesis& genesis, const Address& account) {
     return found == genesis.alloc.end() ? U256{} : found->second.balance;
 }
 
-std::string_view words_for(chain::Policy policy) {
+std::string_view policy_text(chain::Policy policy) {
     switch (policy) {
         case chain::Policy::poa:
             return "the members' operators approve each change";
@@ -62,7 +62,7 @@ void print_text(const chain::Genesis& genesis, const std::vector<std::string>& w
     fmt::print("rules     {}\n", genesis.rules.number);
     if (genesis.engine == chain::EngineKind::bft)
         fmt::print("policy    {}: {}\n", chain::to_string(genesis.bft.policy),
-                   words_for(genesis.bft.policy));
+                   policy_text(genesis.bft.policy));
     fmt::print("survives  {}\n", text_of_tolerance(genesis));
     for (const chain::Member& member : genesis.members.members)
         fmt::print("member {:<3} {}  operator {}  weight {}  balance {}\n", member.id.value,
@@ -146,13 +146,13 @@ void add_genesis_command(CLI::App& app, Run& chosen) {
     auto options = std::make_shared<GenesisArguments>();
     CLI::App* command = app.add_subcommand("genesis", "Create, check or show a genesis file");
     command->require_subcommand(1);
-    CLI::App* in_words = command->add_subcommand("show", "Check a genesis file, and summarize it");
+    CLI::App* show_verb = command->add_subcommand("show", "Check a genesis file, and summarize it");
     CLI::App* hash = command->add_subcommand("hash", "Print the hash that identifies the ledger");
-    for (CLI::App* verb : {in_words, hash})
+    for (CLI::App* verb : {show_verb, hash})
         verb->add_option("file", options->file, "Genesis file")->capture_default_str();
-    add_rpc_option(*in_words, options->connection);
-    in_words->add_flag("--json", options->json, "Print JSON");
-    on_verb(*in_words, chosen, options, show);
+    add_rpc_option(*show_verb, options->connection);
+    show_verb->add_flag("--json", options->json, "Print JSON");
+    on_verb(*show_verb, chosen, options, show);
     on_verb(*hash, chosen, options, print_hash);
 }
 

@@ -8,14 +8,14 @@
 namespace holdfast::app {
 namespace {
 
-using Words = std::vector<std::string>;
+using Strings = std::vector<std::string>;
 
 TEST(LedgerOptions, AnEmptyFamilyIsRefused) {
     InitOptions options;
     CLI::App app{"", "holdfast"};
     add_ledger_options(app, options);
-    EXPECT_THROW(app.parse(Words{"", "--family"}), CLI::ValidationError);  // in reverse order
-    app.parse(Words{"0x12", "--family"});
+    EXPECT_THROW(app.parse(Strings{"", "--family"}), CLI::ValidationError);  // in reverse order
+    app.parse(Strings{"0x12", "--family"});
     EXPECT_EQ(options.family, "0x12");
 }
 

@@ -268,7 +268,7 @@ void add_operator_options(CLI::App& verb, LinkArguments& options) {
         ->required();
     verb.add_option("--approval", options.approvals,
                     "Approval that --print-approval printed for another operator; may be repeated");
-    verb.add_flag("--print-approval,--word", options.is_word_only,
+    verb.add_flag("--print-approval,--word", options.prints_approval,
                   "Only print the approvals, for the operator who sends them");
 }
 

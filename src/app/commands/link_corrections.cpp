@@ -87,7 +87,7 @@ Result<ExitCode> approve_correction(const LinkArguments& options, LinkedNode& no
                                     const std::function<Bytes(const Approvals&)>& call_with) {
     const auto all =
         TRY(collect_approvals(text, options.approvals, options.keys, errc::link_argument));
-    if (!options.is_word_only)
+    if (!options.prints_approval)
         return send_correction(options, node, *all.payer, call_with(all.approvals));
     print_approvals(text, all.approvals);
     return ExitCode::ok;

@@ -103,19 +103,19 @@ Status decide_parts(const LinkArguments& options, const LinkedNodes& nodes) {
     const auto last = TRY(last_decision(nodes));
     const ledger::Spread spread{.number = last + 1, .parts = std::move(parts)};
     const std::string text = ledger::spread_text(spread);
-    const auto words =
+    const auto collected =
         TRY(collect_approvals(text, options.approvals, options.keys, errc::link_argument));
-    if (options.is_word_only) {
-        print_approvals(text, words.approvals);
+    if (options.prints_approval) {
+        print_approvals(text, collected.approvals);
         return {};
     }
     for (const ledger::Part& part : spread.parts) {
         const auto node =
             std::ranges::find(nodes, part.ledger, [](const auto& one) { return one->ledger(); });
-        const auto done = TRY(execute((*node)->client(), *words.payer,
+        const auto done = TRY(execute((*node)->client(), *collected.payer,
                                       {.to = ledger::links_address(),
                                        .value = {},
-                                       .data = ledger::encode_spread(spread, words.approvals),
+                                       .data = ledger::encode_spread(spread, collected.approvals),
                                        .wait_ms = options.wait_ms}));
         fmt::print("{}: decided in block {}\n", (*node)->name(), done.height());
     }

@@ -88,13 +88,13 @@ size_t report_ended(const Clusters& clusters, const std::vector<PrivateNodes>& g
     size_t running = 0;
     for (const auto& cluster : clusters) {
         for (const auto& [id, how] : cluster->take_ended())
-            fmt::print(stderr, "node {} ended with {}: {}\n", id, how, cluster->last_words(id));
+            fmt::print(stderr, "node {} ended with {}: {}\n", id, how, cluster->log_tail(id));
         running += cluster->running();
     }
     for (const auto& member : group)
         for (const auto& [id, how] : member->take_ended())
             fmt::print(stderr, "the private ledger's node {} ended with {}: {}\n", id, how,
-                       member->last_words(id));
+                       member->log_tail(id));
     return running;
 }
 

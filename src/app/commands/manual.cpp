@@ -35,7 +35,7 @@ std::string verbatim(std::string_view text) {
     return fmt::format(".nf\n{}\n.fi\n", escaped(text));
 }
 
-std::string option_entry(const OptionWords& option) {
+std::string option_entry(const OptionHelp& option) {
     std::string names;
     for (const std::string& name : option.names) {
         if (!names.empty()) names += ", ";
@@ -43,42 +43,42 @@ std::string option_entry(const OptionWords& option) {
     }
     if (!option.value.empty() && !option.is_positional())
         names += " \\fI" + escaped(option.value) + "\\fR";
-    std::string words = escaped(option.words);
+    std::string description = escaped(option.description);
     if (!option.choices.empty())
-        words += fmt::format(" (one of: {})",
-                             escaped(fmt::format("{}", fmt::join(option.choices, ", "))));
-    if (!option.fallback.empty()) words += fmt::format(" [{}]", escaped(option.fallback));
-    if (option.is_required) words += " (required)";
-    return fmt::format(".TP\n{}\n{}\n", names, words);
+        description += fmt::format(" (one of: {})",
+                                   escaped(fmt::format("{}", fmt::join(option.choices, ", "))));
+    if (!option.fallback.empty()) description += fmt::format(" [{}]", escaped(option.fallback));
+    if (option.is_required) description += " (required)";
+    return fmt::format(".TP\n{}\n{}\n", names, description);
 }
 
-std::string command_entry(const CommandWords& command) {
+std::string command_entry(const CommandHelp& command) {
     std::string page =
-        fmt::format(".SS holdfast{}\n{}\n", escaped(command.path), escaped(command.words));
-    for (const OptionWords& option : command.options)
+        fmt::format(".SS holdfast{}\n{}\n", escaped(command.path), escaped(command.description));
+    for (const OptionHelp& option : command.options)
         if (option.names.front() != "--help") page += option_entry(option);
     if (!command.footer.empty()) page += ".PP\n" + verbatim(command.footer);
     return page;
 }
 
 /// Turns "Holdfast: a ledger." into "a ledger", since the name is next to it.
-std::string_view purpose(std::string_view words) {
-    if (const size_t colon = words.find(": "); colon != std::string_view::npos)
-        words.remove_prefix(colon + 2);
-    return words.ends_with('.') ? words.substr(0, words.size() - 1) : words;
+std::string_view purpose(std::string_view description) {
+    if (const size_t colon = description.find(": "); colon != std::string_view::npos)
+        description.remove_prefix(colon + 2);
+    return description.ends_with('.') ? description.substr(0, description.size() - 1) : description;
 }
 
 }  // namespace
 
-std::string manual_page(const ProgramWords& program) {
-    const CommandWords& whole = program.front();
+std::string manual_page(const ProgramHelp& program) {
+    const CommandHelp& whole = program.front();
     std::string page = fmt::format(
         ".TH HOLDFAST 1 \"\" \"{}\" \"User Commands\"\n"
         ".SH NAME\nholdfast \\- {}\n"
         ".SH SYNOPSIS\n.B holdfast\n\\fICOMMAND\\fR [\\fIOPTION\\fR ...]\n"
         ".SH OPTIONS\n",
-        version_line, escaped(purpose(whole.words)));
-    for (const OptionWords& option : whole.options) page += option_entry(option);
+        version_line, escaped(purpose(whole.description)));
+    for (const OptionHelp& option : whole.options) page += option_entry(option);
     if (!whole.footer.empty()) page += ".PP\n" + verbatim(whole.footer);
 
     page +=

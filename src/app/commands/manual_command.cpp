@@ -14,7 +14,7 @@ void add_manual_command(CLI::App& app, Run& chosen) {
         app.add_subcommand("manual", "Print the manual page: holdfast manual | man -l -");
     command->callback([&app, &chosen] {
         chosen = [&app] {
-            fmt::print("{}", manual_page(words_of(app)));
+            fmt::print("{}", manual_page(help_of(app)));
             return ExitCode::ok;
         };
     });
@@ -28,7 +28,7 @@ void add_completion_command(CLI::App& app, Run& chosen) {
         ->check(CLI::IsMember({"bash", "zsh", "fish"}));
     command->callback([shell, &app, &chosen] {
         chosen = [shell, &app] {
-            const ProgramWords program = words_of(app);
+            const ProgramHelp program = help_of(app);
             fmt::print("{}", *shell == "bash"  ? bash_completion(program)
                              : *shell == "zsh" ? zsh_completion(program)
                                                : fish_completion(program));

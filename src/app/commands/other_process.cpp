@@ -32,11 +32,11 @@ std::set<std::string> listening(uint16_t port) {
         std::string line;
         std::getline(in, line);  // the heading
         while (std::getline(in, line)) {
-            std::istringstream words(line);
+            std::istringstream columns(line);
             std::string number, local, remote, state, skipped, inode;
-            words >> number >> local >> remote >> state;
-            for (int i = 0; i < 5; ++i) words >> skipped;
-            words >> inode;
+            columns >> number >> local >> remote >> state;
+            for (int i = 0; i < 5; ++i) columns >> skipped;
+            columns >> inode;
             if (state == listens && local.ends_with(fmt::format(":{:04X}", port)))
                 inodes.insert(fmt::format("socket:[{}]", inode));
         }
@@ -58,9 +58,9 @@ std::optional<OtherProcess> who_holds(const fs::path& lock_file) {
     if (::stat(lock_file.c_str(), &file) != 0) return std::nullopt;
     std::ifstream locks("/proc/locks");
     for (std::string line; std::getline(locks, line);) {
-        std::istringstream words(line);
+        std::istringstream columns(line);
         std::string number, kind, how, access, pid, place;
-        words >> number >> kind >> how >> access >> pid >> place;
+        columns >> number >> kind >> how >> access >> pid >> place;
         // Compare only the inode: on some file systems, the kernel's device number differs from
         // that of stat.
         if (!place.ends_with(fmt::format(":{}", file.st_ino))) continue;

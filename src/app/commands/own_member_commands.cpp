@@ -32,7 +32,7 @@ struct OwnArguments {
 };
 
 Result<ExitCode> send(const OwnArguments& options, RpcClient& client, Bytes call,
-                      std::string_view words) {
+                      std::string_view confirmation) {
     const auto key = TRY(read_account_key(options.key));
     const auto done = TRY(execute(client, key,
                                   {.to = ledger::validators_address(),
@@ -42,12 +42,13 @@ Result<ExitCode> send(const OwnArguments& options, RpcClient& client, Bytes call
     if (options.json)
         print_json(done.to_json());
     else
-        fmt::print("{}\n", words);
+        fmt::print("{}\n", confirmation);
     return ExitCode::ok;
 }
 
-Result<ExitCode> send(const OwnArguments& options, Bytes call, std::string_view words) {
-    return send(options, *connect_to(endpoints_of(options.connection)), std::move(call), words);
+Result<ExitCode> send(const OwnArguments& options, Bytes call, std::string_view confirmation) {
+    return send(options, *connect_to(endpoints_of(options.connection)), std::move(call),
+                confirmation);
 }
 
 Result<ExitCode> move(const OwnArguments& options) {
@@ -71,7 +72,7 @@ Result<chain::Member> ask_member(RpcClient& client, NodeId id) {
     return fail(errc::not_a_member, fmt::format("the ledger has no member {}", id));
 }
 
-std::string rekeyed_words(NodeId id) {
+std::string rekeyed_text(NodeId id) {
     return fmt::format(
         "member {} has new keys from now on, or with bft from the end of this epoch on. Its node "
         "starts to use them by itself",
@@ -98,7 +99,7 @@ Result<ExitCode> make_keys(const OwnArguments& options) {
                    to_hex0x(next.change.voting_key.view()));
     if (!options.key.empty())
         return send(options, *client, ledger::encode_change_keys(next.change, next.proof),
-                    rekeyed_words(member.id));
+                    rekeyed_text(member.id));
     fmt::print(
         "the member's operator must send the new keys to the ledger, from any machine:\n"
         "  holdfast member rekey --id {} --voting-key {} --transport-key {} --proof {} --key "
@@ -120,7 +121,7 @@ Result<ExitCode> rekey(const OwnArguments& options) {
             "--key");
     const chain::KeyChange change{
         .id = NodeId(options.id), .voting_key = *voting, .transport_key = *transport};
-    return send(options, ledger::encode_change_keys(change, *proof), rekeyed_words(change.id));
+    return send(options, ledger::encode_change_keys(change, *proof), rekeyed_text(change.id));
 }
 
 Result<ExitCode> set_zone(const OwnArguments& options) {

@@ -29,7 +29,7 @@ struct ParametersArguments {
     Connection connection;
     std::vector<std::string> changes, keys, approvals;
     uint64_t from = 0, wait_ms = 30'000;
-    bool json = false, is_word_only = false;
+    bool json = false, prints_approval = false;
 };
 
 Result<ExitCode> show(const ParametersArguments& options) {
@@ -121,17 +121,17 @@ Result<ExitCode> change(const ParametersArguments& options) {
     const uint64_t number = number_at(now, "/decisions") + 1;
     const auto id = TRY(ask_ledger_id(*client));
     const std::string text = ledger::decision_text(id, number, decision);
-    const auto words =
+    const auto collected =
         TRY(collect_approvals(text, options.approvals, options.keys, errc::parameters_invalid));
-    if (options.is_word_only) {
+    if (options.prints_approval) {
         if (options.from == 0)
             fmt::print(stderr, "The others need the same block: --from {}\n", decision.from);
-        print_approvals(text, words.approvals);
+        print_approvals(text, collected.approvals);
         return ExitCode::ok;
     }
-    TRY(check_enough(*client, text, words.approvals));
-    const Bytes call = ledger::encode_adopt(number, decision, words.approvals);
-    const auto done = TRY(send_vote(*client, *words.payer, call, options.wait_ms));
+    TRY(check_enough(*client, text, collected.approvals));
+    const Bytes call = ledger::encode_adopt(number, decision, collected.approvals);
+    const auto done = TRY(send_vote(*client, *collected.payer, call, options.wait_ms));
     if (options.json) {
         json::object result = done.to_json();
         result["fromBlock"] = decision.from.value;
@@ -166,7 +166,7 @@ void add_parameters_command(CLI::App& app, Run& chosen) {
     changed->add_option(
         "--approval", options->approvals,
         "Approval that --print-approval printed for another operator; may be repeated");
-    changed->add_flag("--print-approval,--word", options->is_word_only,
+    changed->add_flag("--print-approval,--word", options->prints_approval,
                       "Only print the approvals, for the operator who sends them");
     add_wait_option(*changed, options->wait_ms);
     on_verb(*shown, chosen, options, show);

@@ -27,7 +27,7 @@ struct RightsArguments {
     ledger::Quota quota;
     std::optional<uint64_t> nonce;
     uint64_t gas = 0, wait_ms = 30'000;
-    bool json = false, is_word_only = false;
+    bool json = false, prints_approval = false;
 };
 
 std::string quota_text(const ledger::Quota& quota) {
@@ -140,15 +140,15 @@ Result<ExitCode> appoint(const RightsArguments& options) {
     const auto told = TRY(ask_rights(*client));
     const auto id = TRY(ask_ledger_id(*client));
     const std::string text = ledger::appointment_text(id, told.decision + 1, account);
-    const auto words =
+    const auto collected =
         TRY(collect_approvals(text, options.approvals, options.keys, errc::rights_argument));
-    if (options.is_word_only) {
-        print_approvals(text, words.approvals);
+    if (options.prints_approval) {
+        print_approvals(text, collected.approvals);
         return ExitCode::ok;
     }
-    TRY(check_enough(*client, text, words.approvals));
+    TRY(check_enough(*client, text, collected.approvals));
     return send(options, options.keys.front(),
-                ledger::encode_appoint(told.decision + 1, account, words.approvals));
+                ledger::encode_appoint(told.decision + 1, account, collected.approvals));
 }
 
 Result<ExitCode> stamp(const RightsArguments& options) {
@@ -246,7 +246,7 @@ void add_rights_command(CLI::App& app, Run& chosen) {
     appointed->add_option(
         "--approval", options->approvals,
         "Approval that --print-approval printed for another operator; may be repeated");
-    appointed->add_flag("--print-approval,--word", options->is_word_only,
+    appointed->add_flag("--print-approval,--word", options->prints_approval,
                         "Only print the approvals, for the operator who sends them");
     add_wait_option(*appointed, options->wait_ms);
     CLI::App* begun =

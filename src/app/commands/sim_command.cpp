@@ -20,14 +20,15 @@ inline constexpr Errc sim_not_installed{"sim.not_installed"};
 namespace {
 
 /// Returns only if it fails.
-Result<ExitCode> become_simulator(std::span<char*> words) {
+Result<ExitCode> become_simulator(std::span<char*> command_line) {
     std::error_code error;
     const auto own = std::filesystem::read_symlink("/proc/self/exe", error);
     if (error) return fail(errc::sim_not_installed, "/proc/self/exe: " + error.message());
     std::string program = own.parent_path() / "holdfast-sim";
-    const auto command = std::find(words.begin() + 1, words.end(), std::string_view("sim"));
+    const auto command =
+        std::find(command_line.begin() + 1, command_line.end(), std::string_view("sim"));
     std::vector<char*> passed{program.data()};
-    passed.insert(passed.end(), command + 1, words.end());
+    passed.insert(passed.end(), command + 1, command_line.end());
     passed.push_back(nullptr);
     ::execv(program.c_str(), passed.data());
     error.assign(errno, std::generic_category());
@@ -36,12 +37,13 @@ Result<ExitCode> become_simulator(std::span<char*> words) {
 
 }  // namespace
 
-void add_sim_command(CLI::App& app, Run& chosen, std::span<char*> words) {
+void add_sim_command(CLI::App& app, Run& chosen, std::span<char*> command_line) {
     const auto options = std::make_shared<SimArguments>();
     CLI::App* command = app.add_subcommand("sim", sim_summary);
     add_sim_options(*command, *options);
-    command->callback(
-        [options, words, &chosen] { chosen = [words] { return become_simulator(words); }; });
+    command->callback([options, command_line, &chosen] {
+        chosen = [command_line] { return become_simulator(command_line); };
+    });
 }
 
 }  // namespace holdfast::app

@@ -77,9 +77,10 @@ Result<ExitCode> show_holdings(const StakeArguments& options) {
     return ExitCode::ok;
 }
 
-/// Sends `call` with `value`, and prints `words`. First prints how `move` changes the members.
+/// Sends `call` with `value`, and prints `confirmation`. First prints how `move` changes the
+/// members.
 Result<ExitCode> send(const StakeArguments& options, const U256& value, Bytes call,
-                      std::string_view words, const std::optional<StakeMove>& move = {}) {
+                      std::string_view confirmation, const std::optional<StakeMove>& move = {}) {
     const auto key = TRY(read_account_key(options.key));
     const auto client = connect_to(endpoints_of(options.connection));
     if (move) {
@@ -97,7 +98,7 @@ Result<ExitCode> send(const StakeArguments& options, const U256& value, Bytes ca
         fmt::print(
             "{}\n"
             "block {}, transaction {}\n",
-            words, done.height(), to_hex0x(done.transaction.view()));
+            confirmation, done.height(), to_hex0x(done.transaction.view()));
     return ExitCode::ok;
 }
 
@@ -179,17 +180,17 @@ void add_stake_command(CLI::App& app, Run& chosen) {
     CLI::App* command =
         app.add_subcommand("stake", "Manage stakes and candidates (policies pos, dpos)");
     command->require_subcommand(1);
-    const auto verb = [&](const char* name, const char* words,
+    const auto verb = [&](const char* name, const char* description,
                           Result<ExitCode> (*act)(const StakeArguments&)) {
-        CLI::App* made = command->add_subcommand(name, words);
+        CLI::App* made = command->add_subcommand(name, description);
         add_rpc_option(*made, options->connection);
         made->add_flag("--json", options->json, "Print JSON");
         on_verb(*made, chosen, options, act);
         return made;
     };
-    const auto paid = [&](const char* name, const char* words,
+    const auto paid = [&](const char* name, const char* description,
                           Result<ExitCode> (*act)(const StakeArguments&), const char* value) {
-        CLI::App* made = verb(name, words, act);
+        CLI::App* made = verb(name, description, act);
         made->add_option("--id", options->id, "Id of the candidate")->required();
         add_key_option(*made, options->key, "the account");
         if (value != nullptr) made->add_option("--value", options->value, value)->required();

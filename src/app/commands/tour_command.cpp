@@ -152,7 +152,7 @@ class Tour {
             }
             std::this_thread::sleep_for(20ms);
         }
-        return failed("node {} did not catch up: {}", killed_, cluster_->last_words(killed_));
+        return failed("node {} did not catch up: {}", killed_, cluster_->log_tail(killed_));
     }
 
     /// Every node must have every acknowledged transfer, including the killed node.

@@ -72,8 +72,8 @@ class Reading {
         if (!text) return wrong_type(name, *node, "a string");
         value = std::move(*text);
     }
-    void field_if_set(const char* name, std::string& value, const char* words) {
-        field(name, value, words);
+    void field_if_set(const char* name, std::string& value, const char* help) {
+        field(name, value, help);
     }
     void field(const char* name, std::vector<std::string>& value, const char*) {
         const toml::node* node = find(name);
@@ -165,41 +165,41 @@ std::string in_quotes(std::string_view text) {
 class Printing {
   public:
     void section(const char* name) { out_ += fmt::format("\n[{}]\n", name); }
-    void field(const char* name, const uint64_t& value, const Bounds&, const char* words) {
-        line(name, fmt::format("{}", value), words);
+    void field(const char* name, const uint64_t& value, const Bounds&, const char* help) {
+        line(name, fmt::format("{}", value), help);
     }
-    void field(const char* name, const bool& value, const char* words) {
-        line(name, value ? "true" : "false", words);
+    void field(const char* name, const bool& value, const char* help) {
+        line(name, value ? "true" : "false", help);
     }
-    void field(const char* name, const std::string& value, const char* words) {
-        line(name, in_quotes(value), words);
+    void field(const char* name, const std::string& value, const char* help) {
+        line(name, in_quotes(value), help);
     }
     /// A comment while it is empty: older releases refuse a setting that they do not know.
-    void field_if_set(const char* name, const std::string& value, const char* words) {
-        line(fmt::format("{}{}", value.empty() ? "# " : "", name), in_quotes(value), words);
+    void field_if_set(const char* name, const std::string& value, const char* help) {
+        line(fmt::format("{}{}", value.empty() ? "# " : "", name), in_quotes(value), help);
     }
-    void field(const char* name, const std::vector<std::string>& value, const char* words) {
+    void field(const char* name, const std::vector<std::string>& value, const char* help) {
         std::string items;
         for (const std::string& item : value)
             items += (items.empty() ? "" : ", ") + in_quotes(item);
-        line(name, "[" + items + "]", words);
+        line(name, "[" + items + "]", help);
     }
-    void field(const char* name, const std::vector<net::Peer>& value, const char* words) {
+    void field(const char* name, const std::vector<net::Peer>& value, const char* help) {
         std::string items;
         for (const net::Peer& peer : value)
             items += fmt::format("\n    {{id = {}, transport_key = {}, endpoint = {}}},", peer.id,
                                  in_quotes(to_hex0x(peer.transport_key.view())),
                                  in_quotes(peer.endpoint));
-        line(name, "[" + items + (items.empty() ? "]" : "\n]"), words);
+        line(name, "[" + items + (items.empty() ? "]" : "\n]"), help);
     }
     std::string take() { return std::move(out_); }
 
   private:
-    void line(std::string_view name, const std::string& value, std::string_view words) {
-        while (!words.empty()) {
-            const size_t end = std::min(words.find('\n'), words.size());
-            out_ += fmt::format("# {}\n", words.substr(0, end));
-            words.remove_prefix(std::min(end + 1, words.size()));
+    void line(std::string_view name, const std::string& value, std::string_view help) {
+        while (!help.empty()) {
+            const size_t end = std::min(help.find('\n'), help.size());
+            out_ += fmt::format("# {}\n", help.substr(0, end));
+            help.remove_prefix(std::min(end + 1, help.size()));
         }
         out_ += fmt::format("{} = {}\n", name, value);
     }

@@ -188,7 +188,7 @@ void visit_machine(AnyConfig& c, Visitor& v) {
             "Log file. SIGHUP reopens it, for log rotation. Empty: standard error.");
 }
 
-/// `visitor` has `section(name)` and `field(name, value&, words)`, with bounds after a number.
+/// `visitor` has `section(name)` and `field(name, value&, help)`, with bounds after a number.
 template <class AnyConfig, class Visitor>
 void visit_config(AnyConfig& c, Visitor& visitor) {
     visit_identity(c, visitor);

@@ -16,7 +16,7 @@ namespace {
 namespace fs = std::filesystem;
 
 Result<std::vector<DevelopmentAccount>> accounts_of(const DevLedgerOptions& options) {
-    const auto seed = mnemonic::seed_of(options.words);
+    const auto seed = mnemonic::seed_of(options.phrase);
     if (!seed) return std::unexpected(seed.error());
     std::vector<DevelopmentAccount> accounts;
     for (uint32_t i = 0; i < options.accounts; ++i) {

@@ -9,7 +9,7 @@
 
 namespace holdfast::app {
 
-inline constexpr std::string_view development_words =
+inline constexpr std::string_view development_mnemonic =
     "test test test test test test test test test test test junk";
 
 struct DevLedgerOptions {
@@ -17,7 +17,7 @@ struct DevLedgerOptions {
     uint64_t gas_limit = 30'000'000;
     uint64_t code_bytes_max = chain::code_bytes_usual;  ///< of a contract
     uint32_t accounts = 20;  ///< Hardhat's number: its suites use the later ones too
-    std::string words = std::string(development_words);
+    std::string phrase = std::string(development_mnemonic);
     uint64_t balance_ether = development_ether;        ///< of each account
     std::string folder;                                ///< empty: in memory
     bool has_chain_id = false, has_gas_limit = false;  ///< named, so a fork does not take its own
@@ -34,7 +34,7 @@ struct DevLedger {
 /// Errors: mnemonic::errc, storage::errc, and those of read_genesis and of dev::fork.
 Result<DevLedger> open_dev_ledger(const DevLedgerOptions& options);
 /// Adds what a ledger in a folder lacks: it can be from an earlier release, or have begun with
-/// fewer accounts or other words.
+/// fewer accounts or another mnemonic.
 void complete(dev::Chain& chain, const DevLedger& ledger, const U256& balance);
 
 }  // namespace holdfast::app

@@ -13,19 +13,19 @@
 namespace holdfast::app {
 namespace {
 
-constexpr std::array<std::string_view, 7> verb_words{"start", "end",   "fault", "heal",
+constexpr std::array<std::string_view, 7> verb_names{"start", "end",   "fault", "heal",
                                                      "pay",   "write", "read"};
-constexpr std::array<std::string_view, 6> fault_words{"kill", "pause",  "cut",
+constexpr std::array<std::string_view, 6> fault_names{"kill", "pause",  "cut",
                                                       "slow", "oneway", "corrupt"};
 
 template <class Choice>
-Result<Choice> choice_in(const boost::json::object& object, const char* key, const auto& words) {
+Result<Choice> choice_in(const boost::json::object& object, const char* key, const auto& names) {
     const auto* value = object.if_contains(key);
-    const auto found = std::ranges::find(words, value == nullptr ? "" : text_at(*value, ""));
-    if (check_json_types() && found != words.end())
-        return static_cast<Choice>(found - words.begin());
+    const auto found = std::ranges::find(names, value == nullptr ? "" : text_at(*value, ""));
+    if (check_json_types() && found != names.end())
+        return static_cast<Choice>(found - names.begin());
     return fail(errc::lab_bad_command,
-                fmt::format("\"{}\" must be one of: {}", key, fmt::join(words, ", ")));
+                fmt::format("\"{}\" must be one of: {}", key, fmt::join(names, ", ")));
 }
 
 Result<uint64_t> number_in(const boost::json::object& object, const char* key, int64_t least) {
@@ -39,8 +39,8 @@ Result<uint64_t> number_in(const boost::json::object& object, const char* key, i
 
 }  // namespace
 
-std::string_view word_of(FaultKind kind) {
-    return fault_words.at(static_cast<size_t>(kind));
+std::string_view fault_name(FaultKind kind) {
+    return fault_names.at(static_cast<size_t>(kind));
 }
 
 Result<LabCommand> parse_lab_command(std::string_view body) {
@@ -50,7 +50,7 @@ Result<LabCommand> parse_lab_command(std::string_view body) {
     if (error || !value.is_object()) return bad("a command is one JSON object");
     const boost::json::object& object = value.get_object();
     LabCommand command;
-    command.verb = TRY(choice_in<LabVerb>(object, "do", verb_words));
+    command.verb = TRY(choice_in<LabVerb>(object, "do", verb_names));
     command.ledger = TRY(number_in(object, "ledger", 0));
     command.member = TRY(number_in(object, "member", 1));
     command.peer = TRY(number_in(object, "peer", 1));
@@ -64,12 +64,12 @@ Result<LabCommand> parse_lab_command(std::string_view body) {
                                    secret_bytes_max));
     }
     if (command.verb != LabVerb::fault) return command;
-    command.kind = TRY(choice_in<FaultKind>(object, "kind", fault_words));
+    command.kind = TRY(choice_in<FaultKind>(object, "kind", fault_names));
     if (command.member == 0) return bad("a fault needs a \"member\"");
     const bool is_for_lines = command.kind == FaultKind::cut || command.kind == FaultKind::slow ||
                               command.kind == FaultKind::oneway;
     if (command.peer != 0 && !is_for_lines)
-        return bad(fmt::format("{} is for a member, not for a line", word_of(command.kind)));
+        return bad(fmt::format("{} is for a member, not for a line", fault_name(command.kind)));
     return command;
 }
 

@@ -10,7 +10,7 @@ namespace holdfast::app {
 
 enum class LabVerb : uint8_t { start, end, fault, heal, pay, write, read };
 enum class FaultKind : uint8_t { kill, pause, cut, slow, oneway, corrupt };
-std::string_view word_of(FaultKind kind);
+std::string_view fault_name(FaultKind kind);
 
 /// A shorter text could be found in any file by chance.
 inline constexpr size_t secret_bytes_min = 8, secret_bytes_max = 200;

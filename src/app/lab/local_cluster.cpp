@@ -19,7 +19,7 @@ namespace {
 
 constexpr uint64_t stop_patience_ms = 20'000;
 constexpr uint64_t ask_timeout_ms = 1'000;
-constexpr size_t last_words_bytes = 600;
+constexpr size_t log_tail_bytes = 600;
 
 }  // namespace
 
@@ -94,7 +94,7 @@ Status LocalCluster::wait_ready(uint64_t patience_ms) {
     while (std::chrono::steady_clock::now() < deadline) {
         if (const auto ended = take_ended(); !ended.empty())
             return fail(errc::not_ready, fmt::format("node {} ended with {}: {}", ended[0].first,
-                                                     ended[0].second, last_words(ended[0].first)));
+                                                     ended[0].second, log_tail(ended[0].first)));
         bool all = true;
         for (const auto& [id, process] : processes_) all = all && head(id).has_value();
         // With proof of work there is no leader: the ledger runs once there is a block.
@@ -151,10 +151,10 @@ std::optional<uint64_t> LocalCluster::head(uint64_t id) {
     return *number;
 }
 
-std::string LocalCluster::last_words(uint64_t id) const {
+std::string LocalCluster::log_tail(uint64_t id) const {
     std::ifstream in(log_of(node(id)), std::ios::binary);
     std::string text((std::istreambuf_iterator<char>(in)), {});
-    if (text.size() > last_words_bytes) text = text.substr(text.size() - last_words_bytes);
+    if (text.size() > log_tail_bytes) text = text.substr(text.size() - log_tail_bytes);
     return text;
 }
 

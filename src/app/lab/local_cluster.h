@@ -45,7 +45,7 @@ class LocalCluster {
     /// With proof of work there is no leader.
     [[nodiscard]] bool is_pow() const;
     /// The end of a node's log.
-    [[nodiscard]] std::string last_words(uint64_t id) const;
+    [[nodiscard]] std::string log_tail(uint64_t id) const;
 
   private:
     [[nodiscard]] const ClusterNode& node(uint64_t id) const;

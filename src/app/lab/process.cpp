@@ -19,7 +19,7 @@ namespace holdfast::app {
 
 struct Process::Plan {
     const char* program = nullptr;
-    std::vector<std::string> words, environment = {};
+    std::vector<std::string> argv, environment = {};
     std::filesystem::path log;
     bool has_input = false;
     int parent_signal = 0;  ///< sent to the child when the parent ends; 0: none
@@ -30,10 +30,10 @@ namespace {
 /// Where the system cannot close all at once.
 constexpr int inherited_files_max = 4096;
 
-std::vector<char*> pointers_to(std::vector<std::string>& words) {
+std::vector<char*> pointers_to(std::vector<std::string>& argv) {
     std::vector<char*> pointers;
-    pointers.reserve(words.size() + 1);
-    for (std::string& word : words) pointers.push_back(word.data());
+    pointers.reserve(argv.size() + 1);
+    for (std::string& entry : argv) pointers.push_back(entry.data());
     pointers.push_back(nullptr);
     return pointers;
 }
@@ -73,19 +73,19 @@ void prepare_child(int input, int log, int parent_signal, pid_t parent) {
 Result<Process> Process::start(const std::vector<std::string>& arguments,
                                const std::filesystem::path& log, const ProcessOptions& options) {
     Plan plan{.program = "/proc/self/exe",
-              .words = {"holdfast"},
+              .argv = {"holdfast"},
               .environment = options.environment,
               .log = log,
               .has_input = options.has_input,
               .parent_signal = options.is_disposable ? SIGKILL : SIGTERM};
-    plan.words.insert(plan.words.end(), arguments.begin(), arguments.end());
+    plan.argv.insert(plan.argv.end(), arguments.begin(), arguments.end());
     return spawn(std::move(plan));
 }
 
 // Its input ends when this process does.
 Result<Process> Process::last_will(const std::string& script, const std::string& argument) {
     return spawn({.program = "/bin/sh",
-                  .words = {"sh", "-c", "read -r line; " + script, "holdfast", argument},
+                  .argv = {"sh", "-c", "read -r line; " + script, "holdfast", argument},
                   .log = "/dev/null",
                   .has_input = true});
 }
@@ -100,11 +100,11 @@ Result<Process> Process::spawn(Plan plan) {
         return fail(errc::cannot_start, "too many open files");
     }
     auto environment = whole_environment(plan.environment);
-    const auto words = pointers_to(plan.words), variables = pointers_to(environment);
+    const auto argv = pointers_to(plan.argv), variables = pointers_to(environment);
     const pid_t parent = getpid(), pid = fork();
     if (pid == 0) {
         prepare_child(ends[1], file, plan.parent_signal, parent);
-        execve(plan.program, words.data(), variables.data());
+        execve(plan.program, argv.data(), variables.data());
         _exit(127);
     }
     close(file);

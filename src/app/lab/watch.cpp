@@ -17,10 +17,10 @@ constexpr uint64_t blocks_at_once_max = 64;  ///< after a rest, older ones are l
 constexpr size_t hashes_max = 4096;
 constexpr size_t hash_digits = 12;
 
-std::string_view word_for(MemberState state) {
-    constexpr std::array<std::string_view, 5> words{"starting", "up", "repairing", "paused",
+std::string_view state_name(MemberState state) {
+    constexpr std::array<std::string_view, 5> names{"starting", "up", "repairing", "paused",
                                                     "down"};
-    return words.at(static_cast<size_t>(state));
+    return names.at(static_cast<size_t>(state));
 }
 
 std::string short_hash(const boost::json::value& value, const char* path) {
@@ -75,7 +75,7 @@ Watch::Known Watch::known(uint64_t member) const {
 void Watch::put_state(uint64_t id, MemberState state, std::string_view why) {
     Member& member = members_.at(id);
     member.state = state;
-    boost::json::object event{{"type", "member"}, {"member", id}, {"state", word_for(state)}};
+    boost::json::object event{{"type", "member"}, {"member", id}, {"state", state_name(state)}};
     if (!why.empty()) event["why"] = why;
     add(std::move(event), fmt::format("member {}", id));
     if (state != MemberState::down) return;

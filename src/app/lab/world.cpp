@@ -36,7 +36,7 @@ boost::json::object header_of(const std::vector<WorldLedger>& ledgers, bool has_
 
 boost::json::object event_of(std::string_view type, const LabCommand& command) {
     boost::json::object event{{"type", type}};
-    if (command.verb == LabVerb::fault) event["kind"] = word_of(command.kind);
+    if (command.verb == LabVerb::fault) event["kind"] = fault_name(command.kind);
     if (command.member != 0) event["member"] = command.member;
     if (command.peer != 0) event["peer"] = command.peer;
     return event;
@@ -176,12 +176,12 @@ Status World::set_lines(Ledger& ledger, const LabCommand& command, LineState sta
 
 void World::tell_lines(Ledger& ledger) {
     if (!ledger.lines) return;
-    constexpr std::array<std::string_view, 3> words{"open", "slow", "cut"};
+    constexpr std::array<std::string_view, 3> names{"open", "slow", "cut"};
     for (const auto& [way, state] : ledger.lines->take_changes())
         ledger.watch->add({{"type", "line"},
                            {"from", way.first},
                            {"to", way.second},
-                           {"state", words.at(static_cast<size_t>(state))}},
+                           {"state", names.at(static_cast<size_t>(state))}},
                           fmt::format("line {} {}", way.first, way.second));
 }
 

@@ -18,7 +18,7 @@ std::string name_of(const Hash32& ledger, const LedgerNames& names) {
     return place == names.end() ? to_hex0x(ledger.view()) : place->second;
 }
 
-std::string words_of(const ledger::LinkStep& step, const LedgerNames& names) {
+std::string step_text(const ledger::LinkStep& step, const LedgerNames& names) {
     return step.proof_from.is_zero()
                ? fmt::format("{} on {}", to_string(step.act), name_of(step.at, names))
                : fmt::format("{} on {}, with a proof from {}", to_string(step.act),
@@ -62,7 +62,7 @@ std::string bundle_text(const chain::Bundle& bundle, const BundleParts& parts,
         text += fmt::format("{:<16} {}\n", name_of(ledger, names), to_string(part.record.fate));
     const auto steps = ledger::next_steps(bundle, parts);
     for (const ledger::LinkStep& step : steps)
-        text += fmt::format("next: {}\n", words_of(step, names));
+        text += fmt::format("next: {}\n", step_text(step, names));
     if (!steps.empty()) text += "anybody can do it: holdfast link relay\n";
     return text;
 }
@@ -82,7 +82,7 @@ json::object bundle_json(const chain::Bundle& bundle, const BundleParts& parts,
                                        {"ledger", to_hex0x(ledger.view())},
                                        {"fate", to_string(part.record.fate)}});
     for (const ledger::LinkStep& step : ledger::next_steps(bundle, parts))
-        next.push_back(json::string(words_of(step, names)));
+        next.push_back(json::string(step_text(step, names)));
     return {{"name", to_hex0x(bundle.name().view())},
             {"state", bundle_state(bundle, parts, names)},
             {"deadline", bundle.deadline},

@@ -1,4 +1,4 @@
-// How far a bundle is, in words.
+// How far a bundle is, as text.
 #pragma once
 
 #include <boost/json.hpp>

@@ -13,7 +13,7 @@ struct LinkArguments {
     std::vector<std::string> parts, keys, approvals;
     std::string to, here, other, money_of, value;
     uint64_t wait_ms = 30'000;
-    bool once = false, json = false, is_word_only = false;
+    bool once = false, json = false, prints_approval = false;
 };
 
 namespace errc {

@@ -14,11 +14,11 @@ int main(int argc, char** argv) {
         if (const auto types = check_json_types(); !types) return report(types.error());
         return code ? *code : report(code.error());
     };
-    const std::span words(argv, static_cast<size_t>(argc));
+    const std::span command_line(argv, static_cast<size_t>(argc));
     return run_program(
         {.name = "holdfast",
          .summary = "Holdfast: an Ethereum-compatible, fault-tolerant ledger for consortia.",
-         .declare = [&](CLI::App& app) { add_all_commands(app, chosen, words); },
+         .declare = [&](CLI::App& app) { add_all_commands(app, chosen, command_line); },
          .run = run},
         argc, argv);
 }

@@ -76,7 +76,7 @@ Result<int> open_log(const std::filesystem::path& file) {
                 fmt::format("log.file: {}: {}", file.string(), storage::errno_text()));
 }
 
-void log_last_words(std::string_view message) {
+void log_fatal(std::string_view message) {
     process_log->writer.add(process_log->format.line("critical", "app", message));
     flush_logging();
 }
@@ -100,7 +100,7 @@ Result<Logger> start_logging(const Config& config) {
     };
     ::tzset();
     process_log = new ProcessLog{format, file, fd, {write, gap, log_waiting_bytes_max}};
-    set_last_words(log_last_words);
+    set_fatal_handler(log_fatal);
 
     LogLevel least = LogLevel::info;
     if (config.log.level == "debug") least = LogLevel::debug;

@@ -80,20 +80,21 @@ TEST_F(StateFile, MayHaveARootThatCoversEmptyAccounts) {
 }
 
 TEST_F(StateFile, SaysWhatIsWrongWithIt) {
-    const auto words = [&](std::string_view text) {
+    const auto error_detail = [&](std::string_view text) {
         const auto imported = import(text);
         return imported ? "nothing" : describe(imported.error());
     };
-    EXPECT_TRUE(words(R"({"alloc":{"0x12":{}}})").contains("neither an address nor a key"));
-    EXPECT_TRUE(words(fmt::format(R"({{"root":"0x00","accounts":{{"x":{}}}}})", rich))
+    EXPECT_TRUE(error_detail(R"({"alloc":{"0x12":{}}})").contains("neither an address nor a key"));
+    EXPECT_TRUE(error_detail(fmt::format(R"({{"root":"0x00","accounts":{{"x":{}}}}})", rich))
                     .contains("says that its root is 0x00"));
+    EXPECT_TRUE(error_detail(fmt::format(R"({{"accounts":{{"0x{:040x}":{{"codeHash":"{}"}}}}}})", 1,
+                                         code_hash))
+                    .contains("lacks the code"));
+    EXPECT_TRUE(error_detail("{\"alloc\":{").starts_with("genesis.malformed"));
     EXPECT_TRUE(
-        words(fmt::format(R"({{"accounts":{{"0x{:040x}":{{"codeHash":"{}"}}}}}})", 1, code_hash))
-            .contains("lacks the code"));
-    EXPECT_TRUE(words("{\"alloc\":{").starts_with("genesis.malformed"));
-    EXPECT_TRUE(words(R"({"alloc":{"0x00000000000000000000000000000000000000bb":{"balance":"1"},
+        error_detail(R"({"alloc":{"0x00000000000000000000000000000000000000bb":{"balance":"1"},
         "00000000000000000000000000000000000000bb":{"balance":"1"}}})")
-                    .contains("of which 1 are different"));
+            .contains("of which 1 are different"));
 }
 
 TEST_F(StateFile, IsReadAsEditorsSaveIt) {
@@ -141,10 +142,10 @@ TEST_F(StateFile, OfALedgerThatBeginsIsUnderstoodCompletely) {
         {with(R"("storage":{"0x1":"0x2","01":"0x2"})"), "slot 0x1 is there twice"},
         {with(R"("nonce":"0x10000000000000000")"), "more than 64 bits"},
     };
-    for (const auto& [text, words] : files) {
+    for (const auto& [text, expected_text] : files) {
         const auto refused = import(text);
         ASSERT_FALSE(refused) << text;
-        EXPECT_TRUE(refused.error().detail.contains(words)) << refused.error().detail;
+        EXPECT_TRUE(refused.error().detail.contains(expected_text)) << refused.error().detail;
         EXPECT_TRUE(import(text, chain::LedgerAge::runs)) << "a ledger may have it: " << text;
     }
     EXPECT_TRUE(import(with(R"("_owner":"us","privateKey":"01","code":null,"storage":null)")));

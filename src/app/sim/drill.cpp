@@ -28,7 +28,7 @@ uint64_t drilled_seed = 0;
 /// True if every rule held.
 bool run_share(const DrillOptions& options, size_t job) {
     drilled_engine = options.engine;
-    set_last_words([](std::string_view message) {
+    set_fatal_handler([](std::string_view message) {
         print_violation(drilled_engine, drilled_seed, fmt::format("CHECK {}", message));
     });
     bool held = true;

@@ -65,7 +65,7 @@ consensus::Family family() {
             .voting_key = [](NodeId id) { return key_of(id).public_key(); },
             .sign = [](NodeId id, ByteView message) { return key_of(id).sign(message); },
             .describe_evidence = describe_evidence,
-            .view_word = "view",
+            .view_label = "view",
             .marks_differ = true};
 }
 

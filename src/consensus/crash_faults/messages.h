@@ -44,7 +44,7 @@ void fields(auto& codec, Like<ReadReply> auto& it) {
     counters(codec, it.height);
 }
 
-/// In words, for scripts and logs.
+/// As text, for scripts and logs.
 std::string describe(const std::vector<Seat>& seats);
 std::string describe_payload(ByteView payload);
 

@@ -1,4 +1,4 @@
-// Messages and records in words.
+// Messages and records as text.
 #pragma once
 
 #include "consensus/paxos/records.h"

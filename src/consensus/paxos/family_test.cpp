@@ -27,7 +27,7 @@ consensus::Family family() {
             .describe_message = describe_message,
             .describe_record = describe_record,
             .broken_invariants = broken_invariants,
-            .view_word = "round",
+            .view_label = "round",
             .views_are_shared = true};
 }
 

@@ -43,10 +43,11 @@ class BurialTest : public ::testing::Test {
             if (height >= 2) work_.marks.push_back(encoded(mark));
         }
     }
-    void expect_refused(std::string_view word) {
+    void expect_refused(std::string_view expected_text) {
         const auto proven = check_burial(genesis_, block_, work_);
-        ASSERT_FALSE(proven) << word;
-        EXPECT_NE(proven.error().detail.find(word), std::string::npos) << describe(proven.error());
+        ASSERT_FALSE(proven) << expected_text;
+        EXPECT_NE(proven.error().detail.find(expected_text), std::string::npos)
+            << describe(proven.error());
     }
     chain::Genesis genesis_;
     chain::Header block_;

@@ -44,7 +44,7 @@ consensus::Family family() {
             .describe_record = describe_record,
             .broken_invariants = broken_invariants,
             .describe_header = describe_header,
-            .view_word = "view",
+            .view_label = "view",
             .may_revert = true};
 }
 

@@ -1,4 +1,4 @@
-// Messages and records in words, one line each: for scripts, logs and the simulator. Never parsed.
+// Messages and records as text, one line each: for scripts, logs and the simulator. Never parsed.
 #include "consensus/raft/describe.h"
 
 namespace holdfast::raft {

@@ -1,4 +1,4 @@
-// Raft's messages and records in words.
+// Raft's messages and records as text.
 #pragma once
 
 #include "consensus/raft/records.h"

@@ -112,9 +112,9 @@ void Cluster::step(NodeId id, Input input) {
 void Cluster::print_role(NodeId id, const EngineStatus& before, const EngineStatus& after) {
     if (before.role == after.role && before.view == after.view) return;
     if (before.role == after.role) {
-        print(fmt::format("{}: {}, {} {}", id, after.role, family_.view_word, after.view));
+        print(fmt::format("{}: {}, {} {}", id, after.role, family_.view_label, after.view));
     } else {
-        print(fmt::format("{}: {} -> {}, {} {}", id, before.role, after.role, family_.view_word,
+        print(fmt::format("{}: {} -> {}, {} {}", id, before.role, after.role, family_.view_label,
                           after.view));
     }
 }

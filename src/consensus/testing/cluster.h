@@ -43,7 +43,7 @@ struct Family {
     std::function<std::string(ByteView)> describe_evidence = {};
     /// For proof of work: describes a header.
     std::function<std::string(ByteView)> describe_header = {};
-    std::string_view view_word = "term";
+    std::string_view view_label = "term";
     /// Two nodes may have led one view: view and node together identify a leader.
     bool views_are_shared = false;
     /// The proof in a mark may differ between nodes.

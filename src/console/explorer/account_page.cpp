@@ -116,7 +116,7 @@ Page account_page(const Context& context, const Address& address) {
     const std::string wide = history_panel(context, names, address, past);
     const std::string whole = crypto::with_checksum(address);
     if (has_proofs(context))
-        narrow += proof_section(ProofKind::account, to_hex0x(address.view()), context.words,
+        narrow += proof_section(ProofKind::account, to_hex0x(address.view()), context.texts,
                                 {head, account.balance, account.nonce, {}, {}, {}});
     std::string figures = figure(names.say("explorer.balance"), names.ether(account.balance));
     if (!is_contract) figures += figure(names.say("explorer.nonce.next"), grouped(account.nonce));

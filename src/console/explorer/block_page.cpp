@@ -43,7 +43,7 @@ std::string certificate_panel(const Context& context, Height height) {
     std::vector<NodeId> signers;
     for (const auto& [signer, signature] : certificate->signatures) signers.push_back(signer);
     const std::string listed =
-        signers.size() > signers_shown ? grouped(signers.size()) : context.words.list(signers);
+        signers.size() > signers_shown ? grouped(signers.size()) : context.texts.list(signers);
     const bool is_majority = context.genesis.quorum_rule() == chain::QuorumRule::majority;
     return html.panel(
         "explorer.certificate",

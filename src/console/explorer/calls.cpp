@@ -65,7 +65,7 @@ class Calls final : public evm::Tracer {
     std::vector<std::pair<size_t, Address>> open_;
 };
 
-std::string_view panic_words(uint8_t code) {
+std::string_view panic_text_key(uint8_t code) {
     switch (code) {
         case 0x01:
             return "explorer.panic.assert";
@@ -84,7 +84,7 @@ std::string reason_of(Names& names, const Calls& calls) {
     if (calls.exit == evm::Exit::out_of_gas) return names.say("explorer.reason.gas");
     if (calls.exit != evm::Exit::revert && calls.output.empty())
         return calls.count == 0 ? names.say("explorer.reason.none")
-                                : user_text(evm::words_for(calls.exit));
+                                : user_text(evm::error_text(calls.exit));
     if (calls.output.empty()) return names.say("explorer.reason.none");
     const auto error = names.error(calls.raised_by, calls.output);
     if (!error) {
@@ -99,7 +99,7 @@ std::string reason_of(Names& names, const Calls& calls) {
     if (only != nullptr && error->name == "Error" && only->kind == solidity::Kind::string)
         return "<q>" + user_text(text_of(only->bytes)) + "</q>";
     if (only != nullptr && error->name == "Panic" && only->kind == solidity::Kind::unsigned_number)
-        if (const std::string_view key = panic_words(only->bytes.back()); !key.empty())
+        if (const std::string_view key = panic_text_key(only->bytes.back()); !key.empty())
             return names.say(key);
     return Names::name_of(*error) + names.values(*error);
 }

@@ -68,7 +68,7 @@ class Explorer : public ::testing::Test {
         reader = chain.reader();
         return made.emplace(Context{.reader = reader,
                                     .genesis = chain.genesis(),
-                                    .words = Words::in("en"),
+                                    .texts = Texts::in("en"),
                                     .links = links,
                                     .asked = asked_in(query),
                                     .here_from = reader.lowest_block()});
@@ -314,13 +314,13 @@ std::string sources_in(const std::filesystem::path& folder) {
 }
 
 // A missing key would stop the node.
-TEST(ExplorerWords, AreExactlyThoseThatThePagesUse) {
+TEST(ExplorerTexts, AreExactlyThoseThatThePagesUse) {
     const std::string code = sources_in(HOLDFAST_TEST_DIR);
     std::set<std::string> used, defined;
     for (size_t at = 0; (at = code.find("\"explorer.", at)) != std::string::npos; ++at)
         used.insert(code.substr(at + 1, code.find('"', at + 1) - at - 1));
     used.erase("explorer.css");
-    for (const auto& [key, text] : Words::in("en").all())
+    for (const auto& [key, text] : Texts::in("en").all())
         if (key.starts_with("explorer.")) defined.insert(key);
     EXPECT_EQ(used, defined);
 }

@@ -24,12 +24,12 @@ std::string time_text(uint64_t seconds);
 
 class Html {
   public:
-    Html(const Words& words, const Links& links) : words_(words), links_(links) {}
-    explicit Html(const Context& context) : Html(context.words, context.links) {}
+    Html(const Texts& texts, const Links& links) : texts_(texts), links_(links) {}
+    explicit Html(const Context& context) : Html(context.texts, context.links) {}
 
     [[nodiscard]] std::string say(std::string_view key,
                                   const std::vector<std::string>& values = {}) const {
-        return words_.say(key, values);
+        return texts_.say(key, values);
     }
     /// An attribute's value. `query`: such as "from=50".
     [[nodiscard]] std::string href(std::string_view path, std::string_view query = {}) const;
@@ -53,7 +53,7 @@ class Html {
     [[nodiscard]] Page nothing(std::string_view why) const;
 
   private:
-    const Words& words_;
+    const Texts& texts_;
     const Links& links_;
 };
 

@@ -28,7 +28,7 @@ class Names : public Html {
     std::optional<U256> balance_in(const Address& token, const Address& owner);
     /// Null: it has no verified source.
     const solidity::Verified* verified(const Address& address);
-    /// The words for a native contract that this ledger has. Empty: it is none.
+    /// The texts for a native contract that this ledger has. Empty: it is none.
     [[nodiscard]] std::string native(const Address& address) const;
 
     /// Of a native contract, a token that was asked, or a verified source. Empty: it has none.

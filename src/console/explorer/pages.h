@@ -32,7 +32,7 @@ struct Unconfirmed {
 struct Context {
     const ledger::Reader& reader;  ///< may include the archive
     const chain::Genesis& genesis;
-    const Words& words;
+    const Texts& texts;
     const Links& links;
     Asked asked = {};
     Height here_from = {};  ///< reading an earlier block means waiting for the archive
@@ -65,8 +65,8 @@ std::optional<Hash32> hash_in(std::string_view typed);
 Page search_page(const Context& context, std::string_view typed, const Unconfirmed& unconfirmed);
 
 /// For clients that may not read the ledger.
-Page refusal_page(const Words& words, const Links& links);
+Page refusal_page(const Texts& texts, const Links& links);
 /// The node could not read what the page needs.
-Page failure_page(const Error& error, const Words& words, const Links& links);
+Page failure_page(const Error& error, const Texts& texts, const Links& links);
 
 }  // namespace holdfast::console::explorer

@@ -83,7 +83,7 @@ std::string proposer(const Context& context, const chain::Header& header) {
     if (context.reader.is_final_by_work() || !extra)
         return Names(context).address(header.beneficiary);
     if (extra->origin.proposer == NodeId{}) return {};
-    return context.words.say("explorer.member", {std::to_string(extra->origin.proposer.value)});
+    return context.texts.say("explorer.member", {std::to_string(extra->origin.proposer.value)});
 }
 
 }  // namespace holdfast::console::explorer

@@ -5,8 +5,8 @@
 
 namespace holdfast::console::explorer {
 
-Page refusal_page(const Words& words, const Links& links) {
-    const std::string title = words.say("explorer.refused");
+Page refusal_page(const Texts& texts, const Links& links) {
+    const std::string title = texts.say("explorer.refused");
     Page page = page_of(
         title,
         fmt::format(
@@ -14,15 +14,15 @@ Page refusal_page(const Words& words, const Links& links) {
             R"(<input name="pass" autocomplete="off" required></label>{}<button>{}</button>)"
             "</form>",
             title,
-            words.say(links.pass().empty() ? "explorer.refused.why" : "explorer.refused.again"),
-            words.say("explorer.pass"), links.hidden("lang") + links.hidden("q"),
-            words.say("explorer.pass.show")));
+            texts.say(links.pass().empty() ? "explorer.refused.why" : "explorer.refused.again"),
+            texts.say("explorer.pass"), links.hidden("lang") + links.hidden("q"),
+            texts.say("explorer.pass.show")));
     page.status = 401;
     return page;
 }
 
-Page failure_page(const Error& error, const Words& words, const Links& links) {
-    const Html html(words, links);
+Page failure_page(const Error& error, const Texts& texts, const Links& links) {
+    const Html html(texts, links);
     const bool is_archive = error.code.name.starts_with("archive.");
     const std::string title =
         html.say(is_archive ? "explorer.failure.archive" : "explorer.failure");

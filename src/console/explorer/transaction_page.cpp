@@ -206,7 +206,7 @@ Page executed_page(const Context& context, const chain::Block& block,
     const std::string proof =
         !has_proofs(context)
             ? ""
-            : proof_section(ProofKind::receipt, to_hex0x(recovered.hash.view()), context.words,
+            : proof_section(ProofKind::receipt, to_hex0x(recovered.hash.view()), context.texts,
                             {height, it.value, it.nonce, receipt.success, recovered.sender, it.to});
     const std::string steps =
         step(names, receipt.success ? Reached::yes : Reached::failed,
@@ -233,11 +233,11 @@ Page executed_page(const Context& context, const chain::Block& block,
 std::string why_it_waits(const Context& context, const chain::RecoveredTransaction& recovered) {
     const uint64_t next = context.reader.account_at_head(recovered.sender).nonce;
     if (next < recovered.transaction.nonce)
-        return context.words.say("explorer.waits.nonce", {grouped(next)});
+        return context.texts.say("explorer.waits.nonce", {grouped(next)});
     const auto head = context.reader.header(context.reader.head());
     const bool is_cheap = head && recovered.transaction.max_fee_per_gas <
                                       chain::next_base_fee(*head, context.genesis.fees);
-    return context.words.say(is_cheap ? "explorer.waits.fee" : "explorer.waits.block");
+    return context.texts.say(is_cheap ? "explorer.waits.fee" : "explorer.waits.block");
 }
 
 std::string why_dropped(const Html& html, const Error& error) {

@@ -127,10 +127,10 @@ TEST(RemoteNode, DividesBatchesThatTheNodeRefuses) {
 }
 
 TEST(RemoteNode, KnowsTheLimitsOfGethAndBesu) {
-    const auto limited = [](std::string_view words) {
+    const auto limited = [](std::string_view error_text) {
         return HttpReply{
             .status = 200,
-            .body = fmt::format(R"({{"error":{{"code":-32005,"message":"{}"}}}})", words)};
+            .body = fmt::format(R"({{"error":{{"code":-32005,"message":"{}"}}}})", error_text)};
     };
     FakeServer server;
     server.prepared = {

@@ -95,7 +95,7 @@ Error RemoteState::explained(Error error) const {
                                 "header not found",  "state not available"};
     const bool is_holdfast = said.contains(of_holdfast);
     if (!is_holdfast &&
-        std::ranges::none_of(others, [&](const char* words) { return said.contains(words); }))
+        std::ranges::none_of(others, [&](const char* phrase) { return said.contains(phrase); }))
         return error;
     return {errc::no_old_state,
             fmt::format("{}. The node no longer has the state of block {}. {}", said,

@@ -58,7 +58,7 @@ CallResult run(JournaledState& state, const Call& call, const chain::Transaction
             .gas_used = ran.gas_used,
             .gas_most = std::max(ran.gas_most, ran.gas_used),
             .logs = {},
-            .halted = has_ended ? std::string_view{} : evm::words_for(ran.exit),
+            .halted = has_ended ? std::string_view{} : evm::error_text(ran.exit),
             .accessed = state.accessed()};
 }
 

@@ -298,7 +298,7 @@ Status Simulation::run(const SimulatedTransaction& asked, SimulatedBlock& into,
     SimulatedResult result{
         .success = applied.success,
         .reverted = ended.exit == evm::Exit::revert,
-        .halted = evm::words_for(ended.exit),
+        .halted = evm::error_text(ended.exit),
         .output = ended.output,
         .gas_used = applied.gas_used,
         .gas_most =

@@ -26,13 +26,13 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 constexpr size_t frame_bytes_max = size_t{1} << 30;
-constexpr size_t last_words_bytes = 16'384;
+constexpr size_t stderr_tail_bytes = 16'384;
 constexpr int poll_ms = 200;
 /// Caches of signatures grow with every run, so children are replaced now and then.
 constexpr size_t runs_per_child_max = 5'000;
 
 /// What a frame from a child is.
-enum class Saying : uint8_t { finished, last_words };
+enum class Saying : uint8_t { finished, crash_report };
 
 void throw_errno(const char* what) {
     throw std::system_error(errno, std::generic_category(), what);
@@ -82,7 +82,7 @@ void run_one_plan(int socket, const Plan& plan, bool record, const Runner& run) 
     if (record) options.recorder = &recorder;
     const Recorder* recorded = options.recorder;
     options.last_outcome = [&](const Outcome& outcome) {
-        answer(socket, Saying::last_words, outcome, recorded);
+        answer(socket, Saying::crash_report, outcome, recorded);
     };
     Outcome outcome;
     try {
@@ -95,11 +95,11 @@ void run_one_plan(int socket, const Plan& plan, bool record, const Runner& run) 
     answer(socket, Saying::finished, outcome, recorded);
 }
 
-[[noreturn]] void live_as_child(int socket, int words, const Runner& run) {
+[[noreturn]] void live_as_child(int socket, int stderr_fd, const Runner& run) {
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);  // if the parent ends, the answer is not needed
     constexpr rlimit no_core{.rlim_cur = 0, .rlim_max = 0};
     ::setrlimit(RLIMIT_CORE, &no_core);
-    ::dup2(words, STDERR_FILENO);
+    ::dup2(stderr_fd, STDERR_FILENO);
     while (true) {
         std::array<uint8_t, 4> length{};
         if (!receive_exactly(socket, length)) ::_exit(0);
@@ -110,7 +110,7 @@ void run_one_plan(int socket, const Plan& plan, bool record, const Runner& run) 
         const Plan plan = in.read<Plan>();
         CHECK(in.finish().has_value(), "sim: parent and child speak alike");
         // Keep only what this run writes.
-        if (::ftruncate(words, 0) == 0) ::lseek(words, 0, SEEK_SET);
+        if (::ftruncate(stderr_fd, 0) == 0) ::lseek(stderr_fd, 0, SEEK_SET);
         run_one_plan(socket, plan, record, run);
     }
 }
@@ -151,15 +151,15 @@ class Pool::Child {
         std::array<int, 2> pair{};
         if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair.data()) != 0)
             throw_errno("a socket to a child");
-        words_ = ::memfd_create("last words", MFD_CLOEXEC);
-        if (words_ < 0) throw_errno("a file for a child's last words");
+        stderr_fd_ = ::memfd_create("last words", MFD_CLOEXEC);
+        if (stderr_fd_ < 0) throw_errno("a file for a child's last words");
         // Buffered output must not be written twice.
         std::fflush(nullptr);
         pid_ = ::fork();
         if (pid_ < 0) throw_errno("a child process");
         if (pid_ == 0) {
             ::close(pair[0]);
-            live_as_child(pair[1], words_, run);
+            live_as_child(pair[1], stderr_fd_, run);
         }
         ::close(pair[1]);
         socket_ = pair[0];
@@ -170,7 +170,7 @@ class Pool::Child {
             reap();
         }
         ::close(socket_);
-        ::close(words_);
+        ::close(stderr_fd_);
     }
     Child(const Child&) = delete;
     Child& operator=(const Child&) = delete;
@@ -182,7 +182,7 @@ class Pool::Child {
         busy_ = true;
         stuck_ = false;
         in_.clear();
-        last_words_.reset();
+        crash_report_.reset();
         ++runs_;
         Writer out;
         out.boolean(request.record);
@@ -224,8 +224,8 @@ class Pool::Child {
         if (in.boolean()) finished.recorder = in.read<Recorder>();
         CHECK(in.finish().has_value(), "sim: parent and child speak alike");
         in_.erase(in_.begin(), in_.begin() + static_cast<ptrdiff_t>(4 + length));
-        if (saying == Saying::last_words) {
-            last_words_ = std::move(finished);
+        if (saying == Saying::crash_report) {
+            crash_report_ = std::move(finished);
             return std::nullopt;
         }
         busy_ = false;
@@ -241,12 +241,12 @@ class Pool::Child {
     Finished post_mortem() {
         const int status = reap();
         busy_ = false;
-        Finished finished = last_words_.value_or(Finished{});
+        Finished finished = crash_report_.value_or(Finished{});
         Outcome& outcome = finished.outcome;
         outcome.seed = seed_;
         outcome.verdict = Verdict::crash;
         if (!outcome.violations.empty()) return finished;
-        const std::string said = most_telling_line(words());
+        const std::string said = most_telling_line(stderr_tail());
         Violation violation{.checker = {}, .what = said, .at = outcome.simulated};
         if (stuck_) {
             violation.checker = "watchdog";
@@ -270,24 +270,24 @@ class Pool::Child {
         return status;
     }
 
-    [[nodiscard]] std::string words() const {
-        const off_t size = ::lseek(words_, 0, SEEK_END);
+    [[nodiscard]] std::string stderr_tail() const {
+        const off_t size = ::lseek(stderr_fd_, 0, SEEK_END);
         if (size <= 0) return {};
-        const auto tail = std::min(static_cast<size_t>(size), last_words_bytes);
+        const auto tail = std::min(static_cast<size_t>(size), stderr_tail_bytes);
         std::string text(tail, '\0');
-        const ssize_t got = ::pread(words_, text.data(), tail, size - static_cast<off_t>(tail));
+        const ssize_t got = ::pread(stderr_fd_, text.data(), tail, size - static_cast<off_t>(tail));
         text.resize(got < 0 ? 0 : static_cast<size_t>(got));
         return text;
     }
 
     pid_t pid_ = 0;
-    int socket_ = -1, words_ = -1;
+    int socket_ = -1, stderr_fd_ = -1;
     bool busy_ = false, stuck_ = false, reaped_ = false;
     size_t number_ = 0, runs_ = 0;
     uint64_t seed_ = 0;
     Clock::time_point deadline_;
     Bytes in_;
-    std::optional<Finished> last_words_;
+    std::optional<Finished> crash_report_;
 };
 
 Pool::Pool(IsolationOptions options) : options_(std::move(options)) {

@@ -24,7 +24,7 @@ Outcome misbehave(const Plan& plan, const RunOptions& options) {
     switch (plan.seed) {
         case 100: {  // as run_plan does it
             current = &options;
-            set_last_words([](std::string_view message) {
+            set_fatal_handler([](std::string_view message) {
                 Outcome last{.events = 33};
                 last.violations = {{.checker = "CHECK", .what = std::string(message), .at = 2s}};
                 current->last_outcome(last);

@@ -137,22 +137,24 @@ class BftCheckers : public ::testing::Test, public Stage {
         say(everybody, of(finalize, it.proposal.place.view, it.digest));
     }
 
-    void holds() { EXPECT_THAT(findings(), ::testing::IsEmpty()) << words(); }
+    void holds() { EXPECT_THAT(findings(), ::testing::IsEmpty()) << finding_texts(); }
     void flags(std::string_view name) {
-        EXPECT_THAT(findings(), ::testing::Contains(std::string(name))) << words();
+        EXPECT_THAT(findings(), ::testing::Contains(std::string(name))) << finding_texts();
     }
     std::set<std::string> findings() {
         std::set<std::string> names;
-        words_.clear();
+        finding_texts_.clear();
         tell([&](Checker& it) {
             for (const std::string& what : it.take_findings()) {
                 names.emplace(it.name());
-                words_.push_back(std::string(it.name()) + ": " + what);
+                finding_texts_.push_back(std::string(it.name()) + ": " + what);
             }
         });
         return names;
     }
-    [[nodiscard]] std::string words() const { return ::testing::PrintToString(words_); }
+    [[nodiscard]] std::string finding_texts() const {
+        return ::testing::PrintToString(finding_texts_);
+    }
 
     std::map<NodeId, Numbers> engines_;
     std::map<NodeId, std::vector<consensus::JournalRecord>> journals_;
@@ -162,7 +164,7 @@ class BftCheckers : public ::testing::Test, public Stage {
     chain::Genesis genesis_;
     std::vector<CheckerPtr> checkers_;
     std::map<NodeId, Token> tokens_;
-    std::vector<std::string> words_;
+    std::vector<std::string> finding_texts_;
 };
 
 TEST_F(BftCheckers, AreContentWithAnHonestHistory) {
@@ -341,10 +343,10 @@ TEST_F(BftCheckers, GuiltIsNamedWhenAgreementBreaks) {
     EXPECT_FALSE(findings().contains("bft-guilt"));
     effects(four, {deliver(b)});
     const auto found = findings();
-    EXPECT_TRUE(found.contains("agreement")) << words();
-    EXPECT_TRUE(found.contains("bft-guilt")) << words();
-    EXPECT_FALSE(found.contains("bft-accountability")) << words();
-    EXPECT_THAT(words(), ::testing::HasSubstr("the guilt of 2, 3: a weight of 2 of 4"));
+    EXPECT_TRUE(found.contains("agreement")) << finding_texts();
+    EXPECT_TRUE(found.contains("bft-guilt")) << finding_texts();
+    EXPECT_FALSE(found.contains("bft-accountability")) << finding_texts();
+    EXPECT_THAT(finding_texts(), ::testing::HasSubstr("the guilt of 2, 3: a weight of 2 of 4"));
 }
 
 TEST_F(BftCheckers, AccountabilitySeesTooFewGuilty) {

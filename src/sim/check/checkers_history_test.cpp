@@ -159,11 +159,11 @@ void History::first_block() {
 
 std::set<std::string> History::findings() {
     std::set<std::string> names;
-    words.clear();
+    finding_texts.clear();
     for (const auto& checker : checkers) {
-        for (std::string& word : checker->take_findings()) {
+        for (std::string& finding : checker->take_findings()) {
             names.emplace(checker->name());
-            words.push_back(std::string(checker->name()) + ": " + std::move(word));
+            finding_texts.push_back(std::string(checker->name()) + ": " + std::move(finding));
         }
     }
     return names;

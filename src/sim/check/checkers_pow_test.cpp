@@ -84,13 +84,13 @@ class PowCheckers : public ::testing::Test {
         for (const auto& checker : checkers_)
             for (const std::string& what : checker->take_findings()) {
                 names.emplace(checker->name());
-                words_ += what + "\n";
+                finding_texts_ += what + "\n";
             }
         return names;
     }
-    void holds() { EXPECT_THAT(findings(), ::testing::IsEmpty()) << words_; }
+    void holds() { EXPECT_THAT(findings(), ::testing::IsEmpty()) << finding_texts_; }
     void flags(const std::string& name) {
-        EXPECT_THAT(findings(), ::testing::Contains(name)) << words_;
+        EXPECT_THAT(findings(), ::testing::Contains(name)) << finding_texts_;
     }
 
     /// The mark of a block on `parent`, or on genesis if that is null.
@@ -123,7 +123,7 @@ class PowCheckers : public ::testing::Test {
     OpenStage stage_;
     std::vector<CheckerPtr> checkers_;
     FakeEngine engine_;
-    std::string words_;
+    std::string finding_texts_;
 };
 
 TEST_F(PowCheckers, GoAlongWithEveryBranch) {

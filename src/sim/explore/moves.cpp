@@ -17,16 +17,16 @@ std::string failed_check;
 /// A failed CHECK is a result, and it needs a schedule like any other. So the step is left, and its
 /// copy of the member is never used again. What the step had allocated is lost.
 bool survives(const std::function<void()>& step) {
-    set_last_words([](std::string_view message) {
+    set_fatal_handler([](std::string_view message) {
         failed_check = message;
         std::longjmp(before_step, 1);
     });
     if (setjmp(before_step) != 0) {
-        set_last_words(nullptr);
+        set_fatal_handler(nullptr);
         return false;
     }
     step();
-    set_last_words(nullptr);
+    set_fatal_handler(nullptr);
     return true;
 }
 

@@ -21,8 +21,8 @@ bool contradict(const Statement& one, const Statement& other) {
 }
 
 std::string to_string(const Statement& statement) {
-    constexpr std::array words{"propose", "notarize", "skip", "finalize"};
-    std::string text = fmt::format("{} {}.{}", words.at(static_cast<size_t>(statement.kind)),
+    constexpr std::array kind_names{"propose", "notarize", "skip", "finalize"};
+    std::string text = fmt::format("{} {}.{}", kind_names.at(static_cast<size_t>(statement.kind)),
                                    statement.epoch, statement.view);
     if (statement.kind != StatementKind::skip)
         text += " " + to_hex(statement.digest.view()).substr(0, 8);

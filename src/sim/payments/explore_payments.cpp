@@ -26,7 +26,7 @@ Exploration sum_of(const Exploration& so_far, Exploration last) {
 }
 
 void report_failed_check(std::string_view message) {
-    set_last_words(nullptr);
+    set_fatal_handler(nullptr);
     Exploration last{.violation = Counterexample{.kind = Counterexample::Kind::check,
                                                  .rule = "CHECK",
                                                  .what = std::string(message)}};
@@ -53,7 +53,7 @@ Exploration explore_payments(const PaymentBounds& bounds, const PaymentReports& 
     if (!all.incomplete.empty()) return all;
     crypto::remember_verdicts();
     running = {.reports = &reports, .so_far = &all};
-    if (reports.on_failed_check) set_last_words(report_failed_check);
+    if (reports.on_failed_check) set_fatal_handler(report_failed_check);
     for (const payments::Scenario& scenario : payments::scenarios(bounds.ledgers, bounds.bundles)) {
         const payments::Setting setting(scenario, bounds.rules);
         payments::Search search(setting);
@@ -64,7 +64,7 @@ Exploration explore_payments(const PaymentBounds& bounds, const PaymentReports& 
         all = sum_of(all, std::move(one));
         if (all.violation || !all.incomplete.empty()) break;
     }
-    if (reports.on_failed_check) set_last_words(nullptr);
+    if (reports.on_failed_check) set_fatal_handler(nullptr);
     running = {};
     return all;
 }

@@ -35,7 +35,7 @@ void add_proven_calls(const Setting& setting, size_t here, Input call, std::vect
         }
 }
 
-std::string step_in_words(const Setting& setting, const Input& input) {
+std::string describe_step(const Setting& setting, const Input& input) {
     std::string text = fmt::format("a relayer calls {}", to_string(input.act));
     if (names_a_ledger(input.act)) text += fmt::format(" for {}", letter_of(input.named));
     if (!input.source) return text;
@@ -113,7 +113,7 @@ Bytes call_data(const Setting& setting, const Input& input, const chain::Storage
                                bundle, proof);
 }
 
-std::string in_words(const Setting& setting, size_t bundle) {
+std::string description_of(const Setting& setting, size_t bundle) {
     std::string text =
         fmt::format("bundle {}, decided by {}", bundle + 1, letter_of(setting.coordinator(bundle)));
     for (const Payment& payment : setting.scenario.deals[bundle].payments) {
@@ -127,13 +127,13 @@ std::string in_words(const Setting& setting, size_t bundle) {
     return text;
 }
 
-std::string in_words(const Setting& setting, const Input& input) {
+std::string description_of(const Setting& setting, const Input& input) {
     const auto call_of = [&](std::string_view function) {
         return fmt::format("bundle {}: the payer calls {}", input.bundle + 1, function);
     };
     switch (input.kind) {
         case Input::Kind::step:
-            return fmt::format("bundle {}: {}", input.bundle + 1, step_in_words(setting, input));
+            return fmt::format("bundle {}: {}", input.bundle + 1, describe_step(setting, input));
         case Input::Kind::begin:
             return call_of("begin");
         case Input::Kind::agree:

@@ -44,7 +44,7 @@ Input input_for(const Setting& setting, size_t bundle, const ledger::LinkStep& s
 /// For an input that is a call. `proof`: of its statement, if it has one.
 Bytes call_data(const Setting& setting, const Input& input, const chain::StorageProof& proof);
 
-std::string in_words(const Setting& setting, size_t bundle);
-std::string in_words(const Setting& setting, const Input& input);
+std::string description_of(const Setting& setting, size_t bundle);
+std::string description_of(const Setting& setting, const Input& input);
 
 }  // namespace holdfast::sim::payments

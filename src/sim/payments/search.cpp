@@ -28,7 +28,7 @@ std::array<HistoryId, ledgers_max> unpack(uint64_t packed) {
     return state;
 }
 
-std::string time_in_words(const Setting& setting, uint64_t time_s) {
+std::string describe_time(const Setting& setting, uint64_t time_s) {
     std::string text;
     for (size_t bundle = 0; bundle < setting.bundles.size(); ++bundle) {
         const uint64_t deadline = setting.bundles[bundle].deadline;
@@ -133,9 +133,9 @@ std::string Search::describe(size_t ledger, HistoryId from, const Histories::Edg
     Histories& histories = *ledgers_[ledger];
     const LedgerState &before = *histories[from].state, &after = *histories[edge.to].state;
     const Input& input = histories.graph().inputs()[edge.input];
-    std::string text = fmt::format("{}: {}", letter_of(ledger), in_words(setting_, input));
+    std::string text = fmt::format("{}: {}", letter_of(ledger), description_of(setting_, input));
     if (input.kind == Input::Kind::tick)
-        return text + time_in_words(setting_, after.image.time_s());
+        return text + describe_time(setting_, after.image.time_s());
     const LedgerState::Bundle &was = before.bundles[input.bundle],
                               &is = after.bundles[input.bundle];
     if (is.part.record.fate != was.part.record.fate)
@@ -157,7 +157,7 @@ std::vector<std::string> Search::schedule() {
         lines.push_back(describe(at, before[at], *edge));
     }
     for (size_t bundle = setting_.bundles.size(); bundle-- > 0;)
-        lines.push_back("given: " + in_words(setting_, bundle));
+        lines.push_back("given: " + description_of(setting_, bundle));
     std::ranges::reverse(lines);
     return lines;
 }
@@ -198,7 +198,7 @@ Exploration Search::failed_check(std::string_view message) {
         if (const auto input = ledgers_[at]->running())
             failed.schedule = {
                 fmt::format("{}: {}", letter_of(at),
-                            in_words(setting_, ledgers_[at]->graph().inputs()[*input]))};
+                            description_of(setting_, ledgers_[at]->graph().inputs()[*input]))};
     return result(std::move(failed));
 }
 

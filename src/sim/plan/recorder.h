@@ -45,7 +45,7 @@ struct Recorder {
     std::vector<Role> roles;
     std::vector<Done> faults;
     std::vector<Progress> progress;  ///< of each node, each time that its head moves
-    std::deque<Line> lines;          ///< the last ones: log lines, inputs and effects in words
+    std::deque<Line> lines;          ///< the last ones: log lines, inputs and effects as text
     Duration healed_at{};            ///< when the faults ended and progress was demanded; 0: never
 
     void line(Duration at, NodeId node, std::string text) {

@@ -22,7 +22,7 @@ namespace {
 /// The run that marks and a failing CHECK belong to.
 Run* running = nullptr;
 
-void on_last_words(std::string_view message) {
+void on_fatal(std::string_view message) {
     if (running != nullptr) running->check_failed(message);
 }
 
@@ -83,7 +83,7 @@ Run::Run(const Plan& plan, const RunOptions& options)
                                                         const Buffer& message) {
             outside->take(from, to, message);
         };
-    set_last_words(on_last_words);
+    set_fatal_handler(on_fatal);
     crypto::remember_verdicts();
     SometimesMark::forget();
     SometimesMark::watch(sim::on_mark);
@@ -91,7 +91,7 @@ Run::Run(const Plan& plan, const RunOptions& options)
 
 Run::~Run() {
     SometimesMark::watch(nullptr);
-    set_last_words(nullptr);
+    set_fatal_handler(nullptr);
     running = nullptr;
     portion_factor = 0;
 }

@@ -64,9 +64,9 @@ class Doors : public TellingLedger {
         stranger.emplace(server->port(), "");
         const std::string id =
             reader->over_websocket(question("eth_subscribe", R"(["newHeads"])")).answer;
-        words["subscription"] = json::parse(id).at("result").as_string().c_str();
+        placeholders["subscription"] = json::parse(id).at("result").as_string().c_str();
     }
-    /// Calls a method over both connections, each time with the present values of $words.
+    /// Calls a method over both connections, each time with the present values of $placeholders.
     std::string ask(Visitor& visitor, std::string_view name, std::string_view what) {
         const size_t blank = name.find(' ');
         if (blank == std::string_view::npos) {

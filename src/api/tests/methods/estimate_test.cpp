@@ -88,12 +88,13 @@ TEST_F(Estimates, AreRefusedAsSendingWouldBe) {
          "insufficient_funds"},
         {fmt::format(R"("to":"{}","chainId":"0x1")", other), "chainId does not match"},
         {R"("data":"0x00","authorizationList":[{}])", "\"to\" field is missing"}};
-    for (const auto& [fields, words] : cases)
+    for (const auto& [fields, expected_text] : cases)
         for (const auto& [method, gas] : {std::pair{"eth_estimateGas", ""},
                                           {"eth_fillTransaction", ""},
                                           {"eth_fillTransaction", R"(,"gas":"0x200000")"}}) {
             const std::string found = error(method, fmt::format("[{{{}{}}}]", fields, gas));
-            EXPECT_TRUE(found.contains(words)) << method << gas << ": " << found.substr(0, 200);
+            EXPECT_TRUE(found.contains(expected_text))
+                << method << gas << ": " << found.substr(0, 200);
         }
     EXPECT_TRUE(error("eth_fillTransaction", fmt::format(R"([{{"to":"{}","gas":"0x64"}}])", other))
                     .contains("intrinsic gas too low"));

@@ -212,13 +212,13 @@ TEST_F(FormsOfAnswers, SoAreTheErrorsOfBadParameters) {
         const json::value answer = rpc(method, json::serialize(exchange.request.at("params")));
         ASSERT_TRUE(answer.as_object().contains("error")) << exchange.name;
         EXPECT_EQ(answer.at("error").at("code"), wanted->at("code")) << exchange.name;
-        const std::string words(wanted->at("message").as_string());
+        const std::string expected_text(wanted->at("message").as_string());
         std::string ours(answer.at("error").at("message").as_string());
         if (const size_t more = ours.find("invalid block: "); more != std::string::npos)
             ours.erase(more, 15);
         // Some texts depend on the internals of the other program.
-        if (!words.contains("Go value")) {
-            EXPECT_EQ(ours, words) << exchange.name;
+        if (!expected_text.contains("Go value")) {
+            EXPECT_EQ(ours, expected_text) << exchange.name;
         }
         ++compared;
     }

@@ -90,10 +90,10 @@ TEST_F(MovedPrecompiles, AreRefusedWithAReason) {
 // Native contracts are part of the ledger, and rely on their state.
 TEST_F(MovedPrecompiles, AreNotThoseOfTheLedgerItself) {
     const std::string members = hex(ledger::validators_address());
-    const std::string words = "-32000 ledger.override_native: the ledger runs " + members +
-                              " itself: leave it as it is ledger.override_native";
-    EXPECT_EQ(refusal(moving(members, elsewhere)), words);
-    EXPECT_EQ(refusal(moving(sha256, members)), words);
+    const std::string expected_text = "-32000 ledger.override_native: the ledger runs " + members +
+                                      " itself: leave it as it is ledger.override_native";
+    EXPECT_EQ(refusal(moving(members, elsewhere)), expected_text);
+    EXPECT_EQ(refusal(moving(sha256, members)), expected_text);
 }
 
 }  // namespace

@@ -90,7 +90,7 @@ class History final : public Stage {
     std::map<NodeId, std::vector<consensus::JournalRecord>> journals;
     std::vector<CheckerPtr> checkers;
     std::vector<NodeId> healed;
-    std::vector<std::string> words;  ///< of the last findings
+    std::vector<std::string> finding_texts;  ///< of the last findings
 
   private:
     void persist(NodeId node, const raft::Record& record, bool torn);
@@ -104,11 +104,13 @@ inline const NodeId one(1), two(2), three(3);
 class CheckerTest : public ::testing::Test {
   protected:
     CheckerTest() { h.first_block(); }
-    void holds() { EXPECT_THAT(h.findings(), ::testing::IsEmpty()) << words(); }
+    void holds() { EXPECT_THAT(h.findings(), ::testing::IsEmpty()) << finding_texts(); }
     void flags(std::string_view name) {
-        EXPECT_THAT(h.findings(), ::testing::Contains(std::string(name))) << words();
+        EXPECT_THAT(h.findings(), ::testing::Contains(std::string(name))) << finding_texts();
     }
-    [[nodiscard]] std::string words() const { return ::testing::PrintToString(h.words); }
+    [[nodiscard]] std::string finding_texts() const {
+        return ::testing::PrintToString(h.finding_texts);
+    }
     History h;
 };
 
