@@ -23,13 +23,13 @@ void fields(auto& codec, Like<FaultReport> auto& it) {
 
 /// What a member signs.
 Bytes bytes_to_sign(const FaultReport& report, const Hash32& instance);
-Voice sign(const FaultReport& report, const crypto::NodeKey& key, NodeId signer,
-           const Hash32& instance);
+MemberSignature sign(const FaultReport& report, const crypto::NodeKey& key, NodeId signer,
+                     const Hash32& instance);
 /// False for a report of a member about itself.
-bool verify(const FaultReport& report, const Voice& voice, const MemberSet& members,
-            const Hash32& instance);
+bool verify(const FaultReport& report, const MemberSignature& member_signature,
+            const MemberSet& members, const Hash32& instance);
 /// Errors: errc::no_quorum.
-Status check_report(const FaultReport& report, std::span<const Voice> voices,
+Status check_report(const FaultReport& report, std::span<const MemberSignature> signatures,
                     const MemberSet& members, const Hash32& instance, QuorumRule rule);
 
 }  // namespace holdfast::chain

@@ -3,39 +3,41 @@
 
 namespace holdfast::chain {
 
-Bytes encode_voices(std::span<const Voice> voices) {
-    Writer out(voices.size() * voice_bytes);
-    for (const Voice& voice : voices) out(voice);
+Bytes encode_member_signatures(std::span<const MemberSignature> signatures) {
+    Writer out(signatures.size() * member_signature_bytes);
+    for (const MemberSignature& member_signature : signatures) out(member_signature);
     return out.take();
 }
 
-std::vector<Voice> decode_voices(ByteView bytes) {
-    std::vector<Voice> voices;
+std::vector<MemberSignature> decode_member_signatures(ByteView bytes) {
+    std::vector<MemberSignature> signatures;
     Reader in(bytes);
-    while (in.left() >= voice_bytes) in(voices.emplace_back());
-    return voices;
+    while (in.left() >= member_signature_bytes) in(signatures.emplace_back());
+    return signatures;
 }
 
-bool verify(ByteView message, const Voice& voice, const MemberSet& members) {
-    const Member* member = members.find(voice.signer);
-    return member != nullptr && crypto::verify(member->voting_key, message, voice.signature);
+bool verify(ByteView message, const MemberSignature& member_signature, const MemberSet& members) {
+    const Member* member = members.find(member_signature.signer);
+    return member != nullptr &&
+           crypto::verify(member->voting_key, message, member_signature.signature);
 }
 
-Status check_voices(ByteView message, std::span<const Voice> voices, const MemberSet& members,
-                    QuorumRule rule, NodeId but) {
+Status check_member_signatures(ByteView message, std::span<const MemberSignature> signatures,
+                               const MemberSet& members, QuorumRule rule, NodeId but) {
     uint64_t weight = 0;
     NodeId previous;
-    for (const Voice& voice : voices) {
-        const Member* member = members.find(voice.signer);
-        if (member == nullptr || voice.signer <= previous || voice.signer == but)
+    for (const MemberSignature& member_signature : signatures) {
+        const Member* member = members.find(member_signature.signer);
+        if (member == nullptr || member_signature.signer <= previous ||
+            member_signature.signer == but)
             return fail(errc::no_quorum, "the voices are not of distinct members");
-        previous = voice.signer;
+        previous = member_signature.signer;
         weight += member->weight;
     }
     if (!is_quorum(weight, members.total_weight(), rule))
         return fail(errc::no_quorum, "too few say so");
-    for (const Voice& voice : voices)
-        if (!verify(message, voice, members))
+    for (const MemberSignature& member_signature : signatures)
+        if (!verify(message, member_signature, members))
             return fail(errc::no_quorum, "a voice is not signed by its member");
     return {};
 }

@@ -13,25 +13,25 @@ inline constexpr Errc no_quorum{"voices.no_quorum"};  ///< not signed by a quoru
 }  // namespace errc
 
 /// The signature of one member.
-struct Voice {
+struct MemberSignature {
     NodeId signer;
     crypto::NodeSignature signature;
-    bool operator==(const Voice&) const = default;
+    bool operator==(const MemberSignature&) const = default;
 };
-inline constexpr size_t voice_bytes = 8 + 64;
-void fields(auto& codec, Like<Voice> auto& it) {
+inline constexpr size_t member_signature_bytes = 8 + 64;
+void fields(auto& codec, Like<MemberSignature> auto& it) {
     codec(it.signer, it.signature);
 }
 
 /// One after the other, without a count, as a contract expects them.
-Bytes encode_voices(std::span<const Voice> voices);
+Bytes encode_member_signatures(std::span<const MemberSignature> signatures);
 /// Reads the complete ones and ignores the rest.
-std::vector<Voice> decode_voices(ByteView bytes);
+std::vector<MemberSignature> decode_member_signatures(ByteView bytes);
 
-bool verify(ByteView message, const Voice& voice, const MemberSet& members);
+bool verify(ByteView message, const MemberSignature& member_signature, const MemberSet& members);
 /// Checks for distinct members by ascending id, without `but`, valid signatures and enough weight.
 /// Errors: errc::no_quorum.
-Status check_voices(ByteView message, std::span<const Voice> voices, const MemberSet& members,
-                    QuorumRule rule, NodeId but = {});
+Status check_member_signatures(ByteView message, std::span<const MemberSignature> signatures,
+                               const MemberSet& members, QuorumRule rule, NodeId but = {});
 
 }  // namespace holdfast::chain

@@ -189,10 +189,10 @@ Overview overview_of(const node::NodeStatus& status, chain::EngineKind engine,
     if (!all.is_watching) return all;
     std::set<NodeId> gone(all.away.begin(), all.away.end());
     const std::string& role = status.agreement.role;
-    const bool has_voice = status.state == node::NodeState::running &&
-                           status.phase != node::Phase::starting && role != "abstaining" &&
-                           role != "learner" && role != "reader";
-    if (!has_voice) gone.insert(status.self);
+    const bool can_vote = status.state == node::NodeState::running &&
+                          status.phase != node::Phase::starting && role != "abstaining" &&
+                          role != "learner" && role != "reader";
+    if (!can_vote) gone.insert(status.self);
     all.may_lose = more_losses(status.members, engine, gone);
     all.wanted = needed_back(status.members, engine, gone);
     const auto& members = status.members.members;

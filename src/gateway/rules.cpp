@@ -90,11 +90,11 @@ std::optional<Hash32> home_in(std::span<const Sight> seen) {
         claims = narrowed(std::move(claims), [](const Sight& sight) { return sight.has_sent; });
         return (*std::ranges::max_element(claims, {}, &Sight::balance))->ledger;
     }
-    std::map<Hash32, size_t> voices;
-    for (const Sight& sight : seen) ++voices[sight.home];
+    std::map<Hash32, size_t> votes;
+    for (const Sight& sight : seen) ++votes[sight.home];
     const auto most =
-        std::ranges::max_element(voices, {}, [](const auto& one) { return one.second; });
-    return most == voices.end() ? std::nullopt : std::optional(most->first);
+        std::ranges::max_element(votes, {}, [](const auto& one) { return one.second; });
+    return most == votes.end() ? std::nullopt : std::optional(most->first);
 }
 
 bool is_settled(std::span<const Sight> seen) {

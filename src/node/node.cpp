@@ -94,13 +94,13 @@ Node::Node(Config config, const Ports& ports, const chain::Genesis& genesis,
       peers_(context_, context_.outsiders, [this] { return host_.counted(); }),
       known_rules_(context_),
       distances_(context_, context_.hearing, [this] { finality_->tune_engine(); }),
-      turns_(context_, {.has_voice =
+      turns_(context_, {.can_vote =
                             [this] {
                                 return context_.is_member() &&
                                        host_.status().role != "abstaining" &&
                                        host_.status().role != "reader";
                             },
-                        .never_had_voice = [this] { return is_newborn_; },
+                        .never_could_vote = [this] { return is_newborn_; },
                         .stop = [this](const Error& reason) { stop(reason); }}),
       readiness_(
           context_, context_.hearing,

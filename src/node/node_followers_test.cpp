@@ -1,4 +1,4 @@
-// Who follows without a seat: is let in, served and heard for its clients, and has no voice.
+// Who follows without a seat: is let in, served and heard for its clients, and has no vote.
 #include "ledger/contracts/staking.h"
 #include "node/testing/cluster_test.h"
 

@@ -98,7 +98,7 @@ TEST_F(HearsayTest, MoreThanAThirdOfTheWeightIsBelieved) {
     const std::vector<Hash32> others(hashes.size(), Hash32{});
     UncertifiedBlocks uncertified;
     uncertified.note(NodeId(1), Height(11), hashes);
-    uncertified.note(NodeId(1), Height(11), hashes);  // a voice counts once
+    uncertified.note(NodeId(1), Height(11), hashes);  // a vote counts once
     uncertified.note(NodeId(2), Height(11), others);
     uncertified.note(NodeId(9), Height(11), hashes);  // a stranger
     EXPECT_EQ(uncertified.believed(Height(11), hashes, members_), 0U);

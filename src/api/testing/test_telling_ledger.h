@@ -154,11 +154,11 @@ class TellingLedger : public ServerTest {
         run(payer, ledger::links_address(), ledger::encode_begin(bundle));
 
         const chain::FaultReport silent{.about = NodeId(3)};
-        const auto voice = [&](uint64_t id) {
+        const auto member_signature = [&](uint64_t id) {
             return chain::sign(silent, led::member_key(id), NodeId(id), here);
         };
         run(payer, ledger::validators_address(),
-            ledger::encode_report(silent, std::array{voice(1), voice(2)}));
+            ledger::encode_report(silent, std::array{member_signature(1), member_signature(2)}));
     }
     void change_members() {
         const chain::Member newcomer = led::make_member(9);

@@ -19,8 +19,8 @@ void Judge::look_at_disks(const std::map<NodeId, consensus::Machine>& machines) 
     }
 }
 
-void Judge::on_record(Voice voice, const Record& record) {
-    Acceptor& acceptor = acceptors_.at(voice);
+void Judge::on_record(AcceptorId acceptor_id, const Record& record) {
+    Acceptor& acceptor = acceptors_.at(acceptor_id);
     if (record.hard_state) {
         if (record.hard_state->ballot < acceptor.promised) problem("a promise went back");
         acceptor.promised = record.hard_state->ballot;
@@ -28,13 +28,14 @@ void Judge::on_record(Voice voice, const Record& record) {
     }
     if (record.start) acceptor.start = std::max(acceptor.start, record.start->slot.value);
     for (const Acceptance& one : record.accepted)
-        on_accepted(voice, one.slot.value, one.ballot, bytes_of(one.value));
+        on_accepted(acceptor_id, one.slot.value, one.ballot, bytes_of(one.value));
     settle();
 }
 
 // P-1B, P-2B: nothing below a promise, and only the chosen value where there is one.
-void Judge::on_accepted(Voice voice, uint64_t slot, const Ballot& ballot, const Bytes& value) {
-    Acceptor& acceptor = acceptors_.at(voice);
+void Judge::on_accepted(AcceptorId acceptor_id, uint64_t slot, const Ballot& ballot,
+                        const Bytes& value) {
+    Acceptor& acceptor = acceptors_.at(acceptor_id);
     // A value that a peer sent as chosen may be kept under that peer's ballot.
     const auto chosen = chosen_.find(slot);
     const bool told = chosen != chosen_.end() && ballot >= chosen->second.first;
@@ -44,7 +45,7 @@ void Judge::on_accepted(Voice voice, uint64_t slot, const Ballot& ballot, const 
     auto& held = acceptor.accepted[slot];
     if (ballot < held.first) problem("an acceptance went back");
     held = {ballot, value};
-    accepted_[slot][ballot].insert(voice);
+    accepted_[slot][ballot].insert(acceptor_id);
     on_proposed(slot, ballot, value);
 }
 
@@ -66,12 +67,13 @@ void Judge::on_proposed(uint64_t slot, const Ballot& ballot, const Bytes& value)
 void Judge::settle() {
     for (uint64_t slot = settled_ + 1; slot <= settled_ + alpha_; ++slot) {
         const Configuration& configuration = configuration_at(slot);
-        for (const auto& [ballot, voices] : accepted_[slot]) {
+        for (const auto& [ballot, acceptor_ids] : accepted_[slot]) {
             const auto count = std::ranges::count_if(configuration.voters, [&](const Seat& seat) {
-                return std::ranges::any_of(voices, [&](Voice voice) {
-                    const Acceptor& acceptor = acceptors_.at(voice);
+                return std::ranges::any_of(acceptor_ids, [&](AcceptorId acceptor_id) {
+                    const Acceptor& acceptor = acceptors_.at(acceptor_id);
                     return acceptor.node == seat.id &&
-                           may_sit(seat, {.incarnation = voice, .rejoined = acceptor.rejoined});
+                           may_sit(seat,
+                                   {.incarnation = acceptor_id, .rejoined = acceptor.rejoined});
                 });
             });
             if (static_cast<size_t>(count) * 2 <= configuration.voters.size()) continue;

@@ -101,8 +101,9 @@ Reason Archive::on_seal(abi::Decoder& in) {
     range.upto = Height(in.number64());
     range.manifest = in.hash();
     in.expect(5 * abi::word_bytes);
-    const ByteView said = in.bytes(chain::voice_bytes * chain::members_max);
-    if (!in.done() || said.size() % chain::voice_bytes != 0) return "malformed arguments";
+    const ByteView said = in.bytes(chain::member_signature_bytes * chain::members_max);
+    if (!in.done() || said.size() % chain::member_signature_bytes != 0)
+        return "malformed arguments";
     ArchiveCounts counts = read_archive_counts(reading(storage_));
     if (range.number != counts.ranges) return "another range came before";
     const Height after =
@@ -112,12 +113,12 @@ Reason Archive::on_seal(abi::Decoder& in) {
     if (range.from != after || range.from == Height{} || range.upto < range.from ||
         range.upto >= storage_.host().block().number)
         return "the range does not follow the one before it";
-    const auto voices = chain::decode_voices(said);
-    storage_.meter().charge(contract_gas::signature * voices.size());
+    const auto signatures = chain::decode_member_signatures(said);
+    storage_.meter().charge(contract_gas::signature * signatures.size());
     if (storage_.out_of_gas()) return std::nullopt;  // no expensive check without gas
     const chain::MemberSet members = load_members(storage_.host());
-    if (!chain::check_voices(chain::bytes_to_sign(range, rules_.genesis), voices, members,
-                             chain::quorum_rule_of(rules_.engine)))
+    if (!chain::check_member_signatures(chain::bytes_to_sign(range, rules_.genesis), signatures,
+                                        members, chain::quorum_rule_of(rules_.engine)))
         return "not the word of a quorum";
     place(members, counts);
     storage_.write(manifest_slot(range.number),
@@ -133,7 +134,8 @@ Reason Archive::on_seal(abi::Decoder& in) {
 
 }  // namespace
 
-Bytes encode_seal_range(const chain::SealedRange& range, std::span<const chain::Voice> voices) {
+Bytes encode_seal_range(const chain::SealedRange& range,
+                        std::span<const chain::MemberSignature> signatures) {
     return abi::Encoder()
         .raw(abi::selector(seal_range_signature))
         .word(range.number)
@@ -141,7 +143,7 @@ Bytes encode_seal_range(const chain::SealedRange& range, std::span<const chain::
         .word(range.upto.value)
         .hash(range.manifest)
         .word(5 * abi::word_bytes)
-        .bytes(chain::encode_voices(voices))
+        .bytes(chain::encode_member_signatures(signatures))
         .take();
 }
 

@@ -24,7 +24,8 @@ namespace holdfast::ledger {
 inline constexpr std::string_view seal_range_signature =
     "sealRange(uint64,uint64,uint64,bytes32,bytes)";
 inline constexpr std::string_view place_pieces_signature = "placePieces()";
-Bytes encode_seal_range(const chain::SealedRange& range, std::span<const chain::Voice> voices);
+Bytes encode_seal_range(const chain::SealedRange& range,
+                        std::span<const chain::MemberSignature> signatures);
 Bytes encode_place_pieces();
 
 struct ArchiveCounts {

@@ -65,10 +65,11 @@ TEST_F(ArchiveContractTest, PiecesArePlacedAnewWhenThereIsAReason) {
 
 TEST_F(ArchiveContractTest, WhoIsSilentForLongKeepsNothing) {
     const chain::FaultReport gone{.about = NodeId(4)};
-    std::vector<chain::Voice> voices;
+    std::vector<chain::MemberSignature> signatures;
     for (const uint64_t id : {1U, 2U, 3U})
-        voices.push_back(chain::sign(gone, member_key(id), NodeId(id), chain_.reader().genesis()));
-    ASSERT_TRUE(call(0, encode_report(gone, voices)));
+        signatures.push_back(
+            chain::sign(gone, member_key(id), NodeId(id), chain_.reader().genesis()));
+    ASSERT_TRUE(call(0, encode_report(gone, signatures)));
     ASSERT_TRUE(call(0, encode_place_pieces()));
     EXPECT_EQ(keepers(1).size(), 5U) << "perhaps it comes back";
     pass_blocks(4);

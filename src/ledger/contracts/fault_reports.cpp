@@ -12,14 +12,15 @@ constexpr size_t fault_words = 3;
 
 }  // namespace
 
-Bytes encode_report(const chain::FaultReport& report, std::span<const chain::Voice> voices) {
+Bytes encode_report(const chain::FaultReport& report,
+                    std::span<const chain::MemberSignature> signatures) {
     return abi::Encoder()
         .raw(abi::selector(report_signature))
         .word(report.about.value)
         .word(static_cast<uint64_t>(report.condition))
         .word(report.number)
         .word(4 * abi::word_bytes)
-        .bytes(chain::encode_voices(voices))
+        .bytes(chain::encode_member_signatures(signatures))
         .take();
 }
 
@@ -56,14 +57,14 @@ std::optional<std::vector<Fault>> read_faults(ByteView answer) {
 }
 
 Reason take_report(Storage& storage, const Rules& rules, const chain::MemberSet& members,
-                   const chain::FaultReport& report, ByteView voices) {
+                   const chain::FaultReport& report, ByteView signatures) {
     if (members.find(report.about) == nullptr) return "no such member";
     const Hash32 slot = member_faults_slot(report.about);
     const MemberFaults before = decode_member_faults(storage.read(slot));
     const bool is_silent = before.silent_since != Height{};
     if (report.number != before.reports) return "another report came before";
     if (is_silent == (report.condition == chain::Condition::silent)) return "this is known";
-    const auto said = chain::decode_voices(voices);
+    const auto said = chain::decode_member_signatures(signatures);
     storage.meter().charge(contract_gas::signature * said.size());
     if (storage.out_of_gas()) return std::nullopt;  // no expensive check without gas
     if (!chain::check_report(report, said, members, rules.genesis,

@@ -18,7 +18,8 @@ namespace holdfast::ledger {
 ///   event FaultReported(uint64 indexed id, uint64 indexed condition, uint64 number, uint64 voices)
 inline constexpr std::string_view report_signature = "report(uint64,uint64,uint64,bytes)";
 inline constexpr std::string_view faults_signature = "faults()";
-Bytes encode_report(const chain::FaultReport& report, std::span<const chain::Voice> voices);
+Bytes encode_report(const chain::FaultReport& report,
+                    std::span<const chain::MemberSignature> signatures);
 Bytes encode_faults_call();
 inline constexpr uint64_t faults_shown_max = 64;
 
@@ -43,9 +44,9 @@ struct Fault {
 /// Null: not the contract's answer.
 std::optional<std::vector<Fault>> read_faults(ByteView answer);
 
-/// The contract's part of `report`. `voices` as in the call.
+/// The contract's part of `report`. `signatures`: the call's last argument.
 Reason take_report(Storage& storage, const Rules& rules, const chain::MemberSet& members,
-                   const chain::FaultReport& report, ByteView voices);
+                   const chain::FaultReport& report, ByteView signatures);
 Bytes list_faults(Storage& storage);
 
 }  // namespace holdfast::ledger

@@ -18,9 +18,9 @@ class FaultReportsTest : public ::testing::Test {
         genesis.rules = {rules};
         return genesis;
     }
-    std::vector<chain::Voice> voices(const chain::FaultReport& report,
-                                     const std::vector<uint64_t>& signers) {
-        std::vector<chain::Voice> all;
+    std::vector<chain::MemberSignature> signatures(const chain::FaultReport& report,
+                                                   const std::vector<uint64_t>& signers) {
+        std::vector<chain::MemberSignature> all;
         all.reserve(signers.size());
         for (const uint64_t id : signers)
             all.push_back(
@@ -28,7 +28,7 @@ class FaultReportsTest : public ::testing::Test {
         return all;
     }
     /// Whether the ledger accepts the report.
-    bool report(const chain::FaultReport& report, const std::vector<chain::Voice>& said) {
+    bool report(const chain::FaultReport& report, const std::vector<chain::MemberSignature>& said) {
         const uint64_t nonce = chain_.account(account_address(0)).nonce;
         const auto executed = chain_.execute({make_transaction({.nonce = nonce,
                                                                 .to = validators_address(),
@@ -50,11 +50,11 @@ class FaultReportsTest : public ::testing::Test {
 
 TEST_F(FaultReportsTest, AMajorityOpensAndClosesOne) {
     const chain::FaultReport gone{.about = NodeId(3)};
-    EXPECT_TRUE(report(gone, voices(gone, {1, 2, 4})));
+    EXPECT_TRUE(report(gone, signatures(gone, {1, 2, 4})));
     EXPECT_EQ(silent_since(3), Height(1));
-    EXPECT_FALSE(report(gone, voices(gone, {1, 2, 4}))) << "twice";
+    EXPECT_FALSE(report(gone, signatures(gone, {1, 2, 4}))) << "twice";
     const chain::FaultReport back{.about = NodeId(3), .condition = Condition::back, .number = 1};
-    EXPECT_TRUE(report(back, voices(back, {2, 4, 5})));
+    EXPECT_TRUE(report(back, signatures(back, {2, 4, 5})));
     EXPECT_EQ(silent_since(3), Height(0));
     const auto all = faults();
     ASSERT_EQ(all.size(), 2U);
@@ -67,16 +67,16 @@ TEST_F(FaultReportsTest, AMajorityOpensAndClosesOne) {
 
 TEST_F(FaultReportsTest, OthersCountForNothing) {
     const chain::FaultReport gone{.about = NodeId(3)};
-    EXPECT_FALSE(report(gone, voices(gone, {1, 2}))) << "too few";
-    EXPECT_FALSE(report(gone, voices(gone, {1, 2, 3}))) << "of himself";
-    EXPECT_FALSE(report(gone, voices(gone, {1, 2, 2, 4}))) << "twice the same";
-    EXPECT_FALSE(report(gone, voices(gone, {1, 2, 7}))) << "no member";
+    EXPECT_FALSE(report(gone, signatures(gone, {1, 2}))) << "too few";
+    EXPECT_FALSE(report(gone, signatures(gone, {1, 2, 3}))) << "of himself";
+    EXPECT_FALSE(report(gone, signatures(gone, {1, 2, 2, 4}))) << "twice the same";
+    EXPECT_FALSE(report(gone, signatures(gone, {1, 2, 7}))) << "no member";
     const chain::FaultReport other{.about = NodeId(4)};
-    EXPECT_FALSE(report(gone, voices(other, {1, 2, 5}))) << "of another one";
+    EXPECT_FALSE(report(gone, signatures(other, {1, 2, 5}))) << "of another one";
     const chain::FaultReport back{.about = NodeId(3), .condition = Condition::back};
-    EXPECT_FALSE(report(back, voices(back, {1, 2, 4}))) << "it is here";
+    EXPECT_FALSE(report(back, signatures(back, {1, 2, 4}))) << "it is here";
     const chain::FaultReport early{.about = NodeId(3), .number = 1};
-    EXPECT_FALSE(report(early, voices(early, {1, 2, 4}))) << "out of turn";
+    EXPECT_FALSE(report(early, signatures(early, {1, 2, 4}))) << "out of turn";
     EXPECT_TRUE(faults().empty());
 }
 
@@ -86,7 +86,7 @@ class OldFaultReportsTest : public FaultReportsTest {
 };
 TEST_F(OldFaultReportsTest, BeforeRulesFourThereIsNoSuchFunction) {
     const chain::FaultReport gone{.about = NodeId(3)};
-    EXPECT_FALSE(report(gone, voices(gone, {1, 2, 4})));
+    EXPECT_FALSE(report(gone, signatures(gone, {1, 2, 4})));
 }
 
 }  // namespace

@@ -71,8 +71,9 @@ struct Consortium {
     }
 
     /// Signatures of members, valid only if they are all right, ascending, and none is of `but`.
-    std::pair<std::vector<chain::Voice>, bool> draw_voices(const Bytes& message, uint64_t but = 0) {
-        std::vector<chain::Voice> all;
+    std::pair<std::vector<chain::MemberSignature>, bool> draw_signatures(const Bytes& message,
+                                                                         uint64_t but = 0) {
+        std::vector<chain::MemberSignature> all;
         std::set<uint64_t> signers;
         bool is_tidy = true;
         const auto add = [&](uint64_t id, uint64_t key) {
@@ -186,14 +187,15 @@ TEST(UntidyMembers, EachCountsOnceInCertificatesAndSealedRanges) {
                                            .from = Height(sealed + 1),
                                            .upto = Height(sealed + 1),
                                            .manifest = {{1}}};
-            auto [voices, is_valid] =
-                it.draw_voices(chain::bytes_to_sign(range, it.chain.genesis_hash));
-            EXPECT_EQ(it.call(validators_address(), encode_seal_range(range, voices)), is_valid);
+            auto [signatures, is_valid] =
+                it.draw_signatures(chain::bytes_to_sign(range, it.chain.genesis_hash));
+            EXPECT_EQ(it.call(validators_address(), encode_seal_range(range, signatures)),
+                      is_valid);
             sealed += is_valid ? 1 : 0;
-            std::tie(voices, is_valid) =
-                it.draw_voices(chain::attestation_bytes(it.chain.genesis_hash, 0, Height(1), {}));
+            std::tie(signatures, is_valid) = it.draw_signatures(
+                chain::attestation_bytes(it.chain.genesis_hash, 0, Height(1), {}));
             chain::Certificate certificate{.height = Height(1)};
-            for (const chain::Voice& one : voices)
+            for (const chain::MemberSignature& one : signatures)
                 certificate.signatures.emplace_back(one.signer, one.signature);
             EXPECT_EQ(chain::verify_certificate(certificate, genesis.members, it.chain.genesis_hash,
                                                 genesis.quorum_rule())
@@ -219,9 +221,9 @@ TEST(UntidyMembers, AreReportedSilentAndBackAgainAndAgain) {
                                                              ? chain::Condition::silent
                                                              : chain::Condition::back,
                                             .number = before.size()};
-            const auto [voices, is_valid] =
-                it.draw_voices(chain::bytes_to_sign(report, it.chain.genesis_hash), about);
-            const Bytes data = encode_report(report, voices);
+            const auto [signatures, is_valid] =
+                it.draw_signatures(chain::bytes_to_sign(report, it.chain.genesis_hash), about);
+            const Bytes data = encode_report(report, signatures);
             ASSERT_EQ(it.chain.reason(0, validators_address(), data).empty(), is_valid);
             if (!is_valid) continue;
             ASSERT_TRUE(

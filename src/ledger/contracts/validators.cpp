@@ -419,13 +419,14 @@ Reason Validators::on_report(abi::Decoder& in) {
     const NodeId about(in.number64());
     const uint64_t condition = in.number64(), number = in.number64();
     in.expect(4 * abi::word_bytes);
-    const ByteView voices = in.bytes(chain::voice_bytes * chain::members_max);
-    if (!in.done() || condition < 1 || condition > 2 || voices.size() % chain::voice_bytes != 0)
+    const ByteView signatures = in.bytes(chain::member_signature_bytes * chain::members_max);
+    if (!in.done() || condition < 1 || condition > 2 ||
+        signatures.size() % chain::member_signature_bytes != 0)
         return "malformed arguments";
     return take_report(
         store_.storage(), rules_, store_.members(),
         {.about = about, .condition = static_cast<chain::Condition>(condition), .number = number},
-        voices);
+        signatures);
 }
 
 Reason Validators::on_faults(abi::Decoder& in) {

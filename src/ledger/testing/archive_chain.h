@@ -22,13 +22,13 @@ class ArchiveChain : public TestChain {
         return executed.receipts.at(0).success;
     }
     bool seal(const chain::SealedRange& range, const std::vector<uint64_t>& signers) {
-        std::vector<chain::Voice> voices;
-        voices.reserve(signers.size());
+        std::vector<chain::MemberSignature> signatures;
+        signatures.reserve(signers.size());
         for (const uint64_t id : signers)
-            voices.push_back({.signer = NodeId(id),
-                              .signature = member_key(id).sign(
-                                  chain::bytes_to_sign(range, reader().genesis()))});
-        return call(0, encode_seal_range(range, voices));
+            signatures.push_back({.signer = NodeId(id),
+                                  .signature = member_key(id).sign(
+                                      chain::bytes_to_sign(range, reader().genesis()))});
+        return call(0, encode_seal_range(range, signatures));
     }
 
   private:

@@ -25,13 +25,13 @@ void seal(ledger::testing::ArchiveChain& ledger_chain, uint64_t number) {
     const chain::SealedRange range{number, manifest.from, manifest.upto,
                                    archive::name_of(manifest)};
     const Bytes message = chain::bytes_to_sign(range, ledger_chain.reader().genesis());
-    std::vector<chain::Voice> voices;
+    std::vector<chain::MemberSignature> signatures;
     for (uint64_t id = 1; id <= 3; ++id)
-        voices.push_back({NodeId(id), ledger::testing::member_key(id).sign(message)});
+        signatures.push_back({NodeId(id), ledger::testing::member_key(id).sign(message)});
     ledger_chain.ledger().execute(ledger_chain.payload(
         {ledger::testing::make_transaction({.nonce = number,
                                             .to = ledger::validators_address(),
-                                            .data = ledger::encode_seal_range(range, voices),
+                                            .data = ledger::encode_seal_range(range, signatures),
                                             .gas_limit = 1'000'000})}));
 }
 

@@ -15,8 +15,8 @@ constexpr Duration speak_again = 2s;
 }  // namespace
 
 void Sealer::on_message(NodeId from, const SealVote& vote) {
-    if (vote.voice.signer != from ||
-        !chain::verify(chain::bytes_to_sign(vote.range, context_.instance), vote.voice,
+    if (vote.member_signature.signer != from ||
+        !chain::verify(chain::bytes_to_sign(vote.range, context_.instance), vote.member_signature,
                        context_.members)) {
         ++context_.counters.messages_refused;
         return;
@@ -87,8 +87,9 @@ void Sealer::speak() {
     context_.signing->sign(
         context_.key_in(context_.members), chain::bytes_to_sign(range, context_.instance),
         [this, range](const crypto::NodeSignature& signature) {
-            const SealVote vote{.range = range,
-                                .voice = {.signer = context_.config.self, .signature = signature}};
+            const SealVote vote{
+                .range = range,
+                .member_signature = {.signer = context_.config.self, .signature = signature}};
             heard_.insert_or_assign(context_.config.self, vote);
             context_.broadcast(env::Priority::bulk, vote);
         });
@@ -105,22 +106,22 @@ void Sealer::bring_due() {
     // A device may not have signed it yet.
     if (own == heard_.end() || own->second.range.manifest != archive::name_of(*own_)) return;
     const chain::SealedRange& range = own->second.range;
-    std::vector<chain::Voice> voices;
+    std::vector<chain::MemberSignature> signatures;
     int64_t before = 0;  // so many other members try first
     for (const auto& [signer, vote] : heard_) {
         if (vote.range != range || context_.members.find(signer) == nullptr) continue;
-        voices.push_back(vote.voice);
+        signatures.push_back(vote.member_signature);
         if (signer < context_.config.self) ++before;
     }
-    if (!chain::check_voices(chain::bytes_to_sign(range, context_.instance), voices,
-                             context_.members, context_.genesis.quorum_rule()))
+    if (!chain::check_member_signatures(chain::bytes_to_sign(range, context_.instance), signatures,
+                                        context_.members, context_.genesis.quorum_rule()))
         return;
     if (!bring_at_) bring_at_ = context_.now() + before * turn_to_bring;
     if (context_.now() < *bring_at_) return;
     bring_at_ = context_.now() + bring_again;
     HF_SOMETIMES("node.range_sealed");
     payer_.try_pay({.to = ledger::validators_address(),
-                    .data = ledger::encode_seal_range(range, voices),
+                    .data = ledger::encode_seal_range(range, signatures),
                     .gas = gas()},
                    fmt::format("range {} of the archive", range.number));
 }

@@ -8,7 +8,7 @@ namespace holdfast::node {
 namespace {
 
 /// Only a node that takes part sends these. One that has stopped still answers requests for blocks.
-bool is_voice(const Message& message) {
+bool shows_participation(const Message& message) {
     return std::holds_alternative<EngineMessage>(message) ||
            std::holds_alternative<Attestations>(message) ||
            std::holds_alternative<AttestationAgain>(message);
@@ -108,7 +108,7 @@ void Contact::on_message(NodeId from, const Message& message) {
         detector_.on_pulse(context_.now(), from, *pulse);
         peer(from).note_clock(static_cast<int64_t>(pulse->clock_ms) - context_.monotonic_ms());
     }
-    if (is_voice(message)) peer(from).heard_at = context_.now();
+    if (shows_participation(message)) peer(from).heard_at = context_.now();
     if (const auto* said = std::get_if<Attestations>(&message); said && !said->attestations.empty())
         peer(from).height = said->attestations.back().height;
     if (const auto* said = std::get_if<BlocksReply>(&message)) peer(from).height = said->head;

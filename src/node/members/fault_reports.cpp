@@ -15,13 +15,13 @@ constexpr size_t reports_max = 256;
 }  // namespace
 
 void FaultReports::on_message(NodeId from, const FaultVote& vote) {
-    if (!context_.rules.hears_of_members() || vote.voice.signer != from ||
-        !chain::verify(vote.report, vote.voice, context_.members, context_.instance)) {
+    if (!context_.rules.hears_of_members() || vote.member_signature.signer != from ||
+        !chain::verify(vote.report, vote.member_signature, context_.members, context_.instance)) {
         ++context_.counters.messages_refused;
         return;
     }
     if (heard_.size() >= reports_max && !heard_.contains(vote.report)) return;
-    heard_[vote.report].insert_or_assign(from, vote.voice);
+    heard_[vote.report].insert_or_assign(from, vote.member_signature);
 }
 
 void FaultReports::on_tick() {
@@ -57,19 +57,20 @@ void FaultReports::look_at(const chain::Member& member, bool is_missing,
     context_.signing->sign(
         context_.config.voting_key, chain::bytes_to_sign(report, context_.instance),
         [this, report](const crypto::NodeSignature& signature) {
-            const chain::Voice voice{.signer = context_.config.self, .signature = signature};
-            heard_[report].insert_or_assign(context_.config.self, voice);
-            context_.broadcast(env::Priority::bulk, FaultVote{report, voice});
+            const chain::MemberSignature member_signature{.signer = context_.config.self,
+                                                          .signature = signature};
+            heard_[report].insert_or_assign(context_.config.self, member_signature);
+            context_.broadcast(env::Priority::bulk, FaultVote{report, member_signature});
             bring_due(report);
         });
 }
 
 // All members soon have the same signatures, and one transaction is enough.
 void FaultReports::bring_due(const chain::FaultReport& report) {
-    std::vector<chain::Voice> voices;
-    for (const auto& [signer, voice] : heard_[report])
-        if (context_.members.find(signer) != nullptr) voices.push_back(voice);
-    if (!chain::check_report(report, voices, context_.members, context_.instance,
+    std::vector<chain::MemberSignature> signatures;
+    for (const auto& [signer, member_signature] : heard_[report])
+        if (context_.members.find(signer) != nullptr) signatures.push_back(member_signature);
+    if (!chain::check_report(report, signatures, context_.members, context_.instance,
                              context_.genesis.quorum_rule()))
         return;
     const Instant first = context_.now() + context_.place(report.about) * turn;
@@ -77,10 +78,10 @@ void FaultReports::bring_due(const chain::FaultReport& report) {
     if (context_.now() < due) return;
     due = context_.now() + 30s;
     HF_SOMETIMES("node.fault_reported");
-    constexpr uint64_t gas_base = 150'000, gas_a_voice = 10'000;
+    constexpr uint64_t gas_base = 150'000, gas_per_signature = 10'000;
     payer_.try_pay({.to = ledger::validators_address(),
-                    .data = ledger::encode_report(report, voices),
-                    .gas = gas_base + gas_a_voice * voices.size()},
+                    .data = ledger::encode_report(report, signatures),
+                    .gas = gas_base + gas_per_signature * signatures.size()},
                    fmt::format("a report about member {}", report.about));
 }
 

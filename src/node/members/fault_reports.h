@@ -26,7 +26,7 @@ class FaultReports {
         chain::Condition condition = chain::Condition::back;
         Instant since;
     };
-    using Voices = std::map<NodeId, chain::Voice>;
+    using Signatures = std::map<NodeId, chain::MemberSignature>;
     void look_at(const chain::Member& member, bool is_missing, const ledger::Reader& reader);
     void bring_due(const chain::FaultReport& report);
 
@@ -34,7 +34,7 @@ class FaultReports {
     Payer& payer_;
     std::function<std::vector<MissingMember>()> missing_;
     std::map<NodeId, Seen> seen_;
-    std::map<chain::FaultReport, Voices> heard_;
+    std::map<chain::FaultReport, Signatures> heard_;
     std::map<chain::FaultReport, Instant> bring_at_;  ///< if a quorum agrees
     Instant look_at_;
 };

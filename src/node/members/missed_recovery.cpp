@@ -29,7 +29,7 @@ Status Turns::check(NodeId from, const chain::Continuations& all, size_t next) {
     Status approved =
         deciding ? chain::check_continuation(all[next], before, *deciding, rule)
                  : fail(chain::errc::continuation_invalid, "nobody here knows who decided");
-    if (approved || is_near || hooks_.has_voice()) return approved;
+    if (approved || is_near || hooks_.can_vote()) return approved;
     // The members may have changed on the way there.
     if (said_by_.size() >= stories_max) said_by_.clear();
     auto& said_by = said_by_[all[next].name()];
@@ -79,7 +79,7 @@ void Turns::on_told(NodeId from, ByteView continuations) {
         all->back().height,
         chain::is_restart(all->back()) ? "from a backup" : "without members that are gone");
     // A node that votes now has not voted in the new instance. One that lost its journal may have.
-    const bool is_newborn = hooks_.has_voice() || hooks_.never_had_voice();
+    const bool is_newborn = hooks_.can_vote() || hooks_.never_could_vote();
     context_.ports.events.on_turn(*all, node::birth_after(is_newborn));
 }
 

@@ -12,8 +12,8 @@ namespace holdfast::node {
 class Turns {
   public:
     struct Hooks {
-        std::function<bool()> has_voice;        ///< this node votes
-        std::function<bool()> never_had_voice;  ///< not even before its journal was lost
+        std::function<bool()> can_vote;          ///< this node votes
+        std::function<bool()> never_could_vote;  ///< not even before its journal was lost
         std::function<void(const Error&)> stop;
     };
     Turns(const Context& context, Hooks hooks) : context_(context), hooks_(std::move(hooks)) {}

@@ -68,13 +68,13 @@ void fields(auto& codec, Like<RulesKnown> auto& it) {
     codec(it.newest.number);
 }
 void fields(auto& codec, Like<FaultVote> auto& it) {
-    codec(it.report, it.voice);
+    codec(it.report, it.member_signature);
 }
 void fields(auto& codec, Like<ArrivalNotice> auto& it) {
     codec(it.arrival, it.signature);
 }
 void fields(auto& codec, Like<SealVote> auto& it) {
-    codec(it.range, it.voice);
+    codec(it.range, it.member_signature);
 }
 void fields(auto& codec, Like<Kept> auto& it) {
     codec(it.placement);

@@ -97,7 +97,7 @@ struct RulesKnown {
 /// A member's statement that another one is silent, or back: see node/members/fault_reports.h.
 struct FaultVote {
     chain::FaultReport report;
-    chain::Voice voice;
+    chain::MemberSignature member_signature;
 };
 
 /// From a future member: see node/members/arrivals.h.
@@ -109,7 +109,7 @@ struct ArrivalNotice {
 /// A member's signature for old blocks that it has cut into pieces: see node/archive/sealer.h.
 struct SealVote {
     chain::SealedRange range;
-    chain::Voice voice;
+    chain::MemberSignature member_signature;
 };
 /// The ranges of which the sender has all its pieces: see node/archive/piece_keeper.h.
 struct Kept {

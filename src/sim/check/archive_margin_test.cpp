@@ -65,16 +65,16 @@ class ArchiveMarginTest : public ::testing::Test {
                                        .from = Height(1),
                                        .upto = sealed_upto,
                                        .manifest = archive::name_of(cut_.manifest)};
-        std::vector<chain::Voice> voices;
+        std::vector<chain::MemberSignature> signatures;
         for (uint64_t id = 1; id <= nodes_there; ++id)
-            voices.push_back({.signer = NodeId(id),
-                              .signature = ledger::testing::member_key(id).sign(
-                                  chain::bytes_to_sign(range, chain_.reader().genesis()))});
+            signatures.push_back({.signer = NodeId(id),
+                                  .signature = ledger::testing::member_key(id).sign(
+                                      chain::bytes_to_sign(range, chain_.reader().genesis()))});
         stage_.before_sealing = env::copy_of(*chain_.store);
-        sealed_ = chain_.execute(
-            {ledger::testing::make_transaction({.to = ledger::validators_address(),
-                                                .data = ledger::encode_seal_range(range, voices),
-                                                .gas_limit = 1'000'000})});
+        sealed_ = chain_.execute({ledger::testing::make_transaction(
+            {.to = ledger::validators_address(),
+             .data = ledger::encode_seal_range(range, signatures),
+             .gas_limit = 1'000'000})});
         stage_.full = env::copy_of(*chain_.store);
         checker_ = make_archive_margin(Models{.stage = stage_, .interpreter = {}});
     }

@@ -10,9 +10,9 @@ namespace {
 using chain::Statement;
 using chain::StatementKind;
 
-class OneVoice final : public Checker {
+class NoEquivocation final : public Checker {
   public:
-    explicit OneVoice(const Models& models) : bft_(models.bft) {}
+    explicit NoEquivocation(const Models& models) : bft_(models.bft) {}
     [[nodiscard]] std::string_view name() const override { return "bft-one-voice"; }
 
     void on_start(NodeId /*node*/, const consensus::Base& /*base*/,
@@ -70,8 +70,8 @@ class BftPromise final : public Checker {
 
 }  // namespace
 
-CheckerPtr make_bft_one_voice(const Models& models) {
-    return std::make_unique<OneVoice>(models);
+CheckerPtr make_bft_no_equivocation(const Models& models) {
+    return std::make_unique<NoEquivocation>(models);
 }
 CheckerPtr make_bft_promise(const Models& models) {
     return std::make_unique<BftPromise>(models);

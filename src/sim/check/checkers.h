@@ -80,7 +80,7 @@ CheckerPtr make_pow_work(const Models& models);
 
 // Of Byzantine agreement.
 CheckerPtr make_bft_records(const Models& models);
-CheckerPtr make_bft_one_voice(const Models& models);
+CheckerPtr make_bft_no_equivocation(const Models& models);
 CheckerPtr make_bft_promise(const Models& models);
 CheckerPtr make_bft_quorums(const Models& models);
 CheckerPtr make_bft_notarized(const Models& models);

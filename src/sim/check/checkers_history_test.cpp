@@ -148,7 +148,7 @@ void History::first_block() {
     write(one, 2, {payload});
     write(two, 1, {no_op, payload});
     send(two, one, raft::AppendReply{.accepted = true, .index = raft::Index(2), .hint = {}});
-    engines[one].matches = {{Voice{two, incarnation_base + 2, false}, 2}};
+    engines[one].matches = {{VoterId{two, incarnation_base + 2, false}, 2}};
     for (const NodeId node : {one, two}) {
         engines[node].commit = 2;
         effects(node, {deliver(1, 2, 1), consensus::Final{Height(1)}});

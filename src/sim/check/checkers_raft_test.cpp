@@ -111,7 +111,7 @@ TEST_F(RaftCheckers, StateMachineSafetySeesAnotherCommitment) {
 TEST_F(RaftCheckers, MatchIndexSeesWhatAPeerHasNot) {
     h.promise(three, 1, 0);
     holds();
-    h.engines[one].matches.emplace_back(Voice{three, 103, false}, 1);
+    h.engines[one].matches.emplace_back(VoterId{three, 103, false}, 1);
     h.effects(one, {});
     flags("raft-match-index");
 }
@@ -120,7 +120,7 @@ TEST_F(RaftCheckers, MatchIndexSeesWhatWasSaidInAnEarlierTerm) {
     h.promise(three, 1, 0);
     h.write(three, 1, {no_op(1, 0)});
     h.send(three, one, raft::AppendReply{.accepted = true, .index = raft::Index(1), .hint = {}});
-    h.engines[one].matches.emplace_back(Voice{three, 103, false}, 1);
+    h.engines[one].matches.emplace_back(VoterId{three, 103, false}, 1);
     h.effects(one, {});
     holds();
     h.promise(one, 2, 1);

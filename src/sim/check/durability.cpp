@@ -50,7 +50,7 @@ void Durability::check(NodeId node, const consensus::Deliver& deliver) {
     const uint64_t index = mark->index.value;
     const ModelEntry* said = deliverer.log.at(index);
     const auto holds = [&](const ModelNode& other) {
-        const auto ledger = in_ledger_.find(other.voice.node);
+        const auto ledger = in_ledger_.find(other.voter_id.node);
         if (ledger != in_ledger_.end() && ledger->second >= deliver.position) return true;
         if (!other.has(index)) return false;
         const ModelEntry* entry = other.log.at(index);

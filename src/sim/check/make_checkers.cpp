@@ -43,7 +43,7 @@ void add_pow(std::vector<CheckerPtr>& all, const Models& models) {
 }
 
 void add_bft(std::vector<CheckerPtr>& all, const Models& models) {
-    all.push_back(make_bft_one_voice(models));
+    all.push_back(make_bft_no_equivocation(models));
     all.push_back(make_bft_promise(models));
     all.push_back(make_bft_quorums(models));
     all.push_back(make_bft_notarized(models));
@@ -65,7 +65,7 @@ void add_bft(std::vector<CheckerPtr>& all, const Models& models) {
 
 /// If a third of the weight is dishonest, the others still do no wrong, and the guilty are named.
 void add_bft_of_many_liars(std::vector<CheckerPtr>& all, const Models& models) {
-    all.push_back(make_bft_one_voice(models));
+    all.push_back(make_bft_no_equivocation(models));
     all.push_back(make_bft_promise(models));
     all.push_back(make_bft_evidence(models));
     all.push_back(make_bft_stability(models));

@@ -36,7 +36,7 @@ class RaftConfig final : public Checker {
 
     std::shared_ptr<const RaftModel> raft_;
     /// Term and candidate -> the journals with that vote.
-    std::map<std::pair<uint64_t, NodeId>, std::set<Voice>> votes_;
+    std::map<std::pair<uint64_t, NodeId>, std::set<VoterId>> votes_;
 };
 
 void RaftConfig::on_effects(NodeId node, const consensus::Engine& /*engine*/,
@@ -54,14 +54,14 @@ void RaftConfig::check_vote(NodeId node, std::span<const consensus::Effect> effe
         return std::holds_alternative<consensus::Persist>(effect);
     });
     if (wrote && seen.hard_state.vote != NodeId{})
-        votes_[{seen.hard_state.term.value, seen.hard_state.vote}].insert(seen.voice);
+        votes_[{seen.hard_state.term.value, seen.hard_state.vote}].insert(seen.voter_id);
 }
 
 void RaftConfig::check_election(NodeId node) {
     const ModelStep& step = raft_->step();
     const auto votes = votes_.find({step.after.term, node});
     const auto granted = [&](const ModelNode& voter) {
-        return votes != votes_.end() && votes->second.contains(voter.voice);
+        return votes != votes_.end() && votes->second.contains(voter.voter_id);
     };
     if (!raft_->quorum(*step.configuration_before, granted))
         violated(fmt::format("node {} leads in term {} without a majority of each set in its log",

@@ -95,7 +95,7 @@ class OneVote final : public Checker {
     void on_platter(NodeId node, consensus::Token /*token*/) override {
         const ModelNode& seen = raft_->node(node);
         if (seen.durable_promise.vote != NodeId{})
-            voted(seen.voice, seen.durable_promise.term.value, seen.durable_promise.vote);
+            voted(seen.voter_id, seen.durable_promise.term.value, seen.durable_promise.vote);
     }
     void on_send(NodeId from, NodeId to, ByteView message) override {
         const auto said = messages_.read(message);
@@ -103,22 +103,22 @@ class OneVote final : public Checker {
         const auto* reply = std::get_if<raft::VoteReply>(&said->body);
         if (reply == nullptr || !reply->granted || reply->ballot != raft::Ballot::vote) return;
         const raft::Speaker& speaker = said->header.speaker;
-        const Voice voice{from, speaker.incarnation, speaker.rejoined};
+        const VoterId voter_id{from, speaker.incarnation, speaker.rejoined};
         if (speaker.incarnation == 0 && speaker.rejoined)
             violated(fmt::format("node {} votes, and nobody may know what it promised", from));
-        voted(voice, said->header.term.value, to);
+        voted(voter_id, said->header.term.value, to);
     }
 
   private:
-    void voted(const Voice& voice, uint64_t term, NodeId whom) {
-        const auto [place, fresh] = votes_.try_emplace({voice, term}, whom);
+    void voted(const VoterId& voter_id, uint64_t term, NodeId whom) {
+        const auto [place, fresh] = votes_.try_emplace({voter_id, term}, whom);
         if (!fresh && place->second != whom)
             violated(fmt::format("{} votes for node {} and for node {} in term {}",
-                                 to_string(voice), place->second, whom, term));
+                                 to_string(voter_id), place->second, whom, term));
     }
     std::shared_ptr<const RaftModel> raft_;
     RaftWire messages_;
-    std::map<std::pair<Voice, uint64_t>, NodeId> votes_;
+    std::map<std::pair<VoterId, uint64_t>, NodeId> votes_;
 };
 
 /// Terms, votes and acknowledgements are durable before they are sent.

@@ -165,18 +165,18 @@ class MatchIndex final : public Checker {
     struct Said {
         uint64_t term = 0, index = 0;
     };
-    void check(NodeId leader, uint64_t term, const Voice& voice, uint64_t match) {
+    void check(NodeId leader, uint64_t term, const VoterId& voter_id, uint64_t match) {
         if (match == 0) return;
-        const Said& most = said_[voice];
+        const Said& most = said_[voter_id];
         // In a later term, it means another leader's log.
         if (most.term < term || (most.term == term && most.index < match))
             violated(
                 fmt::format("node {} takes {} to have entry {}, and in term {} it never said so",
-                            leader, to_string(voice), match, term));
-        const ModelNode* peer = raft_->find(voice);
+                            leader, to_string(voter_id), match, term));
+        const ModelNode* peer = raft_->find(voter_id);
         if (peer == nullptr)
             return violated(
-                fmt::format("node {} counts on {}, who never spoke", leader, to_string(voice)));
+                fmt::format("node {} counts on {}, who never spoke", leader, to_string(voter_id)));
         // In a later term, it may rightly have dropped what it had acknowledged in this one.
         if (peer->hard_state.term.value != term) return;
         const auto mine = raft_->node(leader).log.term_at(match);
@@ -184,11 +184,11 @@ class MatchIndex final : public Checker {
         const bool differs = mine && theirs && *mine != *theirs;
         if (!peer->has(match) || differs)
             violated(fmt::format("node {} takes {} to have entry {}, and it has not", leader,
-                                 to_string(voice), match));
+                                 to_string(voter_id), match));
     }
     std::shared_ptr<const RaftModel> raft_;
     RaftWire messages_;
-    std::map<Voice, Said> said_;
+    std::map<VoterId, Said> said_;
 };
 
 }  // namespace

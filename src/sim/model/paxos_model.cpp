@@ -27,11 +27,11 @@ void PaxosModel::on_start(NodeId node, const std::vector<consensus::JournalRecor
                           uint64_t incarnation) {
     Node& now = nodes_[node];
     now.writing.clear();
-    now.voice = {node, incarnation};
-    acceptors_.try_emplace(now.voice);
+    now.acceptor_id = {node, incarnation};
+    acceptors_.try_emplace(now.acceptor_id);
     for (const auto& record : records)
         if (const auto decoded = paxos::decode_record(*record.bytes))
-            apply(now.voice, *decoded, record.token.value);
+            apply(now.acceptor_id, *decoded, record.token.value);
 }
 
 void PaxosModel::on_persist(NodeId node, const consensus::Persist& persist) {
@@ -43,27 +43,28 @@ void PaxosModel::on_persist(NodeId node, const consensus::Persist& persist) {
 void PaxosModel::on_platter(NodeId node, consensus::Token token) {
     Node& now = nodes_[node];
     while (!now.writing.empty() && now.writing.front().first <= token.value) {
-        apply(now.voice, now.writing.front().second, now.writing.front().first);
+        apply(now.acceptor_id, now.writing.front().second, now.writing.front().first);
         now.writing.pop_front();
     }
 }
 
-void PaxosModel::apply(const Voice& voice, const paxos::Record& record, uint64_t token) {
-    Acceptor& acceptor = acceptors_.at(voice);
+void PaxosModel::apply(const AcceptorId& acceptor_id, const paxos::Record& record, uint64_t token) {
+    Acceptor& acceptor = acceptors_.at(acceptor_id);
     if (token <= acceptor.newest) return;
     acceptor.newest = token;
-    if (record.hard_state && record.hard_state->speaker.incarnation == voice.second) {
+    if (record.hard_state && record.hard_state->speaker.incarnation == acceptor_id.second) {
         if (record.hard_state->ballot < acceptor.promised)
-            problems.promise.push_back(fmt::format("node {} takes a promise back", voice.first));
+            problems.promise.push_back(
+                fmt::format("node {} takes a promise back", acceptor_id.first));
         acceptor.promised = record.hard_state->ballot;
         acceptor.rejoined = record.hard_state->speaker.rejoined;
     }
-    for (const paxos::Acceptance& one : record.accepted) accepted(voice, one);
+    for (const paxos::Acceptance& one : record.accepted) accepted(acceptor_id, one);
     settle();
 }
 
-void PaxosModel::accepted(const Voice& voice, const paxos::Acceptance& one) {
-    Acceptor& acceptor = acceptors_.at(voice);
+void PaxosModel::accepted(const AcceptorId& acceptor_id, const paxos::Acceptance& one) {
+    Acceptor& acceptor = acceptors_.at(acceptor_id);
     const uint64_t slot = one.slot.value;
     const Print print = print_of(one.value);
     if (one.value.kind == paxos::Kind::configuration) configurations_.emplace(print, one.value);
@@ -74,13 +75,14 @@ void PaxosModel::accepted(const Voice& voice, const paxos::Acceptance& one) {
     const bool told = chosen != chosen_.end() && one.ballot >= chosen->second.first;
     if (one.ballot < acceptor.said && !told)
         problems.promise.push_back(fmt::format("node {} accepts in ballot {}, and had promised {}",
-                                               voice.first, paxos::describe(one.ballot),
+                                               acceptor_id.first, paxos::describe(one.ballot),
                                                paxos::describe(acceptor.said)));
     Held& held = acceptor.accepted[slot];
     if (one.ballot < held.ballot)
-        problems.promise.push_back(fmt::format("node {} goes back in slot {}", voice.first, slot));
+        problems.promise.push_back(
+            fmt::format("node {} goes back in slot {}", acceptor_id.first, slot));
     held = {one.ballot, one.ballot < acceptor.promised};
-    accepted_[slot][one.ballot].insert(voice);
+    accepted_[slot][one.ballot].insert(acceptor_id);
     if (proposed_.try_emplace({slot, one.ballot}, print).first->second != print)
         problems.chosen.push_back(
             fmt::format("ballot {} has two values in slot {}", paxos::describe(one.ballot), slot));
@@ -108,11 +110,12 @@ void PaxosModel::settle(uint64_t slot) {
     const auto ballots = accepted_.find(slot);
     if (ballots == accepted_.end()) return;
     const paxos::Configuration& configuration = configuration_at(slot);
-    for (const auto& [ballot, voices] : ballots->second) {
+    for (const auto& [ballot, acceptor_ids] : ballots->second) {
         const auto count = std::ranges::count_if(configuration.voters, [&](const auto& seat) {
-            return std::ranges::any_of(voices, [&](const Voice& voice) {
-                const bool rejoined = acceptors_.at(voice).rejoined;
-                return voice.first == seat.id && may_sit(seat, {voice.second, rejoined});
+            return std::ranges::any_of(acceptor_ids, [&](const AcceptorId& acceptor_id) {
+                const bool rejoined = acceptors_.at(acceptor_id).rejoined;
+                return acceptor_id.first == seat.id &&
+                       may_sit(seat, {acceptor_id.second, rejoined});
             });
         });
         if (2 * static_cast<size_t>(count) <= configuration.voters.size()) continue;

@@ -35,7 +35,7 @@ class PaxosModel {
     Problems problems;
 
   private:
-    using Voice = std::pair<NodeId, uint64_t>;
+    using AcceptorId = std::pair<NodeId, uint64_t>;
     using Print = uint64_t;  ///< hash of a value, with everything in it
     struct Held {
         paxos::Ballot ballot;
@@ -49,7 +49,7 @@ class PaxosModel {
         uint64_t newest = 0;  ///< durable token
     };
     struct Node {
-        Voice voice;
+        AcceptorId acceptor_id;
         std::deque<std::pair<uint64_t, paxos::Record>> writing;
     };
     struct Payload {
@@ -57,8 +57,8 @@ class PaxosModel {
         consensus::Origin origin;
     };
 
-    void apply(const Voice& voice, const paxos::Record& record, uint64_t token);
-    void accepted(const Voice& voice, const paxos::Acceptance& one);
+    void apply(const AcceptorId& acceptor_id, const paxos::Record& record, uint64_t token);
+    void accepted(const AcceptorId& acceptor_id, const paxos::Acceptance& one);
     void settle();
     void settle(uint64_t slot);
     void on_promise(NodeId from, Acceptor& acceptor, const paxos::Ballot& ballot,
@@ -72,8 +72,8 @@ class PaxosModel {
     }
 
     std::map<NodeId, Node> nodes_;
-    std::map<Voice, Acceptor> acceptors_;
-    std::map<uint64_t, std::map<paxos::Ballot, std::set<Voice>>> accepted_;
+    std::map<AcceptorId, Acceptor> acceptors_;
+    std::map<uint64_t, std::map<paxos::Ballot, std::set<AcceptorId>>> accepted_;
     std::map<std::pair<uint64_t, paxos::Ballot>, Print> proposed_;
     std::map<Print, paxos::Value> configurations_;
     std::map<Print, Payload> values_;  ///< of payloads

@@ -25,14 +25,14 @@ raft::Mark mark_of(const consensus::Base& base) {
 
 }  // namespace
 
-bool sits(const raft::Seat& seat, const Voice& voice) {
-    if (seat.id != voice.node) return false;
-    return seat.incarnation == 0 ? !voice.rejoined : seat.incarnation == voice.incarnation;
+bool sits(const raft::Seat& seat, const VoterId& voter_id) {
+    if (seat.id != voter_id.node) return false;
+    return seat.incarnation == 0 ? !voter_id.rejoined : seat.incarnation == voter_id.incarnation;
 }
 
-std::string to_string(const Voice& voice) {
-    return fmt::format("node {}/{:x}{}", voice.node, voice.incarnation,
-                       voice.rejoined ? " (rejoined)" : "");
+std::string to_string(const VoterId& voter_id) {
+    return fmt::format("node {}/{:x}{}", voter_id.node, voter_id.incarnation,
+                       voter_id.rejoined ? " (rejoined)" : "");
 }
 
 // ----------------------------------------------------------------------------------------- logs
@@ -142,7 +142,7 @@ void ModelLog::join(const raft::Mark& applied) {
 
 ModelProbe read_probe(const consensus::Probe& probe) {
     ModelProbe seen;
-    Voice peer;
+    VoterId peer;
     for (const auto& [name, value] : probe) {
         if (name == "role")
             seen.leads = value == 3;
@@ -182,11 +182,11 @@ bool ModelNode::has(uint64_t index) const {
     return entry != nullptr && entry->token <= platter;
 }
 
-const ModelNode* RaftModel::find(const Voice& voice) const {
-    const auto live = nodes_.find(voice.node);
-    if (live != nodes_.end() && live->second.spoke && live->second.voice == voice)
+const ModelNode* RaftModel::find(const VoterId& voter_id) const {
+    const auto live = nodes_.find(voter_id.node);
+    if (live != nodes_.end() && live->second.spoke && live->second.voter_id == voter_id)
         return &live->second;
-    const auto gone = retired_.find(voice);
+    const auto gone = retired_.find(voter_id);
     return gone == retired_.end() ? nullptr : &gone->second;
 }
 
@@ -197,7 +197,7 @@ void RaftModel::on_start(NodeId id, const consensus::Base& base,
     // A journal stays "lost" for its whole life, so only its incarnation shows that it is new.
     const bool damaged = health == consensus::JournalHealth::damaged;
     const bool begun_anew = damaged || node.incarnation != incarnation;
-    if (begun_anew && node.spoke) retired_.insert_or_assign(node.voice, node);
+    if (begun_anew && node.spoke) retired_.insert_or_assign(node.voter_id, node);
     if (begun_anew) node = {};
     node.incarnation = incarnation;
     node.up = true;
@@ -257,9 +257,9 @@ void RaftModel::take_record(NodeId id, ModelNode& node, const consensus::Persist
         node.hard_state = *record->hard_state;
         node.promises.emplace_back(persist.token.value, node.hard_state);
         const raft::Speaker& speaker = node.hard_state.speaker;
-        const Voice voice{id, speaker.incarnation, speaker.rejoined};
-        if (node.spoke && node.voice != voice) complain("speaks as another than before");
-        node.voice = voice;
+        const VoterId voter_id{id, speaker.incarnation, speaker.rejoined};
+        if (node.spoke && node.voter_id != voter_id) complain("speaks as another than before");
+        node.voter_id = voter_id;
         node.spoke = true;
     }
     if (!record->entries.empty()) {

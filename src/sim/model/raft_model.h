@@ -16,14 +16,14 @@
 namespace holdfast::sim {
 
 /// A voter in Raft's sense: a journal, not a machine. See crash_faults/README.md.
-struct Voice {
+struct VoterId {
     NodeId node;
     uint64_t incarnation = 0;
     bool rejoined = false;
-    auto operator<=>(const Voice&) const = default;
+    auto operator<=>(const VoterId&) const = default;
 };
-bool sits(const raft::Seat& seat, const Voice& voice);
-std::string to_string(const Voice& voice);
+bool sits(const raft::Seat& seat, const VoterId& voter_id);
+std::string to_string(const VoterId& voter_id);
 
 using ConfigurationPtr = std::shared_ptr<const raft::Configuration>;
 
@@ -76,13 +76,13 @@ struct ModelProbe {
     uint64_t term = 0, vote = 0, start = 0, last = 0, last_term = 0, commit = 0, delivered = 0,
              durable = 0, reads = 0;
     /// Of a leader: each peer's journal, and the index up to which it is known to match.
-    std::vector<std::pair<Voice, uint64_t>> matches;
+    std::vector<std::pair<VoterId, uint64_t>> matches;
 };
 ModelProbe read_probe(const consensus::Probe& probe);
 
 struct ModelNode {
-    Voice voice;
-    bool spoke = false;  ///< `voice` is known, from the first record
+    VoterId voter_id;
+    bool spoke = false;  ///< `voter_id` is known, from the first record
     bool up = false;
     uint64_t incarnation = 0;  ///< of the journal, as the node reported it at its start
     ModelLog log;
@@ -124,10 +124,10 @@ class RaftModel {
     [[nodiscard]] const ModelNode& node(NodeId id) const { return nodes_.at(id); }
     [[nodiscard]] const std::map<NodeId, ModelNode>& nodes() const { return nodes_; }
     /// Journals that are gone, as they were when that was noticed.
-    [[nodiscard]] const std::map<Voice, ModelNode>& retired() const { return retired_; }
+    [[nodiscard]] const std::map<VoterId, ModelNode>& retired() const { return retired_; }
     [[nodiscard]] const ModelStep& step() const { return step_; }
     /// Null if no journal ever spoke with this identity.
-    [[nodiscard]] const ModelNode* find(const Voice& voice) const;
+    [[nodiscard]] const ModelNode* find(const VoterId& voter_id) const;
     /// If a majority of voters, and of a joint configuration's outgoing ones, satisfy `has`.
     template <class F>
     [[nodiscard]] bool quorum(const raft::Configuration& configuration, F has) const;
@@ -140,7 +140,7 @@ class RaftModel {
     [[nodiscard]] bool majority_of(const std::vector<raft::Seat>& seats, F has) const;
 
     std::map<NodeId, ModelNode> nodes_;
-    std::map<Voice, ModelNode> retired_;
+    std::map<VoterId, ModelNode> retired_;
     ModelStep step_;
     std::optional<NodeId> started_, synced_;
     std::vector<std::string> problems_;
@@ -152,7 +152,7 @@ bool RaftModel::majority_of(const std::vector<raft::Seat>& seats, F has) const {
     for (const raft::Seat& seat : seats) {
         bool found = false;
         const auto live = nodes_.find(seat.id);
-        if (live != nodes_.end() && live->second.spoke && sits(seat, live->second.voice))
+        if (live != nodes_.end() && live->second.spoke && sits(seat, live->second.voter_id))
             found = has(live->second);
         for (auto it = retired_.lower_bound({seat.id, 0, false});
              !found && it != retired_.end() && it->first.node == seat.id; ++it)

@@ -109,11 +109,12 @@ bool Liar::forge_node_message(node::Message& message) {
                    },
                    [&](node::FaultVote& it) {
                        it.report.about = NodeId(1 + random_.below(self_.value + 2));
-                       it.voice = chain::sign(it.report, key_, self_, genesis_);
+                       it.member_signature = chain::sign(it.report, key_, self_, genesis_);
                    },
                    [&](node::SealVote& it) {
                        it.range.manifest.bytes[0] ^= 1;
-                       it.voice.signature = key_.sign(chain::bytes_to_sign(it.range, genesis_));
+                       it.member_signature.signature =
+                           key_.sign(chain::bytes_to_sign(it.range, genesis_));
                    },
                    // Claims to have every range, and then sends something else, or nothing.
                    [&](node::Kept& it) { it.ranges.assign(it.ranges.size() + 1, 0xff); },

@@ -30,7 +30,7 @@ class Judge {
     [[nodiscard]] size_t configurations() const { return schedule_.size() - 1; }
 
   private:
-    using Voice = uint64_t;  ///< an incarnation: no two journals of a test share one
+    using AcceptorId = uint64_t;  ///< an incarnation: no two journals of a test share one
     struct Acceptor {
         NodeId node;
         bool rejoined = false;
@@ -42,8 +42,9 @@ class Judge {
     };
 
     static Bytes bytes_of(const Value& value) { return encoded(value); }
-    void on_record(Voice voice, const Record& record);
-    void on_accepted(Voice voice, uint64_t slot, const Ballot& ballot, const Bytes& value);
+    void on_record(AcceptorId acceptor_id, const Record& record);
+    void on_accepted(AcceptorId acceptor_id, uint64_t slot, const Ballot& ballot,
+                     const Bytes& value);
     void on_proposed(uint64_t slot, const Ballot& ballot, const Bytes& value);
     void settle();
     [[nodiscard]] const Configuration& configuration_at(uint64_t slot) const {
@@ -52,9 +53,10 @@ class Judge {
     void problem(std::string what) { problems_.push_back(std::move(what)); }
 
     size_t alpha_;
-    std::map<Voice, Acceptor> acceptors_;
+    std::map<AcceptorId, Acceptor> acceptors_;
     std::map<std::pair<uint64_t, Ballot>, Bytes> proposed_;
-    std::map<uint64_t, std::map<Ballot, std::set<Voice>>> accepted_;  ///< slot -> ballot -> by whom
+    std::map<uint64_t, std::map<Ballot, std::set<AcceptorId>>>
+        accepted_;                                         ///< slot -> ballot -> by whom
     std::map<uint64_t, std::pair<Ballot, Bytes>> chosen_;  ///< slot -> by the lowest such ballot
     std::map<uint64_t, Configuration> schedule_;           ///< by their first slot
     uint64_t settled_ = 0;                                 ///< chosen up to here, without a gap

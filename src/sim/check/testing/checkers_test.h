@@ -24,17 +24,17 @@ class FakeEngine final : public consensus::Engine {
         consensus::Probe probe{
             {"role", leads ? 3 : 0},  {"term", term},     {"vote", vote},  {"last", last},
             {"last_term", last_term}, {"commit", commit}, {"reads", reads}};
-        for (const auto& [voice, match] : matches) {
-            probe.emplace_back("peer", voice.node.value);
-            probe.emplace_back("peer_incarnation", voice.incarnation);
-            probe.emplace_back("peer_rejoined", voice.rejoined ? 1 : 0);
+        for (const auto& [voter_id, match] : matches) {
+            probe.emplace_back("peer", voter_id.node.value);
+            probe.emplace_back("peer_incarnation", voter_id.incarnation);
+            probe.emplace_back("peer_rejoined", voter_id.rejoined ? 1 : 0);
             probe.emplace_back("peer_match", match);
         }
         return probe;
     }
     bool leads = false;
     uint64_t term = 0, vote = 0, last = 0, last_term = 0, commit = 0, reads = 0;
-    std::vector<std::pair<Voice, uint64_t>> matches;
+    std::vector<std::pair<VoterId, uint64_t>> matches;
 };
 
 class History final : public Stage {
