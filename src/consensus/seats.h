@@ -19,15 +19,15 @@ struct Seat {
 };
 
 /// The sender's identity, which is in every message.
-struct Speaker {
+struct SenderId {
     uint64_t incarnation = 0;
     bool rejoined = false;  ///< its journal replaced a lost one; true for that journal's whole life
-    auto operator<=>(const Speaker&) const = default;
+    auto operator<=>(const SenderId&) const = default;
 };
 
 /// A seat without a recorded incarnation belongs to the founder's first journal, and to no other.
-inline bool may_sit(const Seat& seat, const Speaker& speaker) {
-    return seat.incarnation == 0 ? !speaker.rejoined : seat.incarnation == speaker.incarnation;
+inline bool may_sit(const Seat& seat, const SenderId& identity) {
+    return seat.incarnation == 0 ? !identity.rejoined : seat.incarnation == identity.incarnation;
 }
 
 /// The seats must ascend by id. Null if the node has none.
@@ -43,9 +43,9 @@ std::vector<Seat> founding_seats(const std::vector<Node>& nodes) {
 /// Whether both sets have the same voters. A founder stays the same voter when its incarnation is
 /// recorded.
 bool are_same_voters(const std::vector<Seat>& now, const std::vector<Seat>& next);
-/// The next seat of a member. `now` is its present seat, null if none, and `speaker` its identity;
+/// The next seat of a member. `now` is its present seat, null if none;
 /// `has_all`: its journal has what a new voter needs.
-Seat next_seat(NodeId id, const Seat* now, const Speaker& speaker, bool has_all);
+Seat next_seat(NodeId id, const Seat* now, const SenderId& identity, bool has_all);
 
 void fields(auto& codec, Like<Seat> auto& it) {
     codec(it.id, it.incarnation);
@@ -55,7 +55,7 @@ void seats(auto& codec, Like<std::vector<Seat>> auto& all) {
     codec.list(all, voters_max);
     codec.expect([&] { return is_ascending(all, &Seat::id); });
 }
-void fields(auto& codec, Like<Speaker> auto& it) {
+void fields(auto& codec, Like<SenderId> auto& it) {
     codec(it.incarnation, it.rejoined);
 }
 

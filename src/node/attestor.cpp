@@ -97,7 +97,7 @@ void Attestor::on_executed(Height height, const Hash32& block, const chain::Memb
     Slot& slot = slots_[own.height];
     slot.own = own;
     slot.attesting = attesting;
-    if (context_.speaks_in(attesting) && is_signed(own)) speak(own);
+    if (context_.can_sign_in(attesting) && is_signed(own)) broadcast_own(own);
     try_certify(own.height, slot);
     limit_slots();
     verify_due();
@@ -111,7 +111,7 @@ void Attestor::on_executed_certified(const chain::Certificate& certificate,
     store(certificate.height, slot, certificate);
 }
 
-void Attestor::speak(const chain::Attestation& own) {
+void Attestor::broadcast_own(const chain::Attestation& own) {
     ++context_.counters.attestations_made;
     unsent_.push_back(own);
     if (!send_at_) send_at_ = context_.now() + send_delay;
@@ -124,7 +124,7 @@ void Attestor::sign_next() {
     const auto next = std::ranges::find_if(slots_, [this](const auto& entry) {
         const Slot& slot = entry.second;
         return slot.own && !slot.certified && !is_signed(*slot.own) &&
-               context_.speaks_in(slot.attesting);
+               context_.can_sign_in(slot.attesting);
     });
     if (next == slots_.end()) return;
     is_signing_ = true;
@@ -138,7 +138,7 @@ void Attestor::sign_next() {
             own.signature = signature;
             if (const auto slot = slots_.find(own.height); slot != slots_.end()) {
                 slot->second.own = own;
-                speak(own);
+                broadcast_own(own);
                 try_certify(own.height, slot->second);
                 verify_due();
             }
@@ -199,7 +199,7 @@ void Attestor::try_certify(Height height, Slot& slot) {
         weight += member->weight;
         certificate.signatures.emplace_back(one.signer, one.signature);
     };
-    if (context_.speaks_in(set) && is_signed(*slot.own))
+    if (context_.can_sign_in(set) && is_signed(*slot.own))
         slot.verified.insert_or_assign(context_.config.self, *slot.own);
     for (const auto& [signer, one] : slot.verified) count(one);
     if (chain::is_quorum(weight, set.total_weight(), rule)) {
@@ -266,12 +266,12 @@ void Attestor::on_verified(const Due& due) {
 void Attestor::note_conflict(Height height, Slot& slot) {
     ++context_.counters.conflicting_attestations;
     std::map<Hash32, uint64_t> weights;
-    uint64_t spoken = 0;
+    uint64_t attested_weight = 0;
     for (const auto& [signer, one] : slot.verified) {
         const chain::Member* member = slot.attesting.find(signer);
         if (member == nullptr) continue;
         weights[one.block_hash] += member->weight;
-        spoken += member->weight;
+        attested_weight += member->weight;
     }
     const uint64_t total = slot.attesting.total_weight();
     const auto rule = context_.genesis.quorum_rule();
@@ -283,7 +283,7 @@ void Attestor::note_conflict(Height height, Slot& slot) {
                             "state is wrong; "
                             "wipe its data and run `holdfast init --rejoin`",
                             height, to_hex0x(slot.own->block_hash.view()), to_hex0x(hash.view())));
-        possible = possible || chain::is_quorum(weight + (total - spoken), total, rule);
+        possible = possible || chain::is_quorum(weight + (total - attested_weight), total, rule);
     }
     if (!possible)
         dispute_ = fmt::format(
@@ -400,7 +400,7 @@ void Attestor::repeat_own() {
         if (!slot.own || slot.certified) continue;
         ++repeated;
         ++slot.repeats;
-        if (is_signed(*slot.own) || !context_.speaks_in(slot.attesting))
+        if (is_signed(*slot.own) || !context_.can_sign_in(slot.attesting))
             context_.broadcast(env::Priority::consensus, AttestationAgain{*slot.own});
     }
     head_at_repeat_ = context_.head.number;

@@ -75,7 +75,7 @@ class Attestor {
     void try_certify(Height height, Slot& slot);
     void verify_due();
     void on_verified(const Due& checked);
-    void speak(const chain::Attestation& own);
+    void broadcast_own(const chain::Attestation& own);
     void sign_next();
     void send_own();
     void repeat_own();

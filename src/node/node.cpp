@@ -232,7 +232,7 @@ void Node::dispatch(NodeId from, Message& message) {
 void Node::on_effect(const consensus::Effect& effect) {
     std::visit(Overload{
                    [&](const consensus::Send& it) {
-                       old_copies_.before_speaking();
+                       old_copies_.before_engine_send();
                        context_.send(it.to, env::Priority::consensus, EngineMessage{*it.bytes});
                    },
                    [&](const consensus::NeedPayload& it) { proposer_.on_need_payload(it); },

@@ -418,7 +418,7 @@ class Latecomer : public testing::Test {
                                        .mark = machine.chain.back().mark,
                                        .members = cluster.members_at(Height(epoch_blocks))});
     }
-    [[nodiscard]] bool has_spoken() {
+    [[nodiscard]] bool has_voted() {
         return std::ranges::any_of(cluster.packets(), [](const consensus::Packet& packet) {
             const auto body = decode(*packet.bytes);
             return packet.from == behind &&
@@ -436,7 +436,7 @@ TEST_F(Latecomer, TakesPartAtOnce) {
     run_for(lag);
     sync_the_boundary();
     const Instant seated = cluster.now();
-    run_until([&] { return has_spoken(); });
+    run_until([&] { return has_voted(); });
     EXPECT_LE(cluster.now() - seated, pace + 5 * delay);
     EXPECT_TRUE(cluster.problems().empty());
 }
@@ -449,7 +449,7 @@ TEST_F(Latecomer, TakesPartAtOnceAlthoughItHadAskedBefore) {
         cluster.feed(packet.to, consensus::Received{packet.from, packet.bytes});
     sync_the_boundary();
     const Instant seated = cluster.now();
-    run_until([&] { return has_spoken(); });
+    run_until([&] { return has_voted(); });
     EXPECT_LE(cluster.now() - seated, pace + 5 * delay);
     EXPECT_TRUE(cluster.problems().empty());
 }

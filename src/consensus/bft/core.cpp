@@ -281,8 +281,9 @@ consensus::EngineStatus Core::status() const {
     consensus::EngineStatus status;
     const bool is_voter = epoch_.voter(config_.self) != nullptr;
     // A member that lost its journal counts only in views where it cannot have signed before.
-    const bool speaks = may_speak() && (is_closed() || place(current_) > gate_.closed());
-    status.role = !is_voter ? "learner" : speaks ? "validator" : "abstaining";
+    const bool participates =
+        may_participate() && (is_closed() || place(current_) > gate_.closed());
+    status.role = !is_voter ? "learner" : participates ? "validator" : "abstaining";
     status.view = current_;
     if (const NodeId id = leader(); id != NodeId{}) status.leader = id;
     status.final = status.last = std::max(delivered_, ledger_);

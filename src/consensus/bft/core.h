@@ -61,7 +61,7 @@ class Core final : public consensus::Engine {
     void on_signed(const consensus::Signed& answer);
     [[nodiscard]] bool can_say(const std::vector<Statement>& statements);
     bool say(StatementKind kind, View view, const Hash32& digest);
-    [[nodiscard]] bool may_speak() const;
+    [[nodiscard]] bool may_participate() const;
     /// Others would wait for the turns of a member that cannot sign, unless it is silent.
     [[nodiscard]] bool is_mute() const { return keys_.is_stuck(now_, config_.delta); }
     [[nodiscard]] bool has_parent(const Proposal& proposal) const;

@@ -72,12 +72,12 @@ std::string describe_message(ByteView bytes) {
             [](const Inquiry&) { return std::string("Inquiry"); },
             [](const Answer& m) {
                 return fmt::format("Answer seen {} spoken {}", describe(m.seen),
-                                   describe(m.spoken));
+                                   describe(m.highest_signed));
             },
             [](const Recollect&) { return std::string("Recollect"); },
             [](const Recollected& m) {
-                std::string text =
-                    fmt::format("Recollected above {} spoken {}", describe(m.floor), m.spoken);
+                std::string text = fmt::format("Recollected above {} spoken {}", describe(m.floor),
+                                               m.highest_signed);
                 for (const auto& [view, digest] : m.notarized)
                     text += fmt::format(", notarized {} {}", view, short_of(digest));
                 return text;

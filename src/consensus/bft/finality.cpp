@@ -207,7 +207,7 @@ void Core::recall_epoch() {
     for (const Certificate& certificate : recalled_.certificates)
         if (is_wanted(certificate.statement)) adopt(certificate);
     // A member with enough weight alone may have crashed before it counted its own vote.
-    if (may_speak())
+    if (may_participate())
         for (const Statement& statement : own) certify(statement);
     const auto is_past = [this](uint64_t epoch) { return epoch <= epoch_.number; };
     std::erase_if(recalled_.candidates, [&](const Candidate& candidate) {

@@ -51,10 +51,10 @@ const Certificate* Core::seen_certificate() const {
 
 // After closing its epoch, a member is silent: it does not know what was said in the next.
 void Core::on_inquiry(NodeId from, const Inquiry& inquiry) {
-    if (!may_speak() || is_closed() || is_mute()) return;
+    if (!may_participate() || is_closed() || is_mute()) return;
     Answer answer{.number = inquiry.number,
                   .seen = seen(),
-                  .spoken = gate_.highest(),
+                  .highest_signed = gate_.highest(),
                   .certificate = std::nullopt};
     if (const Certificate* one = seen_certificate()) answer.certificate = *one;
     send(from, answer);
@@ -112,7 +112,7 @@ void Core::on_read(consensus::ReadId id) {
 
 void Core::serve_reads() {
     if (round_ && !round_->reads.empty()) {
-        consensus::Weight weight = may_speak() ? epoch_.voter(config_.self)->weight : 0;
+        consensus::Weight weight = may_participate() ? epoch_.voter(config_.self)->weight : 0;
         Place target = seen();
         for (const auto& [from, answer] : round_->answers) {
             if (answer.seen > seen() || epoch_.voter(from) == nullptr) continue;
@@ -176,11 +176,12 @@ void Core::remember() {
         // No honest member has signed far beyond what is certified.
         const View plausible = answer.seen.view + 1 + epoch_.members.voters.size();
         if (answer.seen > seen() || epoch_.voter(from) == nullptr ||
-            answer.spoken.epoch > epoch_.number ||
-            (answer.spoken.epoch == epoch_.number && answer.spoken.view > plausible))
+            answer.highest_signed.epoch > epoch_.number ||
+            (answer.highest_signed.epoch == epoch_.number &&
+             answer.highest_signed.view > plausible))
             continue;
         weight += epoch_.voter(from)->weight;
-        highest = std::max(highest, answer.spoken);
+        highest = std::max(highest, answer.highest_signed);
         is_all_told = is_all_told && round_->recollections.contains(from);
     }
     if (!consensus::more_than_two_thirds(weight, epoch_.whole)) return;

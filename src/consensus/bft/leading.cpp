@@ -17,7 +17,7 @@ constexpr uint64_t cautious_turns = 16;
 // Its proposal then travels with the votes, and a view takes one message delay instead of two
 // [Moonshot]. R3 is the same for it, so safety does not depend on this.
 std::optional<Opening> Core::opening() const {
-    if (!may_speak() || is_closed() || is_mute()) return std::nullopt;
+    if (!may_participate() || is_closed() || is_mute()) return std::nullopt;
     const auto is_open = [this](View view) {
         // Before it lost its journal, it may have proposed where it is now closed or has skipped.
         return epoch_.leader_of(view) == config_.self && place(view) > gate_.closed() &&

@@ -42,14 +42,14 @@ void fields(auto& codec, Like<Inquiry> auto& it) {
     codec(it.number);
 }
 void fields(auto& codec, Like<Answer> auto& it) {
-    codec(it.number, it.seen, it.spoken, it.certificate);
+    codec(it.number, it.seen, it.highest_signed, it.certificate);
 }
 void fields(auto& codec, Like<Recollect> auto& it) {
     codec(it.number);
 }
 void fields(auto& codec, Like<Recollected> auto& it) {
     codec(it.number, it.floor);
-    counters(codec, it.spoken);
+    counters(codec, it.highest_signed);
     codec.list(it.notarized, recollected_max, [&](auto& one) {
         counters(codec, one.first);
         codec(one.second);

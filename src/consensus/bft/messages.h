@@ -57,7 +57,7 @@ struct Inquiry {
 struct Answer {
     uint64_t number = 0;
     Place seen;
-    Place spoken;
+    Place highest_signed;
     std::optional<Certificate> certificate;
 };
 
@@ -70,7 +70,7 @@ struct Recollect {
 struct Recollected {
     uint64_t number = 0;
     Place floor;
-    View spoken = 0;
+    View highest_signed = 0;
     std::vector<std::pair<View, Hash32>> notarized;  ///< by ascending view
 };
 

@@ -36,13 +36,13 @@ std::optional<Hash32> notarized_by_all(const std::map<NodeId, Recollected>& told
 }  // namespace
 
 void Core::on_recollect(NodeId from, const Recollect& question) {
-    if (!may_speak() || is_closed() || epoch_.voter(from) == nullptr) return;
+    if (!may_participate() || is_closed() || epoch_.voter(from) == nullptr) return;
     // Where a quorum does not need all, a node that lost its own journal may not know what it has
     // notarized in views where its gate is closed.
     const bool is_unanimous = epoch_.is_unanimous();
     Recollected answer{.number = question.number,
                        .floor = is_unanimous ? gate_.floor() : gate_.closed(),
-                       .spoken = gate_.highest().view,
+                       .highest_signed = gate_.highest().view,
                        .notarized = {}};
     for (const auto& [at, said] : gate_.all()) {
         // A vote that a power cut can still erase has helped no certificate yet. The asker would
@@ -89,7 +89,7 @@ void Core::recollect() {
     for (const auto& [from, told] : round_->recollections) {
         floor = std::max(floor, told.floor);
         // It can be one view ahead of them, and may have skipped or led the next one early.
-        last = std::max(last, told.spoken + 2);
+        last = std::max(last, told.highest_signed + 2);
     }
     std::map<View, Hash32> notarized;
     std::vector<Statement> own;

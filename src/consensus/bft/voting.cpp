@@ -57,7 +57,7 @@ Duration Core::patience(uint64_t deltas) const {
 
 // ---------------------------------------------------------------------------------------- voting
 
-bool Core::may_speak() const {
+bool Core::may_participate() const {
     const consensus::Voter* self = epoch_.voter(config_.self);
     return !silenced_ && !forgetful_ && self != nullptr && self->voting_key == keys_.in_force();
 }
@@ -86,7 +86,7 @@ void Core::on_signed(const consensus::Signed& answer) {
     if (forgetful_) return keys_.keep(*said);  // `remember` and `recollect` need several
     const Statement& statement = said->statement;
     const auto* own = gate_.said(place_of(statement), statement.kind);
-    if (!may_speak() || is_closed() || own == nullptr || own->statement != statement) return;
+    if (!may_participate() || is_closed() || own == nullptr || own->statement != statement) return;
     // A proposal for a view that is over is of no use.
     if (statement.kind == StatementKind::propose &&
         (statement.view < current_ || proposing_->digest != statement.digest))
@@ -97,7 +97,7 @@ void Core::on_signed(const consensus::Signed& answer) {
 
 // The only way to make a statement: past the gate, into the record, and out when that is durable.
 bool Core::say(StatementKind kind, View view, const Hash32& digest) {
-    if (!may_speak() || is_closed()) return false;
+    if (!may_participate() || is_closed()) return false;
     const Statement statement{.kind = kind, .epoch = epoch_.number, .view = view, .digest = digest};
     if (!gate_.allows(statement) || gate_.said(place(view), kind) != nullptr) return false;
     const auto signature = sign(statement);
@@ -109,7 +109,7 @@ bool Core::say(StatementKind kind, View view, const Hash32& digest) {
 }
 
 void Core::vote() {
-    if (!may_speak() || is_closed()) return;
+    if (!may_participate() || is_closed()) return;
     for (auto& [view, slot] : slots_) {
         if (view <= final_view_) continue;
         if (view > current_) break;
@@ -220,7 +220,7 @@ void Core::on_checked(const consensus::Checked& checked) {
 // R5. Each sign of life from its leader restarts the timer of a view, but an idle leader may delay
 // it only up to a limit.
 std::optional<Instant> Core::skip_at() const {
-    if (!may_speak() || is_closed()) return std::nullopt;
+    if (!may_participate() || is_closed()) return std::nullopt;
     if (gate_.said(place(current_), StatementKind::skip) != nullptr ||
         !gate_.allows(skip_in(place(current_))))
         return std::nullopt;

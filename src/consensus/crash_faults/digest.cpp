@@ -7,7 +7,7 @@ namespace holdfast::consensus {
 
 // `boot` only names requests for reads, and `random` only draws how long a time-out takes.
 void ThisNode::digest(Writer& out) const {
-    out(id, speaker, desired.epoch, static_cast<uint8_t>(role), leader,
+    out(id, identity, desired.epoch, static_cast<uint8_t>(role), leader,
         is_recent(leader_heard_at, now));
     out(is_recent(leads() ? leader_since : election_at, now));
 }

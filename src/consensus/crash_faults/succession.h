@@ -26,7 +26,7 @@ template <class Peer>
 const Peer* peer_in(const Seat& seat, const std::map<NodeId, Peer>& peers) {
     const auto peer = peers.find(seat.id);
     const bool sits =
-        peer != peers.end() && peer->second.heard && may_sit(seat, peer->second.speaker);
+        peer != peers.end() && peer->second.heard && may_sit(seat, peer->second.identity);
     return sits ? &peer->second : nullptr;
 }
 
@@ -37,7 +37,7 @@ struct Transfer {
     bool ordered = false;  ///< the target was told to campaign
 };
 
-/// What a leader knows. It uses `heard`, `heard_at`, `speaker`, `match` and `leaving` of a `Peer`.
+/// What a leader knows. It uses `heard`, `heard_at`, `identity`, `match` and `leaving` of a `Peer`.
 template <class Peer>
 struct Succession {
     const ThisNode& self;
@@ -56,7 +56,7 @@ struct Succession {
         if (id == self.id || find_seat(voters, id) != nullptr) return true;
         const Peer* peer = heard(id);
         return peer != nullptr && has_all(*peer) &&
-               (peer->speaker.incarnation != 0 || !peer->speaker.rejoined);
+               (peer->identity.incarnation != 0 || !peer->identity.rejoined);
     }
 
     [[nodiscard]] NextVoters next() const {
@@ -129,7 +129,8 @@ struct Succession {
     /// What a change waits for; empty if for nothing.
     [[nodiscard]] std::string note() const {
         for (const Seat& seat : voters)
-            if (const Peer* peer = heard(seat.id); peer != nullptr && !may_sit(seat, peer->speaker))
+            if (const Peer* peer = heard(seat.id);
+                peer != nullptr && !may_sit(seat, peer->identity))
                 return fmt::format(
                     "node {} came back without its journal: it learns before it votes", seat.id);
         if (self.desired.epoch <= epoch) return {};
@@ -145,10 +146,10 @@ struct Succession {
         const Seat* now = find_seat(voters, id);
         const Peer* peer = heard(id);
         if (id != self.id && peer == nullptr) return now != nullptr ? *now : Seat{.id = id};
-        const Speaker& its_speaker = id == self.id ? self.speaker : peer->speaker;
-        const Seat next = next_seat(id, now, its_speaker, id == self.id || has_all(*peer));
-        has_replaced_journal =
-            has_replaced_journal || (now != nullptr && !may_sit(*now, its_speaker) && next != *now);
+        const SenderId& its_identity = id == self.id ? self.identity : peer->identity;
+        const Seat next = next_seat(id, now, its_identity, id == self.id || has_all(*peer));
+        has_replaced_journal = has_replaced_journal ||
+                               (now != nullptr && !may_sit(*now, its_identity) && next != *now);
         return next;
     }
 };

@@ -19,24 +19,24 @@ constexpr Duration hasty_timeout = 250ms;
 
 ThisNode::ThisNode(NodeId node, uint64_t incarnation, JournalHealth health, const Members& members)
     : id(node),
-      speaker{.incarnation = incarnation, .rejoined = health != JournalHealth::intact},
+      identity{.incarnation = incarnation, .rejoined = health != JournalHealth::intact},
       desired(members) {
     CHECK(id != NodeId{}, "no node has the id 0");
-    if (speaker.rejoined)
+    if (identity.rejoined)
         note =
             "the journal was lost: learning from the others, voting again once they list this one";
 }
 
-void ThisNode::resume(const Speaker& before) {
+void ThisNode::resume(const SenderId& before) {
     // A journal that replaced a lost one stays marked, whatever is reported later. Records of
     // another incarnation are not ours.
-    speaker.rejoined = speaker.rejoined || before.rejoined;
-    if (before.incarnation != speaker.incarnation) lose_promises();
+    identity.rejoined = identity.rejoined || before.rejoined;
+    if (before.incarnation != identity.incarnation) lose_promises();
 }
 
 void ThisNode::start(uint64_t seed, Duration timeout, Instant at) {
     // Without an incarnation, the others can never list a new journal as a new voter.
-    if (speaker.rejoined && speaker.incarnation == 0)
+    if (identity.rejoined && identity.incarnation == 0)
         note =
             "promises in this journal are lost: stop the node and run `holdfast init --rejoin "
             "--discard`";
@@ -118,7 +118,7 @@ EngineStatus ThisNode::status(bool has_seat, bool is_seat_in_force) const {
     EngineStatus status;
     status.role = names.at(static_cast<size_t>(role));
     if (role == Role::follower && !is_seat_in_force) status.role = "learner";
-    if (!leads() && !has_seat) status.role = speaker.rejoined ? "abstaining" : "learner";
+    if (!leads() && !has_seat) status.role = identity.rejoined ? "abstaining" : "learner";
     if (leader != NodeId{}) status.leader = leader;
     if (status.role == "abstaining") status.note = note;
     return status;

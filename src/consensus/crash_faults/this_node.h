@@ -28,31 +28,31 @@ struct ThisNode {
         if (health == JournalHealth::damaged) {
             // Its records are not used. But if they show that this very incarnation has sent
             // messages, its promises are lost.
-            const bool spoke = std::ranges::any_of(records, [&](const JournalRecord& one) {
+            const bool used_identity = std::ranges::any_of(records, [&](const JournalRecord& one) {
                 const auto record = decode(*one.bytes);
-                return !record || (record->hard_state &&
-                                   record->hard_state->speaker.incarnation == speaker.incarnation);
+                return !record || (record->hard_state && record->hard_state->identity.incarnation ==
+                                                             identity.incarnation);
             });
-            if (spoke) lose_promises();
+            if (used_identity) lose_promises();
         } else if (!records.empty()) {
             if (auto read = recall()) {
                 recalled = std::move(*read);
-                resume(recalled.hard_state.speaker);
+                resume(recalled.hard_state.identity);
             } else {
                 lose_promises();
             }
         }
-        recalled.hard_state.speaker = speaker;
+        recalled.hard_state.identity = identity;
         boot = ++recalled.hard_state.boot;
     }
     void start(uint64_t seed, Duration timeout, Instant at);
 
     [[nodiscard]] bool leads() const { return role == Role::leader; }
     [[nodiscard]] bool sits_in(const Seat& seat) const {
-        return seat.id == id && may_sit(seat, speaker);
+        return seat.id == id && may_sit(seat, identity);
     }
 
-    [[nodiscard]] Life life() const { return {speaker.incarnation, boot}; }
+    [[nodiscard]] Life life() const { return {identity.incarnation, boot}; }
 
     void restart_election_timer();
     /// Call it after each step, with the term or round, and the newest delivered block. The
@@ -78,7 +78,7 @@ struct ThisNode {
     void digest(Writer& out) const;
 
     NodeId id;
-    Speaker speaker;
+    SenderId identity;
     uint64_t boot = 0;  ///< number of starts with this journal
     std::string note;   ///< why it may abstain, with the repair
     Members desired;    ///< the newest that the ledger has decided on
@@ -94,9 +94,9 @@ struct ThisNode {
 
   private:
     /// The journal was written under this identity.
-    void resume(const Speaker& before);
+    void resume(const SenderId& before);
     /// The node must never act as the voter again that this journal was.
-    void lose_promises() { speaker = {.incarnation = 0, .rejoined = true}; }
+    void lose_promises() { identity = {.incarnation = 0, .rejoined = true}; }
     void adjust_timeout();
 
     Duration usual_timeout_{};

@@ -9,9 +9,9 @@ const Seat* Configuration::find(NodeId id) const {
     return consensus::find_seat(voters, id);
 }
 
-bool Configuration::seats(NodeId id, const Speaker& speaker) const {
+bool Configuration::seats(NodeId id, const SenderId& identity) const {
     const Seat* seat = find(id);
-    return seat != nullptr && may_sit(*seat, speaker);
+    return seat != nullptr && may_sit(*seat, identity);
 }
 
 Configuration Configuration::founding(const consensus::Members& members) {

@@ -14,7 +14,7 @@ namespace holdfast::paxos {
 using consensus::counters;
 using consensus::may_sit;
 using consensus::Seat;
-using consensus::Speaker;
+using consensus::SenderId;
 using consensus::voters_max;
 
 struct Configuration {
@@ -23,7 +23,7 @@ struct Configuration {
 
     /// Null if the node has no seat.
     [[nodiscard]] const Seat* find(NodeId id) const;
-    [[nodiscard]] bool seats(NodeId id, const Speaker& speaker) const;
+    [[nodiscard]] bool seats(NodeId id, const SenderId& identity) const;
     bool operator==(const Configuration&) const = default;
 
     /// The founding set: no incarnation is known yet.

@@ -135,11 +135,11 @@ void Core::on_synced(const consensus::Synced& synced) {
 }
 
 void Core::send(NodeId to, const Body& body) {
-    out_.sends.push_back({to, encode({hard_state_.ballot, self_.speaker}, body)});
+    out_.sends.push_back({to, encode({hard_state_.ballot, self_.identity}, body)});
 }
 
 void Core::send_after_persist(NodeId to, const Body& body) {
-    out_.sends_after.push_back({to, encode({hard_state_.ballot, self_.speaker}, body)});
+    out_.sends_after.push_back({to, encode({hard_state_.ballot, self_.identity}, body)});
 }
 
 void Core::flush(consensus::Effects& out) {
@@ -169,7 +169,7 @@ void Core::flush_record(consensus::Effects& out) {
 
 consensus::EngineStatus Core::status() const {
     consensus::EngineStatus status =
-        self_.status(seated(), now_in_force().seats(self_.id, self_.speaker));
+        self_.status(seated(), now_in_force().seats(self_.id, self_.identity));
     status.view = hard_state_.ballot.round;
     status.final = std::max(slots_.chosen_position(), out_.delivered);
     status.last = status.final;
@@ -199,8 +199,8 @@ consensus::Probe Core::probe() const {
         {"round", hard_state_.ballot.round},
         {"proposer", hard_state_.ballot.proposer.value},
         {"leader", self_.leader.value},
-        {"incarnation", self_.speaker.incarnation},
-        {"rejoined", self_.speaker.rejoined ? 1 : 0},
+        {"incarnation", self_.identity.incarnation},
+        {"rejoined", self_.identity.rejoined ? 1 : 0},
         {"start", slots_.start().slot.value},
         {"chosen", slots_.chosen().value},
         {"last", slots_.last().value},

@@ -70,7 +70,7 @@ class Core final : public consensus::Engine {
     void become_poller();
     void become_candidate(bool transfer);
     void become_leader();
-    void count_poll(NodeId from, const Speaker& speaker, bool granted);
+    void count_poll(NodeId from, const SenderId& identity, bool granted);
     void on_poll(NodeId from, const Poll& poll);
     void on_poll_reply(NodeId from, const Header& header, const PollReply& reply);
     void on_campaign(NodeId from);
@@ -131,7 +131,7 @@ class Core final : public consensus::Engine {
             } else if (peer == peers_.end() || !peer->second.heard) {
                 values.push_back(unheard);
             } else {
-                values.push_back(may_sit(seat, peer->second.speaker) ? value(peer->second) : T{});
+                values.push_back(may_sit(seat, peer->second.identity) ? value(peer->second) : T{});
             }
         }
         return consensus::reached_by_majority(std::move(values), T{});
@@ -152,7 +152,7 @@ class Core final : public consensus::Engine {
 
     // proposer: candidate or leader
     std::map<NodeId, Peer> peers_;
-    std::vector<std::pair<NodeId, Speaker>> promises_;    ///< of acceptors that completed phase 1
+    std::vector<std::pair<NodeId, SenderId>> promises_;   ///< of acceptors that completed phase 1
     std::map<Slot, std::pair<Ballot, Value>> recovered_;  ///< to be proposed again
     Slot recovered_upto_;                                 ///< the highest of them so far
     // leader

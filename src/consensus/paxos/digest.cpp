@@ -60,7 +60,7 @@ void Core::digest(consensus::Digest& digest) const {
     out.list(promises, SIZE_MAX);
     out.list(recovered_, SIZE_MAX);
     for (const auto& [id, peer] : peers_) {
-        out(id, peer.speaker, peer.heard, static_cast<uint8_t>(peer.pace), peer.asked, peer.match,
+        out(id, peer.identity, peer.heard, static_cast<uint8_t>(peer.pace), peer.asked, peer.match,
             peer.next, peer.chosen_sent, peer.round, consensus::is_recent(peer.heard_at, self_.now),
             peer.leaving.has_value());
         out.list(peer.beyond, SIZE_MAX);

@@ -37,7 +37,7 @@ void Core::become_poller() {
     polls_ = consensus::VoteTally(polled_.size());
     for (const Seat& seat : polled_)
         if (seat.id != self_.id) send(seat.id, Poll{.chosen = slots_.chosen()});
-    count_poll(self_.id, self_.speaker, true);
+    count_poll(self_.id, self_.identity, true);
 }
 
 // Phase 1a, once for all slots that are not known to be chosen. [PMMC §2.4]
@@ -48,7 +48,7 @@ void Core::become_candidate(bool transfer) {
     // used twice, whatever crashes. [PMS §2.5]
     hard_state_.ballot = {.round = std::max(round_seen_, hard_state_.ballot.round) + 1,
                           .proposer = self_.id,
-                          .incarnation = self_.speaker.incarnation};
+                          .incarnation = self_.identity.incarnation};
     round_seen_ = hard_state_.ballot.round;
     out_.hard_state_changed = true;
     round_ = 0;
@@ -69,9 +69,9 @@ void Core::become_leader() {
         if (peer.pace == Pace::stream) send_empty_accept(id, peer, true);
 }
 
-void Core::count_poll(NodeId from, const Speaker& speaker, bool granted) {
+void Core::count_poll(NodeId from, const SenderId& identity, bool granted) {
     for (size_t i = 0; i < polled_.size(); ++i)
-        if (polled_[i].id == from && may_sit(polled_[i], speaker)) polls_.record(i, granted);
+        if (polled_[i].id == from && may_sit(polled_[i], identity)) polls_.record(i, granted);
     const consensus::Outcome outcome = polls_.outcome();
     if (outcome == consensus::Outcome::lost) become_follower(NodeId{});
     if (outcome == consensus::Outcome::won) become_candidate(false);
@@ -92,7 +92,7 @@ void Core::on_poll(NodeId from, const Poll& poll) {
 void Core::on_poll_reply(NodeId from, const Header& header, const PollReply& reply) {
     if (reply.start > slots_.chosen()) out_.catch_up(reply.start_position, from);
     if (self_.role != Role::poller) return;
-    count_poll(from, header.speaker, reply.granted);
+    count_poll(from, header.identity, reply.granted);
 }
 
 void Core::on_campaign(NodeId from) {

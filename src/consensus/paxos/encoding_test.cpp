@@ -69,7 +69,7 @@ std::vector<Body> some_bodies() {
             ReadReply{.asker = {7, 1}, .number = 2, .granted = true, .height = Height(3)}};
 }
 
-const Header header{.ballot = ballot, .speaker = {.incarnation = 77, .rejoined = true}};
+const Header header{.ballot = ballot, .identity = {.incarnation = 77, .rejoined = true}};
 
 TEST(Encoding, EachMessageHasOneEncoding) {
     consensus::expect_one_encoding(header, some_bodies(), decode);

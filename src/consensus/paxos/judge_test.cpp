@@ -24,7 +24,7 @@ void Judge::on_record(AcceptorId acceptor_id, const Record& record) {
     if (record.hard_state) {
         if (record.hard_state->ballot < acceptor.promised) problem("a promise went back");
         acceptor.promised = record.hard_state->ballot;
-        acceptor.rejoined = record.hard_state->speaker.rejoined;
+        acceptor.rejoined = record.hard_state->identity.rejoined;
     }
     if (record.start) acceptor.start = std::max(acceptor.start, record.start->slot.value);
     for (const Acceptance& one : record.accepted)
@@ -96,7 +96,7 @@ void Judge::settle() {
 void Judge::on_message(ByteView bytes) {
     const auto message = decode(bytes);
     if (!message) return problem("an engine sent what does not decode");
-    const auto found = acceptors_.find(message->header.speaker.incarnation);
+    const auto found = acceptors_.find(message->header.identity.incarnation);
     if (found == acceptors_.end()) return;  // it abstains permanently
     Acceptor& acceptor = found->second;
     const Ballot& ballot = message->header.ballot;

@@ -15,7 +15,7 @@ void Core::learn_members(const consensus::Members& members) {
 bool Core::seated() const {
     return std::ranges::any_of(
         slots_.schedule().open_at(slots_.chosen().next()),
-        [&](const Configuration* one) { return one->seats(self_.id, self_.speaker); });
+        [&](const Configuration* one) { return one->seats(self_.id, self_.identity); });
 }
 
 /// The first slot that the newest configuration governs, chosen or only proposed.

@@ -69,7 +69,7 @@ void fields(auto& codec, Like<Decided> auto& it) {
     });
 }
 void fields(auto& codec, Like<Header> auto& it) {
-    codec(it.ballot, it.speaker);
+    codec(it.ballot, it.identity);
 }
 
 Buffer encode(const Header& header, const Body& body) {

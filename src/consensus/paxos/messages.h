@@ -17,7 +17,7 @@ using consensus::ordinal_max;
 /// proposer, that is its own ballot. In an answer to a lower one, it is the refusal.
 struct Header {
     Ballot ballot;
-    Speaker speaker;
+    SenderId identity;
     bool operator==(const Header&) const = default;
 };
 

@@ -19,8 +19,8 @@ enum class Pace : uint8_t {
 
 /// What a proposer knows of one peer. `match` and `beyond` belong to the identity that accepted.
 struct Peer {
-    Speaker speaker;
-    bool heard = false;  ///< under this ballot; only then is `speaker` known
+    SenderId identity;
+    bool heard = false;  ///< under this ballot; only then is `identity` known
     Pace pace = Pace::asking;
     Slot asked;             ///< where its requested promise starts; 0: not requested yet
     Slot match;             ///< it has accepted everything up to here

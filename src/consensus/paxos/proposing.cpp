@@ -114,7 +114,7 @@ void Core::send_accept(NodeId id, Peer& peer) {
                         .chosen = accept.chosen,
                         .count = accept.values.size(),
                         .round = round_,
-                        .bytes = encode({hard_state_.ballot, self_.speaker}, std::move(accept))};
+                        .bytes = encode({hard_state_.ballot, self_.identity}, std::move(accept))};
     }
     out_.sends.push_back({id, last_accept_->bytes});
 }
@@ -191,11 +191,11 @@ Peer* Core::hear(NodeId from, const Header& header, uint64_t round) {
     if (header.ballot != hard_state_.ballot || found == peers_.end() || round > round_)
         return nullptr;
     Peer& peer = found->second;
-    if (!peer.heard || peer.speaker != header.speaker) {
+    if (!peer.heard || peer.identity != header.identity) {
         // What another incarnation accepted or promised says nothing of this one.
         if (peer.heard) peer = Peer{.leaving = peer.leaving};
         peer.heard = true;
-        peer.speaker = header.speaker;
+        peer.identity = header.identity;
     }
     peer.heard_at = self_.now;
     peer.round = std::max(peer.round, round);

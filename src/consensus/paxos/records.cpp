@@ -74,7 +74,7 @@ std::vector<Record> split(Record record, size_t values_bytes_max) {
 }
 
 void fields(auto& codec, Like<HardState> auto& it) {
-    codec(it.ballot, it.boot, it.speaker);
+    codec(it.ballot, it.boot, it.identity);
 }
 
 Buffer encode(const Record& record) {

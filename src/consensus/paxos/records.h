@@ -11,7 +11,7 @@ namespace holdfast::paxos {
 struct HardState {
     Ballot ballot;
     uint64_t boot = 0;  ///< number of starts with this journal
-    Speaker speaker;    ///< the identity that it has used
+    SenderId identity;  ///< the identity that it has used
     bool operator==(const HardState&) const = default;
 };
 

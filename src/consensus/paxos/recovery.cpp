@@ -14,7 +14,7 @@ void Core::ask_promise(NodeId id, Peer& peer, bool insists) {
 // What this node has accepted itself counts like any other's, once its promise is on disk. It may
 // lead by then, with the promises of others: the next voters may need its own.
 void Core::count_own_promise() {
-    const std::pair own{self_.id, self_.speaker};
+    const std::pair own{self_.id, self_.identity};
     if (std::ranges::find(promises_, own) != promises_.end()) return;
     promises_.push_back(own);
     for (Slot slot = slots_.chosen().next(); slot <= slots_.last(); ++slot)
@@ -39,7 +39,7 @@ void Core::on_promise(NodeId from, const Header& header, const Promise& promise)
         peer->asked = promise.accepted.back().slot.next();
         return ask_promise(from, *peer, false);
     }
-    promises_.emplace_back(from, peer->speaker);
+    promises_.emplace_back(from, peer->identity);
     peer->pace = Pace::stream;
     peer->match = std::min(promise.chosen, next_slot_.previous());
     peer->next = peer->match.next();

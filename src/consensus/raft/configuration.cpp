@@ -11,11 +11,11 @@ const Seat* Configuration::find_outgoing(NodeId id) const {
     return consensus::find_seat(outgoing, id);
 }
 
-bool Configuration::seats(NodeId id, const Speaker& speaker) const {
+bool Configuration::seats(NodeId id, const SenderId& identity) const {
     const Seat* incoming = find(id);
     const Seat* leaving = find_outgoing(id);
-    return (incoming != nullptr && may_sit(*incoming, speaker)) ||
-           (leaving != nullptr && may_sit(*leaving, speaker));
+    return (incoming != nullptr && may_sit(*incoming, identity)) ||
+           (leaving != nullptr && may_sit(*leaving, identity));
 }
 
 Configuration Configuration::founding(const consensus::Members& members) {

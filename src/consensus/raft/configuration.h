@@ -12,7 +12,7 @@ namespace holdfast::raft {
 using consensus::counters;
 using consensus::may_sit;
 using consensus::Seat;
-using consensus::Speaker;
+using consensus::SenderId;
 using consensus::voters_max;
 
 struct Configuration {
@@ -25,7 +25,7 @@ struct Configuration {
     [[nodiscard]] const Seat* find(NodeId id) const;
     [[nodiscard]] const Seat* find_outgoing(NodeId id) const;
     /// May this sender vote and campaign under either set?
-    [[nodiscard]] bool seats(NodeId id, const Speaker& speaker) const;
+    [[nodiscard]] bool seats(NodeId id, const SenderId& identity) const;
     bool operator==(const Configuration&) const = default;
 
     /// The founding set: no incarnation is known yet.

@@ -191,11 +191,11 @@ void Core::flush(consensus::Effects& out) {
 
 consensus::EngineStatus Core::status() const {
     const Configuration& configuration = log_.configuration();
-    const bool has_seat = configuration.seats(self_.id, self_.speaker);
+    const bool has_seat = configuration.seats(self_.id, self_.identity);
     const Seat* outgoing = configuration.find_outgoing(self_.id);
     consensus::EngineStatus status =
         self_.status(has_seat, !configuration.joint() ||
-                                   (outgoing != nullptr && may_sit(*outgoing, self_.speaker)));
+                                   (outgoing != nullptr && may_sit(*outgoing, self_.identity)));
     status.view = hard_state_.term.value;
     status.final = std::max(log_.position_at(commit_), out_.delivered);
     status.last = std::max(log_.last_position(), out_.delivered);
@@ -222,8 +222,8 @@ consensus::Probe Core::probe() const {
         {"term", hard_state_.term.value},
         {"vote", hard_state_.vote.value},
         {"leader", self_.leader.value},
-        {"incarnation", self_.speaker.incarnation},
-        {"rejoined", self_.speaker.rejoined ? 1 : 0},
+        {"incarnation", self_.identity.incarnation},
+        {"rejoined", self_.identity.rejoined ? 1 : 0},
         {"start", log_.start().index.value},
         {"last", log_.last_index().value},
         {"last_term", log_.last().term.value},
@@ -241,8 +241,8 @@ consensus::Probe Core::probe() const {
     for (const auto& [id, peer] : peers_) {
         if (!peer.heard) continue;
         probe.emplace_back("peer", id.value);
-        probe.emplace_back("peer_incarnation", peer.speaker.incarnation);
-        probe.emplace_back("peer_rejoined", peer.speaker.rejoined ? 1 : 0);
+        probe.emplace_back("peer_incarnation", peer.identity.incarnation);
+        probe.emplace_back("peer_rejoined", peer.identity.rejoined ? 1 : 0);
         probe.emplace_back("peer_match", peer.match.value);
     }
     return probe;

@@ -47,7 +47,7 @@ class Core final : public consensus::Engine {
     void send(NodeId to, const Body& body);
     void send_after_persist(NodeId to, const Body& body);
     void flush(consensus::Effects& out);
-    [[nodiscard]] Header header() const { return {hard_state_.term, hard_state_.speaker}; }
+    [[nodiscard]] Header header() const { return {hard_state_.term, hard_state_.identity}; }
 
     // election.cpp
     void become_follower(Term term, NodeId leader);
@@ -56,7 +56,7 @@ class Core final : public consensus::Engine {
     void become_leader();
     void ask_for_votes(Ballot ballot, bool transfer);
     void count_own_vote();
-    void count_vote(NodeId voter, const Speaker& speaker, bool granted);
+    void count_vote(NodeId voter, const SenderId& identity, bool granted);
     void conclude_election();
     void on_vote_request(NodeId from, const Header& header, const VoteRequest& request);
     void on_vote_reply(NodeId from, const Header& header, const VoteReply& reply);

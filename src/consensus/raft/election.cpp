@@ -11,9 +11,9 @@ namespace holdfast::raft {
 // others' logs are too short, only this node can complete it. It does not count itself.
 // [RaftDiss §4.2.2]
 bool Core::may_campaign() const {
-    const bool voter = log_.configuration().seats(self_.id, self_.speaker);
+    const bool voter = log_.configuration().seats(self_.id, self_.identity);
     const bool leaving = log_.configuration_index() > commit_ &&
-                         log_.configuration_before().seats(self_.id, self_.speaker);
+                         log_.configuration_before().seats(self_.id, self_.identity);
     return hard_state_.term.value + 1 < ordinal_max && (voter || leaving);
 }
 
@@ -41,7 +41,7 @@ void Core::become_poller() {
     self_.campaign(Role::poller);
     ask_for_votes(Ballot::poll, false);
     // An answer to a poll promises nothing, so it need not be on disk.
-    count_vote(self_.id, self_.speaker, true);
+    count_vote(self_.id, self_.identity, true);
     conclude_election();
 }
 
@@ -86,14 +86,14 @@ void Core::ask_for_votes(Ballot ballot, bool transfer) {
 
 // A candidate's own vote counts like any other: once it survives a crash.
 void Core::count_own_vote() {
-    count_vote(self_.id, self_.speaker, true);
+    count_vote(self_.id, self_.identity, true);
     conclude_election();
 }
 
-void Core::count_vote(NodeId voter, const Speaker& speaker, bool granted) {
+void Core::count_vote(NodeId voter, const SenderId& identity, bool granted) {
     const auto count = [&](const std::vector<Seat>& seats, consensus::VoteTally& tally) {
         for (size_t i = 0; i < seats.size(); ++i)
-            if (seats[i].id == voter && may_sit(seats[i], speaker)) tally.record(i, granted);
+            if (seats[i].id == voter && may_sit(seats[i], identity)) tally.record(i, granted);
     };
     count(log_.configuration().voters, tally_incoming_);
     count(log_.configuration().outgoing, tally_outgoing_);
@@ -129,7 +129,7 @@ void Core::on_vote_request(NodeId from, const Header& header, const VoteRequest&
     const bool log_is_current = request.last >= log_.last();
     // Asked as the voter that this journal was, or as one that is lost: only the former may answer.
     const bool seat_is_ours =
-        may_sit({.id = self_.id, .incarnation = request.seat_incarnation}, self_.speaker);
+        may_sit({.id = self_.id, .incarnation = request.seat_incarnation}, self_.identity);
     // A poll asks about the term after the asker's. [RaftDiss §9.6]
     const bool granted = header.term == hard_state_.term && !loyal && log_is_current &&
                          seat_is_ours && (!is_vote || vote_is_free);
@@ -158,7 +158,7 @@ void Core::on_vote_request(NodeId from, const Header& header, const VoteRequest&
 void Core::on_vote_reply(NodeId from, const Header& header, const VoteReply& reply) {
     const Role asked_as = reply.ballot == Ballot::vote ? Role::candidate : Role::poller;
     if (self_.role != asked_as) return;
-    count_vote(from, header.speaker, reply.granted);
+    count_vote(from, header.identity, reply.granted);
     conclude_election();
 }
 
@@ -191,7 +191,7 @@ void Core::check_quorum_contact() {
             if (seat.id == self_.id) return self_.now;
             const auto peer = peers_.find(seat.id);
             if (peer == peers_.end() || !peer->second.heard) return self_.leader_since;
-            return may_sit(seat, peer->second.speaker) ? peer->second.heard_at : Instant{};
+            return may_sit(seat, peer->second.identity) ? peer->second.heard_at : Instant{};
         },
         self_.now);
     if (contact + self_.election_timeout > self_.now) return;

@@ -50,7 +50,7 @@ std::vector<Body> some_bodies() {
         Ahead{.upto = Height(9)}};
 }
 
-const Header header{.term = Term(3), .speaker = {.incarnation = 77, .rejoined = true}};
+const Header header{.term = Term(3), .identity = {.incarnation = 77, .rejoined = true}};
 
 TEST(Encoding, EachMessageHasOneEncoding) {
     consensus::expect_one_encoding(header, some_bodies(), decode);
@@ -106,7 +106,7 @@ TEST(Encoding, RecordsComeBackUnchanged) {
     const HardState hard_state{.term = Term(4),
                                .vote = NodeId(2),
                                .boot = 3,
-                               .speaker = {.incarnation = 9, .rejoined = true}};
+                               .identity = {.incarnation = 9, .rejoined = true}};
     for (int parts = 1; parts < 8; ++parts) {
         Record record;
         if ((parts & 1) != 0) record.hard_state = hard_state;

@@ -65,7 +65,7 @@ consensus::Succession<Peer> Core::succession() const {
 void Core::leave_if_removed() {
     const Configuration& now = log_.configuration();
     const bool settled = log_.configuration_index() <= commit_ && !now.joint();
-    if (!settled || now.seats(self_.id, self_.speaker)) return;
+    if (!settled || now.seats(self_.id, self_.identity)) return;
     for (auto& [id, peer] : peers_) replicate(id, peer);
     send_commit();
     const NodeId heir = succession().heir(now.voters);

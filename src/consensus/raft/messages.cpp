@@ -54,7 +54,7 @@ void fields(auto& codec, Like<Ahead> auto& it) {
 }
 void fields(auto& codec, Like<Header> auto& it) {
     counters(codec, it.term);
-    codec(it.speaker);
+    codec(it.identity);
 }
 
 Buffer encode(const Header& header, const Body& body) {

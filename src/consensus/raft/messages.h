@@ -16,7 +16,7 @@ using consensus::ordinal_max;
 /// The sender's term and identity, before every message.
 struct Header {
     Term term;
-    Speaker speaker;
+    SenderId identity;
     bool operator==(const Header&) const = default;
 };
 

@@ -16,8 +16,8 @@ enum class Pace : uint8_t {
 
 /// What a leader knows of one peer. `match` belongs to the identity that acknowledged it.
 struct Peer {
-    Speaker speaker;
-    bool heard = false;  ///< in this term; only then is `speaker` known
+    SenderId identity;
+    bool heard = false;  ///< in this term; only then is `identity` known
     Pace pace = Pace::probe;
     bool probing = false;  ///< a probe is in flight
     Index match;

@@ -95,7 +95,7 @@ Result<Recalled> Replay::finish(const Mark& applied, const HardState& hard_state
 }  // namespace
 
 void fields(auto& codec, Like<HardState> auto& it) {
-    codec(it.term, it.vote, it.boot, it.speaker);
+    codec(it.term, it.vote, it.boot, it.identity);
 }
 
 void entries(auto& codec, Like<Record> auto& it) {

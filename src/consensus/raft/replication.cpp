@@ -167,11 +167,11 @@ void Core::on_append_reply(NodeId from, const Header& header, const AppendReply&
     const auto found = peers_.find(from);
     if (!self_.leads() || found == peers_.end() || reply.round > round_) return;
     Peer& peer = found->second;
-    if (!peer.heard || peer.speaker != header.speaker) {
+    if (!peer.heard || peer.identity != header.identity) {
         // What another incarnation acknowledged says nothing of this one's disk.
         if (peer.heard) peer = {.next = peer.next, .leaving = peer.leaving};
         peer.heard = true;
-        peer.speaker = header.speaker;
+        peer.identity = header.identity;
     }
     peer.heard_at = self_.now;
     peer.round = std::max(peer.round, reply.round);

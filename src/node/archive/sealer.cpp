@@ -10,7 +10,7 @@ namespace {
 /// Between the turns of two members to send a transaction.
 constexpr Duration turn_to_bring = 2s;
 constexpr Duration bring_again = 10s;
-constexpr Duration speak_again = 2s;
+constexpr Duration vote_interval = 2s;
 
 }  // namespace
 
@@ -32,12 +32,12 @@ void Sealer::on_look() {
         if (!map_.learn(*own_)) HF_SOMETIMES("node.range_cut_otherwise");
         own_.reset();
         bring_at_.reset();
-        speak_at_ = {};
+        vote_at_ = {};
     }
     // A node that keeps a fixed number of blocks cannot promise to have these.
     const bool is_outdated = own_ && own_epoch_ != context_.members.epoch;
     if ((!own_ || is_outdated) && context_.config.blocks_kept == 0) go_on();
-    if (own_) speak();
+    if (own_) broadcast_vote();
     if (own_) bring_due();
     place_anew();
 }
@@ -72,14 +72,14 @@ void Sealer::go_on() {
             if (!job->is_possible) builder_.reset();
             own_ = std::move(job->manifest);
             own_epoch_ = epoch;
-            speak_at_ = {};
+            vote_at_ = {};
             bring_at_.reset();
         });
 }
 
-void Sealer::speak() {
-    if (context_.now() < speak_at_) return;
-    speak_at_ = context_.now() + speak_again;
+void Sealer::broadcast_vote() {
+    if (context_.now() < vote_at_) return;
+    vote_at_ = context_.now() + vote_interval;
     const chain::SealedRange range{.number = own_->number,
                                    .from = own_->from,
                                    .upto = own_->upto,

@@ -21,7 +21,7 @@ class Sealer {
 
   private:
     void go_on();
-    void speak();
+    void broadcast_vote();
     void bring_due();
     void place_anew();
     [[nodiscard]] uint64_t gas() const;
@@ -35,7 +35,7 @@ class Sealer {
     uint64_t own_epoch_ = 0;                ///< of the members at that time
     std::map<NodeId, SealVote> heard_;      ///< each member's newest signature
     std::optional<Instant> bring_at_;       ///< if a quorum has the same result
-    Instant speak_at_, place_at_;
+    Instant vote_at_, place_at_;
 };
 
 }  // namespace holdfast::node

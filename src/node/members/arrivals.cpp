@@ -40,9 +40,9 @@ void Arrivals::on_tick() {
     look_at_ = context_.now() + notice_interval;
     if (!context_.rules.hears_of_members() || context_.awaited) return;
     // With stakes, a member may have to arrive too: if no candidate qualifies, the members stay.
-    const bool may_speak =
+    const bool may_announce =
         context_.is_member() ? context_.genesis.has_stakes() : context_.is_let_in();
-    if (may_speak && is_caught_up_() && is_expected(context_.config.self)) speak();
+    if (may_announce && is_caught_up_() && is_expected(context_.config.self)) announce();
     bring_due();
 }
 
@@ -51,7 +51,7 @@ bool Arrivals::is_expected(NodeId id) const {
 }
 
 // Where no member has an account for it, this node's own has to do.
-void Arrivals::speak() {
+void Arrivals::announce() {
     if (is_signing_) return;
     is_signing_ = true;
     const chain::Arrival arrival{

@@ -24,7 +24,7 @@ class Arrivals {
         ArrivalNotice notice;
         Instant bring_at;
     };
-    void speak();
+    void announce();
     void note(const ArrivalNotice& notice);
     void bring_due();
     [[nodiscard]] bool is_expected(NodeId id) const;

@@ -48,7 +48,7 @@ journal::Ending OldCopies::journal_ending() const {
 // more than this journal has does not accept a wrong vote. Some engines send messages before their
 // first promise. Then the report is repeated before that promise, since a later life must not start
 // without it.
-void OldCopies::before_speaking() {
+void OldCopies::before_engine_send() {
     if (has_told_promises_ || is_idle()) return;
     has_told_promises_ = hooks_.synced() != consensus::Token{};
     if (greeted_ && !has_told_promises_) return;

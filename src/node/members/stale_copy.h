@@ -26,7 +26,7 @@ class OldCopies {
     /// How far the journal is synced; of no incarnation if it holds no promises.
     [[nodiscard]] journal::Ending journal_ending() const;
     /// The engine is about to send a message.
-    void before_speaking();
+    void before_engine_send();
     void on_message(NodeId from, const JournalNotice& notice);
     /// The messages of the peer's engine do not count, since they may contradict earlier ones. If
     /// members may lie, engines expect that, and this is always false.

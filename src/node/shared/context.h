@@ -68,7 +68,7 @@ struct Context {
     }
     /// It is one of them, and has the key that the set names. If that key was lost, no node could
     /// verify its signatures.
-    [[nodiscard]] bool speaks_in(const chain::MemberSet& set) const {
+    [[nodiscard]] bool can_sign_in(const chain::MemberSet& set) const {
         const chain::Member* self = set.find(config.self);
         return self != nullptr && key_in(set).public_key() == self->voting_key;
     }

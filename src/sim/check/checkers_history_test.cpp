@@ -56,7 +56,7 @@ void History::promise(NodeId node, uint64_t term, uint64_t vote) {
     record.hard_state = raft::HardState{.term = raft::Term(term),
                                         .vote = NodeId(vote),
                                         .boot = 1,
-                                        .speaker = {incarnation_base + node.value, false}};
+                                        .identity = {incarnation_base + node.value, false}};
     persist(node, record, false);
 }
 
@@ -71,7 +71,7 @@ void History::write(NodeId node, uint64_t first, std::vector<raft::Entry> entrie
 
 void History::on_send(NodeId from, NodeId to, const raft::Body& body, uint64_t term) {
     const Buffer inner = raft::encode(
-        {.term = raft::Term(term), .speaker = {incarnation_base + from.value, false}}, body);
+        {.term = raft::Term(term), .identity = {incarnation_base + from.value, false}}, body);
     const Buffer message = node::encode_message(node::EngineMessage{*inner});
     tell([&](Checker& it) { it.on_send(from, to, *message); });
 }
@@ -79,7 +79,7 @@ void History::on_send(NodeId from, NodeId to, const raft::Body& body, uint64_t t
 void History::send(NodeId from, NodeId to, const raft::Body& body) {
     const uint64_t term = engines[from].term;
     const Buffer inner = raft::encode(
-        {.term = raft::Term(term), .speaker = {incarnation_base + from.value, false}}, body);
+        {.term = raft::Term(term), .identity = {incarnation_base + from.value, false}}, body);
     effects(from, {consensus::Send{to, inner}});
     on_send(from, to, body, term);
 }

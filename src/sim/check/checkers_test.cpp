@@ -164,9 +164,9 @@ TEST_F(Checkers, ReleaseOrderSeesRecordsThatAKillLeftInMemory) {
 
 TEST_F(Checkers, ReleaseOrderSeesAHastyMessage) {
     const raft::VoteReply reply{.ballot = raft::Ballot::poll, .granted = true};
-    const Buffer inner = raft::encode({.term = raft::Term(0), .speaker = {103, false}}, reply);
+    const Buffer inner = raft::encode({.term = raft::Term(0), .identity = {103, false}}, reply);
     raft::Record record;
-    record.hard_state = raft::HardState{.speaker = {103, false}};
+    record.hard_state = raft::HardState{.identity = {103, false}};
     const consensus::Token token(++h.tokens[three]);
     h.effects(three, {consensus::Persist{token, raft::encode(record)}, consensus::Send{one, inner},
                       consensus::Send{one, inner}});

@@ -102,9 +102,9 @@ class OneVote final : public Checker {
         if (!said) return;
         const auto* reply = std::get_if<raft::VoteReply>(&said->body);
         if (reply == nullptr || !reply->granted || reply->ballot != raft::Ballot::vote) return;
-        const raft::Speaker& speaker = said->header.speaker;
-        const VoterId voter_id{from, speaker.incarnation, speaker.rejoined};
-        if (speaker.incarnation == 0 && speaker.rejoined)
+        const raft::SenderId& identity = said->header.identity;
+        const VoterId voter_id{from, identity.incarnation, identity.rejoined};
+        if (identity.incarnation == 0 && identity.rejoined)
             violated(fmt::format("node {} votes, and nobody may know what it promised", from));
         voted(voter_id, said->header.term.value, to);
     }

@@ -154,8 +154,8 @@ class MatchIndex final : public Checker {
         const auto said = messages_.read(message);
         const auto* reply = said ? std::get_if<raft::AppendReply>(&said->body) : nullptr;
         if (reply == nullptr || !reply->accepted) return;
-        const raft::Speaker& speaker = said->header.speaker;
-        Said& most = said_[{from, speaker.incarnation, speaker.rejoined}];
+        const raft::SenderId& identity = said->header.identity;
+        Said& most = said_[{from, identity.incarnation, identity.rejoined}];
         if (most.term != said->header.term.value) most = {.term = said->header.term.value};
         most.index = std::max(most.index, reply->index.value);
     }

@@ -142,7 +142,7 @@ MemberModel::Effect MemberModel::seal(const Call& call) {
 MemberModel::Effect MemberModel::set_room(const Call& call) {
     constexpr uint64_t gigabytes_each = 8, weight_max = 4096;
     const NodeId id(word_at(call.data, 0).low64());
-    if (!speaks_for(id, call.from)) return {};
+    if (!may_act_for(id, call.from)) return {};
     const uint64_t gigabytes = word_at(call.data, 1).low64();
     rooms_[id] = std::min((gigabytes + gigabytes_each - 1) / gigabytes_each, weight_max);
     return {.success = true, .paid = {}};

@@ -87,7 +87,7 @@ class MemberModel {
     /// The member has new keys from the next epoch on.
     virtual void on_new_keys(NodeId /*id*/, const Call& /*call*/) {}
     /// Whether this account may report things about the member that need no approval.
-    [[nodiscard]] virtual bool speaks_for(NodeId id, const Address& who) const {
+    [[nodiscard]] virtual bool may_act_for(NodeId id, const Address& who) const {
         return may_change(id, who);
     }
     virtual Effect punish(NodeId guilty, uint64_t epoch_of_guilt, const Call& call) = 0;

@@ -52,12 +52,12 @@ void PaxosModel::apply(const AcceptorId& acceptor_id, const paxos::Record& recor
     Acceptor& acceptor = acceptors_.at(acceptor_id);
     if (token <= acceptor.newest) return;
     acceptor.newest = token;
-    if (record.hard_state && record.hard_state->speaker.incarnation == acceptor_id.second) {
+    if (record.hard_state && record.hard_state->identity.incarnation == acceptor_id.second) {
         if (record.hard_state->ballot < acceptor.promised)
             problems.promise.push_back(
                 fmt::format("node {} takes a promise back", acceptor_id.first));
         acceptor.promised = record.hard_state->ballot;
-        acceptor.rejoined = record.hard_state->speaker.rejoined;
+        acceptor.rejoined = record.hard_state->identity.rejoined;
     }
     for (const paxos::Acceptance& one : record.accepted) accepted(acceptor_id, one);
     settle();
@@ -132,7 +132,7 @@ void PaxosModel::on_message(NodeId from, ByteView bytes) {
     if (bytes.size() < 2 || (bytes[1] != promise_kind && bytes[1] != accepted_kind)) return;
     const auto message = paxos::decode(bytes);
     if (!message) return problems.promise.push_back("a message does not decode");
-    const auto found = acceptors_.find({from, message->header.speaker.incarnation});
+    const auto found = acceptors_.find({from, message->header.identity.incarnation});
     if (found == acceptors_.end()) return;  // a node that abstains permanently
     Acceptor& acceptor = found->second;
     const paxos::Ballot& ballot = message->header.ballot;

@@ -184,7 +184,7 @@ bool ModelNode::has(uint64_t index) const {
 
 const ModelNode* RaftModel::find(const VoterId& voter_id) const {
     const auto live = nodes_.find(voter_id.node);
-    if (live != nodes_.end() && live->second.spoke && live->second.voter_id == voter_id)
+    if (live != nodes_.end() && live->second.has_identity && live->second.voter_id == voter_id)
         return &live->second;
     const auto gone = retired_.find(voter_id);
     return gone == retired_.end() ? nullptr : &gone->second;
@@ -197,7 +197,7 @@ void RaftModel::on_start(NodeId id, const consensus::Base& base,
     // A journal stays "lost" for its whole life, so only its incarnation shows that it is new.
     const bool damaged = health == consensus::JournalHealth::damaged;
     const bool begun_anew = damaged || node.incarnation != incarnation;
-    if (begun_anew && node.spoke) retired_.insert_or_assign(node.voter_id, node);
+    if (begun_anew && node.has_identity) retired_.insert_or_assign(node.voter_id, node);
     if (begun_anew) node = {};
     node.incarnation = incarnation;
     node.up = true;
@@ -256,11 +256,12 @@ void RaftModel::take_record(NodeId id, ModelNode& node, const consensus::Persist
     if (record->hard_state) {
         node.hard_state = *record->hard_state;
         node.promises.emplace_back(persist.token.value, node.hard_state);
-        const raft::Speaker& speaker = node.hard_state.speaker;
-        const VoterId voter_id{id, speaker.incarnation, speaker.rejoined};
-        if (node.spoke && node.voter_id != voter_id) complain("speaks as another than before");
+        const raft::SenderId& identity = node.hard_state.identity;
+        const VoterId voter_id{id, identity.incarnation, identity.rejoined};
+        if (node.has_identity && node.voter_id != voter_id)
+            complain("speaks as another than before");
         node.voter_id = voter_id;
-        node.spoke = true;
+        node.has_identity = true;
     }
     if (!record->entries.empty()) {
         step_.appended = record->first.value;

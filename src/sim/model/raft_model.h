@@ -82,7 +82,7 @@ ModelProbe read_probe(const consensus::Probe& probe);
 
 struct ModelNode {
     VoterId voter_id;
-    bool spoke = false;  ///< `voter_id` is known, from the first record
+    bool has_identity = false;  ///< `voter_id` is known, from the first record
     bool up = false;
     uint64_t incarnation = 0;  ///< of the journal, as the node reported it at its start
     ModelLog log;
@@ -152,7 +152,7 @@ bool RaftModel::majority_of(const std::vector<raft::Seat>& seats, F has) const {
     for (const raft::Seat& seat : seats) {
         bool found = false;
         const auto live = nodes_.find(seat.id);
-        if (live != nodes_.end() && live->second.spoke && sits(seat, live->second.voter_id))
+        if (live != nodes_.end() && live->second.has_identity && sits(seat, live->second.voter_id))
             found = has(live->second);
         for (auto it = retired_.lower_bound({seat.id, 0, false});
              !found && it != retired_.end() && it->first.node == seat.id; ++it)

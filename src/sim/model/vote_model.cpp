@@ -40,12 +40,12 @@ class VoteModel final : public MemberModel {
 
     Effect call_members(const Call& call) override;
     Effect punish(NodeId guilty, uint64_t epoch_of_guilt, const Call& call) override;
-    [[nodiscard]] bool speaks_for(NodeId id, const Address& who) const override {
+    [[nodiscard]] bool may_act_for(NodeId id, const Address& who) const override {
         const auto at = now_.find(id);
         return at != now_.end() && at->second.operator_account == who;
     }
     [[nodiscard]] bool may_change(NodeId id, const Address& who) const override {
-        return speaks_for(id, who) && decided_.size() < pending_max;
+        return may_act_for(id, who) && decided_.size() < pending_max;
     }
     /// An expected member arrives.
     Effect arrive(const Call& call);

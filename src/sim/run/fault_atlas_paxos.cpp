@@ -97,7 +97,7 @@ bool PaxosAtlas::votes(const Machine& machine) const {
     if (core == nullptr || now.terms.empty()) return false;
     const auto role = core->status().role;
     return (role == "leader" || role == "follower") &&
-           now.newest().seats(machine.id(), core->hard_state().speaker);
+           now.newest().seats(machine.id(), core->hard_state().identity);
 }
 
 std::vector<NodeId> PaxosAtlas::draw_core(Random& random) {

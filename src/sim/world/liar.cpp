@@ -236,9 +236,9 @@ void Liar::tell(bft::Body body, NodeId to, std::vector<Buffer>& out) {
             [&](bft::Answer& it) {
                 if (exaggerates) it.seen.view /= 2;
                 if (exaggerates && random_.chance(1, 2))
-                    it.spoken.view /= 2;
+                    it.highest_signed.view /= 2;
                 else if (exaggerates)
-                    it.spoken.view += random_.below(4);
+                    it.highest_signed.view += random_.below(4);
                 if (random_.chance(withholds_, 100)) it.certificate.reset();
                 out.push_back(message(it));
             },
