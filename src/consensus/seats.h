@@ -21,7 +21,8 @@ struct Seat {
 /// The sender's identity, which is in every message.
 struct SenderId {
     uint64_t incarnation = 0;
-    bool rejoined = false;  ///< its journal replaced a lost one; true for that journal's whole life
+    bool rejoined =
+        false;  ///< its journal replaced a lost one; true for that journal's whole lifetime
     auto operator<=>(const SenderId&) const = default;
 };
 

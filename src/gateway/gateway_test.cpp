@@ -92,7 +92,7 @@ class GatewayToTwo : public ::testing::Test {
             part->tell("eth_getCode", R"("0x")");
             part->tell("eth_blockNumber", number == 0 ? R"("0x5")" : R"("0x9")");
         }
-        lives(own_hash);
+        set_home(own_hash);
         auto started = Gateway::start(
             {.listen = "127.0.0.1:0"},
             {.own = own.endpoint(), .others = {{.name = "other", .url = other.endpoint()}}},
@@ -102,7 +102,7 @@ class GatewayToTwo : public ::testing::Test {
         http = std::make_unique<api::testing::Socket>(gateway->port());
     }
     /// Sets the home of every account.
-    void lives(const Hash32& home, uint64_t sent = 0) {
+    void set_home(const Hash32& home, uint64_t sent = 0) {
         for (const auto& [part, number, hash] :
              {std::tuple{&own, 0U, own_hash}, std::tuple{&other, 1U, other_hash}}) {
             part->tell("eth_getBalance", fmt::format(R"("{:#x}")", 3 + number));
@@ -143,7 +143,7 @@ class GatewayToTwo : public ::testing::Test {
 };
 
 TEST_F(GatewayToTwo, AddsUpWhatLiesOnAllAndTellsTheHighestBlock) {
-    lives(other_hash);
+    set_home(other_hash);
     EXPECT_EQ(ask("eth_getBalance", someone + R"(,"latest")"), R"("0x7")");
     EXPECT_EQ(ask("eth_blockNumber"), R"("0x9")");
     EXPECT_EQ(ask("eth_getBalance", someone + R"(,"0x9")"), R"("0x7")") << "it means the latest";
@@ -172,7 +172,7 @@ TEST_F(GatewayByHttps, AddsUpWhatLiesOnAll) {
 
 TEST_F(GatewayToTwo, AsksTheHomeOfAnAccountForItsNonce) {
     other.tell("eth_getTransactionCount", R"("0x10000000003")");
-    lives(other_hash);
+    set_home(other_hash);
     EXPECT_EQ(ask("eth_getTransactionCount", someone + R"(,"pending")"), R"("0x10000000003")");
     const json::value home = json::parse(ask("holdfast_home", someone));
     EXPECT_EQ(home.at("home").as_string(), hex(other_hash));
@@ -180,7 +180,7 @@ TEST_F(GatewayToTwo, AsksTheHomeOfAnAccountForItsNonce) {
 }
 
 TEST_F(GatewayToTwo, BringsATransactionWhereItWasSignedFor) {
-    lives(own_hash);
+    set_home(own_hash);
     own.tell("eth_sendRawTransaction", R"("0x01")");
     other.tell("eth_sendRawTransaction", R"("0x02")");
     EXPECT_EQ(ask("eth_sendRawTransaction", payment(4, payee)), R"("0x01")");
@@ -189,7 +189,7 @@ TEST_F(GatewayToTwo, BringsATransactionWhereItWasSignedFor) {
 }
 
 TEST_F(GatewayToTwo, CallsAContractWhereItIsAndLetsNobodyPayItFromElsewhere) {
-    lives(own_hash);
+    set_home(own_hash);
     other.tell("eth_getCode", R"("0x6001")");
     other.tell("eth_call", "error execution reverted: no");
     const std::string call = fmt::format(R"({{"from":{},"to":{}}})", someone, someone);
@@ -233,7 +233,7 @@ TEST_F(GatewayToTwo, HasRemovedAFilterIfOneLedgerHas) {
 }
 
 TEST_F(GatewayToTwo, GoesOnWithoutOneThatDoesNotAnswer) {
-    lives(own_hash, 1);
+    set_home(own_hash, 1);
     own.tell("eth_sendRawTransaction", R"("0x01")");
     EXPECT_EQ(ask("eth_getBalance", someone), R"("0x7")");
     other.stop();
@@ -242,7 +242,7 @@ TEST_F(GatewayToTwo, GoesOnWithoutOneThatDoesNotAnswer) {
     const std::string unknown = ask("eth_sendRawTransaction", payment((uint64_t{1} << 40), payee));
     EXPECT_TRUE(unknown.contains("gateway.ledger_silent")) << unknown;
     EXPECT_TRUE(unknown.contains("ledger other at 127.0.0.1:")) << unknown;
-    lives(other_hash);
+    set_home(other_hash);
     const std::string balance = ask("eth_getBalance", someone);
     EXPECT_TRUE(balance.contains("gateway.ledger_silent")) << balance;
     // The address might be a contract there.

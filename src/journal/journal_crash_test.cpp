@@ -139,7 +139,7 @@ TEST_P(JournalCrash, AtEveryOperationOfALife) {
 
 // A killed process leaves data that is only in the machine's memory. The next process must not rely
 // on it before it is on disk: the power may fail at any of its first steps.
-TEST(JournalLives, KilledAnywhereAndThenWithoutPowerAnywhereInTheNextLife) {
+TEST(JournalBoots, KilledAnywhereAndThenWithoutPowerAnywhereInTheNextLife) {
     for (uint64_t seed = 1; seed <= 10; ++seed) {
         for (uint64_t killed = 0; killed < 60; ++killed) {
             for (uint64_t operations = 0; operations < 10; ++operations) {
@@ -161,7 +161,7 @@ TEST_P(JournalCrash, ManyLivesInARow) {
         SCOPED_TRACE(fmt::format("seed {}", seed));
         History history(seed);
         Random random(seed * 7919);
-        for (int life = 0; life < 30; ++life) {
+        for (int boot = 0; boot < 30; ++boot) {
             const uint64_t operations = random.below(50);
             history.live(operations, lose_power || random.chance(1, 4));
             if (HasFailure()) return;

@@ -3,7 +3,7 @@
 #include "ledger/testing/rights_chain.h"
 #include "ledger/testing/test_code.h"
 
-namespace holdfast::ledger::second_lives {
+namespace holdfast::ledger::recreated_contracts {
 namespace {
 
 using namespace testing;  // NOLINT(google-build-using-namespace)
@@ -148,7 +148,7 @@ void expect_as_model(const Reader& reader, Height height, const Model& model) {
     EXPECT_EQ(reader.account(heir, height).value().balance, U256(model.inherited));
 }
 
-TEST(SecondLives, AContractStartsEmptyAtAnAddressThatWasUsedBefore) {
+TEST(RecreatedContracts, AContractStartsEmptyAtAnAddressThatWasUsedBefore) {
     chain::Genesis genesis = free_genesis();
     genesis.gas_limit = 100'000'000;
     genesis.alloc[factory] = {.nonce = 1, .code = factory_code()};
@@ -177,4 +177,4 @@ TEST(SecondLives, AContractStartsEmptyAtAnAddressThatWasUsedBefore) {
 }
 
 }  // namespace
-}  // namespace holdfast::ledger::second_lives
+}  // namespace holdfast::ledger::recreated_contracts

@@ -169,8 +169,8 @@ void Connection::send_out() {
 void Connection::change_old_keys(size_t bytes) {
     records_ += bytes / record_bytes_max + 1;
     const auto now = std::chrono::steady_clock::now();
-    const KeyLimits& life = tls_.key_limits();
-    if (records_ < life.records && now - keys_since_ < life.age) return;
+    const KeyLimits& key_lifetime = tls_.key_limits();
+    if (records_ < key_lifetime.records && now - keys_since_ < key_lifetime.age) return;
     if (!renew_keys(session_.get())) return;
     records_ = 0;
     keys_since_ = now;

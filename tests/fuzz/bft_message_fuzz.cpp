@@ -52,9 +52,9 @@ consensus::Members founders() {
 }
 
 /// The engine with its host, whose disk and workers may be slow.
-class Life {
+class Boot {
   public:
-    Life() { begin(); }
+    Boot() { begin(); }
 
     void begin() {
         waiting_.clear();
@@ -184,8 +184,8 @@ class Life {
 // What few bytes name: chance finds no message that fits the votes of a quorum.
 class Maker {
   public:
-    explicit Maker(const Life& life)
-        : shown_(life.shown()), epoch_(life.probe("epoch")), view_(life.probe("view")) {}
+    explicit Maker(const Boot& boot)
+        : shown_(boot.shown()), epoch_(boot.probe("epoch")), view_(boot.probe("view")) {}
 
     /// Null: there is nothing yet that it could be about.
     [[nodiscard]] std::optional<bft::Body> make(NodeId from, uint8_t kind, uint8_t which) const {
@@ -266,24 +266,24 @@ class Maker {
 };
 
 /// What happens next to the engine.
-void go_on(Life& life, Reader& in) {
+void go_on(Boot& boot, Reader& in) {
     const uint8_t what = in.u8();
     const NodeId from(fuzz::tested.value + what % 4);
     const bool is_made = (what & 4) != 0, is_host_slow = (what & 8) != 0;
-    life.pass((what >> 4) * 50ms);
+    boot.pass((what >> 4) * 50ms);
     if (from == fuzz::tested && is_made) {
-        life.begin();
+        boot.begin();
     } else if (from == fuzz::tested) {
-        life.step(consensus::Silent{{NodeId(2), NodeId(3), fuzz::liar}});
-        life.step(consensus::Read{});
+        boot.step(consensus::Silent{{NodeId(2), NodeId(3), fuzz::liar}});
+        boot.step(consensus::Read{});
     } else if (is_made) {
         const uint8_t kind = in.u8();
-        const auto body = Maker(life).make(from, kind, in.u8());
-        if (body) life.receive(from, *bft::encode(*body));
+        const auto body = Maker(boot).make(from, kind, in.u8());
+        if (body) boot.receive(from, *bft::encode(*body));
     } else {
-        life.receive(from, in.raw(std::min<size_t>(in.u16(), in.left())));
+        boot.receive(from, in.raw(std::min<size_t>(in.u16(), in.left())));
     }
-    if (!is_host_slow) life.settle();
+    if (!is_host_slow) boot.settle();
 }
 
 }  // namespace
@@ -293,10 +293,10 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size);
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     const ByteView input(data, size);
     check_decoder(input);
-    Life life;
+    Boot boot;
     Reader in(input);
     constexpr int steps_max = 300;
-    for (int i = 0; i < steps_max && in.left() > 0; ++i) go_on(life, in);
-    life.settle();
+    for (int i = 0; i < steps_max && in.left() > 0; ++i) go_on(boot, in);
+    boot.settle();
     return 0;
 }

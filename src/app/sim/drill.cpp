@@ -33,11 +33,11 @@ bool run_share(const DrillOptions& options, size_t job) {
     });
     bool held = true;
     sim::DrillOutcome all;
-    uint64_t lives = 0;
+    uint64_t boots = 0;
     for (uint64_t i = job; i < options.seeds; i += options.jobs) {
         const uint64_t seed = drilled_seed = options.seed + i;
         const sim::DrillOutcome one = sim::run_drill(options.engine, seed);
-        ++lives;
+        ++boots;
         all.blocks += one.blocks;
         all.tail += one.tail;
         all.went_another += one.went_another;
@@ -49,7 +49,7 @@ bool run_share(const DrillOptions& options, size_t job) {
     fmt::print(
         "{} runs, {} blocks, {} payloads that only journals had, {} nodes with certified blocks of "
         "their own\n",
-        lives, all.blocks, all.tail, all.went_another);
+        boots, all.blocks, all.tail, all.went_another);
     std::fflush(stdout);
     return held;
 }

@@ -45,11 +45,11 @@ consensus::Family family() {
         config.voting_key = has_device
                                 ? crypto::VotingKey(std::make_shared<SlowDevice>(config.self))
                                 : crypto::VotingKey(seed_of(config.self));
-        if (start.life == start.option("keyless_life", UINT64_MAX))
+        if (start.boot == start.option("keyless_life", UINT64_MAX))
             config.voting_key = crypto::VotingKey(crypto::NodeSeed{});
         config.proposes_early = start.option("early", 1) != 0;
         // Another one for each start, as in a node: it numbers inquiries.
-        config.seed = start.option("seed", 0) ^ (start.life << 48);
+        config.seed = start.option("seed", 0) ^ (start.boot << 48);
         config.incarnation = start.incarnation;
         config.epoch_blocks = start.option("epoch", 1'000'000);
         config.payload_bytes_max = start.option("payload", config.payload_bytes_max);

@@ -13,17 +13,17 @@ struct Behind {
     uint64_t round = 0;
 };
 /// One run of a node. A new journal also counts its boots from the start again.
-struct Life {
+struct BootId {
     uint64_t incarnation = 0;
     uint64_t boot = 0;
-    bool operator==(const Life&) const = default;
+    bool operator==(const BootId&) const = default;
 };
 struct ReadRequest {
-    Life asker;  ///< the run that asks
+    BootId asker;  ///< the run that asks
     uint64_t number = 0;
 };
 struct ReadReply {
-    Life asker;
+    BootId asker;
     uint64_t number = 0;
     bool granted = false;
     Height height;
@@ -33,7 +33,7 @@ void fields(auto& codec, Like<Behind> auto& it) {
     counters(codec, it.upto);
     codec(it.round);
 }
-void fields(auto& codec, Like<Life> auto& it) {
+void fields(auto& codec, Like<BootId> auto& it) {
     codec(it.incarnation, it.boot);
 }
 void fields(auto& codec, Like<ReadRequest> auto& it) {

@@ -46,11 +46,11 @@ void ReadQueue::forward() {
     forwarded_.swap(waiting_);
     ++number_;
     expire_at_ = self_.now + self_.election_timeout * timeouts_waited_max;
-    out_.ask(self_.leader, {.asker = self_.life(), .number = number_});
+    out_.ask(self_.leader, {.asker = self_.boot_id(), .number = number_});
 }
 
 bool ReadQueue::on_reply(NodeId from, const ReadReply& reply) {
-    const bool is_current = from == self_.leader && reply.asker == self_.life() &&
+    const bool is_current = from == self_.leader && reply.asker == self_.boot_id() &&
                             reply.number == number_ && !forwarded_.empty();
     if (!is_current) return true;
     if (reply.granted) {

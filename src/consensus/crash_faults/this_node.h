@@ -52,7 +52,7 @@ struct ThisNode {
         return seat.id == id && may_sit(seat, identity);
     }
 
-    [[nodiscard]] Life life() const { return {identity.incarnation, boot}; }
+    [[nodiscard]] BootId boot_id() const { return {identity.incarnation, boot}; }
 
     void restart_election_timer();
     /// Call it after each step, with the term or round, and the newest delivered block. The

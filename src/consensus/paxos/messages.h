@@ -76,7 +76,7 @@ struct Decided {
 using consensus::Behind;
 /// Campaign at once.
 struct Campaign {};
-using consensus::Life;
+using consensus::BootId;
 using consensus::ReadReply;
 using consensus::ReadRequest;
 

@@ -118,7 +118,7 @@ class Chaos : public consensus::Storm {
         const Machine& machine = cluster_.machine(id);
         if (!machine.engine) return;
         // Each engine counts from zero.
-        uint64_t& seen = seen_[{id, machine.lives}];
+        uint64_t& seen = seen_[{id, machine.boots}];
         for (const auto& [name, value] : machine.engine->probe())
             if (name == "reorganisations") reverts_ += value - std::exchange(seen, value);
     }

@@ -54,7 +54,7 @@ struct TimeoutNow {};
 struct Ahead {
     Height upto;
 };
-using consensus::Life;
+using consensus::BootId;
 using consensus::ReadReply;
 using consensus::ReadRequest;
 

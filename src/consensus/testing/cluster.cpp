@@ -376,7 +376,7 @@ void Cluster::restart(NodeId id) {
     Effects effects;
     machine.engine = family_.restore({.self = id,
                                       .incarnation = machine.incarnation,
-                                      .life = machine.lives++,
+                                      .boot = machine.boots++,
                                       .base = base,
                                       .records = machine.journal,
                                       .health = machine.health,

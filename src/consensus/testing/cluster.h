@@ -19,7 +19,7 @@ struct Family {
     struct Start {
         NodeId self;
         uint64_t incarnation = 0;
-        uint64_t life = 0;  ///< the machine's restarts so far
+        uint64_t boot = 0;  ///< the machine's restarts so far
         const Base& base;
         const std::vector<JournalRecord>& records;
         JournalHealth health = JournalHealth::intact;
@@ -68,7 +68,7 @@ struct Block {
 /// One machine: an engine if it is up, a disk, and a ledger that executes nothing.
 struct Machine {
     std::unique_ptr<Engine> engine;
-    uint64_t lives = 0;  ///< of engines, so far
+    uint64_t boots = 0;  ///< of engines, so far
     uint64_t incarnation = 1;
     JournalHealth health = JournalHealth::intact;
     Members founding;

@@ -49,8 +49,9 @@ class CrashStorm : public Storm {
     [[nodiscard]] bool own_their_seats(const std::vector<Seat>& seats) {
         return std::ranges::all_of(seats, [&](const Seat& seat) {
             const Machine& owner = cluster_.machine(seat.id);
-            const bool first_life = seat.incarnation == 0 && owner.health == JournalHealth::intact;
-            return first_life || seat.incarnation == owner.incarnation;
+            const bool first_journal =
+                seat.incarnation == 0 && owner.health == JournalHealth::intact;
+            return first_journal || seat.incarnation == owner.incarnation;
         });
     }
 

@@ -17,7 +17,7 @@ void OldCopies::start(const journal::Recovered& recovered) {
     // Without votes, a journal has no promises.
     if (!context_.traits.members_vote) return;
     mine_.incarnation = recovered.incarnation;
-    mine_.life = context_.config.fresh_incarnation;
+    mine_.boot = context_.config.fresh_incarnation;
     if (!recovered.records.empty()) mine_.begun = recovered.records.back().token;
     const Bytes first = ledger::keys::journal_heard_of({});
     const size_t prefix = ledger::keys::journals_heard.size();
@@ -33,10 +33,10 @@ void OldCopies::start(const journal::Recovered& recovered) {
     });
 }
 
-JournalLife OldCopies::now() const {
-    JournalLife life = mine_;
-    life.last = std::max(mine_.begun, hooks_.synced());
-    return life;
+JournalBoot OldCopies::now() const {
+    JournalBoot boot = mine_;
+    boot.last = std::max(mine_.begun, hooks_.synced());
+    return boot;
 }
 
 journal::Ending OldCopies::journal_ending() const {
@@ -46,7 +46,7 @@ journal::Ending OldCopies::journal_ending() const {
 
 // The report goes before the engine's messages, and on the same connection. So a member that knows
 // more than this journal has does not accept a wrong vote. Some engines send messages before their
-// first promise. Then the report is repeated before that promise, since a later life must not start
+// first promise. Then the report is repeated before that promise, since a later boot must not start
 // without it.
 void OldCopies::before_engine_send() {
     if (has_told_promises_ || is_idle()) return;
@@ -67,7 +67,7 @@ void OldCopies::tell(NodeId to) {
     context_.send(
         to, env::Priority::consensus,
         JournalNotice{.mine = now(),
-                      .yours = heard == heard_.end() ? JournalLife{} : heard->second.reminder});
+                      .yours = heard == heard_.end() ? JournalBoot{} : heard->second.reminder});
 }
 
 void OldCopies::on_message(NodeId from, const JournalNotice& notice) {
@@ -77,21 +77,21 @@ void OldCopies::on_message(NodeId from, const JournalNotice& notice) {
 }
 
 // A peer repeats the last report of this node. If that is newer than the moment when this node
-// learned of the peer's newest life, the peer sent its message after that moment. There is no other
+// learned of the peer's newest boot, the peer sent its message after that moment. There is no other
 // way to tell a new journal from a late message of an older one, since incarnations are random.
-bool OldCopies::is_newest(const Heard& heard, const JournalLife& answered) const {
-    return answered.life == mine_.life && (!heard.since || answered.last > *heard.since);
+bool OldCopies::is_newest(const Heard& heard, const JournalBoot& answered) const {
+    return answered.boot == mine_.boot && (!heard.since || answered.last > *heard.since);
 }
 
 void OldCopies::hear(NodeId from, const JournalNotice& notice) {
-    const JournalLife& said = notice.mine;
+    const JournalBoot& said = notice.mine;
     if (said.incarnation == 0) return;
     Heard& heard = heard_[from];
     const bool is_new = is_newest(heard, notice.yours);
-    if (!is_new && std::ranges::find(heard.earlier, said.life) != heard.earlier.end()) return;
+    if (!is_new && std::ranges::find(heard.earlier, said.boot) != heard.earlier.end()) return;
     auto& all = heard.journals;
-    const auto known = std::ranges::find(all, said.incarnation, &JournalLife::incarnation);
-    if (known != all.end() && known->life == said.life && known->last != journal::beyond_any) {
+    const auto known = std::ranges::find(all, said.incarnation, &JournalBoot::incarnation);
+    if (known != all.end() && known->boot == said.boot && known->last != journal::beyond_any) {
         heard.has_forgotten = false;
         if (said.last <= known->last) return;
         const bool is_first_promise = known->last == known->begun;
@@ -109,16 +109,16 @@ void OldCopies::hear(NodeId from, const JournalNotice& notice) {
         // The message may be late, and must not end the journal in use. If it is not late, the peer
         // repeats this node's answer, and that decides.
         heard.reminder = said;
-        if (notice.yours.life == mine_.life && notice.yours.last >= now().last) return;
+        if (notice.yours.boot == mine_.boot && notice.yours.last >= now().last) return;
     }
     tell(from);
 }
 
-void OldCopies::accept(NodeId from, const JournalLife& said) {
+void OldCopies::accept(NodeId from, const JournalBoot& said) {
     Heard& heard = heard_.at(from);
     auto& all = heard.journals;
     if (!all.empty()) {
-        heard.earlier.push_back(all.back().life);
+        heard.earlier.push_back(all.back().boot);
         if (heard.earlier.size() > earlier_max) heard.earlier.pop_front();
         if (all.back().incarnation == said.incarnation)
             all.pop_back();
@@ -127,13 +127,13 @@ void OldCopies::accept(NodeId from, const JournalLife& said) {
     }
     if (all.size() == journals_max) all.erase(all.begin());
     all.push_back(said);
-    std::erase(heard.earlier, said.life);
+    std::erase(heard.earlier, said.boot);
     heard.since = now().last;
     heard.reminder = said;
     keep(from, true);
 }
 
-// The start of a life, and its first promise, are written to disk at once: this node may restart,
+// The start of a boot, and its first promise, are written to disk at once: this node may restart,
 // too, before the peer needs the answer.
 void OldCopies::keep(NodeId of, bool durably) const {
     Writer out;
@@ -153,9 +153,9 @@ bool OldCopies::has_forgotten(NodeId peer) const {
     return heard != heard_.end() && heard->second.has_forgotten;
 }
 
-void OldCopies::judge(NodeId from, const JournalLife& remembered) {
+void OldCopies::judge(NodeId from, const JournalBoot& remembered) {
     const bool knows_more = remembered.incarnation == mine_.incarnation &&
-                            remembered.life != mine_.life && remembered.last > mine_.begun;
+                            remembered.boot != mine_.boot && remembered.last > mine_.begun;
     if (!knows_more) return;
     contradicted_by_.insert(from);
     uint64_t weight = 0;
@@ -166,7 +166,7 @@ void OldCopies::judge(NodeId from, const JournalLife& remembered) {
         begin_anew();
 }
 
-// As after damage to the journal: the next life treats it as damaged.
+// As after damage to the journal: the next boot treats it as damaged.
 void OldCopies::begin_anew() {
     HF_SOMETIMES("node.older_copy_found");
     is_ending_ = true;
@@ -186,7 +186,7 @@ void OldCopies::begin_anew() {
         [this] { context_.ports.events.on_turn({}, {}); });
 }
 
-// Most copies are made of a stopped node, or long before they are needed. So the note of a new life
+// Most copies are made of a stopped node, or long before they are needed. So the note of a new boot
 // is flushed soon, and does not wait for the next flush.
 void OldCopies::on_tick() {
     if (is_idle()) return;

@@ -39,34 +39,34 @@ class OldCopies {
   private:
     struct Heard {
         /// Each at its latest state, the newest last. An older one must not return.
-        std::vector<JournalLife> journals;
-        JournalLife reminder;  ///< the one that is reported to the peer
-        /// Where this node's own journal ended when it learned of the newest life; null: that was
+        std::vector<JournalBoot> journals;
+        JournalBoot reminder;  ///< the one that is reported to the peer
+        /// Where this node's own journal ended when it learned of the newest boot; null: that was
         /// before this node started.
         std::optional<consensus::Token> since;
-        std::deque<uint64_t> earlier;  ///< lives whose late messages do not count
+        std::deque<uint64_t> earlier;  ///< boots whose late messages do not count
         bool has_forgotten = false;
     };
 
     [[nodiscard]] bool is_idle() const { return mine_.incarnation == 0 || is_ending_; }
-    [[nodiscard]] JournalLife now() const;
+    [[nodiscard]] JournalBoot now() const;
     void tell(NodeId to);
     void tell_all();
     void hear(NodeId from, const JournalNotice& notice);
-    [[nodiscard]] bool is_newest(const Heard& heard, const JournalLife& answered) const;
-    void accept(NodeId from, const JournalLife& said);
+    [[nodiscard]] bool is_newest(const Heard& heard, const JournalBoot& answered) const;
+    void accept(NodeId from, const JournalBoot& said);
     void keep(NodeId of, bool durably) const;
-    void judge(NodeId from, const JournalLife& remembered);
+    void judge(NodeId from, const JournalBoot& remembered);
     void begin_anew();
 
     const Context& context_;
     Hooks hooks_;
-    JournalLife mine_;
+    JournalBoot mine_;
     std::map<NodeId, Heard> heard_;
     std::set<NodeId> contradicted_by_;  ///< members that know more than this journal has
     Instant next_;
     bool greeted_ = false, has_told_promises_ = false;
-    bool is_noted_ = false;   ///< the store has a note of this life
+    bool is_noted_ = false;   ///< the store has a note of this boot
     bool is_ending_ = false;  ///< the node is about to restart without this journal
 };
 

@@ -25,12 +25,12 @@ class OldCopiesTest : public NodeTest {
     /// Whether a notice shows that it was sent after all that node 2 said before, or may be late.
     enum class Sent : uint8_t { now, before };
     /// Node 2 hears this of node 1's journal, and may answer what it remembers of it.
-    std::optional<JournalLife> answer_to(const JournalLife& said, Sent sent = Sent::now) {
+    std::optional<JournalBoot> answer_to(const JournalBoot& said, Sent sent = Sent::now) {
         wire_.items.clear();
-        JournalLife heard;
+        JournalBoot heard;
         if (sent == Sent::now)
             heard = {.incarnation = 1,
-                     .life = 1000 * machine(2).lives + 2,
+                     .boot = 1000 * machine(2).boots + 2,
                      .last = consensus::Token(++answers_ + 1'000'000)};
         const JournalNotice notice{.mine = said, .yours = heard};
         machine(2).node->on_message(NodeId(1), encode_message(notice));
@@ -40,14 +40,14 @@ class OldCopiesTest : public NodeTest {
         }
         return std::nullopt;
     }
-    static JournalLife life(uint64_t number, uint64_t begun, uint64_t last) {
+    static JournalBoot boot(uint64_t number, uint64_t begun, uint64_t last) {
         return {.incarnation = 7,
-                .life = number,
+                .boot = number,
                 .begun = consensus::Token(begun),
                 .last = consensus::Token(last)};
     }
-    static JournalLife life_of_next_journal(uint64_t number, uint64_t begun, uint64_t last) {
-        JournalLife next = life(number, begun, last);
+    static JournalBoot boot_of_next_journal(uint64_t number, uint64_t begun, uint64_t last) {
+        JournalBoot next = boot(number, begun, last);
         next.incarnation = 8;
         return next;
     }
@@ -132,7 +132,7 @@ TEST_F(OldCopiesTest, TheJournalIsSpokenOfBeforeTheFirstWordAndBeforeTheFirstPro
 TEST_F(OldCopiesTest, WhereMembersMayLieOneOfThemIsNotEnough) {
     make(4, [](chain::Genesis& genesis) { genesis.engine = chain::EngineKind::bft; });
     start_all();
-    const JournalNotice notice{.yours = {.incarnation = 1, .life = 1, .last = consensus::Token(9)}};
+    const JournalNotice notice{.yours = {.incarnation = 1, .boot = 1, .last = consensus::Token(9)}};
     for (int i = 0; i < 2; ++i) machine(1).node->on_message(NodeId(2), encode_message(notice));
     settle();
     EXPECT_FALSE(machine(1).is_to_start_again);
@@ -145,34 +145,34 @@ TEST_F(OldCopiesTest, WhatWasHeardOutlivesTheProcess) {
     make(3);
     start_all();
     cut_ = {1};
-    EXPECT_TRUE(answer_to(life(1, 0, 10)));
+    EXPECT_TRUE(answer_to(boot(1, 0, 10)));
     settle();
     machine(2).crash();
     machine(2).start();
-    const auto remembered = answer_to(life(2, 9, 9));
+    const auto remembered = answer_to(boot(2, 9, 9));
     ASSERT_TRUE(remembered);
-    EXPECT_EQ(remembered->life, 1U);
+    EXPECT_EQ(remembered->boot, 1U);
     EXPECT_EQ(remembered->last, consensus::Token(10));
 }
 
 TEST_F(OldCopiesTest, ALifeThatBeginsWhereTheLastOneEndedHasForgottenNothing) {
     make(3);
     start_all();
-    EXPECT_TRUE(answer_to(life(1, 0, 10)));
-    const auto remembered = answer_to(life(2, 10, 12));
+    EXPECT_TRUE(answer_to(boot(1, 0, 10)));
+    const auto remembered = answer_to(boot(2, 10, 12));
     ASSERT_TRUE(remembered) << "it may not have heard of this node";
-    EXPECT_EQ(remembered->life, 2U);
-    EXPECT_FALSE(answer_to(life(2, 10, 15)));
-    EXPECT_FALSE(answer_to(life(1, 0, 10), Sent::before)) << "that word was late";
+    EXPECT_EQ(remembered->boot, 2U);
+    EXPECT_FALSE(answer_to(boot(2, 10, 15)));
+    EXPECT_FALSE(answer_to(boot(1, 0, 10), Sent::before)) << "that word was late";
 }
 
 TEST_F(OldCopiesTest, AJournalThatWasReplacedNeverComesBack) {
     make(3);
     start_all();
-    EXPECT_TRUE(answer_to(life(1, 0, 10)));
-    JournalLife anew = life_of_next_journal(2, 0, 3);
+    EXPECT_TRUE(answer_to(boot(1, 0, 10)));
+    JournalBoot anew = boot_of_next_journal(2, 0, 3);
     EXPECT_TRUE(answer_to(anew));
-    const auto remembered = answer_to(life(3, 10, 10));
+    const auto remembered = answer_to(boot(3, 10, 10));
     ASSERT_TRUE(remembered);
     EXPECT_EQ(remembered->incarnation, 7U);
     EXPECT_EQ(remembered->last, journal::beyond_any);
@@ -184,25 +184,25 @@ TEST_F(OldCopiesTest, AJournalThatWasReplacedNeverComesBack) {
 TEST_F(OldCopiesTest, LateWordsOfAnEarlierJournalEndNone) {
     make(3);
     start_all();
-    EXPECT_TRUE(answer_to(life_of_next_journal(2, 0, 3)));
+    EXPECT_TRUE(answer_to(boot_of_next_journal(2, 0, 3)));
     for (int i = 0; i < 3; ++i) {
-        answer_to(life(1, 0, 10), Sent::before);
-        answer_to(life_of_next_journal(2, 0, 3), Sent::before);
+        answer_to(boot(1, 0, 10), Sent::before);
+        answer_to(boot_of_next_journal(2, 0, 3), Sent::before);
     }
-    const auto remembered = answer_to(life_of_next_journal(3, 3, 3));
+    const auto remembered = answer_to(boot_of_next_journal(3, 3, 3));
     ASSERT_TRUE(remembered);
     EXPECT_EQ(remembered->incarnation, 8U);
-    EXPECT_EQ(remembered->life, 3U) << "it lost nothing, and must not be told that it did";
+    EXPECT_EQ(remembered->boot, 3U) << "it lost nothing, and must not be told that it did";
 }
 
 // The late notice came first, and was taken for the newest.
 TEST_F(OldCopiesTest, ALifeThatIsInUseIsBelievedAgain) {
     make(3);
     start_all();
-    EXPECT_TRUE(answer_to(life(2, 3, 3)));
-    answer_to(life(1, 3, 3), Sent::before);
-    EXPECT_TRUE(answer_to(life(2, 3, 9)));
-    const auto remembered = answer_to(life(3, 5, 5));
+    EXPECT_TRUE(answer_to(boot(2, 3, 3)));
+    answer_to(boot(1, 3, 3), Sent::before);
+    EXPECT_TRUE(answer_to(boot(2, 3, 9)));
+    const auto remembered = answer_to(boot(3, 5, 5));
     ASSERT_TRUE(remembered);
     EXPECT_EQ(remembered->last, consensus::Token(9)) << "it has forgotten what life 2 promised";
 }
@@ -211,11 +211,11 @@ TEST_F(OldCopiesTest, ALifeThatIsInUseIsBelievedAgain) {
 TEST_F(OldCopiesTest, AJournalIsReplacedOnceTheNewOneHasHeardOfThisNode) {
     make(3);
     start_all();
-    EXPECT_TRUE(answer_to(life(1, 0, 10)));
-    EXPECT_TRUE(answer_to(life_of_next_journal(2, 0, 3), Sent::before)) << "to be repeated";
-    EXPECT_EQ(answer_to(life(3, 10, 10))->life, 3U) << "the older one is still the newest known";
-    EXPECT_TRUE(answer_to(life_of_next_journal(2, 0, 3)));
-    EXPECT_EQ(answer_to(life(4, 10, 10))->last, journal::beyond_any);
+    EXPECT_TRUE(answer_to(boot(1, 0, 10)));
+    EXPECT_TRUE(answer_to(boot_of_next_journal(2, 0, 3), Sent::before)) << "to be repeated";
+    EXPECT_EQ(answer_to(boot(3, 10, 10))->boot, 3U) << "the older one is still the newest known";
+    EXPECT_TRUE(answer_to(boot_of_next_journal(2, 0, 3)));
+    EXPECT_EQ(answer_to(boot(4, 10, 10))->last, journal::beyond_any);
 }
 
 }  // namespace

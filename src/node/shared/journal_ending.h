@@ -17,14 +17,14 @@ journal::Ending known_ending(const ledger::Reader& reader);
 void note_ending(env::StateStore& store, const journal::Ending& ending);
 
 /// What a member reports about its journal while it runs.
-struct JournalLife {
+struct JournalBoot {
     uint64_t incarnation = 0;  ///< of the journal; 0: not known
-    uint64_t life = 0;         ///< random, of the process
-    consensus::Token begun;    ///< the journal's last token when this life began
+    uint64_t boot = 0;         ///< random, of the process
+    consensus::Token begun;    ///< the journal's last token when this boot began
     consensus::Token last;     ///< synced by now
 };
-void fields(auto& codec, Like<JournalLife> auto& it) {
-    codec(it.incarnation, it.life, it.begun, it.last);
+void fields(auto& codec, Like<JournalBoot> auto& it) {
+    codec(it.incarnation, it.boot, it.begun, it.last);
 }
 
 }  // namespace holdfast::node

@@ -159,8 +159,8 @@ struct EarlierReply {
 
 /// Detects older copies of journals: see node/members/stale_copy.h.
 struct JournalNotice {
-    JournalLife mine;
-    JournalLife yours;  ///< by its last report to the sender
+    JournalBoot mine;
+    JournalBoot yours;  ///< by its last report to the sender
 };
 
 /// Measures a round trip: see node/members/distances.h.

@@ -23,7 +23,7 @@ struct Machine final : Events {
         Config config;
         config.self = NodeId(id);
         config.voting_key = voting_key.value_or(crypto::VotingKey(node_seed(id, 1)));
-        config.fresh_incarnation = 1000 * ++lives + id;
+        config.fresh_incarnation = 1000 * ++boots + id;
         config.bootstrap = std::move(bootstrap);
         config.blocks_kept = blocks_kept;
         config.block_bytes_kept = block_bytes_kept;
@@ -78,7 +78,7 @@ struct Machine final : Events {
     chain::Genesis genesis;
     chain::Genesis in_force = genesis;  ///< with the parameters that were announced last
     uint64_t id;
-    uint64_t lives = 0;
+    uint64_t boots = 0;
     FakeClock& clock;
     env::MemoryStore store;
     env::MemoryDevice device;

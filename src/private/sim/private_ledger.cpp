@@ -85,11 +85,11 @@ Duration PrivateLedger::patience() const {
 // ----------------------------------------------------------------------------------------- rooms
 
 void PrivateLedger::take(Machine& from, NodeId to, const Buffer& message) {
-    Life& life = rooms_[from.id()];
-    if (life.number != from.lives()) life = {.number = from.lives(), .thread = start_room(from)};
+    Boot& boot = rooms_[from.id()];
+    if (boot.number != from.boots()) boot = {.number = from.boots(), .thread = start_room(from)};
     Buffer said = message;
     if (forger_ == from.id() && to != hosted::host_ledger) say_nonsense(from, said);
-    life.thread->take(to, said);
+    boot.thread->take(to, said);
 }
 
 std::shared_ptr<RoomThread> PrivateLedger::start_room(Machine& machine) {

@@ -33,7 +33,7 @@ class PrivateLedger final : public Outside {
     [[nodiscard]] Duration patience() const override;
 
   private:
-    struct Life {
+    struct Boot {
         uint64_t number = 0;
         std::shared_ptr<RoomThread> thread;
     };
@@ -53,7 +53,7 @@ class PrivateLedger final : public Outside {
     std::unique_ptr<Run> run_;
     std::shared_ptr<InboxReading> reading_;
     InsideSecrecy* secrecy_ = nullptr;
-    std::map<NodeId, Life> rooms_;
+    std::map<NodeId, Boot> rooms_;
     /// For each member, the nodes of the shared ledger that its configuration names.
     std::map<NodeId, std::vector<NodeId>> hosts_;
     bool are_hosts_well_ = false;

@@ -16,7 +16,7 @@ RoomThread::RoomThread(Schedule& schedule, Machine& machine, group::Room::Setup 
                        SharedView::Setup shared)
     : schedule_(schedule),
       machine_(machine),
-      life_(machine.lives()),
+      boot_(machine.boots()),
       shared_(std::move(shared)),
       room_(std::move(room), shared_) {}
 
@@ -103,8 +103,8 @@ void RoomThread::work() {
 }
 
 void RoomThread::hand_over(Duration when, NodeId from, const Buffer& message) {
-    schedule_.at(when, 0, [&machine = machine_, life = life_, from, message] {
-        if (machine.up() && machine.lives() == life) machine.on_message(from, message);
+    schedule_.at(when, 0, [&machine = machine_, boot = boot_, from, message] {
+        if (machine.up() && machine.boots() == boot) machine.on_message(from, message);
     });
 }
 

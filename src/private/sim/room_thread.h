@@ -9,7 +9,7 @@
 
 namespace holdfast::sim {
 
-/// For one life of a node.
+/// For one boot of a node.
 class RoomThread : public std::enable_shared_from_this<RoomThread> {
   public:
     /// `schedule`: of the private ledger.
@@ -35,7 +35,7 @@ class RoomThread : public std::enable_shared_from_this<RoomThread> {
 
     Schedule& schedule_;
     Machine& machine_;
-    uint64_t life_;
+    uint64_t boot_;
     SharedView shared_;
     group::Room room_;
 

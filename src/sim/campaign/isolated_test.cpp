@@ -169,7 +169,7 @@ TEST(Isolated, PlansAndOutcomesSurviveTheWire) {
         EXPECT_EQ(decoded<Plan>(encoded(*plan)), *plan);
     }
     Recorder recorder;
-    recorder.lives = {{.from = 1s, .to = 2s, .node = NodeId(3), .end = "killed"}};
+    recorder.boots = {{.from = 1s, .to = 2s, .node = NodeId(3), .end = "killed"}};
     recorder.roles = {{.at = 1s, .node = NodeId(3), .role = "leader", .view = 9}};
     recorder.faults = {{.at = 2s,
                         .lasts = 3s,
@@ -187,8 +187,8 @@ TEST(Isolated, PlansAndOutcomesSurviveTheWire) {
     const Recorder back = in.read<Recorder>();
     const Outcome outcome_back = in.read<Outcome>();
     ASSERT_TRUE(in.finish());
-    EXPECT_EQ(back.lives[0].end, "killed");
-    EXPECT_EQ(back.lives[0].to, Duration(2s));
+    EXPECT_EQ(back.boots[0].end, "killed");
+    EXPECT_EQ(back.boots[0].to, Duration(2s));
     EXPECT_EQ(back.roles[0].view, 9U);
     EXPECT_EQ(back.faults[0].fault, recorder.faults[0].fault);
     EXPECT_EQ(back.faults[0].why_not, "the atlas refuses");

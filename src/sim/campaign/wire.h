@@ -68,7 +68,7 @@ void fields(auto& codec, Like<Outcome> auto& it) {
     codec.list(it.marks, count_max, [&](auto& one) { text(codec, one); });
 }
 
-void fields(auto& codec, Like<Recorder::Life> auto& it) {
+void fields(auto& codec, Like<Recorder::Boot> auto& it) {
     codec(it.from, it.to, it.node);
     text(codec, it.end);
 }
@@ -88,7 +88,7 @@ void fields(auto& codec, Like<Recorder::Line> auto& it) {
     text(codec, it.text);
 }
 void fields(auto& codec, Like<Recorder> auto& it) {
-    codec.list(it.lives, count_max);
+    codec.list(it.boots, count_max);
     codec.list(it.roles, count_max);
     codec.list(it.faults, count_max);
     codec.list(it.progress, count_max);

@@ -20,11 +20,11 @@ class Agreement final : public Checker {
         // The last block of an epoch may be in the ledger before the engine counts it.
         const env::StateStore* store = stage_.view(node).store;
         const Height head = store != nullptr ? ledger::reader_at_head(*store).head() : Height{};
-        lives_[node] = {.delivered = base.applied, .executed = std::max(base.applied, head)};
+        boots_[node] = {.delivered = base.applied, .executed = std::max(base.applied, head)};
     }
     void on_input(NodeId node, const consensus::Input& input) override {
         if (const auto* synced = std::get_if<consensus::Synced>(&input))
-            lives_[node].delivered = std::max(lives_[node].delivered, synced->position);
+            boots_[node].delivered = std::max(boots_[node].delivered, synced->position);
     }
     void on_effects(NodeId node, const consensus::Engine& /*engine*/,
                     std::span<const consensus::Effect> effects) override {
@@ -32,9 +32,9 @@ class Agreement final : public Checker {
             if (const auto* deliver = std::get_if<consensus::Deliver>(&effect))
                 delivered(node, *deliver);
             if (const auto* final = std::get_if<consensus::Final>(&effect);
-                final != nullptr && final->upto > lives_[node].delivered)
+                final != nullptr && final->upto > boots_[node].delivered)
                 violated(fmt::format("node {} calls {} final, and has delivered up to {}", node,
-                                     final->upto, lives_[node].delivered));
+                                     final->upto, boots_[node].delivered));
         }
     }
     void on_block(NodeId node, const ledger::Executed& executed) override;
@@ -44,7 +44,7 @@ class Agreement final : public Checker {
         uint64_t payload = 0;
         consensus::Origin origin;
     };
-    struct Life {
+    struct Boot {
         Height delivered, executed;
         uint64_t snapshots = 0;
     };
@@ -54,18 +54,18 @@ class Agreement final : public Checker {
 
     const Stage& stage_;
     std::shared_ptr<Chain> chain_;
-    std::map<NodeId, Life> lives_;
+    std::map<NodeId, Boot> boots_;
     std::unordered_map<Height, Delivered> delivered_;
     std::unordered_map<Height, chain::Origin> origins_;
     std::optional<Hash32> genesis_;
 };
 
 void Agreement::delivered(NodeId node, const consensus::Deliver& deliver) {
-    Life& life = lives_[node];
-    if (deliver.position != life.delivered.next())
+    Boot& boot = boots_[node];
+    if (deliver.position != boot.delivered.next())
         violated(
-            fmt::format("node {} delivers {} after {}", node, deliver.position, life.delivered));
-    life.delivered = deliver.position;
+            fmt::format("node {} delivers {} after {}", node, deliver.position, boot.delivered));
+    boot.delivered = deliver.position;
     const Delivered now{fingerprint(*deliver.payload), deliver.origin};
     const auto [first, fresh] = delivered_.try_emplace(deliver.position, now);
     if (fresh) return;
@@ -82,15 +82,15 @@ bool Agreement::jumped(NodeId node) {
     const NodeView view = stage_.view(node);
     if (view.node == nullptr) return false;
     const uint64_t snapshots = view.node->status().counters.snapshots_synced;
-    return std::exchange(lives_[node].snapshots, snapshots) < snapshots;
+    return std::exchange(boots_[node].snapshots, snapshots) < snapshots;
 }
 
 void Agreement::on_block(NodeId node, const ledger::Executed& executed) {
-    Life& life = lives_[node];
+    Boot& boot = boots_[node];
     const Height height = executed.block.header.number;
-    if (height != life.executed.next() && (height <= life.executed || !jumped(node)))
-        violated(fmt::format("node {} executes block {} after {}", node, height, life.executed));
-    life.executed = height;
+    if (height != boot.executed.next() && (height <= boot.executed || !jumped(node)))
+        violated(fmt::format("node {} executes block {} after {}", node, height, boot.executed));
+    boot.executed = height;
     if (const ChainBlock* first = chain_->at(height)) {
         if (first->hash != executed.block.hash)
             violated(fmt::format("node {} executes another block {} than others did: {}, not {}",

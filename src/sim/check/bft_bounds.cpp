@@ -25,7 +25,7 @@ class BftBounds final : public Checker {
     void on_start(NodeId node, const consensus::Base& /*base*/,
                   const std::vector<consensus::JournalRecord>& /*records*/,
                   consensus::JournalHealth /*health*/, uint64_t /*incarnation*/) override {
-        lives_[node] = {.since = stage_.now()};
+        boots_[node] = {.since = stage_.now()};
     }
     void on_effects(NodeId node, const consensus::Engine& engine,
                     std::span<const consensus::Effect> effects) override;
@@ -36,7 +36,7 @@ class BftBounds final : public Checker {
     }
 
   private:
-    struct Life {
+    struct Boot {
         std::pair<uint64_t, uint64_t> view;
         uint64_t delivered = 0;
         Duration since{};
@@ -49,7 +49,7 @@ class BftBounds final : public Checker {
 
     const Stage& stage_;
     std::shared_ptr<const BftModel> bft_;
-    std::map<NodeId, Life> lives_;
+    std::map<NodeId, Boot> boots_;
 };
 
 void BftBounds::on_effects(NodeId node, const consensus::Engine& engine,
@@ -71,15 +71,15 @@ void BftBounds::on_effects(NodeId node, const consensus::Engine& engine,
         expect(node, "views with books", value_of("slots"),
                highest - delivered_view + views_ahead_max);
 
-    Life& life = lives_[node];
+    Boot& boot = boots_[node];
     const uint64_t delivered = value_of("delivered");
-    if (view != life.view || delivered != life.delivered)
-        life = {.view = view, .delivered = delivered, .since = stage_.now(), .said = 0};
+    if (view != boot.view || delivered != boot.delivered)
+        boot = {.view = view, .delivered = delivered, .since = stage_.now(), .said = 0};
     for (const consensus::Effect& effect : effects)
-        if (std::holds_alternative<consensus::Send>(effect)) ++life.said;
-    const auto deltas = static_cast<uint64_t>((stage_.now() - life.since).count()) /
+        if (std::holds_alternative<consensus::Send>(effect)) ++boot.said;
+    const auto deltas = static_cast<uint64_t>((stage_.now() - boot.since).count()) /
                         std::max<uint64_t>(1, stage_.plan().delta_us);
-    expect(node, "messages sent while it stands still", life.said,
+    expect(node, "messages sent while it stands still", boot.said,
            stage_.nodes().size() * (messages_at_once + deltas * messages_in_a_delta));
 }
 

@@ -41,7 +41,8 @@ class Members final : public Checker {
     const Stage& stage_;
     std::shared_ptr<Interpreter> interpreter_;
     std::shared_ptr<BftModel> bft_;
-    std::map<NodeId, std::vector<chain::Evidence>> accused_;  ///< by nodes whose lives still last
+    std::map<NodeId, std::vector<chain::Evidence>>
+        accused_;  ///< by nodes that have not stopped since
     size_t judged_ = 0, absences_ = 0, arrivals_ = 0;
     std::map<Height, Duration> executed_at_;  ///< by the first node that did
     std::set<NodeId> has_executed_;

@@ -1,5 +1,5 @@
 // A5 and A6 for Byzantine agreement. A restarted node has every durable record that it had not
-// deleted, and the payload of every block that it had shown and had on disk. During a life, neither
+// deleted, and the payload of every block that it had shown and had on disk. While it runs, neither
 // its view nor its final place goes back. When a block is first delivered anywhere, validators with
 // more than two thirds of the weight, counting dishonest ones, have its payload on disk.
 #include <deque>
@@ -76,7 +76,7 @@ void BftStability::on_start(NodeId node, const consensus::Base& base,
                             const std::vector<consensus::JournalRecord>& records,
                             consensus::JournalHealth health, uint64_t incarnation) {
     Machine& machine = machines_[node];
-    // A journal stays "lost" for its whole life, so only its incarnation shows that it is new.
+    // A journal stays "lost" for its whole lifetime, so only its incarnation shows that it is new.
     const bool anew =
         health == consensus::JournalHealth::damaged || incarnation != machine.incarnation;
     if (machine.began && !machine.lost) {

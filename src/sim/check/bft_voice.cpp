@@ -1,4 +1,4 @@
-// I8: an honest node never makes two statements that contradict each other, over all its lives and
+// I8: an honest node never makes two statements that contradict each other, over all its boots and
 // journals. It sends no statement that is not durable in its journal.
 #include <fmt/format.h>
 

@@ -41,7 +41,7 @@ class PowFinal final : public Checker {
 
     const Stage& stage_;
     std::shared_ptr<Chain> chain_;
-    std::map<NodeId, Height> compared_;  ///< in this life
+    std::map<NodeId, Height> compared_;  ///< in this boot
 };
 
 void PowFinal::look(NodeId node) {

@@ -37,13 +37,13 @@ class PowWork final : public Checker {
     void on_start(NodeId node, const consensus::Base& base,
                   const std::vector<consensus::JournalRecord>& records,
                   consensus::JournalHealth /*health*/, uint64_t /*incarnation*/) override {
-        lives_[node] = {};
+        boots_[node] = {};
         stand_on(node, base.mark);
-        if (!has_bodies(base, records)) lives_[node].bare = base.applied;
+        if (!has_bodies(base, records)) boots_[node].bare = base.applied;
     }
     void on_input(NodeId node, const consensus::Input& input) override {
         if (const auto* synced = std::get_if<consensus::Synced>(&input)) {
-            lives_[node] = {.tip = {}, .most = {}, .bare = synced->position};
+            boots_[node] = {.tip = {}, .most = {}, .bare = synced->position};
             for (const Bytes& mark : synced->earlier) stand_on(node, mark);
             stand_on(node, synced->mark);
         }
@@ -66,7 +66,7 @@ class PowWork final : public Checker {
         WallMillis time_ms = 0;
         U256 work;  ///< of the chain up to here
     };
-    struct Life {
+    struct Boot {
         Hash32 tip;
         U256 most;    ///< the most work below it that it could return to
         Height bare;  ///< up to here, the ledger has blocks whose bodies the engine lacks
@@ -79,27 +79,27 @@ class PowWork final : public Checker {
     void judge(const pow::Header& header, const Known& parent);
     void stand_on(NodeId node, const Bytes& mark) {
         if (mark.empty() || learn(mark) == nullptr) return;
-        lives_[node].tip = pow::hash_of(decoded<pow::Mark>(mark)->header);
+        boots_[node].tip = pow::hash_of(decoded<pow::Mark>(mark)->header);
     }
     void go_back(NodeId node, const consensus::Revert& revert) {
-        Hash32& tip = lives_[node].tip;
+        Hash32& tip = boots_[node].tip;
         while (known_[tip].height > revert.above) tip = known_[tip].parent;
     }
     void works(NodeId node) {
-        Life& life = lives_[node];
-        const U256 work = known_[life.tip].work;
-        if (work < life.most)
+        Boot& boot = boots_[node];
+        const U256 work = known_[boot.tip].work;
+        if (work < boot.most)
             violated(fmt::format("node {} works on top of {} hashes at block {}, and has had {}",
-                                 node, work.to_decimal(), known_[life.tip].height,
-                                 life.most.to_decimal()));
+                                 node, work.to_decimal(), known_[boot.tip].height,
+                                 boot.most.to_decimal()));
         // A node that left a chain without its bodies cannot return while another one is checked.
-        if (life.bare == Height{} || known_[life.tip].height > life.bare + rules_.final_depth)
-            life.most = std::max(life.most, work);
+        if (boot.bare == Height{} || known_[boot.tip].height > boot.bare + rules_.final_depth)
+            boot.most = std::max(boot.most, work);
     }
 
     pow::Rules rules_;
     std::unordered_map<Hash32, Known> known_;
-    std::map<NodeId, Life> lives_;
+    std::map<NodeId, Boot> boots_;
 };
 
 bool PowWork::has_bodies(const consensus::Base& base,

@@ -55,7 +55,7 @@ class LeaderCompleteness final : public Checker {
         const bool elected =
             step.after.leads && (!step.before.leads || step.before.term != step.after.term);
         if (elected) check(node, step.after.term, log);
-        if (step.first_of_life) return;  // what its ledger had was committed long before
+        if (step.first_of_boot) return;  // what its ledger had was committed long before
         for (uint64_t index = step.before.commit + 1; index <= step.after.commit; ++index) {
             if (top() < index) committed_.resize(index);
             // Entries that a sync has skipped are not known here.

@@ -20,7 +20,7 @@ class Sessions final : public Checker {
   public:
     [[nodiscard]] std::string_view name() const override { return "session"; }
 
-    void on_end(NodeId node, Death /*why*/) override { ++lives_[node]; }
+    void on_end(NodeId node, Death /*why*/) override { ++boots_[node]; }
     void on_session(NodeId node, NodeId peer) override;
     void on_connected(NodeId node, NodeId peer, uint64_t connection) override {
         ends_[{connection, node}] = numbers_[{node, peer}];
@@ -46,10 +46,10 @@ class Sessions final : public Checker {
         uint64_t hearer = 0;  ///< the session that last received from it
         uint64_t hearer_life = 0;
     };
-    void meet(Said& said, uint64_t hearer, uint64_t life);
+    void meet(Said& said, uint64_t hearer, uint64_t boot);
     static bool take(Lane& lane, uint64_t print);
 
-    std::map<NodeId, uint64_t> lives_;
+    std::map<NodeId, uint64_t> boots_;
     std::map<Way, uint64_t> numbers_;  ///< of a node's current session with a peer
     std::map<Way, std::deque<Said>> said_;
     std::map<std::pair<uint64_t, NodeId>, uint64_t> ends_;  ///< connection, node -> session
@@ -83,11 +83,11 @@ void Sessions::on_queued(NodeId from, NodeId to, env::Priority priority, ByteVie
 
 // Another session receives now. A new process gets nothing that was handed over before. If the same
 // process only started a new session, messages without an acknowledgement may come again.
-void Sessions::meet(Said& said, uint64_t hearer, uint64_t life) {
+void Sessions::meet(Said& said, uint64_t hearer, uint64_t boot) {
     if (said.hearer == hearer) return;
-    const bool same_process = said.hearer != 0 && said.hearer_life == life;
+    const bool same_process = said.hearer != 0 && said.hearer_life == boot;
     said.hearer = hearer;
-    said.hearer_life = life;
+    said.hearer_life = boot;
     for (Lane& lane : said.lanes) {
         if (same_process) lane.taken = 0;
         lane.places.clear();
@@ -121,7 +121,7 @@ void Sessions::on_handed(NodeId node, NodeId from, uint64_t connection, ByteView
     auto& all = said_[{from, node}];
     const auto said = std::ranges::find(all, sender->second, &Said::number);
     if (said == all.end()) return;  // too long ago
-    meet(*said, hearer->second, lives_[node]);
+    meet(*said, hearer->second, boots_[node]);
     const auto kind = lane_of_.find(message.front());
     if (kind != lane_of_.end() && take(said->lanes[kind->second], fingerprint(message))) return;
     violated(

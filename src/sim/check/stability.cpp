@@ -67,7 +67,7 @@ void Stability::on_start(NodeId node, const consensus::Base& base,
                          const std::vector<consensus::JournalRecord>& records,
                          consensus::JournalHealth health, uint64_t incarnation) {
     Machine& machine = machines_[node];
-    // A journal stays "lost" for its whole life, so only its incarnation shows that it is new.
+    // A journal stays "lost" for its whole lifetime, so only its incarnation shows that it is new.
     const bool anew =
         health == consensus::JournalHealth::damaged || incarnation != machine.incarnation;
     if (machine.began && !machine.lost) {

@@ -80,7 +80,7 @@ bool PrivateGroup::needs_restart(NodeId id) const {
 
 void PrivateGroup::take_message(Machine& from, NodeId to, const Buffer& message) {
     Member& member = members_.at(from.id());
-    if (std::exchange(member.life, from.lives()) != from.lives()) start_room(from, member);
+    if (std::exchange(member.boot, from.boots()) != from.boots()) start_room(from, member);
     member.thread->take(to, message);
 }
 
@@ -98,23 +98,23 @@ void PrivateGroup::start_room(Machine& machine, Member& member) {
     room.awaits_operator = needs_restart(id) && member.unsent;
     member.thread = std::make_shared<RoomThread>(script_.schedule(), machine, std::move(room),
                                                  view_through(id, member.hosts));
-    const auto end_life = [this, &machine, life = member.life](std::function<void()> then) {
-        script_.after({}, [this, &machine, life, then = std::move(then)] {
-            if (!machine.up() || machine.lives() != life) return;
+    const auto end_process = [this, &machine, boot = member.boot](std::function<void()> then) {
+        script_.after({}, [this, &machine, boot, then = std::move(then)] {
+            if (!machine.up() || machine.boots() != boot) return;
             site_.stop(machine.id(), Death::killed, {});
             then();
         });
     };
-    member.thread->on_stop = [this, id, &member, end_life](const Error& why) {
+    member.thread->on_stop = [this, id, &member, end_process](const Error& why) {
         if (why.code != group::errc::went_back)
             script_.violate("stopped", fmt::format("private node {}: {}", id, describe(why)));
         if (!member.may_stop)
             script_.violate("went-back", fmt::format("private node {} stops for nothing", id));
-        end_life(
+        end_process(
             [this, &member] { member.stopped_until = script_.now() + script_.a_while(100ms, 2s); });
     };
-    member.thread->on_restart = [this, &machine, end_life](const chain::Continuations& all) {
-        end_life([this, &machine, all] {
+    member.thread->on_restart = [this, &machine, end_process](const chain::Continuations& all) {
+        end_process([this, &machine, all] {
             script_.note(fmt::format("private node {} restarts after block {}", machine.id(),
                                      all.back().height));
             const Status done = machine.go_on({.continuations = all}, journal::Birth::newborn);

@@ -52,10 +52,10 @@ class PrivateGroup {
         std::optional<group::Loss> loss;
         std::optional<std::vector<ledger::TransactionPtr>> unsent;
         // Its node.
-        uint64_t life = 0;
+        uint64_t boot = 0;
         std::shared_ptr<RoomThread> thread;
         std::shared_ptr<group::Approvals> approvals;
-        Hash32 approved;  ///< the last restart that it has posted in this life
+        Hash32 approved;  ///< the last restart that it has posted in this boot
         std::optional<Duration> stopped_until;  ///< then its operator runs `private again`
         Duration all_signed_at{};  ///< when it last had the certificates of all changes
         Duration sends_from{};     ///< and then with --send

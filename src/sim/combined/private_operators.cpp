@@ -24,7 +24,7 @@ void PrivateGroup::operate() {
         choose_host(id, member);
         if (member.stopped_until && script_.now() >= *member.stopped_until) begin_again(id, member);
         const Machine& node = site_.machine(id);
-        if (!node.up() || member.life != node.lives()) continue;
+        if (!node.up() || member.boot != node.boots()) continue;
         keep_payer_here(id);
         if (script_.now() < member.sends_from || std::ranges::count(present, id) == 0) continue;
         // A new block voids the approvals.

@@ -54,8 +54,8 @@ void Promises::read_certificates() {
 void Promises::read_certificates_of(const Machine& machine) {
     const ledger::Reader reader = ledger::reader_at_head(machine.store_disk());
     const chain::Continuations recoveries = ledger::continuations(reader.view());
-    auto& [life, upto] = read_[machine.id()];
-    if (std::exchange(life, machine.lives()) != machine.lives()) upto = {};
+    auto& [boot, upto] = read_[machine.id()];
+    if (std::exchange(boot, machine.boots()) != machine.boots()) upto = {};
     for (Height height = upto.next(); height <= reader.head(); ++height) {
         const auto hash = reader.block_hash(height);
         if (!hash || !reader.certificate(height)) continue;

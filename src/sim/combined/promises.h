@@ -43,7 +43,7 @@ class Promises {
     std::vector<ledger::TransactionPtr> discarded_;
     uint64_t transactions_ = 0;
     std::map<std::pair<Hash32, Height>, Hash32> certified_;  ///< by instance and height
-    std::map<NodeId, std::pair<uint64_t, Height>> read_;     ///< in which life, and how far
+    std::map<NodeId, std::pair<uint64_t, Height>> read_;     ///< in which boot, and how far
 };
 
 }  // namespace holdfast::sim

@@ -233,7 +233,7 @@ void Site::continue_with(const std::vector<NodeId>& ids, Height last) {
         it->set_bootstrap({});
         if (std::ranges::find(ids, id) != ids.end())
             running_[id] = script_.now() + script_.a_while({}, 1s);
-        else if (it->lives() > 0)
+        else if (it->boots() > 0)
             it->lose_journal(true);
     }
     for (const auto& listener : on_going_back) listener(last);

@@ -1,4 +1,4 @@
-// A model of Byzantine agreement for the checkers: all statements of all nodes, over all lives and
+// A model of Byzantine agreement for the checkers: all statements of all nodes, over all boots and
 // journals, and which quorums they allow. The checker `bft-records` builds it from journal records,
 // messages and blocks alone; the others read it. It computes sums of weights itself.
 #pragma once

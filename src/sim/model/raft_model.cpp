@@ -194,7 +194,7 @@ void RaftModel::on_start(NodeId id, const consensus::Base& base,
                          const std::vector<consensus::JournalRecord>& records,
                          consensus::JournalHealth health, uint64_t incarnation) {
     ModelNode& node = nodes_[id];
-    // A journal stays "lost" for its whole life, so only its incarnation shows that it is new.
+    // A journal stays "lost" for its whole lifetime, so only its incarnation shows that it is new.
     const bool damaged = health == consensus::JournalHealth::damaged;
     const bool begun_anew = damaged || node.incarnation != incarnation;
     if (begun_anew && node.has_identity) retired_.insert_or_assign(node.voter_id, node);
@@ -280,7 +280,7 @@ void RaftModel::on_effects(NodeId id, const consensus::Engine& engine,
              .last_before = node.log.last(),
              .configuration_before = node.log.configuration(),
              .configuration_index_before = node.log.configuration_index(),
-             .first_of_life = started_ == id,
+             .first_of_boot = started_ == id,
              .synced = synced_ == id};
     started_.reset();
     synced_.reset();

@@ -106,7 +106,7 @@ struct ModelStep {
     uint64_t configuration_index_before = 0;
     uint64_t appended = 0;  ///< first index appended; 0: none
     bool truncated = false;
-    bool first_of_life = false;
+    bool first_of_boot = false;
     bool synced = false;  ///< its input was Synced
 };
 

@@ -22,7 +22,7 @@ class Node;
 
 namespace holdfast::sim {
 
-/// Why a life (from one start of a node to its end) ended.
+/// Why a boot (from one start of a node to its end) ended.
 enum class Death : uint8_t { killed, power_lost, disk_failed };
 
 /// A node as seen from outside. Pointers are null while it is down.
@@ -30,7 +30,7 @@ struct NodeView {
     NodeId id;
     bool up = false;
     bool paused = false;
-    uint64_t lives = 0;                         ///< number of starts so far
+    uint64_t boots = 0;                         ///< number of starts so far
     const consensus::Engine* engine = nullptr;  ///< the production engine itself, not a wrapper
     const node::Node* node = nullptr;
     const env::StateStore* store = nullptr;  ///< the machine's: also there while the node is down
@@ -77,11 +77,11 @@ class Checker {
     /// The name in mutation scores and reports.
     [[nodiscard]] virtual std::string_view name() const = 0;
 
-    /// A life begins. Called before the first step of its engine.
+    /// A boot begins. Called before the first step of its engine.
     virtual void on_start(NodeId /*node*/, const consensus::Base& /*base*/,
                           const std::vector<consensus::JournalRecord>& /*records*/,
                           consensus::JournalHealth /*health*/, uint64_t /*incarnation*/) {}
-    /// The life that has just begun was restored from records that are not all durable.
+    /// The boot that has just begun was restored from records that are not all durable.
     virtual void on_unsynced_start(NodeId /*node*/) {}
     virtual void on_end(NodeId /*node*/, Death /*why*/) {}
     /// The node's journal was wiped, lost or damaged.

@@ -123,7 +123,7 @@ void aim(Fault& fault, const Plan& plan, NodeId weak, Random& random) {
 void draw_series(Plan& plan, const Fault& first, const Mask& mask, Random random) {
     constexpr uint64_t early_effects = 12, remembered = 200, replay_lasts_us = 500'000;
     constexpr uint64_t alone_us = 10 * second_us;
-    if (!ends_a_life(first)) return;
+    if (!ends_the_process(first)) return;
     const Duration back_at = first.at + first.lasts;
     if (mask[network] && first.node != NodeId{} && back_at < plan.lasts && random.chance(1, 8)) {
         // It restarts, but reaches no other node.
@@ -137,7 +137,7 @@ void draw_series(Plan& plan, const Fault& first, const Mask& mask, Random random
     Fault again = first;
     const bool may_repeat = mask[network] && !plan.streams && first.node != NodeId{};
     if (may_repeat && random.chance(1, 2)) {
-        // Messages to the previous life are delivered again to this one.
+        // Messages to the previous boot are delivered again to this one.
         again.kind = FaultKind::replay;
         again.at += first.lasts + Duration(static_cast<int64_t>(random.below(replay_lasts_us)));
         again.lasts = Duration(static_cast<int64_t>(replay_lasts_us));
@@ -196,7 +196,7 @@ void draw_final_power_cut(Plan& plan, const Mask& mask) {
          .amount = 0});
 }
 
-/// A node loses its journal in its first life, so whatever counts lives starts from one again.
+/// A node loses its journal in its first boot, so whatever counts boots starts from one again.
 void draw_early_loss(Plan& plan, const Mask& mask) {
     constexpr uint64_t early_us = 5 * second_us;
     Random random = draw(plan.seed, "early loss");
@@ -208,7 +208,7 @@ void draw_early_loss(Plan& plan, const Mask& mask) {
                      .peer = {},
                      .amount = 0};
     std::erase_if(plan.faults, [&](const Fault& it) {
-        return it.at < loss.at && ends_a_life(it) && it.node == loss.node;
+        return it.at < loss.at && ends_the_process(it) && it.node == loss.node;
     });
     plan.faults.push_back(loss);
     draw_series(plan, loss, mask, random);

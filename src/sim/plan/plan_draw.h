@@ -5,8 +5,8 @@
 
 namespace holdfast::sim {
 
-/// Whether the fault ends a life. The node restarts after the fault's duration, or soon.
-inline bool ends_a_life(const Fault& fault) {
+/// Whether the fault ends the process. The node restarts after the fault's duration, or soon.
+inline bool ends_the_process(const Fault& fault) {
     return (fault.kind >= FaultKind::kill && fault.kind <= FaultKind::kill_within) ||
            fault.kind == FaultKind::lose_journal || fault.kind == FaultKind::wipe;
 }

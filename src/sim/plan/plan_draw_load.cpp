@@ -14,7 +14,7 @@ void draw_reads_after_restarts(Plan& plan) {
         const Fault& fault = plan.faults[i];
         Random random = draw(plan.seed, "greeting", i);
         const bool is_one = fault.node != NodeId{} && fault.node != current_leader;
-        const bool greeted = ends_a_life(fault) && is_one && random.chance(1, 2);
+        const bool greeted = ends_the_process(fault) && is_one && random.chance(1, 2);
         Duration at = fault.at + fault.lasts;
         for (uint64_t n = 0; greeted && n < asked; ++n) {
             at += Duration(static_cast<int64_t>(random.between(1'000, 100'000)));

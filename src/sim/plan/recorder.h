@@ -12,7 +12,7 @@
 namespace holdfast::sim {
 
 struct Recorder {
-    struct Life {
+    struct Boot {
         Duration from{}, to{};
         NodeId node;
         std::string end;  ///< why it ended; empty if it did not
@@ -41,7 +41,7 @@ struct Recorder {
     };
     static constexpr size_t lines_max = 400;
 
-    std::vector<Life> lives;
+    std::vector<Boot> boots;
     std::vector<Role> roles;
     std::vector<Done> faults;
     std::vector<Progress> progress;  ///< of each node, each time that its head moves

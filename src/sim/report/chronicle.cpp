@@ -123,7 +123,7 @@ void Chronicler::look() {
     for (const auto& [id, machine] : run_.machines()) {
         const NodeView view = run_.view(id);
         const auto status = view.up ? view.engine->status() : consensus::EngineStatus{};
-        std::string_view state = view.lives == 0 ? "starting" : "down";
+        std::string_view state = view.boots == 0 ? "starting" : "down";
         if (view.up) state = status.role == "abstaining" ? "repairing" : "up";
         if (view.up && view.paused) state = "paused";
         if (std::exchange(states_[id], state) != state)

@@ -238,7 +238,7 @@ std::string run_data(const Report& report) {
     if (!report.outcome.violations.empty())
         broken = fmt::format("{{at:{},rule:{}}}", report.outcome.violations.front().at.count(),
                              script_text(report.outcome.violations.front().checker));
-    const auto life = [](const Recorder::Life& it) {
+    const auto boot = [](const Recorder::Boot& it) {
         return fmt::format("{{at:{},to:{},node:{},why:{}}}", it.from.count(), it.to.count(),
                            it.node, script_text(it.end));
     };
@@ -249,7 +249,7 @@ std::string run_data(const Report& report) {
     const auto progress = [](const Recorder::Progress& it) {
         return fmt::format("{{at:{},node:{},height:{}}}", it.at.count(), it.node, it.height);
     };
-    std::ranges::sort(recorder.lives, {}, &Recorder::Life::from);
+    std::ranges::sort(recorder.boots, {}, &Recorder::Boot::from);
     return fmt::format(
         "const run = "
         "{{end:{},healed:{},nodes:{},interval:{},is_recorded:{},broken:{},\nfaults:{},\n"
@@ -257,7 +257,7 @@ std::string run_data(const Report& report) {
         end.count(), recorder.healed_at.count(), report.plan.nodes + report.plan.spares,
         report.plan.is_pow() ? report.plan.interval_us : 0, report.recorder.has_value(), broken,
         list(recorder.faults, [&](const auto& it) { return fault_data(it, recorder.healed_at); }),
-        list(recorder.lives, life), list(recorder.roles, role), list(recorder.progress, progress));
+        list(recorder.boots, boot), list(recorder.roles, role), list(recorder.progress, progress));
 }
 
 }  // namespace

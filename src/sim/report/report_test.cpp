@@ -57,7 +57,7 @@ Report sample() {
     const Fault wipe{.at = 5s, .kind = FaultKind::wipe, .lasts = 1s, .node = NodeId(2)};
     const Fault pause{.at = 6s, .kind = FaultKind::pause, .lasts = 1s, .node = NodeId(3)};
     report.plan.faults = {kill, split, wipe, pause};
-    recorder.lives = {{.from = 0s, .to = 2s, .node = NodeId(1), .end = "killed <hard>"},
+    recorder.boots = {{.from = 0s, .to = 2s, .node = NodeId(1), .end = "killed <hard>"},
                       {.from = 3s, .to = 12s, .node = NodeId(1), .end = {}}};
     recorder.roles = {{.at = 1s, .node = NodeId(1), .role = "leader", .view = 41},
                       {.at = 1s, .node = NodeId(2), .role = "follower", .view = 41},

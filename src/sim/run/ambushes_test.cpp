@@ -52,8 +52,8 @@ TEST(Ambushes, EachFaultWaitsForTheOneBefore) {
     EXPECT_EQ(faults[1].at, Duration(2060ms));
     EXPECT_GE(faults[2].at, Duration(4s)) << "when the write ends, under another leader";
     std::vector<std::string> ends;
-    for (const Recorder::Life& life : recorder.lives)
-        if (life.node == victim) ends.push_back(life.end);
+    for (const Recorder::Boot& boot : recorder.boots)
+        if (boot.node == victim) ends.push_back(boot.end);
     EXPECT_EQ(ends, (std::vector<std::string>{"lost power", "killed", ""}));
 }
 

@@ -270,7 +270,7 @@ void Clients::ask(const Hash32& hash, NodeId node) {
         waiting.asks_one_node = false;
         if (waiting.is_patient) {
             const Machine& asked = *machines_.at(waiting.asked);
-            if (asked.up() && asked.lives() == waiting.admitted_in) return ask(hash, waiting.asked);
+            if (asked.up() && asked.boots() == waiting.admitted_in) return ask(hash, waiting.asked);
             waiting.admitted_in = 0;
         } else {
             bid_more(hash);
@@ -294,13 +294,13 @@ void Clients::ask_at(NodeId node, Waiting& waiting) {
     // A node loses what it admitted only when its process ends, or when its pool is full.
     const bool relies =
         (waiting.asks_one_node || waiting.is_patient) && around_.plan.pool_transactions == 0;
-    if (relies && waiting.admitted_in == machine.lives()) {
+    if (relies && waiting.admitted_in == machine.boots()) {
         const uint64_t nonce = reader.account_at_head(transaction->sender).nonce;
         if (nonce > transaction->transaction.nonce) waiting_.erase(hash);  // and was pruned
         return;
     }
     const Status admitted = machine.node()->submit(transaction);
-    if (admitted) waiting.admitted_in = machine.lives();
+    if (admitted) waiting.admitted_in = machine.boots();
     if (admitted) return around_.watch.admitted(node, *transaction);
     // A rival was executed, or the receipt was pruned: the client does not learn which. With proof
     // of work, the rival's block may still be rolled back.

@@ -65,7 +65,7 @@ class Clients {
         bool outbid = false;
         bool asks_one_node = false;
         bool is_patient = false;   ///< it asks another node only if this one may have lost it
-        uint64_t admitted_in = 0;  ///< in this life of the only node that it asks
+        uint64_t admitted_in = 0;  ///< in this boot of the only node that it asks
         std::set<Hash32> rivals;   ///< others with this nonce: only one is executed
     };
     void send(Waiting waiting, NodeId first);

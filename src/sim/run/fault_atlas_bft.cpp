@@ -28,7 +28,7 @@ class BftAtlas final : public FaultAtlas {
 
   private:
     struct Damage {
-        uint64_t life = 0;  ///< the life in which it happened
+        uint64_t boot = 0;  ///< the boot in which it happened
         Height head;        ///< the highest then: the node must reach it again
     };
     void learn(const Machine& machine);
@@ -96,7 +96,7 @@ void BftAtlas::learn(const Machine& machine) {
 
 // It may vote again, is past everything that it may have voted for, and has its blocks again.
 bool BftAtlas::is_healed(const Machine& machine, const Damage& damage) const {
-    if (!machine.up() || machine.harmed() || machine.lives() <= damage.life) return false;
+    if (!machine.up() || machine.harmed() || machine.boots() <= damage.boot) return false;
     if (machine.engine()->status().role != "validator" && newest().find(machine.id()) != nullptr)
         return false;
     auto probe = probe_of(*machine.engine());
@@ -166,7 +166,7 @@ bool BftAtlas::enough(const std::set<NodeId>& nodes, NodeId lost) const {
 }
 
 void BftAtlas::damaged(NodeId node) {
-    damaged_[node] = {.life = machines_.at(node)->lives(), .head = head_};
+    damaged_[node] = {.boot = machines_.at(node)->boots(), .head = head_};
 }
 
 std::string BftAtlas::forbids_damage(NodeId node) {

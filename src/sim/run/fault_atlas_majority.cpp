@@ -45,14 +45,14 @@ std::string MajorityFaultAtlas::lost_certificate(const std::set<NodeId>& nodes) 
 
 void MajorityFaultAtlas::forget_healed() {
     std::erase_if(damaged_, [this](const auto& item) {
-        const auto& [id, life] = item;
+        const auto& [id, boot] = item;
         const Machine& machine = *machines_.at(id);
-        return machine.lives() > life && votes(machine);
+        return machine.boots() > boot && votes(machine);
     });
 }
 
 void MajorityFaultAtlas::damaged(NodeId node) {
-    damaged_[node] = machines_.at(node)->lives();
+    damaged_[node] = machines_.at(node)->boots();
 }
 
 std::string MajorityFaultAtlas::forbids_damage(NodeId node) {

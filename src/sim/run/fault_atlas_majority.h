@@ -38,7 +38,7 @@ class MajorityFaultAtlas : public FaultAtlas {
   private:
     const Plan& plan_;
     const Machines& machines_;
-    std::map<NodeId, uint64_t> damaged_;  ///< node -> its lives when that happened
+    std::map<NodeId, uint64_t> damaged_;  ///< node -> its boots when that happened
 };
 
 }  // namespace holdfast::sim

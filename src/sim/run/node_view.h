@@ -10,7 +10,7 @@ inline NodeView view_of(const Machine& machine) {
     return {.id = machine.id(),
             .up = machine.up(),
             .paused = machine.paused(),
-            .lives = machine.lives(),
+            .boots = machine.boots(),
             .engine = machine.engine(),
             .node = machine.node(),
             .store = &machine.store_disk(),

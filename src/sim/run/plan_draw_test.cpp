@@ -222,12 +222,12 @@ TEST(World, ANodeCanDieWhileItRecovers) {
     EXPECT_EQ(outcome.verdict, Verdict::held);
     ASSERT_EQ(recorder.faults.size(), 2U);
     EXPECT_EQ(recorder.faults[1].why_not, "");
-    const auto ends = std::ranges::count_if(recorder.lives, [](const Recorder::Life& life) {
-        return life.node == NodeId(2) && life.end == "killed";
+    const auto ends = std::ranges::count_if(recorder.boots, [](const Recorder::Boot& boot) {
+        return boot.node == NodeId(2) && boot.end == "killed";
     });
     EXPECT_EQ(ends, 2);
-    EXPECT_TRUE(std::ranges::any_of(recorder.lives, [](const Recorder::Life& life) {
-        return life.node == NodeId(2) && life.end == "killed" && life.to == Duration(2s);
+    EXPECT_TRUE(std::ranges::any_of(recorder.boots, [](const Recorder::Boot& boot) {
+        return boot.node == NodeId(2) && boot.end == "killed" && boot.to == Duration(2s);
     })) << "as soon as it was back";
 }
 
@@ -256,8 +256,8 @@ TEST(World, AHealedNodeLivesOn) {
                    {.at = 1500ms, .kind = FaultKind::kill_within, .node = NodeId(2), .amount = 2}};
     Recorder recorder;
     EXPECT_EQ(run_plan(plan, {.recorder = &recorder}).verdict, Verdict::held);
-    const auto ends = std::ranges::count_if(recorder.lives, [](const Recorder::Life& life) {
-        return life.node == NodeId(2) && life.end == "killed";
+    const auto ends = std::ranges::count_if(recorder.boots, [](const Recorder::Boot& boot) {
+        return boot.node == NodeId(2) && boot.end == "killed";
     });
     EXPECT_EQ(ends, 1);
 }

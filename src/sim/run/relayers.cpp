@@ -102,8 +102,8 @@ void Relayers::introduce() {
 }
 
 void Relayers::relay() {
-    constexpr uint64_t rounds_a_life = 20;
-    if (has_mishap(rounds_a_life)) {
+    constexpr uint64_t rounds_per_restart = 20;
+    if (has_mishap(rounds_per_restart)) {
         HF_SOMETIMES("links.relayer_restarted");
         restart(mishaps_.below(all_.size()));
     }

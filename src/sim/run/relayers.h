@@ -42,7 +42,7 @@ class Relayers {
     [[nodiscard]] bool is_money_in_flight();
 
   private:
-    /// One life of a node's relayer and mover, each with its own view of the ledgers.
+    /// One run of a node's relayer and mover, each with its own view of the ledgers.
     struct One {
         links::Ledgers relayed, moved;
         links::Relayer relayer;

@@ -202,7 +202,7 @@ void Run::on_dying(const Machine& machine) {
     atlas_->remember(machine);
     if (killing_) return;
     // It failed, or its disk did: its operator restarts it.
-    Random dice = draw(plan_.seed, "again", machine.id().value, machine.lives());
+    Random dice = draw(plan_.seed, "again", machine.id().value, machine.boots());
     restart_later(machine.id(), std::chrono::milliseconds(dice.between(50, 2000)));
 }
 

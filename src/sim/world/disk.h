@@ -19,7 +19,7 @@ namespace holdfast::sim {
 /// journal's format.
 class JournalDisk final : public env::ByteDevice {
   public:
-    /// The pulse of the life that writes; null for the operator's commands.
+    /// The pulse of the process that writes; null for the operator's commands.
     void attach(Pulse* pulse) { pulse_ = pulse; }
     void set_full(bool full) { full_ = full; }
     void fail_next_sync() { fail_next_sync_ = true; }

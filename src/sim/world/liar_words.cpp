@@ -133,7 +133,7 @@ bool Liar::forge_node_message(node::Message& message) {
                    [&](node::RulesKnown& it) { it.newest.number = random_.between(1, 4); },
                    // Claims that the other node has forgotten what it said.
                    [&](node::JournalNotice& it) {
-                       it.yours.life ^= 1;
+                       it.yours.boot ^= 1;
                        it.yours.last = it.yours.last + random_.between(1, far);
                    },
                    [&](node::BlocksRequest& it) { it.from = it.from + random_.below(far); },

@@ -127,7 +127,7 @@ Status Machine::go_on(const node::Recovery& recovery, journal::Birth birth) {
 void Machine::start() {
     if (!up() && around_.plan.is_hosted()) renew_journal();
     for (int attempt = 0; !up() && attempt < 2; ++attempt) {
-        process_ = std::make_unique<Process>(*this, ++lives_);
+        process_ = std::make_unique<Process>(*this, ++boots_);
         if (const auto doom = std::exchange(planned_death_, {}))
             process_->pulse().end_after(doom->first, doom->second);
         journal_disk_.attach(&process_->pulse());
@@ -162,7 +162,7 @@ void Machine::die(Death why) {
     store_disk_.process_ended();
     pieces_disk_.attach(nullptr);
     around_.dying(*this);
-    around_.watch.life_ended(id_, why);
+    around_.watch.on_process_end(id_, why);
     around_.network.drop_connections(id_, why == Death::power_lost);
     if (twin_ == Twin::second)
         around_.network.drop_connections(NodeId(number()), why == Death::power_lost);
@@ -200,9 +200,9 @@ void Machine::resume() {
     paused_ = false;
     std::deque<std::function<void()>> deferred = std::move(deferred_);
     deferred_.clear();
-    const uint64_t life = lives_;
+    const uint64_t boot = boots_;
     for (auto& action : deferred)
-        if (up() && life == lives_) handle(std::move(action));
+        if (up() && boot == boots_) handle(std::move(action));
 }
 
 void Machine::handle(std::function<void()> action) {
@@ -217,8 +217,8 @@ void Machine::handle(std::function<void()> action) {
 
 void Machine::handle_at(Duration when, std::function<void()> action) {
     const uint64_t order = random("order").next();
-    around_.schedule.at(when, order, [this, life = lives_, action = std::move(action)] {
-        if (up() && lives_ == life) handle(action);
+    around_.schedule.at(when, order, [this, boot = boots_, action = std::move(action)] {
+        if (up() && boots_ == boot) handle(action);
     });
 }
 

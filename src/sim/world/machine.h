@@ -109,7 +109,7 @@ class Machine final : public Socket {
     void let_delete(Deletes what) { deletes_ = what; }
     [[nodiscard]] bool up() const { return process_ != nullptr; }
     [[nodiscard]] bool paused() const { return paused_; }
-    [[nodiscard]] uint64_t lives() const { return lives_; }
+    [[nodiscard]] uint64_t boots() const { return boots_; }
     /// The number of key pairs that it has had, or will have.
     [[nodiscard]] uint64_t keys() const { return keys_; }
     /// The incarnation of its journal; 0 until a node has read it.
@@ -180,7 +180,7 @@ class Machine final : public Socket {
     uint64_t hash_rate_ = 1000;  ///< per mille of its usual one
     Duration sync_latency_{};
     std::array<Duration, env::lane_count> stalls_{};
-    uint64_t lives_ = 0;
+    uint64_t boots_ = 0;
     uint64_t keys_ = 1;  ///< key pairs that it has had, or will have
     uint64_t incarnation_ = 0;
     uint64_t journals_lost_ = 0;

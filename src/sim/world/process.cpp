@@ -54,15 +54,15 @@ session::Limits session_limits() {
 
 }  // namespace
 
-Process::Process(Machine& machine, uint64_t life)
+Process::Process(Machine& machine, uint64_t boot)
     : machine_(machine),
       around_(machine.around_),
-      life_(life),
+      boot_(boot),
       journal_(machine.journal_disk_, machine.around_.plan.segment_bytes),
       identity_{
           .genesis = ledger::newest_instance(machine.store_disk_, machine.around_.genesis_hash),
           .self = machine.id_,
-          .incarnation = draw(machine.around_.plan.seed, "process", machine.number(), life).next(),
+          .incarnation = draw(machine.around_.plan.seed, "process", machine.number(), boot).next(),
           .continuations = ledger::greeting(machine.store_disk_)},
       miner_(machine, machine.around_) {
     if (is_selfish(around_.plan, machine.id_)) selfish_.emplace(machine.id_);
@@ -110,7 +110,7 @@ Status Process::open() {
                           ? std::optional(secret_key(
                                 reporter_number(around_.plan.first_of_operator(machine_.id_))))
                           : std::nullopt,
-        .fresh_incarnation = draw(seed, "fresh", machine_.number(), life_).next() | 1,
+        .fresh_incarnation = draw(seed, "fresh", machine_.number(), boot_).next() | 1,
         .mempool = pool_limits(around_.plan),
         .bootstrap = std::move(bootstrap),
         .blocks_kept = machine_.keeps_all_blocks() ? 0 : around_.plan.blocks_kept,
@@ -122,7 +122,7 @@ Status Process::open() {
         node::withhold_voting_keys(config, voting_seed(NodeId{}));
     config.old_states = around_.plan.portions != 0 && machine_.id_.value % 2 == 0;
     config.state_cache_bytes = portion(config.state_cache_bytes, 4'096);
-    look_at_rules();  // the last life may have executed the vote, and died before it noted that
+    look_at_rules();  // the last boot may have executed the vote, and died before it noted that
     // A node that is not a member yet knows the founders from genesis.
     const ledger::Reader reader(machine_.store_disk_.snapshot());
     set_peers({.members = reader.members(reader.head()).value_or(around_.genesis.members),
@@ -309,8 +309,8 @@ void Process::on_turn(const chain::Continuations& all, journal::Birth birth) {
     if (!pulse_.beat()) return;
     const node::Recovery recovery{.continuations = all, .tail_from = {}, .tail = {}};
     around_.schedule.at(around_.schedule.now(), machine_.random("turn").next(),
-                        [&machine = machine_, life = life_, recovery, birth] {
-                            if (!machine.up() || machine.lives() != life) return;
+                        [&machine = machine_, boot = boot_, recovery, birth] {
+                            if (!machine.up() || machine.boots() != boot) return;
                             machine.die(Death::killed);
                             Status done;
                             if (!recovery.continuations.empty())

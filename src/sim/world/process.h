@@ -1,4 +1,4 @@
-// One life of one node: the production node with its journal, sessions and lanes, with ports to the
+// One boot of one node: the production node with its journal, sessions and lanes, with ports to the
 // virtual world. Its pulse ends it, and only what is on the machine's disk remains.
 #pragma once
 
@@ -13,7 +13,7 @@ namespace holdfast::sim {
 
 class Process final : public env::Transport, public env::Lanes, public node::Events {
   public:
-    Process(Machine& machine, uint64_t life);
+    Process(Machine& machine, uint64_t boot);
     ~Process() override;
     Process(const Process&) = delete;
     Process& operator=(const Process&) = delete;
@@ -34,7 +34,7 @@ class Process final : public env::Transport, public env::Lanes, public node::Eve
     void on_broken(NodeId peer, ConnectionId connection);
 
     [[nodiscard]] Pulse& pulse() { return pulse_; }
-    [[nodiscard]] uint64_t life() const { return life_; }
+    [[nodiscard]] uint64_t boot() const { return boot_; }
     [[nodiscard]] node::Node* node() { return node_.get(); }
     [[nodiscard]] const consensus::Engine* engine() const { return engine_; }
     [[nodiscard]] bool knows(NodeId peer) const { return links_.contains(peer); }
@@ -86,7 +86,7 @@ class Process final : public env::Transport, public env::Lanes, public node::Eve
 
     Machine& machine_;
     Surroundings& around_;
-    uint64_t life_;
+    uint64_t boot_;
     Pulse pulse_;
     journal::Journal journal_;
     session::Identity identity_;  ///< of the next session: each has an incarnation of its own
@@ -101,7 +101,7 @@ class Process final : public env::Transport, public env::Lanes, public node::Eve
     std::optional<Selfish> selfish_;
     std::vector<NodeId> neighbours_;  ///< as last reported to the node
     uint64_t heard_ = 0;              ///< messages received
-    uint64_t key_ = 0;                ///< number of this life's voting key
+    uint64_t key_ = 0;                ///< number of this boot's voting key
     NodeId leader_;                   ///< the last that its engine knew
     uint64_t leaders_ = 0;            ///< how often that changed
     const consensus::Engine* engine_ = nullptr;

@@ -1,4 +1,4 @@
-// Restores the engine of a life from what its machine has kept.
+// Restores the engine of a boot from what its machine has kept.
 #include "ledger/queries/followers.h"
 #include "node/engines/engines.h"
 #include "sim/plan/draw.h"
@@ -20,7 +20,7 @@ uint64_t Process::named_key() const {
 std::unique_ptr<consensus::Engine> Process::restore(const node::RestoreArguments& arguments) const {
     node::EngineOptions options{
         .self = machine_.id_,
-        .seed = draw(around_.plan.seed, "engine", machine_.number(), life_).next(),
+        .seed = draw(around_.plan.seed, "engine", machine_.number(), boot_).next(),
         .voting_key = voting_key(key_),
         .retained_bytes_max = around_.plan.log_bytes_retained,
         .mines = true};
@@ -32,11 +32,11 @@ std::unique_ptr<consensus::Engine> Process::restore(const node::RestoreArguments
 std::unique_ptr<consensus::Engine> Process::make_engine(const node::RestoreArguments& arguments) {
     Watch& watch = around_.watch;
     const NodeId self = machine_.id_;
-    // A process that ended while it read its journal counts as no life: nothing of it is reported.
+    // A process that ended while it read its journal counts as no boot: nothing of it is reported.
     const bool alive = !pulse_.ended();
     if (alive) {
-        // Damage that no fault caused is a bug in the journal, which checkers must see. A life that
-        // ended while it set a damaged journal aside has left a new one to this life.
+        // Damage that no fault caused is a bug in the journal, which checkers must see. A boot that
+        // ended while it set a damaged journal aside has left a new one to this boot.
         const bool anew =
             machine_.incarnation_ != 0 && machine_.incarnation_ != arguments.incarnation;
         if ((arguments.health == consensus::JournalHealth::damaged || anew) && machine_.harmed())

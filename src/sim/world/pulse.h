@@ -1,4 +1,4 @@
-// The pulse of one life of a process: every effect on the outside world passes it, so that a life
+// The pulse of a process: every effect on the outside world passes it, so that the process
 // can end between any two of them. After the end, nothing has an effect any more. The process is
 // destroyed when its current event is over.
 #pragma once

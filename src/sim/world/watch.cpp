@@ -109,10 +109,10 @@ void Watch::unsynced_start(NodeId node) {
     each_of(node, [&](Checker& it) { it.on_unsynced_start(node); });
 }
 
-void Watch::life_ended(NodeId node, Death why) {
+void Watch::on_process_end(NodeId node, Death why) {
     note(mix(node.value, static_cast<uint64_t>(why)));
     if (recorder_ != nullptr) {
-        recorder_->lives.push_back({.from = up_since_[node],
+        recorder_->boots.push_back({.from = up_since_[node],
                                     .to = stage_.now(),
                                     .node = node,
                                     .end = std::string(to_string(why))});
@@ -275,7 +275,7 @@ void Watch::end() {
     if (recorder_ == nullptr) return;
     for (const NodeId node : stage_.nodes())
         if (stage_.view(node).up)
-            recorder_->lives.push_back(
+            recorder_->boots.push_back(
                 {.from = up_since_[node], .to = stage_.now(), .node = node, .end = {}});
 }
 

@@ -22,7 +22,7 @@ class Watch {
                  const std::vector<consensus::JournalRecord>& records,
                  consensus::JournalHealth health, uint64_t incarnation);
     void unsynced_start(NodeId node);
-    void life_ended(NodeId node, Death why);
+    void on_process_end(NodeId node, Death why);
     void journal_lost(NodeId node);
     void input(NodeId node, const consensus::Input& input);
     void effects(NodeId node, const consensus::Engine& engine,

@@ -30,7 +30,7 @@ class SharedLedger {
         const uint64_t number = blocks_.size();
         time_s += 1;
         blocks_.push_back({.number = number,
-                           .hash = filled_with<Hash32>(number + 1000 * life_),
+                           .hash = filled_with<Hash32>(number + 1000 * generation_),
                            .time_s = time_s});
         uint64_t index = 0;
         for (auto it = pool_.begin(); it != pool_.end();) {
@@ -54,11 +54,11 @@ class SharedLedger {
         nonces_.clear();
         for (const Post& post : posts_) nonces_[post.sender] = post.nonce + 1;
         recoveries.push_back(
-            {.name = filled_with<Hash32>(life_), .height = to, .is_restart = is_restart});
+            {.name = filled_with<Hash32>(generation_), .height = to, .is_restart = is_restart});
     }
     /// As after an old copy of its data was put back.
     void go_back(uint64_t to, int new_blocks = 3) {
-        ++life_;
+        ++generation_;
         blocks_.resize(to + 1);
         std::erase_if(posts_, [to](const Post& post) { return post.block.number > to; });
         for (int more = 0; more < new_blocks; ++more) add_block();
@@ -87,7 +87,7 @@ class SharedLedger {
     std::vector<Post> posts_;
     std::map<std::pair<Address, uint64_t>, Bytes> pool_;
     std::map<Address, uint64_t> nonces_;
-    uint64_t life_ = 0;
+    uint64_t generation_ = 0;
 };
 
 class MemoryHost final : public Host {
