@@ -58,47 +58,48 @@ void Detector::on_heard(Instant now, NodeId from) {
     peer.heard_at = now;
     if (std::exchange(peer.is_reported, false)) wake_at_ = std::min(wake_at_, now);
     // Under load, messages come in bursts, whose inner gaps do not predict the next silence.
-    if (now - peer.sample_at < Limits::pulse / 2) return;
+    if (now - peer.sample_at < Limits::heartbeat / 2) return;
     peer.rhythm.add(now - peer.sample_at);
     peer.sample_at = now;
     if (peer.doubted_at) wake_at_ = std::min(wake_at_, now);
 }
 
-void Detector::on_pulse(Instant now, NodeId from, const Pulse& pulse) {
+void Detector::on_heartbeat(Instant now, NodeId from, const Heartbeat& heartbeat) {
     const auto at = peers_.find(from);
     if (at == peers_.end()) return;
     Peer& peer = at->second;
-    peer.incarnation = std::max(peer.incarnation, pulse.incarnation);
-    peer.pulse_at = now;
-    peer.unheard = pulse.unheard;
-    peer.asked = peer.asked || pulse.asks;
+    peer.incarnation = std::max(peer.incarnation, heartbeat.incarnation);
+    peer.heartbeat_at = now;
+    peer.unheard = heartbeat.unheard;
+    peer.asked = peer.asked || heartbeat.asks;
     // An earlier run used this number, or a peer doubts the present run: take the next number.
-    const bool is_doubted = std::ranges::find(pulse.unheard, self_) != pulse.unheard.end();
-    if (pulse.yours > incarnation_ || (is_doubted && pulse.yours == incarnation_)) {
-        incarnation_ = pulse.yours + 1;
+    const bool is_doubted = std::ranges::find(heartbeat.unheard, self_) != heartbeat.unheard.end();
+    if (heartbeat.yours > incarnation_ || (is_doubted && heartbeat.yours == incarnation_)) {
+        incarnation_ = heartbeat.yours + 1;
         peer.asked = true;
     }
     wake_at_ = std::min(wake_at_, now);
 }
 
 Instant Detector::patience_ends(const Peer& peer) const {
-    const Instant silent = peer.heard_at + peer.rhythm.patience(Limits::pulse, Limits::deviation);
+    const Instant silent =
+        peer.heard_at + peer.rhythm.patience(Limits::heartbeat, Limits::deviation);
     return peer.unlinked_at ? std::min(silent, *peer.unlinked_at + Limits::relink) : silent;
 }
 
-// By a node that has sent a pulse since the doubt began: an older pulse may be out of date.
+// By a node that has sent a heartbeat since the doubt began: an older heartbeat may be out of date.
 bool Detector::is_vouched_for(NodeId id, const Peer& peer) const {
     return std::ranges::any_of(peers_, [&](const auto& entry) {
         const auto& [other, witness] = entry;
-        if (other == id || witness.doubted_at || !witness.pulse_at ||
-            *witness.pulse_at < *peer.doubted_at)
+        if (other == id || witness.doubted_at || !witness.heartbeat_at ||
+            *witness.heartbeat_at < *peer.doubted_at)
             return false;
         return std::ranges::find(witness.unheard, id) == witness.unheard.end();
     });
 }
 
-std::vector<Detector::PulseTo> Detector::tick(Instant now,
-                                              const std::map<NodeId, Instant>& said_at) {
+std::vector<Detector::HeartbeatTo> Detector::tick(Instant now,
+                                                  const std::map<NodeId, Instant>& said_at) {
     note_own_pause(now);
     bool news = false, doubts = false;
     std::vector<NodeId> unheard;
@@ -111,19 +112,19 @@ std::vector<Detector::PulseTo> Detector::tick(Instant now,
         peer.doubted_at = is_doubted ? std::optional(now) : std::nullopt;
     }
     if (now >= repeat_at_) news = true;
-    if (news) repeat_at_ = now + Limits::pulse * (unheard.empty() ? 4 : 2);
-    wake_at_ = now + Limits::pulse;
-    std::vector<PulseTo> beats;
+    if (news) repeat_at_ = now + Limits::heartbeat * (unheard.empty() ? 4 : 2);
+    wake_at_ = now + Limits::heartbeat;
+    std::vector<HeartbeatTo> beats;
     for (auto& [id, peer] : peers_) {
         settle(now, id, peer);
         const auto said = said_at.find(id);
-        const Instant next = said == said_at.end() ? now : said->second + Limits::pulse;
+        const Instant next = said == said_at.end() ? now : said->second + Limits::heartbeat;
         const bool was_asked = std::exchange(peer.asked, false);
         if (news || was_asked || now >= next)
-            beats.push_back({id, Pulse{.incarnation = incarnation_,
-                                       .yours = peer.incarnation,
-                                       .asks = doubts,
-                                       .unheard = unheard}});
+            beats.push_back({id, Heartbeat{.incarnation = incarnation_,
+                                           .yours = peer.incarnation,
+                                           .asks = doubts,
+                                           .unheard = unheard}});
         else
             wake_at_ = std::min(wake_at_, next);
     }

@@ -1,5 +1,5 @@
 // Determines which peers are alive: README.md. Pure: the host reports what arrived and the time,
-// sends the pulses that it gets, and calls again at `deadline`.
+// sends the heartbeats that it gets, and calls again at `deadline`.
 #pragma once
 
 #include <map>
@@ -30,15 +30,15 @@ class Detector {
     void on_links(Instant now, const std::vector<NodeId>& linked);
     /// Any message.
     void on_heard(Instant now, NodeId from);
-    void on_pulse(Instant now, NodeId from, const Pulse& pulse);
+    void on_heartbeat(Instant now, NodeId from, const Heartbeat& heartbeat);
 
-    struct PulseTo {
+    struct HeartbeatTo {
         NodeId to;
-        Pulse pulse;
+        Heartbeat heartbeat;
     };
-    /// Updates the state of all peers, and returns the pulses to send. `said_at` is when each peer
-    /// was last sent anything.
-    std::vector<PulseTo> tick(Instant now, const std::map<NodeId, Instant>& said_at);
+    /// Updates the state of all peers, and returns the heartbeats to send. `said_at` is when each
+    /// peer was last sent anything.
+    std::vector<HeartbeatTo> tick(Instant now, const std::map<NodeId, Instant>& said_at);
     [[nodiscard]] Instant deadline() const { return wake_at_; }
 
     /// As of the last tick. A peer that is not watched counts as heard.
@@ -57,9 +57,9 @@ class Detector {
         std::optional<Instant> doubted_at = {};
         Liveness liveness = Liveness::heard;
         bool is_reported = false;
-        std::optional<Instant> pulse_at = {};  ///< when it sent `unheard`; null: never
+        std::optional<Instant> heartbeat_at = {};  ///< when it sent `unheard`; null: never
         std::vector<NodeId> unheard = {};
-        bool asked = false;  ///< for a pulse of this node
+        bool asked = false;  ///< for a heartbeat of this node
     };
     void note_own_pause(Instant now);
     /// The time until which it counts as heard without further messages.
@@ -70,7 +70,7 @@ class Detector {
     NodeId self_;
     uint64_t incarnation_;
     Instant wake_at_;    ///< when the host must call `tick` at the latest
-    Instant repeat_at_;  ///< the next pulse to all, even without news: one may have been lost
+    Instant repeat_at_;  ///< the next heartbeat to all, even without news: one may have been lost
     std::map<NodeId, Peer> peers_;
 };
 

@@ -39,7 +39,7 @@ class Cluster {
                     for (const NodeId to : others_of(id)) say(id, to, std::nullopt);
                 if (now_ < node.detector.deadline()) continue;
                 for (const auto& beat : node.detector.tick(now_, node.said_at))
-                    say(id, beat.to, beat.pulse);
+                    say(id, beat.to, beat.heartbeat);
             }
         }
     }
@@ -56,18 +56,18 @@ class Cluster {
     struct Packet {
         Instant at;
         NodeId from, to;
-        std::optional<Pulse> pulse;
+        std::optional<Heartbeat> heartbeat;
     };
     [[nodiscard]] std::vector<NodeId> others_of(NodeId id) const {
         std::vector<NodeId> others(all_.begin(), all_.end());
         std::erase(others, id);
         return others;
     }
-    void say(NodeId from, NodeId to, std::optional<Pulse> pulse) {
+    void say(NodeId from, NodeId to, std::optional<Heartbeat> heartbeat) {
         ++said_;
         nodes_.at(from).said_at[to] = now_;
         if (!cuts_.contains({from, to}))
-            packets_.push_back({now_ + on_the_way, from, to, std::move(pulse)});
+            packets_.push_back({now_ + on_the_way, from, to, std::move(heartbeat)});
     }
     void deliver() {
         const auto is_due = [this](const Packet& packet) {
@@ -77,7 +77,8 @@ class Cluster {
             const auto at = nodes_.find(packet.to);
             if (!is_due(packet) || at == nodes_.end()) continue;
             at->second.detector.on_heard(now_, packet.from);
-            if (packet.pulse) at->second.detector.on_pulse(now_, packet.from, *packet.pulse);
+            if (packet.heartbeat)
+                at->second.detector.on_heartbeat(now_, packet.from, *packet.heartbeat);
         }
         std::erase_if(packets_, is_due);
     }
@@ -123,7 +124,7 @@ TEST(Detector, ABrokenLinkIsNoDeath) {
     for (uint64_t by = 1; by < 4; ++by) EXPECT_EQ(cluster.liveness(by, 4), Liveness::heard) << by;
 }
 
-// When all nodes exchange messages anyway, pulses are rare, and one may be lost.
+// When all nodes exchange messages anyway, heartbeats are rare, and one may be lost.
 TEST(Detector, AWordThatWasLostIsSaidAgain) {
     Cluster cluster(3);
     cluster.chatter(100ms);
@@ -196,7 +197,7 @@ TEST(Detector, APeerThatIsOftenLateIsGivenMoreTime) {
     EXPECT_EQ(cluster.liveness(1, 2), Liveness::heard);
 }
 
-// One pulse in two seconds if the nodes exchange messages anyway, and four if they do not.
+// One heartbeat in two seconds if the nodes exchange messages anyway, and four if they do not.
 TEST(Detector, PulsesGoWhereNothingElseWasSaid) {
     Cluster busy(3);
     busy.chatter(100ms);

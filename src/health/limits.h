@@ -14,7 +14,7 @@ struct Limits {
 
     /// The longest time between messages to a peer, and the smallest deviation assumed for it. So a
     /// regular peer can be silent for 1.6 s: one lost or late message is no failure.
-    static constexpr Duration pulse = 500ms;
+    static constexpr Duration heartbeat = 500ms;
     static constexpr Duration deviation = 200ms;
     /// The patience with an irregular peer grows until a silence has this phi: of 10^8 gaps like
     /// those before, one lasts so long. In a normal distribution, a part of 10^-phi_max is above

@@ -211,7 +211,7 @@ void Node::dispatch(NodeId from, Message& message) {
                    [&](RulesKnown& it) { known_rules_.on_told(from, it); },
                    [&](JournalNotice& it) { old_copies_.on_message(from, it); },
                    [&](Echo& it) { distances_.on_echo(from, it); },
-                   [](health::Pulse&) {},  // for readiness alone
+                   [](health::Heartbeat&) {},  // for readiness alone
                    [&](FaultVote& it) { fault_reports_.on_message(from, it); },
                    [&](ArrivalNotice& it) { arrivals_.on_message(from, it); },
                    [&](SealVote& it) { archive_.on_message(from, it); },

@@ -30,7 +30,7 @@ class WebsocketSession : public Subscriber, public std::enable_shared_from_this<
         : service_(std::move(service)),
           stream_(WebsocketPipe(std::move(stream))),
           cut_(stream_.get_executor()),
-          pulse_(stream_.get_executor()),
+          ping_timer_(stream_.get_executor()),
           request_(std::move(request)),
           trust_(trust),
           proof_(std::move(proof)),
@@ -46,7 +46,7 @@ class WebsocketSession : public Subscriber, public std::enable_shared_from_this<
 
     void start() {
         auto timeouts = websocket::stream_base::timeout::suggested(beast::role_type::server);
-        // The session's own timeout tells a slow client from a silent one: see on_pulse.
+        // The session's own timeout tells a slow client from a silent one: see on_ping_timer.
         timeouts.idle_timeout = websocket::stream_base::none();
         timeouts.keep_alive_pings = false;
         stream_.set_option(timeouts);
@@ -57,7 +57,7 @@ class WebsocketSession : public Subscriber, public std::enable_shared_from_this<
             if (error) return;
             self->service_->add_websocket(self);
             self->read();
-            self->await_pulse();
+            self->await_ping_timer();
         });
     }
 
@@ -78,20 +78,20 @@ class WebsocketSession : public Subscriber, public std::enable_shared_from_this<
     void on_written(beast::error_code error);
     void close(websocket::close_code code, std::string_view why);
     void gone();
-    void await_pulse();
-    void on_pulse();
+    void await_ping_timer();
+    void on_ping_timer();
     [[nodiscard]] bool has_activity();
 
     std::shared_ptr<Service> service_;
     websocket::stream<WebsocketPipe<ClientStream>> stream_;
-    asio::steady_timer cut_, pulse_;
+    asio::steady_timer cut_, ping_timer_;
     HttpRequest request_;
     beast::flat_buffer buffer_;
     std::deque<TextFrames::Message> queue_;
     TextFrames leaving_;  ///< from the queue; its bytes count until they are written
     size_t queue_bytes_ = 0;
     size_t in_flight_ = 0, in_flight_bytes_ = 0;  ///< pending requests
-    uint64_t received_ = 0, sent_ = 0;            ///< bytes at the last pulse
+    uint64_t received_ = 0, sent_ = 0;            ///< bytes at the last ping
     unsigned silent_pings_ = 0;
     Trust trust_;
     ClientProof proof_;
@@ -210,12 +210,12 @@ void WebsocketSession::gone() {
 }
 
 // Proxies close connections that are silent for a minute, some after half a minute. A ping at each
-// pulse keeps bytes moving in both directions.
-void WebsocketSession::await_pulse() {
-    pulse_.expires_after(std::chrono::milliseconds(service_->config().websocket_ping_ms));
-    pulse_.async_wait([weak = weak_from_this()](beast::error_code error) {
+// ping keeps bytes moving in both directions.
+void WebsocketSession::await_ping_timer() {
+    ping_timer_.expires_after(std::chrono::milliseconds(service_->config().websocket_ping_ms));
+    ping_timer_.async_wait([weak = weak_from_this()](beast::error_code error) {
         const auto self = weak.lock();
-        if (!error && self != nullptr && !self->closing_) self->on_pulse();
+        if (!error && self != nullptr && !self->closing_) self->on_ping_timer();
     });
 }
 
@@ -228,7 +228,7 @@ bool WebsocketSession::has_activity() {
     return heard || (writing_ && taken) || (!writing_ && !reading_);
 }
 
-void WebsocketSession::on_pulse() {
+void WebsocketSession::on_ping_timer() {
     if (end_if_no_reader()) return;
     silent_pings_ = has_activity() ? 0 : silent_pings_ + 1;
     if (silent_pings_ >= silent_pings_max) {
@@ -240,7 +240,7 @@ void WebsocketSession::on_pulse() {
         stream_.async_ping(
             {}, [self = shared_from_this()](beast::error_code) { self->pinging_ = false; });
     }
-    await_pulse();
+    await_ping_timer();
 }
 
 }  // namespace

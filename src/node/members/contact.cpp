@@ -52,8 +52,8 @@ void Contact::on_tick() {
     watch_members();
     if (!watched_epoch_ || context_.now() < detector_.deadline()) return;
     for (auto& beat : detector_.tick(context_.now(), context_.said_at)) {
-        beat.pulse.clock_ms = context_.ports.clock.wall_millis();
-        context_.send(beat.to, env::Priority::consensus, beat.pulse);
+        beat.heartbeat.clock_ms = context_.ports.clock.wall_millis();
+        context_.send(beat.to, env::Priority::consensus, beat.heartbeat);
     }
     std::vector<NodeId> unheard, silent;
     for (const chain::Member& member : context_.members.members) {
@@ -104,9 +104,9 @@ void Contact::on_neighbours(std::vector<NodeId> reachable) {
 
 void Contact::on_message(NodeId from, const Message& message) {
     detector_.on_heard(context_.now(), from);
-    if (const auto* pulse = std::get_if<health::Pulse>(&message)) {
-        detector_.on_pulse(context_.now(), from, *pulse);
-        peer(from).note_clock(static_cast<int64_t>(pulse->clock_ms) - context_.monotonic_ms());
+    if (const auto* heartbeat = std::get_if<health::Heartbeat>(&message)) {
+        detector_.on_heartbeat(context_.now(), from, *heartbeat);
+        peer(from).note_clock(static_cast<int64_t>(heartbeat->clock_ms) - context_.monotonic_ms());
     }
     if (shows_participation(message)) peer(from).heard_at = context_.now();
     if (const auto* said = std::get_if<Attestations>(&message); said && !said->attestations.empty())

@@ -1,5 +1,5 @@
 // Which members are in contact with this node, since when the others are not, and which blocks they
-// have. It learns this from connections and messages, and sends pulses (health/detector.h).
+// have. It learns this from connections and messages, and sends heartbeats (health/detector.h).
 #pragma once
 
 #include <deque>

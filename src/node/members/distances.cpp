@@ -44,8 +44,8 @@ void Distances::ask(NodeId to, Peer& peer) {
     send(to, Echo{.number = peer.awaited, .is_answer = false});
 }
 
-// Not by Context::send, which would postpone the next pulse: for an older release, an echo is no
-// sign of life.
+// Not by Context::send, which would postpone the next heartbeat: for an older release, an echo is
+// no sign of life.
 void Distances::send(NodeId to, const Echo& echo) const {
     context_.ports.transport.send(to, env::Priority::consensus, encode_message(echo));
 }

@@ -38,7 +38,7 @@ class DistancesTest : public NodeTest {
         if (const auto* echo = std::get_if<Echo>(&message); echo && !old_.contains(item.to.value))
             answers_.emplace(at, Answer{item.to, Echo{echo->number + off_by_, true}});
         else
-            answers_.emplace(at, Answer{item.to, health::Pulse{}});
+            answers_.emplace(at, Answer{item.to, health::Heartbeat{}});
     }
     Duration round_trip() { return machine(1).status().round_trip; }
 

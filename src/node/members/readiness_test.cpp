@@ -105,9 +105,9 @@ TEST_F(ReadinessTest, AClockThatIsOffIsToldAndCorrected) {
     make(4);
     tamper_ = [](Wire::Item& item) {
         auto message = decode_message(*item.bytes);
-        auto* pulse = message ? std::get_if<health::Pulse>(&*message) : nullptr;
-        if (pulse == nullptr || item.to != NodeId(1)) return;
-        pulse->clock_ms += hour;
+        auto* heartbeat = message ? std::get_if<health::Heartbeat>(&*message) : nullptr;
+        if (heartbeat == nullptr || item.to != NodeId(1)) return;
+        heartbeat->clock_ms += hour;
         item.bytes = encode_message(*message);
     };
     start_all();
@@ -122,15 +122,15 @@ TEST_F(ReadinessTest, AClockThatIsOffIsToldAndCorrected) {
         << right.agreement.note;
 }
 
-// Of a busy machine every other pulse waits for seconds before it is read.
+// Of a busy machine every other heartbeat waits for seconds before it is read.
 TEST_F(ReadinessTest, WhatIsReadLateMakesNoClockWrong) {
     make(3);
     std::map<std::pair<NodeId, NodeId>, uint64_t> counts;
     tamper_ = [&counts](Wire::Item& item) {
         auto message = decode_message(*item.bytes);
-        auto* pulse = message ? std::get_if<health::Pulse>(&*message) : nullptr;
-        if (pulse == nullptr || ++counts[{item.from, item.to}] % 2 == 0) return;
-        pulse->clock_ms -= 5'000;
+        auto* heartbeat = message ? std::get_if<health::Heartbeat>(&*message) : nullptr;
+        if (heartbeat == nullptr || ++counts[{item.from, item.to}] % 2 == 0) return;
+        heartbeat->clock_ms -= 5'000;
         item.bytes = encode_message(*message);
     };
     start_all();

@@ -173,8 +173,8 @@ using Message =
     std::variant<EngineMessage, Transactions, Attestations, chain::Certificate, BlocksRequest,
                  BlocksReply, SnapshotRequest, SnapshotOffer, ChunkRequest, ChunkReply,
                  AttestationAgain, CertificatesRequest, Certificates, HistoryRequest, HistoryReply,
-                 RulesKnown, health::Pulse, FaultVote, ArrivalNotice, SealVote, Kept, PieceRequest,
-                 PieceReply, PieceQuestion, PieceAnswer, EarlierRequest, EarlierReply,
+                 RulesKnown, health::Heartbeat, FaultVote, ArrivalNotice, SealVote, Kept,
+                 PieceRequest, PieceReply, PieceQuestion, PieceAnswer, EarlierRequest, EarlierReply,
                  JournalNotice, Echo>;
 
 /// The sender repeats this message, or asks another peer. So it is dropped first under load.

@@ -9,8 +9,8 @@ namespace holdfast::sim {
 
 void JournalDisk::append(uint64_t file, ByteView bytes) {
     HF_SOMETIMES("sim.journal_append");
-    if (!beats()) return;
-    if (full_ && pulse_ != nullptr) return pulse_->end(Death::disk_failed);
+    if (!allow_effect()) return;
+    if (full_ && kill_switch_ != nullptr) return kill_switch_->end(Death::disk_failed);
     const size_t begin = device_.size_bytes(file);
     device_.append(file, bytes);
     locate(file, begin, bytes);
@@ -32,14 +32,14 @@ void JournalDisk::locate(uint64_t file, size_t begin, ByteView bytes) {
 }
 
 bool JournalDisk::sync_fails() {
-    if (!fail_next_sync_ || pulse_ == nullptr) return false;
+    if (!fail_next_sync_ || kill_switch_ == nullptr) return false;
     fail_next_sync_ = false;
-    pulse_->end(Death::disk_failed);
+    kill_switch_->end(Death::disk_failed);
     return true;
 }
 
 void JournalDisk::sync(uint64_t file) {
-    if (!beats() || sync_fails()) return;
+    if (!allow_effect() || sync_fails()) return;
     device_.sync(file);
     synced_[file] = device_.size_bytes(file);
     consensus::Token reached;
@@ -55,7 +55,7 @@ void JournalDisk::sync(uint64_t file) {
 
 void JournalDisk::truncate(uint64_t file, uint64_t size_bytes) {
     HF_SOMETIMES("sim.journal_cut");
-    if (!beats()) return;
+    if (!allow_effect()) return;
     device_.truncate(file, size_bytes);
     for (auto* sizes : {&synced_, &marked_, &vouched_}) {
         const auto at = sizes->find(file);
@@ -65,32 +65,32 @@ void JournalDisk::truncate(uint64_t file, uint64_t size_bytes) {
 
 void JournalDisk::remove(uint64_t file) {
     HF_SOMETIMES("sim.journal_remove");
-    if (!beats()) return;
+    if (!allow_effect()) return;
     device_.remove(file);
     for (auto* sizes : {&synced_, &marked_, &vouched_}) sizes->erase(file);
 }
 
 void JournalDisk::quarantine() {
     HF_SOMETIMES("sim.journal_set_aside");
-    if (!beats()) return;
+    if (!allow_effect()) return;
     device_.quarantine();
     for (auto* sizes : {&synced_, &marked_, &vouched_}) sizes->clear();
 }
 
 void JournalDisk::write_mark(ByteView bytes) {
-    if (!beats()) return;
+    if (!allow_effect()) return;
     device_.write_mark(bytes);
     marked_ = synced_;
 }
 
 void JournalDisk::sync_mark() {
-    if (!beats() || sync_fails()) return;
+    if (!allow_effect() || sync_fails()) return;
     device_.sync_mark();
     vouched_ = marked_;
 }
 
 void JournalDisk::process_ended() {
-    pulse_ = nullptr;
+    kill_switch_ = nullptr;
     expected_.clear();
     written_.clear();
 }
@@ -155,16 +155,16 @@ void StoreDisk::write(env::Batch batch) {
 
 bool PiecesDisk::write(const Hash32& name, ByteView bytes) {
     HF_SOMETIMES("sim.piece_write");
-    if (!beats()) return true;
+    if (!allow_effect()) return true;
     if (!pieces_.write(name, bytes)) return false;
-    if (pulse_ != nullptr) listener_(name, &bytes);
+    if (kill_switch_ != nullptr) listener_(name, &bytes);
     return true;
 }
 
 void PiecesDisk::remove(const Hash32& name) {
     HF_SOMETIMES("sim.piece_remove");
-    if (!beats()) return;
-    if (pulse_ != nullptr) listener_(name, nullptr);
+    if (!allow_effect()) return;
+    if (kill_switch_ != nullptr) listener_(name, nullptr);
     pieces_.remove(name);
 }
 

@@ -19,8 +19,8 @@ namespace holdfast::sim {
 /// journal's format.
 class JournalDisk final : public env::ByteDevice {
   public:
-    /// The pulse of the process that writes; null for the operator's commands.
-    void attach(Pulse* pulse) { pulse_ = pulse; }
+    /// The kill switch of the process that writes; null for the operator's commands.
+    void attach(KillSwitch* kill_switch) { kill_switch_ = kill_switch; }
     void set_full(bool full) { full_ = full; }
     void fail_next_sync() { fail_next_sync_ = true; }
     void repair() { full_ = fail_next_sync_ = false; }
@@ -58,14 +58,14 @@ class JournalDisk final : public env::ByteDevice {
         size_t end = 0;
         consensus::Token token;
     };
-    bool beats() { return pulse_ == nullptr || pulse_->beat(); }
+    bool allow_effect() { return kill_switch_ == nullptr || kill_switch_->allow_effect(); }
     bool sync_fails();
     void locate(uint64_t file, size_t begin, ByteView bytes);
     /// A file, and how much of it the newest durable mark or record confirms.
     [[nodiscard]] std::optional<std::pair<uint64_t, size_t>> vouched_for(Random& random) const;
 
     env::MemoryDevice device_;
-    Pulse* pulse_ = nullptr;
+    KillSwitch* kill_switch_ = nullptr;
     bool full_ = false, fail_next_sync_ = false;
     std::function<void(consensus::Token)> listener_;
     std::deque<consensus::Persist> expected_;
@@ -75,13 +75,13 @@ class JournalDisk final : public env::ByteDevice {
     std::map<uint64_t, size_t> synced_, marked_, vouched_;
 };
 
-/// The ledger's store behind the pulse. What a process writes after its end, it can still read,
-/// because the rest of its step needs that. Then these writes are undone.
+/// The ledger's store behind the kill switch. What a process writes after its end, it can still
+/// read, because the rest of its step needs that. Then these writes are undone.
 class StoreDisk final : public env::StateStore {
   public:
-    void attach(Pulse* pulse) { pulse_ = pulse; }
+    void attach(KillSwitch* kill_switch) { kill_switch_ = kill_switch; }
     void process_ended() {
-        pulse_ = nullptr;
+        kill_switch_ = nullptr;
         if (written_alive_) store_->undo_to(*written_alive_);
         written_alive_.reset();
     }
@@ -95,15 +95,15 @@ class StoreDisk final : public env::StateStore {
     void write(env::Batch batch) override;
     void flush() override {
         HF_SOMETIMES("sim.store_flush");
-        if (!beats()) return;
+        if (!allow_effect()) return;
         store_->flush();
-        if (pulse_ != nullptr) flushed_();
+        if (kill_switch_ != nullptr) flushed_();
     }
     void erase_range(env::Column column, ByteView from, ByteView to) override {
         HF_SOMETIMES("sim.store_erase");
         note_end();
         store_->erase_range(column, from, to);
-        if (column == env::Column::blocks && pulse_ != nullptr && !written_alive_) erased_();
+        if (column == env::Column::blocks && kill_switch_ != nullptr && !written_alive_) erased_();
     }
     [[nodiscard]] std::shared_ptr<const env::StateView> snapshot() const override {
         return store_->snapshot();
@@ -126,13 +126,13 @@ class StoreDisk final : public env::StateStore {
     void restore(std::shared_ptr<env::MemoryStore> backup) { store_ = std::move(backup); }
 
   private:
-    bool beats() { return pulse_ == nullptr || pulse_->beat(); }
+    bool allow_effect() { return kill_switch_ == nullptr || kill_switch_->allow_effect(); }
     void note_end() {
-        if (!beats() && !written_alive_) written_alive_ = store_->unflushed();
+        if (!allow_effect() && !written_alive_) written_alive_ = store_->unflushed();
     }
 
     std::shared_ptr<env::MemoryStore> store_ = std::make_shared<env::MemoryStore>();
-    Pulse* pulse_ = nullptr;               ///< null for the operator's commands
+    KillSwitch* kill_switch_ = nullptr;    ///< null for the operator's commands
     std::optional<size_t> written_alive_;  ///< set by the first write after the end
     std::map<uint64_t, unsigned> shapes_;  ///< how often a batch of each shape was written
     bool (*needs_flush_)(const env::Batch&) = nullptr;
@@ -143,7 +143,7 @@ class StoreDisk final : public env::StateStore {
 /// cannot change any after its end.
 class PiecesDisk final : public env::PieceStore {
   public:
-    void attach(Pulse* pulse) { pulse_ = pulse; }
+    void attach(KillSwitch* kill_switch) { kill_switch_ = kill_switch; }
     [[nodiscard]] std::vector<Hash32> list() const override { return pieces_.list(); }
     [[nodiscard]] std::optional<Bytes> read(const Hash32& name) const override {
         return pieces_.read(name);
@@ -159,10 +159,10 @@ class PiecesDisk final : public env::PieceStore {
     bool flip_a_bit(Random& random) { return pieces_.damage_one(random); }
 
   private:
-    bool beats() { return pulse_ == nullptr || pulse_->beat(); }
+    bool allow_effect() { return kill_switch_ == nullptr || kill_switch_->allow_effect(); }
 
     env::MemoryPieces pieces_;
-    Pulse* pulse_ = nullptr;
+    KillSwitch* kill_switch_ = nullptr;
     Listener listener_ = [](const Hash32& /*name*/, const ByteView* /*written*/) {};
 };
 

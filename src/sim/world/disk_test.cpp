@@ -10,15 +10,15 @@ using env::Column;
 
 TEST(StoreDisk, WhatADyingProcessWritesIsGoneWithIt) {
     StoreDisk disk;
-    Pulse pulse;
-    pulse.end_after(1, Death::killed);
-    disk.attach(&pulse);
+    KillSwitch kill_switch;
+    kill_switch.end_after(1, Death::killed);
+    disk.attach(&kill_switch);
     const Bytes key = {1}, late = {2};
     disk.write({{Column::meta, key, Bytes{10}}});
     disk.write({{Column::meta, key, Bytes{20}}});
     disk.write({{Column::meta, late, Bytes{30}}});
     disk.flush();
-    ASSERT_TRUE(pulse.ended());
+    ASSERT_TRUE(kill_switch.ended());
     EXPECT_EQ(disk.get(Column::meta, key), Bytes{20}) << "its own step still reads it";
     disk.process_ended();
     EXPECT_EQ(disk.get(Column::meta, key), Bytes{10});

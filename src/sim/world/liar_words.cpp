@@ -103,7 +103,7 @@ bool Liar::forge_node_message(node::Message& message) {
                        if (random_.chance(1, 2)) it.next.clear();
                        if (!it.chunk.empty()) it.chunk[random_.below(it.chunk.size())] ^= 1;
                    },
-                   [&](health::Pulse& it) {
+                   [&](health::Heartbeat& it) {
                        it.unheard = {NodeId(1 + random_.below(self_.value + 2))};
                        it.yours += random_.below(far);
                    },

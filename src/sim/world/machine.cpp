@@ -129,16 +129,16 @@ void Machine::start() {
     for (int attempt = 0; !up() && attempt < 2; ++attempt) {
         process_ = std::make_unique<Process>(*this, ++boots_);
         if (const auto doom = std::exchange(planned_death_, {}))
-            process_->pulse().end_after(doom->first, doom->second);
-        journal_disk_.attach(&process_->pulse());
-        store_disk_.attach(&process_->pulse());
-        pieces_disk_.attach(&process_->pulse());
+            process_->kill_switch().end_after(doom->first, doom->second);
+        journal_disk_.attach(&process_->kill_switch());
+        store_disk_.attach(&process_->kill_switch());
+        pieces_disk_.attach(&process_->kill_switch());
         Status opened;
         act([&] {
             HF_SOMETIMES("sim.start");
             opened = process_->open();
         });
-        if (process_->pulse().ended()) return die(*process_->pulse().ended());
+        if (process_->kill_switch().ended()) return die(*process_->kill_switch().ended());
         if (opened) break;
         // The operator reads the error message, and does what it says.
         const Errc code = opened.error().code;
@@ -183,12 +183,12 @@ void Machine::die_within(uint64_t effects, Death why) {
         planned_death_ = {effects, why};
         return;
     }
-    process_->pulse().end_after(effects, why);
+    process_->kill_switch().end_after(effects, why);
 }
 
 void Machine::spare() {
     planned_death_.reset();
-    if (up()) process_->pulse().go_on();
+    if (up()) process_->kill_switch().go_on();
 }
 
 void Machine::pause() {
@@ -223,8 +223,8 @@ void Machine::handle_at(Duration when, std::function<void()> action) {
 }
 
 void Machine::after_event() {
-    if (up() && !process_->pulse().ended()) act([this] { process_->idle(); });
-    if (up() && process_->pulse().ended()) die(*process_->pulse().ended());
+    if (up() && !process_->kill_switch().ended()) act([this] { process_->idle(); });
+    if (up() && process_->kill_switch().ended()) die(*process_->kill_switch().ended());
     if (up()) process_->rearm();
     around_.watch.event_is_over();
 }

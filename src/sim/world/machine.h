@@ -1,5 +1,5 @@
 // One machine: a disk, clocks, a socket, and the process that runs on it, if any. Each process has
-// a production node with everything it needs, and a pulse.
+// a production node with everything it needs, and a kill switch.
 #pragma once
 
 #include <array>

@@ -200,7 +200,7 @@ void Process::count_alarm() {
 // --------------------------------------------------------------------------------------- ports
 
 void Process::send(NodeId to, env::Priority priority, Buffer message) {
-    if (!pulse_.beat() || !is_known_to_program(*message)) return;
+    if (!kill_switch_.allow_effect() || !is_known_to_program(*message)) return;
     if (around_.elsewhere) {
         around_.watch.sent(machine_.id_, to, *message);
         return around_.elsewhere(machine_, to, message);
@@ -255,7 +255,7 @@ void Process::dispatch(NodeId to, env::Priority priority, Buffer message) {
 }
 
 void Process::run(env::Lane lane, std::function<void()> work, std::function<void()> done) {
-    if (!pulse_.beat()) return;
+    if (!kill_switch_.allow_effect()) return;
     const Duration now = around_.schedule.now();
     Duration& free = lane_free_[static_cast<size_t>(lane)];
     const bool in_order = lane != env::Lane::verify;
@@ -279,7 +279,7 @@ void Process::run(env::Lane lane, std::function<void()> work, std::function<void
 }
 
 void Process::on_block(const std::shared_ptr<const ledger::Executed>& executed) {
-    if (!pulse_.beat() || machine_.has_parted()) return;
+    if (!kill_switch_.allow_effect() || machine_.has_parted()) return;
     around_.watch.block(machine_.id_, *executed);
     around_.executed(machine_.id_, *executed);
     look_at_rules();
@@ -297,16 +297,16 @@ void Process::on_rolled_back(const std::shared_ptr<const ledger::RolledBack>& ta
     HF_SOMETIMES("sim.rollback");
     for (const chain::Block& block : taken->blocks)
         if (!block.transactions.empty()) HF_SOMETIMES("sim.transaction_rolled_back");
-    if (pulse_.beat()) around_.watch.rolled_back(machine_.id_, *taken);
+    if (kill_switch_.allow_effect()) around_.watch.rolled_back(machine_.id_, *taken);
 }
 
 void Process::on_peers(const node::PeerSet& peers) {
-    if (pulse_.beat()) set_peers(peers);
+    if (kill_switch_.allow_effect()) set_peers(peers);
 }
 
 // As in production: closes the node, and opens it again.
 void Process::on_turn(const chain::Continuations& all, journal::Birth birth) {
-    if (!pulse_.beat()) return;
+    if (!kill_switch_.allow_effect()) return;
     const node::Recovery recovery{.continuations = all, .tail_from = {}, .tail = {}};
     around_.schedule.at(around_.schedule.now(), machine_.random("turn").next(),
                         [&machine = machine_, boot = boot_, recovery, birth] {
@@ -328,7 +328,7 @@ void Process::on_own_keys(const chain::Member& /*self*/) {
 }
 
 void Process::on_stopped(const Error& reason) {
-    if (!pulse_.beat()) return;
+    if (!kill_switch_.allow_effect()) return;
     if (machine_.has_parted() && reason.code == node::errc::diverged)
         return around_.outdated(machine_);
     around_.watch.stopped(machine_.id_, reason);

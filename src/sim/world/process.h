@@ -1,5 +1,5 @@
 // One boot of one node: the production node with its journal, sessions and lanes, with ports to the
-// virtual world. Its pulse ends it, and only what is on the machine's disk remains.
+// virtual world. Its kill switch ends it, and only what is on the machine's disk remains.
 #pragma once
 
 #include <list>
@@ -33,7 +33,7 @@ class Process final : public env::Transport, public env::Lanes, public node::Eve
     void on_room(NodeId peer, ConnectionId connection);
     void on_broken(NodeId peer, ConnectionId connection);
 
-    [[nodiscard]] Pulse& pulse() { return pulse_; }
+    [[nodiscard]] KillSwitch& kill_switch() { return kill_switch_; }
     [[nodiscard]] uint64_t boot() const { return boot_; }
     [[nodiscard]] node::Node* node() { return node_.get(); }
     [[nodiscard]] const consensus::Engine* engine() const { return engine_; }
@@ -87,7 +87,7 @@ class Process final : public env::Transport, public env::Lanes, public node::Eve
     Machine& machine_;
     Surroundings& around_;
     uint64_t boot_;
-    Pulse pulse_;
+    KillSwitch kill_switch_;
     journal::Journal journal_;
     session::Identity identity_;  ///< of the next session: each has an incarnation of its own
     std::map<NodeId, Link> links_;

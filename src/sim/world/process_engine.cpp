@@ -33,7 +33,7 @@ std::unique_ptr<consensus::Engine> Process::make_engine(const node::RestoreArgum
     Watch& watch = around_.watch;
     const NodeId self = machine_.id_;
     // A process that ended while it read its journal counts as no boot: nothing of it is reported.
-    const bool alive = !pulse_.ended();
+    const bool alive = !kill_switch_.ended();
     if (alive) {
         // Damage that no fault caused is a bug in the journal, which checkers must see. A boot that
         // ended while it set a damaged journal aside has left a new one to this boot.
@@ -53,7 +53,7 @@ std::unique_ptr<consensus::Engine> Process::make_engine(const node::RestoreArgum
             machine_.journal_disk_.expect(*persist);
     if (alive) watch.effects(self, *engine_, arguments.effects);
     return watched(std::move(engine), self, watch, machine_.journal_disk_,
-                   [this] { return !pulse_.ended(); });
+                   [this] { return !kill_switch_.ended(); });
 }
 
 }  // namespace holdfast::sim

@@ -1,4 +1,4 @@
-// The pulse of a process: every effect on the outside world passes it, so that the process
+// The kill switch of a process: every effect on the outside world passes it, so that the process
 // can end between any two of them. After the end, nothing has an effect any more. The process is
 // destroyed when its current event is over.
 #pragma once
@@ -9,10 +9,10 @@
 
 namespace holdfast::sim {
 
-class Pulse {
+class KillSwitch {
   public:
     /// Whether the next effect still happens.
-    bool beat() {
+    bool allow_effect() {
         if (end_) return false;
         if (left_ && (*left_)-- == 0) end(why_then_);
         return !end_;
