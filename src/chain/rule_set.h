@@ -23,7 +23,7 @@ struct RuleSet {
     [[nodiscard]] constexpr bool runs_contracts() const { return number >= 3; }
     /// The validators contract accepts a quorum's report that a member is silent, or back, and a
     /// new endpoint from its operator. Before, it had no such functions.
-    [[nodiscard]] constexpr bool hears_of_members() const { return number >= 4; }
+    [[nodiscard]] constexpr bool accepts_member_reports() const { return number >= 4; }
     /// Ledgers can be linked, and bundles of payments happen on all of several ledgers or on none.
     [[nodiscard]] constexpr bool links_ledgers() const { return number >= 5; }
 

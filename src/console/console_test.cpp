@@ -35,7 +35,7 @@ class Console : public ::testing::Test {
                             .vitals = node::Vitals{.api = "https://bank.example",
                                                    .config = "/srv/bank/node.toml",
                                                    .data = "/mnt/data"},
-                            .heard_ms = status.clock_ms});
+                            .received_ms = status.clock_ms});
         return *contacts.back().vitals;
     }
     std::string title() { return verdict_of(overview(), status, texts).title; }
@@ -137,7 +137,8 @@ TEST_F(Console, TellsAFullDiskOfAnotherMemberApart) {
     EXPECT_EQ(commands(), (Commands{largest, "holdfast node --config /srv/bank/node.toml"}));
     report.leaving = node::Leaving::failed;
     EXPECT_EQ(commands(), Commands{"holdfast doctor --config /srv/bank/node.toml"});
-    contacts.back().heard_ms -= 3'600'000;  // it has run since, with a program that reports nothing
+    contacts.back().received_ms -=
+        3'600'000;  // it has run since, with a program that reports nothing
     EXPECT_EQ(overview().members[2].cause, Cause::unknown);
     EXPECT_EQ(commands()[0], "holdfast node --config node3/config.toml");
 }

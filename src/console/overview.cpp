@@ -64,7 +64,7 @@ MemberView member_view(const chain::Member& member, const node::NodeStatus& stat
     }
     const auto contact = std::ranges::find(contacts, member.id, &Contact::id);
     const WallMillis last_seen = view.away_since == 0 ? status.clock_ms : view.away_since;
-    if (contact != contacts.end() && contact->heard_ms + last_report_ms >= last_seen)
+    if (contact != contacts.end() && contact->received_ms + last_report_ms >= last_seen)
         view.vitals = contact->vitals;
     if (view.is_here) {
         if (!view.vitals) view.vitals.emplace();
@@ -152,7 +152,7 @@ std::string_view name_of(Cause cause) {
 Cause cause_of(const node::MissingMember& member, std::span<const Contact> contacts) {
     const auto contact = std::ranges::find(contacts, member.id, &Contact::id);
     const bool is_known = contact != contacts.end();
-    if (is_known && contact->vitals && contact->heard_ms + last_report_ms >= member.since_ms) {
+    if (is_known && contact->vitals && contact->received_ms + last_report_ms >= member.since_ms) {
         const node::Leaving leaving = contact->vitals->leaving;
         if (leaving == node::Leaving::disk_full) return Cause::disk_full;
         if (leaving == node::Leaving::failed) return Cause::failed;

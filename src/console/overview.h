@@ -55,7 +55,7 @@ struct Contact {
     NodeId id;
     std::string last_error = {};  ///< of the last attempt to connect; empty: none
     std::optional<node::Vitals> vitals = {};
-    WallMillis heard_ms = 0;  ///< when these came
+    WallMillis received_ms = 0;  ///< when these came
 };
 Cause cause_of(const node::MissingMember& member, std::span<const Contact> contacts);
 /// By the node's own rule: from here on, it no longer uses its clock for blocks.

@@ -142,9 +142,9 @@ asio::awaitable<bool> Client::exchange(Connection& connection, const std::string
     if (unsent) co_return false;
     http::response_parser<http::string_body> parser;
     parser.body_limit(2 * api::response_bytes_max);
-    const auto [unheard, read] =
+    const auto [read_error, read] =
         co_await http::async_read(stream, connection.buffer, parser, as_values);
-    if (unheard) co_return false;
+    if (read_error) co_return false;
     connection.response = parser.release();
     co_return true;
 }

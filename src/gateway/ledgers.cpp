@@ -72,7 +72,7 @@ asio::awaitable<api::Answer> GatewayLedgers::ask_for_parts(Watched& watched) {
     questions.push_back({.method = "holdfast_home", .params = zero_address_json});
     const Asking how;
     Answers answers = co_await watched.client.probe(std::move(questions), how);
-    hear(watched, answers);
+    update_watched(watched, answers);
     co_return std::move(answers.front());
 }
 
@@ -89,7 +89,7 @@ asio::awaitable<void> GatewayLedgers::watch(Watched& watched) {
 }
 
 // A node names its ledger even before that is a part. What a silent node reported stays valid.
-void GatewayLedgers::hear(Watched& watched, const Answers& answers) {
+void GatewayLedgers::update_watched(Watched& watched, const Answers& answers) {
     if (const json::value home = value_in(answers.back()); home.is_object()) {
         watched.ledger = fixed_from_hex<Hash32>(rpc_client::string_at(home, "/ledger"));
     }

@@ -168,7 +168,7 @@ boost::asio::awaitable<api::Answer> GatewayRouter::answer(Asked asked) {
 
 // ------------------------------------------------------------------------------- how it asks
 
-bool GatewayRouter::Heard::is_silent() const {
+bool GatewayRouter::LedgerResult::is_silent() const {
     return answers && !answers->front() && answers->front().error().name == errc::ledger_silent;
 }
 
@@ -212,17 +212,18 @@ boost::asio::awaitable<api::Answer> GatewayRouter::forward(Asked asked, Hash32 l
     co_return std::move(answers.front());
 }
 
-boost::asio::awaitable<std::vector<GatewayRouter::Heard>> GatewayRouter::ask_all(
+boost::asio::awaitable<std::vector<GatewayRouter::LedgerResult>> GatewayRouter::ask_all(
     std::vector<Question> questions, Asking how, Enough is_enough) {
-    std::vector<Heard> heard;
+    std::vector<LedgerResult> ledger_results;
     std::vector<Awaitable<Answers>> steps;
     for (const GatewayLedgers::Part& part : ledgers_.parts()) {
-        heard.push_back({.ledger = part.ledger, .answers = std::nullopt});
+        ledger_results.push_back({.ledger = part.ledger, .answers = std::nullopt});
         steps.push_back(ledgers_.ask(part.ledger, questions, how));
     }
     auto answers = co_await together<Answers>(io_, std::move(steps), std::move(is_enough));
-    for (size_t i = 0; i < heard.size(); ++i) heard[i].answers = std::move(answers[i]);
-    co_return heard;
+    for (size_t i = 0; i < ledger_results.size(); ++i)
+        ledger_results[i].answers = std::move(answers[i]);
+    co_return ledger_results;
 }
 
 Question GatewayRouter::question_about_block(const Hash32& hash) {
@@ -235,13 +236,13 @@ boost::asio::awaitable<api::Answer> GatewayRouter::forward_to_holder(Asked asked
     questions.push_back(std::move(question));
     const Asking how{.is_linearizable = is_linearizable(asked)};
     Enough is_enough = is_known;
-    const std::vector<Heard> all =
+    const std::vector<LedgerResult> all =
         co_await ask_all(std::move(questions), how, std::move(is_enough));
     std::optional<Hash32> silent;
-    for (const Heard& heard : all) {
-        if (heard.answers && is_known(*heard.answers))
-            co_return co_await forward(asked, heard.ledger);
-        if (heard.is_silent()) silent = heard.ledger;
+    for (const LedgerResult& ledger_result : all) {
+        if (ledger_result.answers && is_known(*ledger_result.answers))
+            co_return co_await forward(asked, ledger_result.ledger);
+        if (ledger_result.is_silent()) silent = ledger_result.ledger;
     }
     if (silent) co_return std::unexpected(ledgers_.silence_of(*silent));
     // That ledger returns the usual answer for something unknown.
@@ -256,13 +257,15 @@ boost::asio::awaitable<GatewayRouter::View> GatewayRouter::look(Address address,
     questions.push_back({"eth_getCode", fmt::format(R"(["{}","latest"])", name)});
     const Asking how{.is_linearizable = is_linearizable};
     View view;
-    const std::vector<Heard> all = co_await ask_all(std::move(questions), how);
-    for (const Heard& heard : all) {
-        const auto sight = heard.answers ? sight_in(heard.ledger, *heard.answers) : std::nullopt;
+    const std::vector<LedgerResult> all = co_await ask_all(std::move(questions), how);
+    for (const LedgerResult& ledger_result : all) {
+        const auto sight = ledger_result.answers
+                               ? sight_in(ledger_result.ledger, *ledger_result.answers)
+                               : std::nullopt;
         if (sight)
             view.seen.push_back(*sight);
         else
-            view.silent.push_back(heard.ledger);
+            view.silent.push_back(ledger_result.ledger);
     }
     if (is_account_in(view.seen)) accounts_.put(address, true);
     const CodePlaces contracts = contracts_in(view.seen, view.silent);
@@ -312,10 +315,10 @@ boost::asio::awaitable<api::Answer> GatewayRouter::block_number(Asked asked) {
     questions.push_back({"eth_blockNumber"});
     const Asking how{.is_linearizable = is_linearizable(asked)};
     std::vector<uint64_t> numbers;
-    const std::vector<Heard> all = co_await ask_all(std::move(questions), how);
-    for (const Heard& heard : all) {
-        if (!heard.answers || !heard.answers->front()) continue;
-        const auto number = quantity_in(*heard.answers->front());
+    const std::vector<LedgerResult> all = co_await ask_all(std::move(questions), how);
+    for (const LedgerResult& ledger_result : all) {
+        if (!ledger_result.answers || !ledger_result.answers->front()) continue;
+        const auto number = quantity_in(*ledger_result.answers->front());
         if (number) numbers.push_back(*number);
     }
     if (numbers.empty()) co_return std::unexpected(ledgers_.silence_of(ledgers_.own()));
@@ -335,11 +338,11 @@ boost::asio::awaitable<api::Answer> GatewayRouter::balance(Asked asked) {
     std::vector<Question> questions;
     questions.push_back(question_of(asked));
     const Asking how{.is_linearizable = is_linearizable(asked)};
-    const std::vector<Heard> all = co_await ask_all(std::move(questions), how);
+    const std::vector<LedgerResult> all = co_await ask_all(std::move(questions), how);
     U256 sum;
-    for (const Heard& heard : all) {
-        const Answer& answer = heard.answers->front();
-        if (heard.ledger == *home && !answer) co_return answer;
+    for (const LedgerResult& ledger_result : all) {
+        const Answer& answer = ledger_result.answers->front();
+        if (ledger_result.ledger == *home && !answer) co_return answer;
         if (answer) sum = sum + U256::parse(text_in(*answer)).value_or(U256{});
     }
     co_return api::json_quantity(sum);

@@ -97,16 +97,16 @@ class GatewayRouter {
     /// The error for a transaction from that ledger to the address. Null: it can be sent.
     Awaitable<std::optional<api::RpcError>> refusal(Address to, Hash32 at);
 
-    struct Heard {
+    struct LedgerResult {
         Hash32 ledger;
         std::optional<Answers> answers;  ///< null: other answers were enough
         [[nodiscard]] bool is_silent() const;
     };
     using Enough = std::function<bool(const Answers&)>;
     /// Asks all parts the same at once. The answers are in the order of the parts.
-    Awaitable<std::vector<Heard>> ask_all(std::vector<Question> questions, Asking how,
-                                          Enough is_enough);
-    Awaitable<std::vector<Heard>> ask_all(std::vector<Question> questions, Asking how) {
+    Awaitable<std::vector<LedgerResult>> ask_all(std::vector<Question> questions, Asking how,
+                                                 Enough is_enough);
+    Awaitable<std::vector<LedgerResult>> ask_all(std::vector<Question> questions, Asking how) {
         return ask_all(std::move(questions), how, nullptr);
     }
     /// Forwards the call to the ledger that has an answer to `question`, or to this node's own if

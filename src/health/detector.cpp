@@ -15,7 +15,7 @@ void Detector::watch(Instant now, const std::vector<NodeId>& peers,
         return std::ranges::find(peers, entry.first) == peers.end();
     });
     for (const NodeId id : peers) {
-        const auto [at, is_new] = peers_.try_emplace(id, Peer{.heard_at = now, .sample_at = now});
+        const auto [at, is_new] = peers_.try_emplace(id, Peer{.last_seen = now, .sample_at = now});
         if (is_new) at->second.is_reported = std::ranges::find(reported, id) != reported.end();
     }
     wake_at_ = std::min(wake_at_, now);
@@ -28,7 +28,7 @@ void Detector::note_own_pause(Instant now) {
     wake_at_ = now;
     const auto shift = [&](Instant& at) { at = std::min(now, at + own_pause); };
     for (auto& [id, peer] : peers_) {
-        shift(peer.heard_at);
+        shift(peer.last_seen);
         shift(peer.sample_at);
         if (peer.unlinked_at) shift(*peer.unlinked_at);
         if (peer.doubted_at) shift(*peer.doubted_at);
@@ -41,7 +41,7 @@ void Detector::on_links(Instant now, const std::vector<NodeId>& linked) {
         if (std::ranges::binary_search(linked, id)) {
             // The greeting of a new connection is a sign of life.
             if (!std::exchange(peer.unlinked_at, std::nullopt)) continue;
-            peer.heard_at = now;
+            peer.last_seen = now;
             peer.is_reported = false;
         } else if (!peer.unlinked_at) {
             peer.unlinked_at = now;
@@ -50,12 +50,12 @@ void Detector::on_links(Instant now, const std::vector<NodeId>& linked) {
     wake_at_ = std::min(wake_at_, now);
 }
 
-void Detector::on_heard(Instant now, NodeId from) {
+void Detector::on_message(Instant now, NodeId from) {
     note_own_pause(now);
     const auto at = peers_.find(from);
     if (at == peers_.end()) return;
     Peer& peer = at->second;
-    peer.heard_at = now;
+    peer.last_seen = now;
     if (std::exchange(peer.is_reported, false)) wake_at_ = std::min(wake_at_, now);
     // Under load, messages come in bursts, whose inner gaps do not predict the next silence.
     if (now - peer.sample_at < Limits::heartbeat / 2) return;
@@ -70,10 +70,11 @@ void Detector::on_heartbeat(Instant now, NodeId from, const Heartbeat& heartbeat
     Peer& peer = at->second;
     peer.incarnation = std::max(peer.incarnation, heartbeat.incarnation);
     peer.heartbeat_at = now;
-    peer.unheard = heartbeat.unheard;
+    peer.unreachable = heartbeat.unreachable;
     peer.asked = peer.asked || heartbeat.asks;
     // An earlier run used this number, or a peer doubts the present run: take the next number.
-    const bool is_doubted = std::ranges::find(heartbeat.unheard, self_) != heartbeat.unheard.end();
+    const bool is_doubted =
+        std::ranges::find(heartbeat.unreachable, self_) != heartbeat.unreachable.end();
     if (heartbeat.yours > incarnation_ || (is_doubted && heartbeat.yours == incarnation_)) {
         incarnation_ = heartbeat.yours + 1;
         peer.asked = true;
@@ -83,7 +84,7 @@ void Detector::on_heartbeat(Instant now, NodeId from, const Heartbeat& heartbeat
 
 Instant Detector::patience_ends(const Peer& peer) const {
     const Instant silent =
-        peer.heard_at + peer.rhythm.patience(Limits::heartbeat, Limits::deviation);
+        peer.last_seen + peer.rhythm.patience(Limits::heartbeat, Limits::deviation);
     return peer.unlinked_at ? std::min(silent, *peer.unlinked_at + Limits::relink) : silent;
 }
 
@@ -94,7 +95,7 @@ bool Detector::is_vouched_for(NodeId id, const Peer& peer) const {
         if (other == id || witness.doubted_at || !witness.heartbeat_at ||
             *witness.heartbeat_at < *peer.doubted_at)
             return false;
-        return std::ranges::find(witness.unheard, id) == witness.unheard.end();
+        return std::ranges::find(witness.unreachable, id) == witness.unreachable.end();
     });
 }
 
@@ -102,17 +103,17 @@ std::vector<Detector::HeartbeatTo> Detector::tick(Instant now,
                                                   const std::map<NodeId, Instant>& said_at) {
     note_own_pause(now);
     bool news = false, doubts = false;
-    std::vector<NodeId> unheard;
+    std::vector<NodeId> unreachable;
     for (auto& [id, peer] : peers_) {
         const bool is_doubted = now >= patience_ends(peer);
-        if (is_doubted && unheard.size() < unheard_max) unheard.push_back(id);
+        if (is_doubted && unreachable.size() < unreachable_max) unreachable.push_back(id);
         if (is_doubted == peer.doubted_at.has_value()) continue;
         news = true;
         doubts = doubts || is_doubted;
         peer.doubted_at = is_doubted ? std::optional(now) : std::nullopt;
     }
     if (now >= repeat_at_) news = true;
-    if (news) repeat_at_ = now + Limits::heartbeat * (unheard.empty() ? 4 : 2);
+    if (news) repeat_at_ = now + Limits::heartbeat * (unreachable.empty() ? 4 : 2);
     wake_at_ = now + Limits::heartbeat;
     std::vector<HeartbeatTo> beats;
     for (auto& [id, peer] : peers_) {
@@ -124,7 +125,7 @@ std::vector<Detector::HeartbeatTo> Detector::tick(Instant now,
             beats.push_back({id, Heartbeat{.incarnation = incarnation_,
                                            .yours = peer.incarnation,
                                            .asks = doubts,
-                                           .unheard = unheard}});
+                                           .unreachable = unreachable}});
         else
             wake_at_ = std::min(wake_at_, next);
     }
@@ -133,20 +134,21 @@ std::vector<Detector::HeartbeatTo> Detector::tick(Instant now,
 
 // Determines the peer's present state, and when to look again.
 void Detector::settle(Instant now, NodeId id, Peer& peer) {
-    peer.liveness = peer.is_reported ? Liveness::silent : Liveness::heard;
+    peer.liveness = peer.is_reported ? Liveness::silent : Liveness::alive;
     if (!peer.doubted_at) {
         wake_at_ = std::min(wake_at_, patience_ends(peer));
         return;
     }
-    const Instant heard_by_then = *peer.doubted_at + Limits::hearing;
-    if (now < heard_by_then) wake_at_ = std::min(wake_at_, heard_by_then);
-    const bool is_silent = peer.is_reported || (now >= heard_by_then && !is_vouched_for(id, peer));
-    peer.liveness = is_silent ? Liveness::silent : Liveness::unheard;
+    const Instant witness_deadline = *peer.doubted_at + Limits::witness_wait;
+    if (now < witness_deadline) wake_at_ = std::min(wake_at_, witness_deadline);
+    const bool is_silent =
+        peer.is_reported || (now >= witness_deadline && !is_vouched_for(id, peer));
+    peer.liveness = is_silent ? Liveness::silent : Liveness::unreachable;
 }
 
 Liveness Detector::liveness(NodeId peer) const {
     const auto at = peers_.find(peer);
-    return at == peers_.end() ? Liveness::heard : at->second.liveness;
+    return at == peers_.end() ? Liveness::alive : at->second.liveness;
 }
 
 uint64_t Detector::incarnation_of(NodeId peer) const {

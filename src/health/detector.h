@@ -12,9 +12,9 @@
 namespace holdfast::health {
 
 enum class Liveness : uint8_t {
-    heard,
-    unheard,  ///< by this node; another node hears it, or may
-    silent,   ///< no node that answers hears it
+    alive,
+    unreachable,  ///< by this node; another node hears it, or may
+    silent,       ///< no node that answers hears it
 };
 
 class Detector {
@@ -22,14 +22,14 @@ class Detector {
     /// `incarnation` is above that of every earlier run, as far as the host can tell.
     Detector(NodeId self, uint64_t incarnation, Instant now);
 
-    /// The peers to watch, without this node. A new one counts as heard, unless other nodes have
+    /// The peers to watch, without this node. A new one counts as alive, unless other nodes have
     /// `reported` it: then it is silent until it sends something.
     void watch(Instant now, const std::vector<NodeId>& peers,
                const std::vector<NodeId>& reported = {});
     /// The connected peers, by ascending id. Until the first call, all count as connected.
     void on_links(Instant now, const std::vector<NodeId>& linked);
     /// Any message.
-    void on_heard(Instant now, NodeId from);
+    void on_message(Instant now, NodeId from);
     void on_heartbeat(Instant now, NodeId from, const Heartbeat& heartbeat);
 
     struct HeartbeatTo {
@@ -41,7 +41,7 @@ class Detector {
     std::vector<HeartbeatTo> tick(Instant now, const std::map<NodeId, Instant>& said_at);
     [[nodiscard]] Instant deadline() const { return wake_at_; }
 
-    /// As of the last tick. A peer that is not watched counts as heard.
+    /// As of the last tick. A peer that is not watched counts as alive.
     [[nodiscard]] Liveness liveness(NodeId peer) const;
     [[nodiscard]] uint64_t incarnation() const { return incarnation_; }
     /// The highest that the peer has reported; 0 if none.
@@ -49,20 +49,20 @@ class Detector {
 
   private:
     struct Peer {
-        Instant heard_at;   ///< any message
+        Instant last_seen;  ///< any message
         Instant sample_at;  ///< the sign of life from which the next gap is measured
         Rhythm rhythm = {};
         std::optional<Instant> unlinked_at = {};
         uint64_t incarnation = 0;
         std::optional<Instant> doubted_at = {};
-        Liveness liveness = Liveness::heard;
+        Liveness liveness = Liveness::alive;
         bool is_reported = false;
-        std::optional<Instant> heartbeat_at = {};  ///< when it sent `unheard`; null: never
-        std::vector<NodeId> unheard = {};
+        std::optional<Instant> heartbeat_at = {};  ///< when it sent `unreachable`; null: never
+        std::vector<NodeId> unreachable = {};
         bool asked = false;  ///< for a heartbeat of this node
     };
     void note_own_pause(Instant now);
-    /// The time until which it counts as heard without further messages.
+    /// The time until which it counts as alive without further messages.
     [[nodiscard]] Instant patience_ends(const Peer& peer) const;
     [[nodiscard]] bool is_vouched_for(NodeId id, const Peer& peer) const;
     void settle(Instant now, NodeId id, Peer& peer);

@@ -76,7 +76,7 @@ class Cluster {
         for (const Packet& packet : packets_) {
             const auto at = nodes_.find(packet.to);
             if (!is_due(packet) || at == nodes_.end()) continue;
-            at->second.detector.on_heard(now_, packet.from);
+            at->second.detector.on_message(now_, packet.from);
             if (packet.heartbeat)
                 at->second.detector.on_heartbeat(now_, packet.from, *packet.heartbeat);
         }
@@ -97,12 +97,12 @@ TEST(Detector, WhoIsGoneIsSilentForAllOthersInTwoSeconds) {
         Cluster cluster(nodes);
         cluster.run(10s);
         for (uint64_t by = 1; by < nodes; ++by)
-            EXPECT_EQ(cluster.liveness(by, nodes), Liveness::heard);
+            EXPECT_EQ(cluster.liveness(by, nodes), Liveness::alive);
         cluster.kill(NodeId(nodes));
         cluster.run(2s);
         for (uint64_t by = 1; by < nodes; ++by)
             EXPECT_EQ(cluster.liveness(by, nodes), Liveness::silent) << by << " of " << nodes;
-        for (uint64_t by = 2; by < nodes; ++by) EXPECT_EQ(cluster.liveness(by, 1), Liveness::heard);
+        for (uint64_t by = 2; by < nodes; ++by) EXPECT_EQ(cluster.liveness(by, 1), Liveness::alive);
     }
 }
 
@@ -111,17 +111,17 @@ TEST(Detector, ABrokenLinkIsNoDeath) {
     cluster.run(5s);
     cluster.cut(4, 1);
     cluster.run(5s);
-    EXPECT_EQ(cluster.liveness(1, 4), Liveness::unheard);
-    EXPECT_EQ(cluster.liveness(2, 4), Liveness::heard);
+    EXPECT_EQ(cluster.liveness(1, 4), Liveness::unreachable);
+    EXPECT_EQ(cluster.liveness(2, 4), Liveness::alive);
     cluster.cut(4, 2);
     cluster.cut(4, 3);
     cluster.run(5s);
     for (uint64_t by = 1; by < 4; ++by) EXPECT_EQ(cluster.liveness(by, 4), Liveness::silent) << by;
     EXPECT_EQ(cluster.liveness(4, 1),
-              Liveness::heard);  // it hears the others, which do not hear it
+              Liveness::alive);  // it hears the others, which do not hear it
     cluster.heal();
     cluster.run(1s);
-    for (uint64_t by = 1; by < 4; ++by) EXPECT_EQ(cluster.liveness(by, 4), Liveness::heard) << by;
+    for (uint64_t by = 1; by < 4; ++by) EXPECT_EQ(cluster.liveness(by, 4), Liveness::alive) << by;
 }
 
 // When all nodes exchange messages anyway, heartbeats are rare, and one may be lost.
@@ -133,7 +133,7 @@ TEST(Detector, AWordThatWasLostIsSaidAgain) {
     cluster.run(200ms);
     cluster.kill(NodeId(3));
     cluster.run(1500ms);
-    EXPECT_EQ(cluster.liveness(2, 3), Liveness::unheard);  // node 1 still hears it
+    EXPECT_EQ(cluster.liveness(2, 3), Liveness::unreachable);  // node 1 still hears it
     cluster.cut(1, 2);
     cluster.run(300ms);
     cluster.heal();
@@ -150,10 +150,10 @@ TEST(Detector, ItsOwnPauseIsNobodysSilence) {
     EXPECT_EQ(cluster.liveness(2, 1), Liveness::silent);
     cluster.resume(NodeId(1));
     cluster.run(step * 2);
-    EXPECT_EQ(cluster.liveness(1, 2), Liveness::heard);
-    EXPECT_EQ(cluster.liveness(1, 3), Liveness::heard);
+    EXPECT_EQ(cluster.liveness(1, 2), Liveness::alive);
+    EXPECT_EQ(cluster.liveness(1, 3), Liveness::alive);
     cluster.run(100ms);
-    EXPECT_EQ(cluster.liveness(2, 1), Liveness::heard);
+    EXPECT_EQ(cluster.liveness(2, 1), Liveness::alive);
 }
 
 TEST(Detector, ALostLinkCountsAtOnceUnlessItComesBack) {
@@ -161,13 +161,13 @@ TEST(Detector, ALostLinkCountsAtOnceUnlessItComesBack) {
     cluster.run(5s);
     cluster.of(1).on_links(cluster.now(), {});
     cluster.run(Limits::relink / 2);
-    EXPECT_EQ(cluster.liveness(1, 2), Liveness::heard);
+    EXPECT_EQ(cluster.liveness(1, 2), Liveness::alive);
     cluster.of(1).on_links(cluster.now(), {NodeId(2)});
     cluster.run(2s);
-    EXPECT_EQ(cluster.liveness(1, 2), Liveness::heard);
+    EXPECT_EQ(cluster.liveness(1, 2), Liveness::alive);
     cluster.of(1).on_links(cluster.now(), {});
     cluster.run(Limits::relink + 100ms);
-    EXPECT_NE(cluster.liveness(1, 2), Liveness::heard);
+    EXPECT_NE(cluster.liveness(1, 2), Liveness::alive);
 }
 
 // However regular or busy the peer was before. [known bugs: no floor under the deviation]
@@ -178,7 +178,7 @@ TEST(Detector, ARegularPeerMayBeLateOnce) {
         cluster.run(60s);
         cluster.pause(NodeId(2));
         cluster.run(1s);
-        EXPECT_EQ(cluster.liveness(1, 2), Liveness::heard) << gap.count();
+        EXPECT_EQ(cluster.liveness(1, 2), Liveness::alive) << gap.count();
         cluster.run(2s);
         EXPECT_EQ(cluster.liveness(1, 2), Liveness::silent) << gap.count();
     }
@@ -194,7 +194,7 @@ TEST(Detector, APeerThatIsOftenLateIsGivenMoreTime) {
     }
     cluster.pause(NodeId(2));
     cluster.run(2s);
-    EXPECT_EQ(cluster.liveness(1, 2), Liveness::heard);
+    EXPECT_EQ(cluster.liveness(1, 2), Liveness::alive);
 }
 
 // One heartbeat in two seconds if the nodes exchange messages anyway, and four if they do not.
@@ -215,11 +215,11 @@ TEST(Detector, WhoWasReportedIsSilentUntilItSpeaks) {
     Detector detector(NodeId(1), 1, now);
     detector.watch(now, {NodeId(2), NodeId(3)}, {NodeId(3)});
     std::ignore = detector.tick(now, {});
-    EXPECT_EQ(detector.liveness(NodeId(2)), Liveness::heard);
+    EXPECT_EQ(detector.liveness(NodeId(2)), Liveness::alive);
     EXPECT_EQ(detector.liveness(NodeId(3)), Liveness::silent);
-    detector.on_heard(now + step, NodeId(3));
+    detector.on_message(now + step, NodeId(3));
     std::ignore = detector.tick(now + step, {});
-    EXPECT_EQ(detector.liveness(NodeId(3)), Liveness::heard);
+    EXPECT_EQ(detector.liveness(NodeId(3)), Liveness::alive);
 }
 
 // So a node's incarnation never falls, and a doubt about one run does not count for another.
@@ -232,7 +232,7 @@ TEST(Detector, WhoHearsOfADoubtAboutItselfGoesOnUnderAHigherNumber) {
     cluster.start(NodeId(3), 1);  // its clock was set back
     cluster.run(1s);
     EXPECT_GT(cluster.of(3).incarnation(), 7U);
-    EXPECT_EQ(cluster.liveness(1, 3), Liveness::heard);
+    EXPECT_EQ(cluster.liveness(1, 3), Liveness::alive);
     EXPECT_EQ(cluster.of(1).incarnation_of(NodeId(3)), cluster.of(3).incarnation());
 
     // No node has failed, but one link is broken: the new number shows that node 2 is alive.

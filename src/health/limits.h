@@ -26,7 +26,7 @@ struct Limits {
     /// A lost connection may come back: two dials at the same time replace each other.
     static constexpr Duration relink = 1s;
     /// Time for other nodes to report whether they hear a peer.
-    static constexpr Duration hearing = 300ms;
+    static constexpr Duration witness_wait = 300ms;
     /// If the host calls this much later than `deadline`, the node itself was suspended.
     static constexpr Duration own_pause_min = 250ms;
 

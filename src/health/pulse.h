@@ -10,7 +10,7 @@
 
 namespace holdfast::health {
 
-inline constexpr size_t unheard_max = 1024;
+inline constexpr size_t unreachable_max = 1024;
 
 /// A sign of life, with the peers that the sender itself does not hear.
 struct Heartbeat {
@@ -18,12 +18,12 @@ struct Heartbeat {
     uint64_t yours = 0;        ///< the receiver's highest that the sender knows
     bool asks = false;         ///< for the receiver's own heartbeat
     WallMillis clock_ms = 0;   ///< the sender's clock; the host fills it in
-    std::vector<NodeId> unheard;
+    std::vector<NodeId> unreachable;
     bool operator==(const Heartbeat&) const = default;
 };
 void fields(auto& codec, Like<Heartbeat> auto& it) {
     codec(it.incarnation, it.yours, it.asks, it.clock_ms);
-    codec.list(it.unheard, unheard_max);
+    codec.list(it.unreachable, unreachable_max);
 }
 
 }  // namespace holdfast::health

@@ -70,7 +70,7 @@ bool is_in_no_stock(const OpenPayment& it) {
 /// A coordinator takes its money back when it hears that the receiver has ended differently.
 bool awaits_refund(const ledger::FateRecord& at_coordinator, uint64_t receiver_bit) {
     return at_coordinator.fate == Fate::committed && !at_coordinator.is_kept &&
-           (at_coordinator.counting & ~at_coordinator.heard & receiver_bit) != 0;
+           (at_coordinator.counting & ~at_coordinator.reporters & receiver_bit) != 0;
 }
 
 /// See links_accounts.h.
@@ -80,7 +80,7 @@ bool is_unreserved(const ledger::FateRecord& at_receiver, const OpenPayment& it,
     if (!at_receiver.is_late || it.payer_decides) return false;
     if (at_receiver.fate == Fate::preparing) return true;
     if (it.receiver_decides)
-        return at_receiver.fate == Fate::aborted && (at_receiver.heard & payer_bit) == 0;
+        return at_receiver.fate == Fate::aborted && (at_receiver.reporters & payer_bit) == 0;
     return at_receiver.fate == Fate::held || (at_receiver.awaited & payer_bit) != 0;
 }
 

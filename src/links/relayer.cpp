@@ -212,8 +212,8 @@ bool Relayer::rest(const Hash32& name, Open& open) const {
         return false;
     }
     const ledger::BundlePart& decided = coordinator->second.at(name).part;
-    const bool is_over =
-        ledger::is_over(decided.record.fate) && ledger::has_heard_all(decided.record, open.bundle);
+    const bool is_over = ledger::is_over(decided.record.fate) &&
+                         ledger::have_all_reported(decided.record, open.bundle);
     if (is_over && decided.time < open.bundle.deadline)
         open.next =
             now_ + std::chrono::seconds(static_cast<int64_t>(open.bundle.deadline - decided.time));

@@ -293,18 +293,18 @@ TEST(OwnKey, a_node_is_heard_again_after_its_copy_has_stopped) {
     a.start({b.as_peer("")});
     b.start({a.as_peer()});
     // While both run, each sometimes notices that its messages are lost, and sends them again.
-    const auto is_heard = [&](const TestNode& from) {
-        const uint64_t heard = a.info(b).counters.received;
+    const auto is_received = [&](const TestNode& from) {
+        const uint64_t received_before = a.info(b).counters.received;
         return from.wait_info(a, [&](const PeerInfo& info) {
             if (info.connected) from.send(a, from.config.identity.incarnation);
-            return a.info(b).counters.received > heard;
+            return a.info(b).counters.received > received_before;
         });
     };
-    ASSERT_TRUE(is_heard(b));
+    ASSERT_TRUE(is_received(b));
     copy.start({a.as_peer()});
-    ASSERT_TRUE(is_heard(copy));
+    ASSERT_TRUE(is_received(copy));
     copy.stop();
-    EXPECT_TRUE(is_heard(b));
+    EXPECT_TRUE(is_received(b));
     EXPECT_TRUE(a.wait([&] { return a.last_from(b) == b.config.identity.incarnation; }));
 }
 

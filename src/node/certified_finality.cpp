@@ -47,7 +47,7 @@ consensus::Base CertifiedFinality::base() {
 }
 
 // Members come first: requests and transactions of followers get half of the room at most.
-bool CertifiedFinality::is_heard(NodeId from, const Message& message) const {
+bool CertifiedFinality::accepts_from(NodeId from, const Message& message) const {
     if (!context_.is_follower(from)) return true;
     if (!Peers::follower_may_say(message)) return false;
     if (std::holds_alternative<BlocksReply>(message)) return true;

@@ -13,7 +13,7 @@ class CertifiedFinality final : public Finality {
 
     [[nodiscard]] consensus::Base base() override;
     void start() override { attestor_.start(); }
-    [[nodiscard]] bool is_heard(NodeId from, const Message& message) const override;
+    [[nodiscard]] bool accepts_from(NodeId from, const Message& message) const override;
     void on_message(NodeId from, Message& message) override;
     void on_catch_up(const consensus::CatchUp& wanted) override { sync_.on_catch_up(wanted); }
     void on_executed(PipelineItem& item) override;

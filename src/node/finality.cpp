@@ -67,12 +67,12 @@ void Finality::tune_engine() {
     const Duration configured = context_.genesis.engine == chain::EngineKind::bft
                                     ? 2 * delta
                                     : milliseconds(parameters.election_timeout_ms);
-    parts_.host.step(
-        consensus::Tuned{.election_timeout = timeout_for(configured, context_.hearing.round_trip),
-                         .heartbeat = milliseconds(parameters.heartbeat_ms),
-                         .delta = delta,
-                         .empty_interval = milliseconds(parameters.empty_interval_ms),
-                         .payload_bytes_max = parameters.payload_bytes_max});
+    parts_.host.step(consensus::Tuned{
+        .election_timeout = timeout_for(configured, context_.connectivity.round_trip),
+        .heartbeat = milliseconds(parameters.heartbeat_ms),
+        .delta = delta,
+        .empty_interval = milliseconds(parameters.empty_interval_ms),
+        .payload_bytes_max = parameters.payload_bytes_max});
 }
 
 void Finality::change_members(const chain::MemberSet& members) {

@@ -47,7 +47,7 @@ class Finality {
     virtual void start() {}
 
     /// Whether this node accepts such a message from this peer.
-    [[nodiscard]] virtual bool is_heard(NodeId from, const Message& message) const = 0;
+    [[nodiscard]] virtual bool accepts_from(NodeId from, const Message& message) const = 0;
     /// About blocks, their certificates, and snapshots.
     virtual void on_message(NodeId from, Message& message) = 0;
     virtual void on_neighbours() {}

@@ -197,20 +197,20 @@ void Intake::on_gossip(const Transactions& transactions) {
     for (size_t i = 0; i < hashes.size(); ++i) {
         const TransactionPtr known = pool_.find(hashes[i]);
         if (!known)
-            heard_.push_back(to_bytes(transactions.raw[i]));
+            gossiped_.push_back(to_bytes(transactions.raw[i]));
         else if (own_.size() < adopted_max)
             adopt(known);  // it comes again: its node may be unable to reach the leader
     }
-    recover_heard();
+    recover_gossiped();
 }
 
 // Transactions that arrive while others are on the workers follow them as one list.
-void Intake::recover_heard() {
-    if (!heard_.empty() && (recovering_ == 0 || heard_.size() >= full_list)) start_list();
+void Intake::recover_gossiped() {
+    if (!gossiped_.empty() && (recovering_ == 0 || gossiped_.size() >= full_list)) start_list();
 }
 
 void Intake::after_gossip(std::function<void()> then) {
-    if (!heard_.empty()) start_list();
+    if (!gossiped_.empty()) start_list();
     if (open_lists_.empty()) return then();
     after_lists_.emplace_back(lists_, std::move(then));
 }
@@ -220,7 +220,7 @@ void Intake::start_list() {
         std::vector<Bytes> raw;
         std::vector<TransactionPtr> recovered;
     };
-    auto job = std::make_shared<Job>(Job{std::exchange(heard_, {}), {}});
+    auto job = std::make_shared<Job>(Job{std::exchange(gossiped_, {}), {}});
     recovering_ += job->raw.size();
     open_lists_.insert(++lists_);
     context_.ports.lanes.run(
@@ -234,7 +234,7 @@ void Intake::start_list() {
         },
         [this, job, number = lists_] {
             recovering_ -= job->raw.size();
-            recover_heard();
+            recover_gossiped();
             context_.counters.signatures_recovered += job->recovered.size();
             admit_gossip(job->recovered, job->raw.size() - job->recovered.size());
             open_lists_.erase(number);

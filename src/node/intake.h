@@ -43,7 +43,7 @@ class Intake {
     [[nodiscard]] const mempool::Mempool& pool() const { return pool_; }
     /// This node repeats it: usually because a client has submitted it here.
     [[nodiscard]] bool is_own(const Hash32& hash) const { return own_hashes_.contains(hash); }
-    [[nodiscard]] size_t recovering() const { return heard_.size() + recovering_; }
+    [[nodiscard]] size_t recovering() const { return gossiped_.size() + recovering_; }
     [[nodiscard]] bool is_half_full() const { return recovering() >= recovering_max / 2; }
 
   private:
@@ -54,7 +54,7 @@ class Intake {
     void adopt_with_earlier(const chain::RecoveredTransaction& last);
     void admit_gossip(const std::vector<TransactionPtr>& transactions, size_t refused);
     void offer(const std::vector<TransactionPtr>& transactions);
-    void recover_heard();
+    void recover_gossiped();
     void start_list();
 
     const Context& context_;
@@ -75,9 +75,9 @@ class Intake {
     std::deque<Own> own_;
     std::unordered_set<Hash32> own_hashes_;
     static constexpr size_t recovering_max = 32'768;
-    std::vector<Bytes> heard_;  ///< gossiped transactions that wait for the workers
-    size_t recovering_ = 0;     ///< those on the workers
-    uint64_t lists_ = 0;        ///< given to the workers so far
+    std::vector<Bytes> gossiped_;  ///< gossiped transactions that wait for the workers
+    size_t recovering_ = 0;        ///< those on the workers
+    uint64_t lists_ = 0;           ///< given to the workers so far
     std::set<uint64_t> open_lists_;
     /// Calls of `after_gossip`, each with the last list that it waits for.
     std::deque<std::pair<uint64_t, std::function<void()>>> after_lists_;

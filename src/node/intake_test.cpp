@@ -83,39 +83,39 @@ TEST_F(IntakeTest, WhoeverFindsNoCompanyIsOfferedSoon) {
 }
 
 TEST_F(IntakeTest, WhatIsHeardWhileTheWorkersAreBusyIsRecoveredInOneList) {
-    Machine& hearer = machine(1);
-    hearer.lanes.clear();
+    Machine& receiver = machine(1);
+    receiver.lanes.clear();
     for (uint64_t nonce = 0; nonce < 10; ++nonce) {
         const TransactionPtr one = make_transaction(1, nonce, account(9), 1);
-        hearer.node->on_message(NodeId(2), encode_message(Transactions{{one->raw}}));
+        receiver.node->on_message(NodeId(2), encode_message(Transactions{{one->raw}}));
     }
     for (const uint64_t known : {0U, 1U, 10U}) {
-        EXPECT_EQ(hearer.status().pending_transactions, known);
-        EXPECT_EQ(hearer.lanes.waiting(env::Lane::verify), known == 10 ? 0U : 1U);
-        hearer.lanes.run_one(env::Lane::verify);
+        EXPECT_EQ(receiver.status().pending_transactions, known);
+        EXPECT_EQ(receiver.lanes.waiting(env::Lane::verify), known == 10 ? 0U : 1U);
+        receiver.lanes.run_one(env::Lane::verify);
     }
 }
 
 // The node that admitted them may have lost them, and no other node sends them.
 TEST_F(IntakeTest, ATransactionThatComesAgainIsOfferedWithEarlierOnes) {
-    Machine& hearer = machine(2);
-    hearer.lanes.clear();
+    Machine& receiver = machine(2);
+    receiver.lanes.clear();
     std::vector<TransactionPtr> all;
     for (uint64_t nonce = 0; nonce < 3; ++nonce) {
         all.push_back(make_transaction(1, nonce, account(9), 1));
-        hearer.node->on_message(NodeId(3), encode_message(Transactions{{all.back()->raw}}));
-        hearer.lanes.run_one(env::Lane::verify);
+        receiver.node->on_message(NodeId(3), encode_message(Transactions{{all.back()->raw}}));
+        receiver.lanes.run_one(env::Lane::verify);
     }
-    EXPECT_FALSE(hearer.node->submit(all[1]));
+    EXPECT_FALSE(receiver.node->submit(all[1]));
     pass_alone(10s);
     EXPECT_EQ(offered(), Sizes{2});
 }
 
 TEST_F(IntakeTest, APayloadDoesNotRecoverWhatGossipHasJustBrought) {
     std::vector<consensus::Verdict> verdicts;
-    Machine& hearer = machine(2);
-    hearer.crash();
-    hearer.restore = [&](const RestoreArguments&) {
+    Machine& receiver = machine(2);
+    receiver.crash();
+    receiver.restore = [&](const RestoreArguments&) {
         return std::make_unique<ScriptedEngine>([&](const auto& input, consensus::Effects& out) {
             if (const auto* received = std::get_if<consensus::Received>(&input))
                 out.emplace_back(consensus::Check{.payload = received->bytes});
@@ -123,19 +123,20 @@ TEST_F(IntakeTest, APayloadDoesNotRecoverWhatGossipHasJustBrought) {
                 verdicts.push_back(checked->verdict);
         });
     };
-    hearer.start();
+    receiver.start();
     chain::Payload payload;
     for (uint64_t nonce = 0; nonce < 5; ++nonce) {
         const TransactionPtr one = make_transaction(1, nonce, account(9), 1);
         payload.transactions.push_back(one);
-        if (nonce < 4) hearer.node->on_message(NodeId(3), encode_message(Transactions{{one->raw}}));
+        if (nonce < 4)
+            receiver.node->on_message(NodeId(3), encode_message(Transactions{{one->raw}}));
     }
     const Bytes bytes = chain::encode_payload(payload);
-    hearer.node->on_message(NodeId(1), encode_message(EngineMessage{bytes}));
-    while (hearer.lanes.run_any()) {
+    receiver.node->on_message(NodeId(1), encode_message(EngineMessage{bytes}));
+    while (receiver.lanes.run_any()) {
     }
     EXPECT_EQ(verdicts, std::vector{consensus::Verdict::ok});
-    EXPECT_EQ(hearer.status().counters.signatures_recovered, 5U);
+    EXPECT_EQ(receiver.status().counters.signatures_recovered, 5U);
 }
 
 }  // namespace

@@ -35,7 +35,7 @@ class HostUnderLoad final : public EngineClient {
         }
         EXPECT_TRUE(sends_.empty() && deliveries_.empty());
         EXPECT_EQ(told_durable_, last_token_);
-        EXPECT_EQ(reads_heard_, reads_asked_);
+        EXPECT_EQ(reads_completed_, reads_asked_);
         EXPECT_FALSE(host_.holds_orders());
     }
 
@@ -74,7 +74,7 @@ class HostUnderLoad final : public EngineClient {
     void answer(const consensus::Input& input, consensus::Effects& out) {
         EXPECT_FALSE(is_paused_);
         if (const auto* read = std::get_if<consensus::Read>(&input)) {
-            EXPECT_EQ(read->id, ++reads_heard_);
+            EXPECT_EQ(read->id, ++reads_completed_);
         }
         if (const auto* durable = std::get_if<consensus::Durable>(&input)) {
             EXPECT_LE(durable->token, on_disk());
@@ -109,7 +109,7 @@ class HostUnderLoad final : public EngineClient {
     std::map<uint64_t, Waiting> sends_;
     std::deque<Token> deliveries_;
     Token last_token_, told_durable_, synced_;
-    consensus::ReadId reads_asked_, reads_heard_;
+    consensus::ReadId reads_asked_, reads_completed_;
     uint64_t last_send_ = 0, scanned_at_ = 0;
     Height position_;
     bool is_paused_ = false, is_quiet_ = false;

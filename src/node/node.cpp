@@ -93,7 +93,7 @@ Node::Node(Config config, const Ports& ports, const chain::Genesis& genesis,
       reporter_(context_, payer_),
       peers_(context_, context_.outsiders, [this] { return host_.counted(); }),
       known_rules_(context_),
-      distances_(context_, context_.hearing, [this] { finality_->tune_engine(); }),
+      distances_(context_, context_.connectivity, [this] { finality_->tune_engine(); }),
       turns_(context_, {.can_vote =
                             [this] {
                                 return context_.is_member() &&
@@ -103,7 +103,7 @@ Node::Node(Config config, const Ports& ports, const chain::Genesis& genesis,
                         .never_could_vote = [this] { return is_newborn_; },
                         .stop = [this](const Error& reason) { stop(reason); }}),
       readiness_(
-          context_, context_.hearing,
+          context_, context_.connectivity,
           [this] {
               const NodeState now = state();
               return Readiness::Facts{
@@ -188,7 +188,7 @@ void Node::on_message(NodeId from, const Buffer& bytes) {
         if (std::holds_alternative<Attestations>(*message)) dispatch(from, *message);
         return;
     }
-    if (!finality_->is_heard(from, *message)) {
+    if (!finality_->accepts_from(from, *message)) {
         ++context_.counters.messages_refused;
         return;
     }
@@ -429,7 +429,7 @@ NodeStatus Node::status() const {
     status.ready_transactions = intake_.pool().ready();
     status.pending_bytes = intake_.pool().size_bytes();
     status.journal_bytes = host_.journal_bytes();
-    status.round_trip = context_.hearing.round_trip;
+    status.round_trip = context_.connectivity.round_trip;
     status.members = context_.members;
     status.rules = context_.rules;
     status.newest_rules = context_.config.newest_rules;

@@ -214,7 +214,7 @@ TEST_F(FollowerTest, WhoLosesItsSeatFollows) {
     ASSERT_EQ(ids(machine(1).node->members().members), (Ids{1, 2, 4}));
     deaf_to_engine_ = 3;
     pass(5s);
-    ASSERT_TRUE(machine(1).engine->heard());
+    ASSERT_TRUE(machine(1).engine->members_changed());
     for (const uint64_t id : Ids{1, 2}) {
         EXPECT_EQ(ids(machine(id).membership->members), (Ids{1, 2, 4}));
         EXPECT_EQ(ids(machine(id).followers), Ids{3});

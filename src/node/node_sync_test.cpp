@@ -212,7 +212,7 @@ class HasLeft : public NodeTest {
         deaf_to_certificates_ = 2;
         settle();
         ASSERT_EQ(machine(2).node->members().members.size(), 2U);
-        ASSERT_FALSE(machine(2).engine->heard());
+        ASSERT_FALSE(machine(2).engine->members_changed());
     }
 };
 
@@ -221,7 +221,7 @@ TEST_F(HasLeft, StaysAPeerUntilTheEngineHasFollowed) {
     EXPECT_EQ(machine(2).membership->epoch, 1U);
 
     pass(5s);
-    ASSERT_TRUE(machine(1).engine->heard());
+    ASSERT_TRUE(machine(1).engine->members_changed());
     EXPECT_EQ(machine(1).membership->members.size(), 2U);
 }
 

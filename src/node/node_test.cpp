@@ -199,11 +199,11 @@ TEST_F(NodeTest, TheEngineHearsOfAChangeOfMembersOnceItIsCertified) {
     const Address contract = ledger::validators_address();
     EXPECT_TRUE(machine(1).node->submit(make_transaction(1, 0, contract, 0, call)));
     settle();
-    EXPECT_FALSE(machine(1).engine->heard());
+    EXPECT_FALSE(machine(1).engine->members_changed());
     EXPECT_TRUE(machine(1).node->submit(make_transaction(2, 0, contract, 0, call)));
     settle();
-    ASSERT_TRUE(machine(1).engine->heard());
-    EXPECT_EQ(machine(1).engine->heard()->members.voters.size(), 4U);
+    ASSERT_TRUE(machine(1).engine->members_changed());
+    EXPECT_EQ(machine(1).engine->members_changed()->members.voters.size(), 4U);
     EXPECT_EQ(machine(1).node->members().members.size(), 4U);
     ASSERT_TRUE(machine(2).membership);
     EXPECT_EQ(machine(2).membership->members.back().id, NodeId(4));
@@ -218,8 +218,8 @@ TEST_F(NodeTest, TheEngineHearsOfAChangeOfMembersOnlyOnceItsCertificateIsFlushed
         EXPECT_TRUE(machine(1).node->submit(
             make_transaction(voter, 0, ledger::validators_address(), 0, call)));
     settle();
-    ASSERT_TRUE(machine(2).engine->heard());
-    const Height boundary = machine(2).engine->heard()->boundary;
+    ASSERT_TRUE(machine(2).engine->members_changed());
+    const Height boundary = machine(2).engine->members_changed()->boundary;
     machine(2).crash();
     machine(2).store.undo_to(0);
     EXPECT_GE(ledger::reader_at_head(machine(2).store).certified(), boundary);

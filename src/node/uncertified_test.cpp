@@ -13,9 +13,9 @@ using namespace testing;  // NOLINT(google-build-using-namespace)
 
 const Hash32 genesis = crypto::sha256(to_bytes("genesis"));
 
-class HearsayTest : public ::testing::Test {
+class UncertifiedPeersTest : public ::testing::Test {
   protected:
-    HearsayTest() {
+    UncertifiedPeersTest() {
         for (uint64_t id = 1; id <= 4; ++id) members_.members.push_back(member(id));
         Hash32 parent;
         for (uint64_t number = 11; number <= 14; ++number) {
@@ -46,7 +46,7 @@ class HearsayTest : public ::testing::Test {
     std::vector<SyncBlock> blocks_;
 };
 
-TEST_F(HearsayTest, ACertificateVouchesForWhatIsBelowIt) {
+TEST_F(UncertifiedPeersTest, ACertificateVouchesForWhatIsBelowIt) {
     certify(2, {1, 2, 4});
     const Examined found = examined();
     EXPECT_EQ(found.flaw, "");
@@ -54,7 +54,7 @@ TEST_F(HearsayTest, ACertificateVouchesForWhatIsBelowIt) {
     EXPECT_EQ(found.hashes.size(), 4U);
 }
 
-TEST_F(HearsayTest, WhatIsBeyondTheKnownMembersIsLeft) {
+TEST_F(UncertifiedPeersTest, WhatIsBeyondTheKnownMembersIsLeft) {
     certify(1, {1, 2, 3});
     certify(3, {1, 2});
     const Examined found = examined(12);
@@ -64,7 +64,7 @@ TEST_F(HearsayTest, WhatIsBeyondTheKnownMembersIsLeft) {
 }
 
 // The certificate of an epoch's last block may be lost with the quorum.
-TEST_F(HearsayTest, TheBlockOfARecoveryVouchesAcrossEpochs) {
+TEST_F(UncertifiedPeersTest, TheBlockOfARecoveryVouchesAcrossEpochs) {
     Context::Awaited named{.height = Height(13), .block = chain::header_hash(blocks_[2].header)};
     const auto examined_upto_11 = [&] {
         return examine(blocks_, Height(11), Height(11), members_, genesis, named);
@@ -78,7 +78,7 @@ TEST_F(HearsayTest, TheBlockOfARecoveryVouchesAcrossEpochs) {
     EXPECT_EQ(examined_upto_11().hashes.size(), 1U);
 }
 
-TEST_F(HearsayTest, AFlawIsNamed) {
+TEST_F(UncertifiedPeersTest, AFlawIsNamed) {
     certify(3, {1, 2});
     EXPECT_EQ(examined().flaw, "it sent a certificate that does not hold");
     blocks_[3].certificate.reset();
@@ -93,7 +93,7 @@ TEST_F(HearsayTest, AFlawIsNamed) {
     EXPECT_EQ(examined().flaw, "it sent blocks out of order");
 }
 
-TEST_F(HearsayTest, MoreThanAThirdOfTheWeightIsBelieved) {
+TEST_F(UncertifiedPeersTest, MoreThanAThirdOfTheWeightIsBelieved) {
     const std::vector<Hash32> hashes = examined().hashes;
     const std::vector<Hash32> others(hashes.size(), Hash32{});
     UncertifiedBlocks uncertified;
@@ -109,7 +109,7 @@ TEST_F(HearsayTest, MoreThanAThirdOfTheWeightIsBelieved) {
 }
 
 // Those who lie weigh less than a third.
-TEST_F(HearsayTest, AThirdIsEnough) {
+TEST_F(UncertifiedPeersTest, AThirdIsEnough) {
     const std::vector<Hash32> hashes = examined().hashes;
     UncertifiedBlocks uncertified;
     uncertified.note(NodeId(1), Height(11), hashes);

@@ -27,7 +27,7 @@ class Meeting : public NodeTest {
         settle();
         EXPECT_EQ(machine(1).status().head, Height(1));
         right_ = machine(1).status().head_hash;
-        heard_right_ = {{1, {1}}, {2, {2}}};
+        valid_senders_ = {{1, {1}}, {2, {2}}};
     }
     void TestBody() override {}
 
@@ -89,7 +89,7 @@ class Meeting : public NodeTest {
     void say_to(uint64_t to, uint64_t from, const std::vector<chain::Attestation>& all) {
         if (to == from) return;
         if (std::ranges::find(all, signed_by(from, right_)) != all.end())
-            heard_right_[to].insert(from);
+            valid_senders_[to].insert(from);
         const Message message = all.size() == 1 && random_.chance(1, 2)
                                     ? Message(AttestationAgain{all[0]})
                                     : Message(Attestations{all});
@@ -126,7 +126,7 @@ class Meeting : public NodeTest {
             ASSERT_FALSE(machine(id).stopped) << describe(*machine(id).stopped);
             const auto stored = ledger::Reader(machine(id).store.snapshot()).certificate(Height(1));
             if (!stored) continue;
-            EXPECT_GT(3 * weight_of(heard_right_[id]), 2 * total());
+            EXPECT_GT(3 * weight_of(valid_senders_[id]), 2 * total());
             EXPECT_EQ(stored->block_hash, right_);
             EXPECT_TRUE(chain::verify_certificate(*stored, genesis_.members,
                                                   chain::genesis_hash(genesis_),
@@ -137,7 +137,7 @@ class Meeting : public NodeTest {
     Random random_;
     Hash32 right_;
     Buffer proposal_;
-    std::map<uint64_t, std::set<uint64_t>> heard_right_;  ///< by the node that heard them
+    std::map<uint64_t, std::set<uint64_t>> valid_senders_;  ///< by the node that heard them
 };
 
 TEST(UntidyAttestations, DishonestMembersNeitherCertifyNorStopAnything) {

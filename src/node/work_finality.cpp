@@ -26,7 +26,7 @@ consensus::Base WorkFinality::base() {
             .final = reader.final()};
 }
 
-bool WorkFinality::is_heard(NodeId /*from*/, const Message& message) const {
+bool WorkFinality::accepts_from(NodeId /*from*/, const Message& message) const {
     return Peers::anybody_may_say(message);
 }
 

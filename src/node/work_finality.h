@@ -12,7 +12,7 @@ class WorkFinality final : public Finality {
     explicit WorkFinality(Parts parts);
 
     [[nodiscard]] consensus::Base base() override;
-    [[nodiscard]] bool is_heard(NodeId from, const Message& message) const override;
+    [[nodiscard]] bool accepts_from(NodeId from, const Message& message) const override;
     void on_message(NodeId from, Message& message) override;
     void on_neighbours() override;
     void on_catch_up(const consensus::CatchUp& wanted) override { work_sync_.on_catch_up(wanted); }

@@ -44,7 +44,7 @@ Output Session::connected(Instant now) {
     splitter_.reset();
     splitter_.set_greeting(true);
     peer_recoveries_ = nullptr;
-    last_heard_ = last_sent_ = now;
+    last_received_ = last_sent_ = now;
     ack_at_.reset();
     ack_due_ = keepalive_due_ = false;
     unacknowledged_bytes_ = 0;  // our hello says it all
@@ -77,7 +77,7 @@ void Session::close(Output& out, Error why) {
 Output Session::received(Instant now, ByteView bytes) {
     Output out;
     if (state_ == State::closed || bytes.empty()) return out;
-    last_heard_ = now;
+    last_received_ = now;
     while (true) {
         auto body = splitter_.next(bytes);
         if (!body) {
@@ -363,7 +363,7 @@ Output Session::writable(Instant now, size_t bytes_max) {
 Output Session::tick(Instant now) {
     Output out;
     if (state_ == State::closed) return out;
-    if (last_heard_ + limits_.silence_max <= now) {
+    if (last_received_ + limits_.silence_max <= now) {
         close(out, {errc::silent,
                     fmt::format("nothing heard for {} ms", limits_.silence_max.count() / 1000)});
         return out;
@@ -380,7 +380,7 @@ Output Session::tick(Instant now) {
 
 std::optional<Instant> Session::deadline() const {
     if (state_ == State::closed) return std::nullopt;
-    Instant at = last_heard_ + limits_.silence_max;
+    Instant at = last_received_ + limits_.silence_max;
     if (state_ == State::open) {
         if (ack_at_) at = std::min(at, *ack_at_);
         if (!keepalive_due_) at = std::min(at, last_sent_ + limits_.keepalive);

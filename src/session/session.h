@@ -164,7 +164,7 @@ class Session {
     uint64_t acked_ = 0;
     size_t resend_next_ = 0;  ///< in `unacked_`: those before it were sent on this connection
 
-    Instant last_heard_{}, last_sent_{};
+    Instant last_received_{}, last_sent_{};
     std::optional<Instant> away_since_;  ///< time of the first message that the peer missed
     std::optional<Instant> ack_at_;
     size_t unacknowledged_bytes_ = 0;  ///< received since this node's last acknowledgement

@@ -51,8 +51,8 @@ struct SessionTest : ::testing::Test {
     }
     Output feed(Session& to, ByteView bytes) {
         Output output = to.received(now, bytes);
-        auto& heard = &to == &one ? at_one : at_two;
-        for (const Buffer& message : output.messages) heard.emplace_back(text_of(*message));
+        auto& inbox = &to == &one ? at_one : at_two;
+        for (const Buffer& message : output.messages) inbox.emplace_back(text_of(*message));
         return output;
     }
     void connect() {

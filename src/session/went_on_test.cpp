@@ -24,11 +24,11 @@ TEST(WentOnTest, who_was_away_is_told_how_the_ledger_went_on) {
     newer.continuations = make_buffer(Bytes(200'000, 7));
     Session one(newer, NodeId(2), {}), away(member_of(2, 9), NodeId(1), {});
     greeting_of(away);
-    const Output heard = away.received(at_once, greeting_of(one));
-    ASSERT_TRUE(heard.close);
-    EXPECT_EQ(heard.close->code, errc::wrong_genesis);
-    ASSERT_TRUE(heard.went_on);
-    EXPECT_EQ(*heard.went_on, *newer.continuations);
+    const Output after_greeting = away.received(at_once, greeting_of(one));
+    ASSERT_TRUE(after_greeting.close);
+    EXPECT_EQ(after_greeting.close->code, errc::wrong_genesis);
+    ASSERT_TRUE(after_greeting.went_on);
+    EXPECT_EQ(*after_greeting.went_on, *newer.continuations);
 }
 
 TEST(WentOnTest, among_those_who_know_nobody_needs_to_hear_of_it) {

@@ -41,9 +41,9 @@ NetworkConfig numbered_config(uint64_t number) {
 class Pair {
   public:
     explicit Pair(bool echo) : echo_(echo) {
-        one_ = start(1, {numbered_peer(2, "")}, [this] { heard(at_one_); });
+        one_ = start(1, {numbered_peer(2, "")}, [this] { count_received(at_one_); });
         const std::string endpoint = "127.0.0.1:" + std::to_string(one_->port());
-        two_ = start(2, {numbered_peer(1, endpoint)}, [this] { heard(at_two_); });
+        two_ = start(2, {numbered_peer(1, endpoint)}, [this] { count_received(at_two_); });
         two_sends_ = two_.get();
         while (links_ != 2) std::this_thread::yield();
     }
@@ -65,7 +65,7 @@ class Pair {
     std::atomic<uint64_t>& at_two() { return at_two_; }
 
   private:
-    static void heard(std::atomic<uint64_t>& count) {
+    static void count_received(std::atomic<uint64_t>& count) {
         ++count;
         count.notify_all();
     }

@@ -223,9 +223,9 @@ void WebsocketSession::await_ping_timer() {
 /// While the server does not read, perhaps because too much is pending, it cannot receive any.
 bool WebsocketSession::has_activity() {
     const Meter& meter = beast::get_lowest_layer(stream_).meter();
-    const bool heard = std::exchange(received_, meter.received()) != meter.received();
+    const bool has_received = std::exchange(received_, meter.received()) != meter.received();
     const bool taken = std::exchange(sent_, meter.sent()) != meter.sent();
-    return heard || (writing_ && taken) || (!writing_ && !reading_);
+    return has_received || (writing_ && taken) || (!writing_ && !reading_);
 }
 
 void WebsocketSession::on_ping_timer() {

@@ -38,7 +38,7 @@ void put_moves(JsonOut& out, const chain::Bundle& bundle) {
 
 void put_part(JsonOut& out, const ledger::BundlePart& part, Height height) {
     out.key("fate").text(chain::to_string(part.record.fate));
-    out.key("heard").number(part.record.heard);
+    out.key("heard").number(part.record.reporters);
     out.key("awaited").number(part.record.awaited);
     out.key("kept").boolean(part.record.is_kept);
     out.key("height").number(height.value);

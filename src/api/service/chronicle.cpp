@@ -40,15 +40,15 @@ console::Event Chronicle::add(console::Event event) {
     return event;
 }
 
-void Chronicle::hear(NodeId from, node::Vitals vitals, WallMillis now_ms) {
+void Chronicle::record_vitals(NodeId from, node::Vitals vitals, WallMillis now_ms) {
     const MutexLock lock(mutex_);
-    if (heard_.size() < peers_max || heard_.contains(from))
-        heard_[from] = {.id = from, .vitals = std::move(vitals), .heard_ms = now_ms};
+    if (contacts_.size() < peers_max || contacts_.contains(from))
+        contacts_[from] = {.id = from, .vitals = std::move(vitals), .received_ms = now_ms};
 }
 
 void Chronicle::forget_peers(const std::function<bool(NodeId)>& is_gone) {
     const MutexLock lock(mutex_);
-    std::erase_if(heard_, [&](const auto& one) { return is_gone(one.first); });
+    std::erase_if(contacts_, [&](const auto& one) { return is_gone(one.first); });
 }
 
 void Chronicle::set_lies(std::map<NodeId, uint64_t> lies) {
@@ -70,8 +70,8 @@ std::vector<console::Event> Chronicle::events_after(uint64_t number) const {
 std::vector<console::Contact> Chronicle::contacts() const {
     const MutexLock lock(mutex_);
     std::vector<console::Contact> all;
-    all.reserve(heard_.size());
-    for (const auto& [id, contact] : heard_) all.push_back(contact);
+    all.reserve(contacts_.size());
+    for (const auto& [id, contact] : contacts_) all.push_back(contact);
     return all;
 }
 

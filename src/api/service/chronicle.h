@@ -28,7 +28,7 @@ class Chronicle {
     [[nodiscard]] WallMillis closed_until() const;
     /// Gives it the next number, unless it has one, and returns it.
     console::Event add(console::Event event);
-    void hear(NodeId from, node::Vitals vitals, WallMillis now_ms);
+    void record_vitals(NodeId from, node::Vitals vitals, WallMillis now_ms);
     void forget_peers(const std::function<bool(NodeId)>& is_gone);
     void set_lies(std::map<NodeId, uint64_t> lies);
 
@@ -56,7 +56,7 @@ class Chronicle {
     std::map<std::string_view, std::vector<console::Sample>> steps_
         GUARDED_BY(mutex_);  ///< by range, until `close`
     std::deque<console::Event> events_ GUARDED_BY(mutex_);
-    std::map<NodeId, console::Contact> heard_ GUARDED_BY(mutex_);
+    std::map<NodeId, console::Contact> contacts_ GUARDED_BY(mutex_);
     std::map<NodeId, uint64_t> lies_ GUARDED_BY(mutex_);
 };
 

@@ -58,9 +58,10 @@ Result<OpenBundles> open_bundles_at(LinkedNode& node) {
         const ledger::FateRecord& record = parts[i].newest.record;
         const chain::Bundle* bundle =
             moves && moves->contains(names[i]) ? &moves->at(names[i]) : nullptr;
-        const bool has_heard = bundle != nullptr && (bundle->coordinator() != node.ledger() ||
-                                                     ledger::has_heard_all(record, *bundle));
-        if (ledger::is_over(record.fate) && record.awaited == 0 && has_heard)
+        const bool has_all_reports =
+            bundle != nullptr &&
+            (bundle->coordinator() != node.ledger() || ledger::have_all_reported(record, *bundle));
+        if (ledger::is_over(record.fate) && record.awaited == 0 && has_all_reports)
             ++open.done;
         else
             open.unfinished.insert(names[i]);

@@ -52,7 +52,7 @@ const json::object* newest_of(const json::value& answer) {
 ledger::BundlePart part_at(const json::value& answer) {
     const json::value* kept = field_at(answer, "/kept");
     return {.record = {.fate = fate_from(text_at(answer, "/fate")),
-                       .heard = number_at(answer, "/heard"),
+                       .reporters = number_at(answer, "/heard"),
                        .awaited = number_at(answer, "/awaited"),
                        .is_kept = kept != nullptr && *kept == true,
                        .place = 0,

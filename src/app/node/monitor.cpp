@@ -49,7 +49,7 @@ Monitor::Monitor(const Config& config, api::Chronicle& chronicle, const env::Clo
 bool Monitor::take_message(NodeId from, ByteView message) {
     auto vitals = node::decode_vitals(message);
     if (!vitals) return false;
-    chronicle_.hear(from, std::move(*vitals), clock_.wall_millis());
+    chronicle_.record_vitals(from, std::move(*vitals), clock_.wall_millis());
     return true;
 }
 
@@ -128,7 +128,7 @@ void Monitor::report(const node::NodeStatus& status, node::Leaving leaving) {
         .config = config_.api.console ? config_file_ : "",
         .data = config_.api.console ? data_folder_ : ""};
     const Buffer message = node::encode_vitals(vitals);
-    chronicle_.hear(status.self, std::move(vitals), status.clock_ms);
+    chronicle_.record_vitals(status.self, std::move(vitals), status.clock_ms);
     // With proof of work any node may connect, and a private ledger has no connections.
     if (!parts_->backend.genesis().traits().members_vote) return;
 
@@ -137,7 +137,7 @@ void Monitor::report(const node::NodeStatus& status, node::Leaving leaving) {
         greeted_.clear();
     }
     for (const console::Contact& peer : chronicle_.contacts())
-        if (peer.heard_ms + answered_within_ms >= status.clock_ms) greeted_.erase(peer.id);
+        if (peer.received_ms + answered_within_ms >= status.clock_ms) greeted_.erase(peer.id);
     for (const NodeId id : parts_->connected)
         if (!greeted_.contains(id)) parts_->transport.send(id, env::Priority::bulk, message);
     greeted_ = parts_->connected;

@@ -26,9 +26,9 @@ TEST(ServiceManager, HearsWhatItsNodeSays) {
 
     ASSERT_EQ(::setenv("NOTIFY_SOCKET", name.c_str(), 1), 0);
     tell_service_manager("READY=1");
-    std::array<char, 64> heard{};
-    const ssize_t length = ::recv(socket, heard.data(), heard.size(), 0);
-    EXPECT_EQ(std::string_view(heard.data()), "READY=1");
+    std::array<char, 64> received{};
+    const ssize_t length = ::recv(socket, received.data(), received.size(), 0);
+    EXPECT_EQ(std::string_view(received.data()), "READY=1");
     EXPECT_EQ(length, 7);
     ::close(socket);
 

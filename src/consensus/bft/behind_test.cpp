@@ -110,7 +110,7 @@ class ForgedMark : public Behind {
         take_blocks().chain.back().mark = mark;
         cluster.restart(behind);
     }
-    void hear_of(const Bytes& mark) {
+    void learn_of(const Bytes& mark) {
         const Height position(take_blocks().chain.size());
         cluster.feed(behind, consensus::Synced{.position = position,
                                                .mark = mark,
@@ -188,7 +188,7 @@ TEST_F(ForgedMark, IsReplacedWhenTheCertificateIsKnown) {
 TEST_F(ForgedMark, IsReplacedWhileTheNodeRuns) {
     others_go_on(1);
     restart_the_others();
-    hear_of(far_ahead());
+    learn_of(far_ahead());
     EXPECT_LT(probe("final_view"), far);
     EXPECT_NE(note(), "");
     expect_progress();
@@ -222,7 +222,7 @@ TEST_F(MarkOfARival, IsRefusedAfterARestart) {
 
 TEST_F(MarkOfARival, IsRefusedWhileTheNodeRuns) {
     restart_the_others();
-    hear_of(rival);
+    learn_of(rival);
     expect_progress();
 }
 
@@ -299,7 +299,7 @@ TEST_F(ForgedMarkOfALaterEpoch, IsReplacedWhileTheNodeRuns) {
     others_go_on(5);
     ASSERT_NE(cluster.history().size() % 4, 0U);
     restart_the_others();
-    hear_of(far_ahead());
+    learn_of(far_ahead());
     expect_progress();
 }
 

@@ -32,13 +32,13 @@ void Core::on_vote(NodeId from, const SignedStatement& said) {
     // The voter has left the views before. So can this node, once it has their certificates.
     if (statement.view > current_ + 1) announce_at_ = std::min(announce_at_, now_ + config_.delta);
     if (statement.view <= final_view_ || statement.view > current_ + views_ahead_max) return;
-    hear(from, said, Trust::unchecked);
+    add_statement(from, said, Trust::unchecked);
     certify(statement);
 }
 
-void Core::hear(NodeId signer, const SignedStatement& said, Trust trust) {
+void Core::add_statement(NodeId signer, const SignedStatement& said, Trust trust) {
     if (said.statement.view <= delivered_view_) return;
-    const auto lie = slots_[said.statement.view].hear(signer, said, trust);
+    const auto lie = slots_[said.statement.view].add_statement(signer, said, trust);
     if (lie) suspect(signer, *lie, said);
 }
 
@@ -99,9 +99,10 @@ void Core::on_certificate(NodeId from, const Certificate& certificate) {
     const Slot* here = slot(certificate.statement.view);
     for (const auto& [signer, signature] : certificate.signatures) {
         const SignedStatement said{certificate.statement, signature};
-        const Heard* heard =
+        const ReceivedStatement* received =
             here == nullptr ? nullptr : here->find(signer, certificate.statement.kind);
-        if (heard != nullptr && heard->trust == Trust::good && heard->said == said) continue;
+        if (received != nullptr && received->trust == Trust::good && received->said == said)
+            continue;
         items.push_back(item(signer, said));
     }
     if (items.empty()) return accept(certificate, from);
@@ -143,7 +144,7 @@ void Core::adopt(const Certificate& certificate) {
                     "copied the key, and replace the member";
             }
         }
-        hear(signer, said, Trust::good);
+        add_statement(signer, said, Trust::good);
     }
     auto& place_for = slots_[statement.view].of_kind(statement.kind);
     if (place_for) {
@@ -164,12 +165,13 @@ void Core::on_votes_verified(const VoteCheck& check, const std::vector<bool>& va
     if (statement.epoch != epoch_.number) return;
     if (const auto here = slots_.find(statement.view); here != slots_.end()) {
         for (size_t i = 0; i < check.signers.size() && i < valid.size(); ++i) {
-            const Heard* heard = here->second.find(check.signers[i], statement.kind);
-            if (heard == nullptr || heard->said.statement != statement ||
-                heard->trust != Trust::checking)
+            const ReceivedStatement* received = here->second.find(check.signers[i], statement.kind);
+            if (received == nullptr || received->said.statement != statement ||
+                received->trust != Trust::checking)
                 continue;
             if (valid[i]) {
-                here->second.hear(check.signers[i], SignedStatement(heard->said), Trust::good);
+                here->second.add_statement(check.signers[i], SignedStatement(received->said),
+                                           Trust::good);
             } else {
                 here->second.drop(check.signers[i], statement.kind);
             }

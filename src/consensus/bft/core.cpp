@@ -127,7 +127,7 @@ void Core::on_durable(consensus::Token token) {
         const SignedStatement said = unsynced_.front().said;
         unsynced_.pop_front();
         if (place_of(said.statement).epoch != epoch_.number) continue;
-        hear(config_.self, said, Trust::good);
+        add_statement(config_.self, said, Trust::good);
         certify(said.statement);
     }
 }

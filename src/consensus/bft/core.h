@@ -92,7 +92,7 @@ class Core final : public consensus::Engine {
     void certify(const Statement& statement);
     void accept(const Certificate& certificate, NodeId from);
     void adopt(const Certificate& certificate);
-    void hear(NodeId signer, const SignedStatement& said, Trust trust);
+    void add_statement(NodeId signer, const SignedStatement& said, Trust trust);
     void suspect(NodeId signer, const SignedStatement& one, const SignedStatement& other);
     [[nodiscard]] bool is_wanted(const Statement& statement) const;
 
@@ -145,7 +145,7 @@ class Core final : public consensus::Engine {
     Config config_;
     Keys keys_;
     Random random_;
-    Instant now_, entered_at_, leader_heard_at_;
+    Instant now_, entered_at_, leader_last_seen_;
     std::string note_;
     uint64_t incarnation_ = 0, announcements_ = 0;  ///< announcements since the last progress
     bool forgetful_ = false;  ///< lost its journal, and lacks answers from the others

@@ -23,10 +23,10 @@ void put(Writer& out, const Slot& slot, const consensus::Members& members) {
     out.list(slot.proposed, SIZE_MAX);
     for (const consensus::Voter& voter : members.voters) {
         for (const StatementKind kind : all_kinds) {
-            const Heard* heard = slot.find(voter.id, kind);
-            out(heard != nullptr);
-            if (heard != nullptr)
-                out(heard->said.statement.digest, static_cast<uint8_t>(heard->trust));
+            const ReceivedStatement* received = slot.find(voter.id, kind);
+            out(received != nullptr);
+            if (received != nullptr)
+                out(received->said.statement.digest, static_cast<uint8_t>(received->trust));
         }
     }
 }

@@ -190,7 +190,7 @@ void Core::recall_epoch() {
     for (const auto& [at, said] : gate_.all()) {
         if (at.epoch != epoch_.number) continue;
         said.each([&](const SignedStatement& one) {
-            hear(config_.self, one, Trust::good);
+            add_statement(config_.self, one, Trust::good);
             own.push_back(one.statement);
             // If it proposed early, its vote for that may still be due.
             const View view = one.statement.view;

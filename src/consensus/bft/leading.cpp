@@ -56,7 +56,7 @@ void Core::lead() {
     if (!open) return;
     if (ask_) {
         if (open->view != current_ || now_ < ask_->waiting_said_at + config_.delta) return;
-        ask_->waiting_said_at = leader_heard_at_ = now_;
+        ask_->waiting_said_at = leader_last_seen_ = now_;
         return broadcast(Waiting{place(current_)});
     }
     const auto height = height_of(open->parent_view, open->parent);
@@ -185,7 +185,7 @@ void Core::on_propose(NodeId from, const Propose& propose) {
 
 void Core::on_waiting(NodeId from, const Waiting& waiting) {
     if (waiting.place == place(current_) && from == epoch_.leader_of(current_))
-        leader_heard_at_ = now_;
+        leader_last_seen_ = now_;
 }
 
 }  // namespace holdfast::bft

@@ -5,39 +5,40 @@
 
 namespace holdfast::bft {
 
-std::optional<SignedStatement> Slot::hear(NodeId signer, const SignedStatement& said, Trust trust) {
-    auto& of_signer = heard_[signer];
+std::optional<SignedStatement> Slot::add_statement(NodeId signer, const SignedStatement& said,
+                                                   Trust trust) {
+    auto& of_signer = received_[signer];
     std::optional<SignedStatement> contradicted;
     for (const auto& earlier : of_signer)
         if (earlier && chain::conflict(earlier->said.statement, said.statement))
             contradicted = earlier->said;
     auto& place = of_signer.at(static_cast<size_t>(said.statement.kind));
     if (!place || (trust == Trust::good && place->trust != Trust::good))
-        place = Heard{.said = said, .trust = trust};
+        place = ReceivedStatement{.said = said, .trust = trust};
     return contradicted;
 }
 
-const Heard* Slot::find(NodeId signer, StatementKind kind) const {
-    const auto at = heard_.find(signer);
-    if (at == heard_.end()) return nullptr;
+const ReceivedStatement* Slot::find(NodeId signer, StatementKind kind) const {
+    const auto at = received_.find(signer);
+    if (at == received_.end()) return nullptr;
     const auto& place = at->second.at(static_cast<size_t>(kind));
     return place ? &*place : nullptr;
 }
 
 void Slot::mark_checking(NodeId signer, StatementKind kind) {
-    heard_.at(signer).at(static_cast<size_t>(kind))->trust = Trust::checking;
+    received_.at(signer).at(static_cast<size_t>(kind))->trust = Trust::checking;
 }
 
 void Slot::drop(NodeId signer, StatementKind kind) {
-    if (const auto at = heard_.find(signer); at != heard_.end())
+    if (const auto at = received_.find(signer); at != received_.end())
         at->second.at(static_cast<size_t>(kind)).reset();
 }
 
 Slot::Support Slot::support(const Statement& statement, const consensus::Members& members) const {
     Support support;
     for (const consensus::Voter& voter : members.voters) {
-        const auto at = heard_.find(voter.id);
-        if (at == heard_.end()) continue;
+        const auto at = received_.find(voter.id);
+        if (at == received_.end()) continue;
         const auto& place = at->second.at(static_cast<size_t>(statement.kind));
         if (!place || place->said.statement != statement) continue;
         switch (place->trust) {
@@ -57,7 +58,7 @@ Slot::Support Slot::support(const Statement& statement, const consensus::Members
 
 Certificate Slot::certificate(const Statement& statement) const {
     Certificate certificate{.statement = statement, .signatures = {}};
-    for (const auto& [signer, by_kind] : heard_) {
+    for (const auto& [signer, by_kind] : received_) {
         const auto& place = by_kind.at(static_cast<size_t>(statement.kind));
         if (place && place->trust == Trust::good && place->said.statement == statement)
             certificate.signatures.emplace_back(signer, place->said.signature);

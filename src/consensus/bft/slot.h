@@ -15,7 +15,7 @@ enum class Trust : uint8_t {
     good,
 };
 
-struct Heard {
+struct ReceivedStatement {
     SignedStatement said;
     Trust trust = Trust::unchecked;
 };
@@ -25,15 +25,16 @@ class Slot {
     /// Records the first statement of a kind. One that is known to be good replaces one that is
     /// not. Returns a statement of the signer that this one contradicts, even if it was just
     /// replaced.
-    std::optional<SignedStatement> hear(NodeId signer, const SignedStatement& said, Trust trust);
+    std::optional<SignedStatement> add_statement(NodeId signer, const SignedStatement& said,
+                                                 Trust trust);
     /// Null if the signer said nothing of the kind.
-    [[nodiscard]] const Heard* find(NodeId signer, StatementKind kind) const;
+    [[nodiscard]] const ReceivedStatement* find(NodeId signer, StatementKind kind) const;
     /// The signature of what was found is being checked.
     void mark_checking(NodeId signer, StatementKind kind);
     /// The signature was bad: as if the statement had never come.
     void drop(NodeId signer, StatementKind kind);
     /// Forgets everything from the signer but what is in certificates.
-    void forget(NodeId signer) { heard_.erase(signer); }
+    void forget(NodeId signer) { received_.erase(signer); }
 
     struct Support {
         consensus::Weight good = 0;
@@ -58,7 +59,7 @@ class Slot {
     [[nodiscard]] const std::optional<Certificate>& of_kind(StatementKind kind) const;
 
   private:
-    std::map<NodeId, std::array<std::optional<Heard>, 4>> heard_;
+    std::map<NodeId, std::array<std::optional<ReceivedStatement>, 4>> received_;
 };
 
 }  // namespace holdfast::bft

@@ -43,7 +43,7 @@ bool Core::advance_view() {
 }
 
 void Core::enter_view() {
-    entered_at_ = leader_heard_at_ = now_;
+    entered_at_ = leader_last_seen_ = now_;
     proposal_at_.reset();
     announcements_ = 0;
     announce_at_ = now_ + patience(4);
@@ -229,7 +229,7 @@ std::optional<Instant> Core::skip_at() const {
     const Duration timeout = std::max({patience(2), 2 * grown, view_timeout_min_});
     if (proposal_at_) return *proposal_at_ + timeout;
     if (idle_leaders_.contains(leader)) return entered_at_;
-    return std::min(leader_heard_at_, entered_at_ + config_.empty_interval) + timeout;
+    return std::min(leader_last_seen_, entered_at_ + config_.empty_interval) + timeout;
 }
 
 void Core::skip_if_due() {

@@ -8,7 +8,7 @@ namespace holdfast::consensus {
 // `boot` only names requests for reads, and `random` only draws how long a time-out takes.
 void ThisNode::digest(Writer& out) const {
     out(id, identity, desired.epoch, static_cast<uint8_t>(role), leader,
-        is_recent(leader_heard_at, now));
+        is_recent(leader_last_seen, now));
     out(is_recent(leads() ? leader_since : election_at, now));
 }
 

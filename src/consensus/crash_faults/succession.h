@@ -26,7 +26,7 @@ template <class Peer>
 const Peer* peer_in(const Seat& seat, const std::map<NodeId, Peer>& peers) {
     const auto peer = peers.find(seat.id);
     const bool sits =
-        peer != peers.end() && peer->second.heard && may_sit(seat, peer->second.identity);
+        peer != peers.end() && peer->second.has_responded && may_sit(seat, peer->second.identity);
     return sits ? &peer->second : nullptr;
 }
 
@@ -37,7 +37,8 @@ struct Transfer {
     bool ordered = false;  ///< the target was told to campaign
 };
 
-/// What a leader knows. It uses `heard`, `heard_at`, `identity`, `match` and `leaving` of a `Peer`.
+/// What a leader knows. It uses `has_responded`, `last_seen`, `identity`, `match` and `leaving` of
+/// a `Peer`.
 template <class Peer>
 struct Succession {
     const ThisNode& self;
@@ -47,14 +48,14 @@ struct Succession {
     std::function<bool(const Peer&)> has_all;  ///< whether it has what a new voter needs
 
     /// Null unless the peer has sent a message to this leader.
-    [[nodiscard]] const Peer* heard(NodeId id) const {
+    [[nodiscard]] const Peer* responding_peer(NodeId id) const {
         const auto peer = peers.find(id);
-        return peer != peers.end() && peer->second.heard ? &peer->second : nullptr;
+        return peer != peers.end() && peer->second.has_responded ? &peer->second : nullptr;
     }
 
     [[nodiscard]] bool is_ready(NodeId id) const {
         if (id == self.id || find_seat(voters, id) != nullptr) return true;
-        const Peer* peer = heard(id);
+        const Peer* peer = responding_peer(id);
         return peer != nullptr && has_all(*peer) &&
                (peer->identity.incarnation != 0 || !peer->identity.rejoined);
     }
@@ -74,7 +75,7 @@ struct Succession {
         // those not heard yet.
         const bool is_early = self.now < self.leader_since + self.election_timeout;
         const auto unnamed = [this](const Seat& seat) {
-            return seat.id != self.id && heard(seat.id) == nullptr;
+            return seat.id != self.id && responding_peer(seat.id) == nullptr;
         };
         if (is_early && next.epoch == epoch && std::ranges::any_of(next.voters, unnamed))
             next.voters = voters;
@@ -121,7 +122,7 @@ struct Succession {
         const auto alive = std::ranges::count_if(seats, [this](const Seat& seat) {
             const Peer* peer = peer_in(seat, peers);
             return self.sits_in(seat) ||
-                   (peer != nullptr && self.now < peer->heard_at + self.election_timeout);
+                   (peer != nullptr && self.now < peer->last_seen + self.election_timeout);
         });
         return static_cast<size_t>(alive) >= majority(seats.size());
     }
@@ -129,7 +130,7 @@ struct Succession {
     /// What a change waits for; empty if for nothing.
     [[nodiscard]] std::string note() const {
         for (const Seat& seat : voters)
-            if (const Peer* peer = heard(seat.id);
+            if (const Peer* peer = responding_peer(seat.id);
                 peer != nullptr && !may_sit(seat, peer->identity))
                 return fmt::format(
                     "node {} came back without its journal: it learns before it votes", seat.id);
@@ -144,7 +145,7 @@ struct Succession {
   private:
     Seat seat_of(NodeId id, bool& has_replaced_journal) const {
         const Seat* now = find_seat(voters, id);
-        const Peer* peer = heard(id);
+        const Peer* peer = responding_peer(id);
         if (id != self.id && peer == nullptr) return now != nullptr ? *now : Seat{.id = id};
         const SenderId& its_identity = id == self.id ? self.identity : peer->identity;
         const Seat next = next_seat(id, now, its_identity, id == self.id || has_all(*peer));
@@ -176,7 +177,7 @@ bool is_due(std::optional<Transfer>& transfer, const std::map<NodeId, Peer>& pee
 template <class Peer>
 void refresh_peers(std::map<NodeId, Peer>& peers, const ThisNode& self, uint64_t epoch,
                    std::vector<NodeId> counted, Peer fresh) {
-    fresh.heard_at = self.now;
+    fresh.last_seen = self.now;
     constexpr int leaving_timeouts = 4;
     if (self.desired.epoch > epoch)
         for (const Voter& voter : self.desired.voters) counted.push_back(voter.id);

@@ -76,16 +76,16 @@ void ThisNode::adjust_timeout() {
     election_timeout = std::max(usual_timeout_, std::min(grown, grown_timeout_max));
 }
 
-bool ThisNode::hear(NodeId from) {
+bool ThisNode::note_leader(NodeId from) {
     const bool is_new = leader != from;
     leader = from;
-    leader_heard_at = now;
+    leader_last_seen = now;
     restart_election_timer();
     return is_new;
 }
 
-bool ThisNode::hears_leader() const {
-    return leads() || (leader != NodeId{} && now < leader_heard_at + election_timeout);
+bool ThisNode::has_live_leader() const {
+    return leads() || (leader != NodeId{} && now < leader_last_seen + election_timeout);
 }
 
 void ThisNode::campaign(Role as) {

@@ -61,8 +61,8 @@ struct ThisNode {
     /// The time-out that applies while blocks become final.
     void set_usual_timeout(Duration timeout);
     /// A leader sent a message. True if it is another one than before.
-    bool hear(NodeId from);
-    [[nodiscard]] bool hears_leader() const;
+    bool note_leader(NodeId from);
+    [[nodiscard]] bool has_live_leader() const;
     /// `as` a poller or candidate.
     void campaign(Role as);
     /// It has won an election.
@@ -89,7 +89,7 @@ struct ThisNode {
 
     Role role = Role::follower;
     NodeId leader;  ///< 0: unknown
-    Instant leader_heard_at, election_at;
+    Instant leader_last_seen, election_at;
     Instant leader_since;  ///< since when it leads itself
 
   private:

@@ -13,7 +13,7 @@ void Core::on_prepare(NodeId from, const Header& header, const Prepare& prepare)
     if (theirs == hard_state_.ballot) return send_promise(from, prepare.first, true);
     // While a leader is heard, no other candidate may disturb it, except on its order. But a
     // proposer that has won without this node is no rival any more.
-    const bool disturbs = self_.hears_leader() && from != self_.leader && !prepare.insists;
+    const bool disturbs = self_.has_live_leader() && from != self_.leader && !prepare.insists;
     if (disturbs && theirs > hard_state_.ballot) {
         HF_SOMETIMES("paxos.prepare_refused_by_stickiness");
         return;
@@ -78,7 +78,7 @@ bool Core::follow(NodeId from, const Header& header) {
         hard_state_.ballot = header.ballot;
         out_.hard_state_changed = true;
     }
-    if (self_.hear(from)) reads_.follow();
+    if (self_.note_leader(from)) reads_.follow();
     return true;
 }
 

@@ -98,7 +98,7 @@ class Core final : public consensus::Engine {
     void beat();
     void send_chosen();
     void ask_payload();
-    Peer* hear(NodeId from, const Header& header, uint64_t round);
+    Peer* note_response(NodeId from, const Header& header, uint64_t round);
     void on_accepted(NodeId from, const Header& header, const Accepted& accepted);
 
     // membership.cpp
@@ -122,14 +122,14 @@ class Core final : public consensus::Engine {
 
     /// The highest value that a majority of `configuration` has reached: this node has `own`.
     template <class T, class F>
-    [[nodiscard]] T reached(const Configuration& configuration, T own, F value, T unheard) const {
+    [[nodiscard]] T reached(const Configuration& configuration, T own, F value, T fallback) const {
         std::vector<T> values;
         for (const Seat& seat : configuration.voters) {
             const auto peer = peers_.find(seat.id);
             if (seat.id == self_.id) {
                 values.push_back(self_.sits_in(seat) ? own : T{});
-            } else if (peer == peers_.end() || !peer->second.heard) {
-                values.push_back(unheard);
+            } else if (peer == peers_.end() || !peer->second.has_responded) {
+                values.push_back(fallback);
             } else {
                 values.push_back(may_sit(seat, peer->second.identity) ? value(peer->second) : T{});
             }

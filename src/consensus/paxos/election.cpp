@@ -80,7 +80,7 @@ void Core::count_poll(NodeId from, const SenderId& identity, bool granted) {
 void Core::on_poll(NodeId from, const Poll& poll) {
     // A node that hears a leader supports no other candidate. And a candidate that lacks slots that
     // are forgotten here must catch up before it leads.
-    const bool loyal = self_.hears_leader() && from != self_.leader;
+    const bool loyal = self_.has_live_leader() && from != self_.leader;
     if (loyal) HF_SOMETIMES("paxos.poll_refused_by_stickiness");
     const Mark& start = slots_.start();
     send(from, PollReply{.granted = !loyal && poll.chosen >= start.slot,
@@ -103,8 +103,8 @@ void Core::on_campaign(NodeId from) {
 // A leader that a quorum has not answered for a whole timeout steps down. Others may have elected
 // another one, and nodes that still hear this one would stick to it in vain.
 void Core::check_quorum_contact() {
-    const auto heard_at = [](const Peer& peer) { return peer.heard_at; };
-    const auto contact = reached<Instant>(now_in_force(), self_.now, heard_at, self_.leader_since);
+    const auto last_seen = [](const Peer& peer) { return peer.last_seen; };
+    const auto contact = reached<Instant>(now_in_force(), self_.now, last_seen, self_.leader_since);
     if (contact + self_.election_timeout > self_.now) return;
     HF_SOMETIMES("paxos.no_quorum_stepped_down");
     become_follower(NodeId{});

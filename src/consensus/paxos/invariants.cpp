@@ -67,7 +67,7 @@ std::vector<std::string> Core::broken_invariants() const {
         expect(peer.next <= next_slot_, "nothing is sent that was not proposed");
         expect(peer.in_flight.size() <= config_.messages_in_flight_max,
                "the window is never exceeded");
-        expect(peer.heard || peer.match == Slot{},
+        expect(peer.has_responded || peer.match == Slot{},
                "only answers move what a peer is known to have");
     }
     return broken;

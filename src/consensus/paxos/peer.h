@@ -20,7 +20,7 @@ enum class Pace : uint8_t {
 /// What a proposer knows of one peer. `match` and `beyond` belong to the identity that accepted.
 struct Peer {
     SenderId identity;
-    bool heard = false;  ///< under this ballot; only then is `identity` known
+    bool has_responded = false;  ///< under this ballot; only then is `identity` known
     Pace pace = Pace::asking;
     Slot asked;             ///< where its requested promise starts; 0: not requested yet
     Slot match;             ///< it has accepted everything up to here
@@ -29,7 +29,7 @@ struct Peer {
     std::deque<Slot> in_flight;  ///< the last slot of each message in flight
     Slot chosen_sent;
     uint64_t round = 0;  ///< the latest proof of leadership that it has answered
-    Instant heard_at;
+    Instant last_seen;
     std::optional<Instant> leaving;  ///< removed: gets messages until it knows, or until then
 
     [[nodiscard]] bool has(Slot slot) const { return slot <= match || beyond.contains(slot); }

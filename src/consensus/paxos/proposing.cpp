@@ -179,7 +179,7 @@ void Core::ask_payload() {
 }
 
 // The peer, if it answers this proposer's ballot; otherwise null.
-Peer* Core::hear(NodeId from, const Header& header, uint64_t round) {
+Peer* Core::note_response(NodeId from, const Header& header, uint64_t round) {
     if (!proposes()) return nullptr;
     if (header.ballot > hard_state_.ballot) {
         // Preempted: an acceptor has promised a higher ballot. [PMMC §2.4]
@@ -191,19 +191,19 @@ Peer* Core::hear(NodeId from, const Header& header, uint64_t round) {
     if (header.ballot != hard_state_.ballot || found == peers_.end() || round > round_)
         return nullptr;
     Peer& peer = found->second;
-    if (!peer.heard || peer.identity != header.identity) {
+    if (!peer.has_responded || peer.identity != header.identity) {
         // What another incarnation accepted or promised says nothing of this one.
-        if (peer.heard) peer = Peer{.leaving = peer.leaving};
-        peer.heard = true;
+        if (peer.has_responded) peer = Peer{.leaving = peer.leaving};
+        peer.has_responded = true;
         peer.identity = header.identity;
     }
-    peer.heard_at = self_.now;
+    peer.last_seen = self_.now;
     peer.round = std::max(peer.round, round);
     return &peer;
 }
 
 void Core::on_accepted(NodeId from, const Header& header, const Accepted& accepted) {
-    Peer* peer = hear(from, header, accepted.round);
+    Peer* peer = note_response(from, header, accepted.round);
     if (peer == nullptr || !self_.leads() || !accepted.granted) return;
     if (peer->pace == Pace::asking) return;
     const Slot end = next_slot_.previous();

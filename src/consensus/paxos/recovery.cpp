@@ -24,7 +24,7 @@ void Core::count_own_promise() {
 }
 
 void Core::on_promise(NodeId from, const Header& header, const Promise& promise) {
-    Peer* peer = hear(from, header, 0);
+    Peer* peer = note_response(from, header, 0);
     if (peer == nullptr || !promise.granted) return;
     if (peer->pace != Pace::asking || promise.first != peer->asked) return;
     if (promise.start >= promise.first) {

@@ -75,7 +75,7 @@ void Core::on_tick() {
 
 void Core::on_received(NodeId from, const Buffer& bytes) {
     if (from == config_.self || from == NodeId{}) return;
-    if (heard(from) == nullptr) return;
+    if (note_peer(from) == nullptr) return;
     const auto message = decode(*bytes);
     if (!message) return;
     std::visit(Overload{

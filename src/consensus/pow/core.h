@@ -82,7 +82,7 @@ class Core final : public consensus::Engine {
     void announce_to(NodeId id, const Peer& peer);
     void mute(NodeId id);
     void expire_requests();
-    [[nodiscard]] Peer* heard(NodeId from);
+    [[nodiscard]] Peer* note_peer(NodeId from);
     [[nodiscard]] bool introduced();
     [[nodiscard]] bool is_introduced() const;
 

@@ -34,21 +34,21 @@ class Node {
         engine_->step(now_, std::move(input), effects);
         carry_out(effects);
     }
-    void hear(NodeId from, const Message& message) { feed(Received{from, encode(message)}); }
+    void receive(NodeId from, const Message& message) { feed(Received{from, encode(message)}); }
     void wait(Duration duration) {
         now_ += duration;
         feed(Tick{});
     }
     /// The peer sends its chain, as headers only.
-    void hear_headers(NodeId from, const Chain& chain) {
-        hear(from, Announce{chain.header(chain.length())});
+    void receive_headers(NodeId from, const Chain& chain) {
+        receive(from, Announce{chain.header(chain.length())});
         Headers headers;
         for (size_t height = 1; height <= chain.length(); ++height)
             headers.headers.push_back(chain.header(height));
-        hear(from, headers);
+        receive(from, headers);
     }
     void give(NodeId from, const Chain& chain, size_t height) {
-        hear(from, Body{.block = chain.hash(height), .payload = chain.payload(height)});
+        receive(from, Body{.block = chain.hash(height), .payload = chain.payload(height)});
     }
     /// Describes what was sent since the last call.
     std::vector<std::string> sent() { return std::exchange(sent_, {}); }
@@ -104,9 +104,9 @@ class Node {
 TEST(Engine, AWrongBodySpoilsItsSenderAndNotTheBlock) {
     const Chain chain(1);
     Node node;
-    node.hear_headers(first, chain);
+    node.receive_headers(first, chain);
     ASSERT_TRUE(node.asked(first, chain.hash(1)));
-    node.hear(first, Body{.block = chain.hash(1), .payload = make_buffer({1, 2, 3})});
+    node.receive(first, Body{.block = chain.hash(1), .payload = make_buffer({1, 2, 3})});
     EXPECT_EQ(node.probe("wrong_bodies"), 1U);
     EXPECT_EQ(node.probe("bad_blocks"), 0U);
     ASSERT_TRUE(node.asked(second, chain.hash(1)));
@@ -122,8 +122,8 @@ TEST(Engine, ABodyThatIsTooLargeIsBadByTheRules) {
     const Header header =
         sealed_header(rules, rules.genesis, genesis_header(rules), 1000, huge, [](Header&) {});
     Node node;
-    node.hear(first, Announce{header});
-    node.hear(first, Body{.block = hash_of(header), .payload = make_buffer(huge)});
+    node.receive(first, Announce{header});
+    node.receive(first, Body{.block = hash_of(header), .payload = make_buffer(huge)});
     EXPECT_EQ(node.probe("bad_blocks"), 1U);
     EXPECT_EQ(node.delivered(), 0U);
     EXPECT_TRUE(node.journal().empty());
@@ -135,9 +135,9 @@ TEST(Engine, AMinerWhoTellsTwoTimesIsRefused) {
     const Header header = sealed_header(rules, rules.genesis, genesis_header(rules), 1000,
                                         view_of(text), [](Header&) {});
     Node node;
-    node.hear(first, Announce{header});
-    node.hear(first, Body{.block = hash_of(header),
-                          .payload = make_buffer(to_bytes(std::string_view(text)))});
+    node.receive(first, Announce{header});
+    node.receive(first, Body{.block = hash_of(header),
+                             .payload = make_buffer(to_bytes(std::string_view(text)))});
     EXPECT_EQ(node.probe("bad_blocks"), 1U);
     EXPECT_EQ(node.delivered(), 0U);
 }
@@ -146,9 +146,9 @@ TEST(Engine, NothingIsTakenThatNobodyAskedFor) {
     const Chain chain(3);
     Node node;
     node.wait(3s);  // the first requests have expired
-    node.hear(first, Headers{.headers = {chain.header(1), chain.header(2)}});
+    node.receive(first, Headers{.headers = {chain.header(1), chain.header(2)}});
     node.give(first, chain, 1);
-    node.hear(first, Gap{.first = Height(5), .tip = Height(9)});
+    node.receive(first, Gap{.first = Height(5), .tip = Height(9)});
     EXPECT_EQ(node.probe("headers"), 1U);
     EXPECT_EQ(node.probe("fetches"), 0U);
     EXPECT_TRUE(node.catch_ups().empty());
@@ -159,7 +159,8 @@ TEST(Engine, OrphansTakeNoMemory) {
     Node node;
     node.wait(3s);
     node.sent();
-    for (size_t height = 30; height > 1; --height) node.hear(first, Announce{chain.header(height)});
+    for (size_t height = 30; height > 1; --height)
+        node.receive(first, Announce{chain.header(height)});
     EXPECT_EQ(node.probe("headers"), 1U);
     EXPECT_EQ(node.probe("orphans"), 29U);
     EXPECT_EQ(node.sent().size(), 1U) << "one question is enough";
@@ -167,7 +168,7 @@ TEST(Engine, OrphansTakeNoMemory) {
 
 TEST(Engine, ACrowdHasItsLimit) {
     Node node;
-    for (uint64_t id = 2; id < 50; ++id) node.hear(NodeId(id), NoBody{});
+    for (uint64_t id = 2; id < 50; ++id) node.receive(NodeId(id), NoBody{});
     EXPECT_EQ(node.probe("peers"), 4U);
     Neighbours many;
     for (uint64_t id = 2; id < 50; ++id) many.reachable.emplace_back(id);
@@ -182,14 +183,14 @@ TEST(Engine, WithheldBodiesHoldUpNobody) {
     const Chain withheld(5);
     const Chain open(3, 'b');
     Node node;
-    node.hear_headers(first, withheld);
-    node.hear(second, Headers{});
-    node.hear_headers(second, open);
+    node.receive_headers(first, withheld);
+    node.receive(second, Headers{});
+    node.receive_headers(second, open);
     for (int i = 0; i < 3; ++i) {
         for (const NodeId id : {first, second})
             for (size_t height = 1; height <= 5; ++height)
                 if (node.asked(id, withheld.hash(height)))
-                    node.hear(id, NoBody{withheld.hash(height)});
+                    node.receive(id, NoBody{withheld.hash(height)});
         node.wait(100ms);
     }
     ASSERT_TRUE(node.asked(second, open.hash(1)));
@@ -202,7 +203,7 @@ TEST(Engine, WithheldBodiesHoldUpNobody) {
 TEST(Engine, WhatIsLeftOfADamagedJournalIsUsed) {
     const Chain chain(4);
     Node before;
-    before.hear_headers(first, chain);
+    before.receive_headers(first, chain);
     for (size_t height = 1; height <= 4; ++height) before.give(first, chain, height);
     ASSERT_EQ(before.delivered(), 4U);
     std::vector<JournalRecord> records = before.journal();
@@ -217,7 +218,7 @@ TEST(Engine, WhatIsLeftOfADamagedJournalIsUsed) {
     EXPECT_NE(most.core().status().note, "");
     // A peer that has it fills the hole.
     const Chain longer(5);
-    most.hear_headers(first, longer);
+    most.receive_headers(first, longer);
     most.give(first, longer, 3);
     EXPECT_EQ(most.delivered(), 3U) << "what was behind the hole has to be fetched, too";
     most.give(first, longer, 4);
@@ -231,11 +232,11 @@ TEST(Engine, FirstSeenOnTiesAlsoAfterARestart) {
         const Chain a(2, swapped ? 'b' : 'a');
         const Chain b(2, swapped ? 'a' : 'b');
         Node before;
-        before.hear_headers(first, a);
+        before.receive_headers(first, a);
         for (size_t height = 1; height <= 2; ++height) before.give(first, a, height);
         const Chain longer(3, swapped ? 'a' : 'b');
-        before.hear(second, Headers{});
-        before.hear_headers(second, longer);
+        before.receive(second, Headers{});
+        before.receive_headers(second, longer);
         for (size_t height = 1; height <= 2; ++height) before.give(second, longer, height);
         ASSERT_EQ(before.core().delivered().hash, a.hash(2));
         // The ledger's store is lost, and with it the newest block.
@@ -254,13 +255,13 @@ TEST(Engine, BeginsFromTheStoreAlone) {
     EXPECT_EQ(node.delivered(), 20U);
     EXPECT_EQ(node.probe("root"), 12U);
     const Chain heavier(22, 'b', 15);
-    node.hear(first, Headers{});
-    node.hear(second, Headers{});
-    node.hear(first, Announce{heavier.header(22)});
+    node.receive(first, Headers{});
+    node.receive(second, Headers{});
+    node.receive(first, Announce{heavier.header(22)});
     Headers headers;
     for (size_t height = 16; height <= 22; ++height)
         headers.headers.push_back(heavier.header(height));
-    node.hear(first, headers);
+    node.receive(first, headers);
     for (size_t height = 16; height <= 22; ++height) node.give(first, heavier, height);
     EXPECT_EQ(node.delivered(), 22U);
     EXPECT_EQ(node.probe("deepest"), 5U);

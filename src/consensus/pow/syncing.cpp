@@ -14,7 +14,7 @@ constexpr int catch_up_timeouts = 10;
 
 }  // namespace
 
-Peer* Core::heard(NodeId from) {
+Peer* Core::note_peer(NodeId from) {
     auto found = peers_.find(from);
     if (found == peers_.end()) {
         if (peers_.size() >= config_.neighbours_max) return nullptr;

@@ -110,7 +110,7 @@ bool Core::accept_term(NodeId from, const Message& message) {
     // campaign of that leader itself, after it stepped down, or on its order, is no disturbance.
     // [RaftDiss §4.2.3]
     const bool disturbs =
-        vote != nullptr && !vote->transfer && from != self_.leader && self_.hears_leader();
+        vote != nullptr && !vote->transfer && from != self_.leader && self_.has_live_leader();
     if (disturbs) {
         send_ahead(from);
         return false;
@@ -239,7 +239,7 @@ consensus::Probe Core::probe() const {
     };
     // For a leader, four numbers for each peer, in this order.
     for (const auto& [id, peer] : peers_) {
-        if (!peer.heard) continue;
+        if (!peer.has_responded) continue;
         probe.emplace_back("peer", id.value);
         probe.emplace_back("peer_incarnation", peer.identity.incarnation);
         probe.emplace_back("peer_rejoined", peer.identity.rejoined ? 1 : 0);

@@ -44,9 +44,9 @@ void Core::digest(consensus::Digest& digest) const {
             for (const auto answer : tally->answers()) out(static_cast<uint8_t>(answer));
     if (self_.leads()) out(term_start_, round_, transfer_.has_value());
     for (const auto& [id, peer] : peers_) {
-        out(id, peer.identity, peer.heard, static_cast<uint8_t>(peer.pace), peer.probing,
+        out(id, peer.identity, peer.has_responded, static_cast<uint8_t>(peer.pace), peer.probing,
             peer.match, peer.next, peer.commit_sent, peer.round,
-            consensus::is_recent(peer.heard_at, self_.now), peer.leaving.has_value());
+            consensus::is_recent(peer.last_seen, self_.now), peer.leaving.has_value());
     }
 }
 

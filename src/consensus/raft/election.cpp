@@ -117,7 +117,7 @@ void Core::conclude_election() {
 void Core::on_vote_request(NodeId from, const Header& header, const VoteRequest& request) {
     const bool is_vote = request.ballot == Ballot::vote;
     // A node that hears a leader supports no other candidate. [RaftDiss §4.2.3]
-    const bool loyal = self_.hears_leader() && from != self_.leader && !request.transfer;
+    const bool loyal = self_.has_live_leader() && from != self_.leader && !request.transfer;
     if (loyal) {
         HF_SOMETIMES("raft.vote_refused_by_stickiness");
         send_ahead(from);
@@ -177,7 +177,7 @@ void Core::send_ahead(NodeId to) {
 void Core::on_ahead(NodeId from, const Ahead& ahead) {
     constexpr int patience_timeouts = 4;
     const Instant patient_until =
-        self_.leader_heard_at + patience_timeouts * self_.election_timeout;
+        self_.leader_last_seen + patience_timeouts * self_.election_timeout;
     if (self_.leads() || self_.now < patient_until) return;
     HF_SOMETIMES("raft.blocks_of_a_refuser");
     out_.catch_up(ahead.upto, from);
@@ -190,8 +190,8 @@ void Core::check_quorum_contact() {
         [&](const Seat& seat) {
             if (seat.id == self_.id) return self_.now;
             const auto peer = peers_.find(seat.id);
-            if (peer == peers_.end() || !peer->second.heard) return self_.leader_since;
-            return may_sit(seat, peer->second.identity) ? peer->second.heard_at : Instant{};
+            if (peer == peers_.end() || !peer->second.has_responded) return self_.leader_since;
+            return may_sit(seat, peer->second.identity) ? peer->second.last_seen : Instant{};
         },
         self_.now);
     if (contact + self_.election_timeout > self_.now) return;

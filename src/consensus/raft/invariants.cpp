@@ -63,7 +63,7 @@ std::vector<std::string> Core::broken_invariants() const {
         expect(peer.match <= log_.last_index(), "no peer has acknowledged what was never sent");
         expect(peer.next > peer.match, "what is acknowledged is not sent again");
         expect(peer.next <= log_.last_index().next(), "nothing is sent from beyond the end");
-        expect(peer.heard || peer.match == Index{},
+        expect(peer.has_responded || peer.match == Index{},
                "only answers move what a peer is known to have");
         expect(peer.in_flight.size() <= config_.appends_in_flight_max,
                "the window is never exceeded");

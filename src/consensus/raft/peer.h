@@ -17,7 +17,7 @@ enum class Pace : uint8_t {
 /// What a leader knows of one peer. `match` belongs to the identity that acknowledged it.
 struct Peer {
     SenderId identity;
-    bool heard = false;  ///< in this term; only then is `identity` known
+    bool has_responded = false;  ///< in this term; only then is `identity` known
     Pace pace = Pace::probe;
     bool probing = false;  ///< a probe is in flight
     Index match;
@@ -25,7 +25,7 @@ struct Peer {
     std::deque<Index> in_flight;  ///< the last index of each append in flight
     Index commit_sent;
     uint64_t round = 0;  ///< the latest proof of leadership that it has answered
-    Instant heard_at;
+    Instant last_seen;
     std::optional<Instant> leaving;  ///< removed: gets messages until it knows, or until then
 };
 

@@ -38,7 +38,7 @@ void Core::append_own(EntryKind kind, Buffer data, Duration notice_delay) {
 // waiting for answers, up to the window. [RaftDiss §10.2.2]
 void Core::replicate(NodeId id, Peer& peer) {
     // Ask a new peer at once where its log ends.
-    if (!peer.heard && peer.pace == Pace::probe && !peer.probing) send_append(id, peer);
+    if (!peer.has_responded && peer.pace == Pace::probe && !peer.probing) send_append(id, peer);
     while (peer.next <= log_.last_index()) {
         const bool room = peer.pace == Pace::probe
                               ? !peer.probing
@@ -167,13 +167,13 @@ void Core::on_append_reply(NodeId from, const Header& header, const AppendReply&
     const auto found = peers_.find(from);
     if (!self_.leads() || found == peers_.end() || reply.round > round_) return;
     Peer& peer = found->second;
-    if (!peer.heard || peer.identity != header.identity) {
+    if (!peer.has_responded || peer.identity != header.identity) {
         // What another incarnation acknowledged says nothing of this one's disk.
-        if (peer.heard) peer = {.next = peer.next, .leaving = peer.leaving};
-        peer.heard = true;
+        if (peer.has_responded) peer = {.next = peer.next, .leaving = peer.leaving};
+        peer.has_responded = true;
         peer.identity = header.identity;
     }
-    peer.heard_at = self_.now;
+    peer.last_seen = self_.now;
     peer.round = std::max(peer.round, reply.round);
     if (!reply.accepted) return on_refusal(peer, reply);
     if (reply.index > log_.last_index()) return;
@@ -211,7 +211,7 @@ void Core::on_refusal(Peer& peer, const AppendReply& reply) {
 
 void Core::follow(NodeId leader) {
     if (self_.role != Role::follower) become_follower(hard_state_.term, leader);
-    if (self_.hear(leader)) reads_.follow();
+    if (self_.note_leader(leader)) reads_.follow();
 }
 
 // AppendEntries, receiver's side. [Raft Fig. 2, §5.3]

@@ -193,7 +193,7 @@ std::vector<placement::Keeper> keepers_now(Storage& storage, const Rules& rules,
 }
 
 bool is_about_archive(ByteView call, const Rules& rules) {
-    return rules.set.hears_of_members() && rules.traits().has_operators &&
+    return rules.set.accepts_member_reports() && rules.traits().has_operators &&
            find_method<Archive>(Archive::methods(), call) != nullptr;
 }
 

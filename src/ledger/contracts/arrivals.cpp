@@ -52,7 +52,7 @@ void expect_arrival(StakingStore& store, const Rules& rules, NodeId id) {
 }
 
 std::vector<chain::Member> all_expected(Storage& validators, const Rules& rules) {
-    if (!rules.set.hears_of_members()) return {};
+    if (!rules.set.accepts_member_reports()) return {};
     if (!expects_candidates(rules)) return expected_members(validators);
     StakingStore store(validators.host(), validators.meter());
     std::vector<chain::Member> members;

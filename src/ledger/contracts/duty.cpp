@@ -11,7 +11,7 @@ namespace {
 
 /// Whether its operator has announced this absence.
 bool is_excused(StakingStore& store, const Rules& rules, NodeId id) {
-    if (!rules.set.hears_of_members()) return false;
+    if (!rules.set.accepts_member_reports()) return false;
     Host& host = store.storage().host();
     Storage validators(host, store.storage().meter(), validators_address());
     return note_of(validators, id).is_away(host.block().timestamp);

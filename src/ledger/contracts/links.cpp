@@ -311,9 +311,9 @@ Reason Links::on_vote(abi::Decoder& in) {
     const bool counts =
         has_committed ? (said.counting & bit) != 0 : said.rules.credits_only_commits();
     if (rules_.set.credits_only_commits() && counts) it.record.counting |= bit;
-    const uint64_t heard = it.record.heard | bit;
-    if (heard + 1 != uint64_t{1} << it.bundle.participants().size()) {
-        put(it, {.fate = Fate::preparing, .heard = heard});
+    const uint64_t reporters = it.record.reporters | bit;
+    if (reporters + 1 != uint64_t{1} << it.bundle.participants().size()) {
+        put(it, {.fate = Fate::preparing, .reporters = reporters});
         return std::nullopt;
     }
     const bool can_pay = !it.record.is_late || accounts_.reserve(it.bundle);
@@ -413,9 +413,9 @@ Reason Links::record_statement(Case& it, const Hash32& participant, uint64_t bit
                                const ForeignFate& said) {
     const bool decides = is_coordinator(it), is_committed = it.record.fate == Fate::committed;
     const bool is_awaited = (it.record.awaited & bit) != 0;
-    const bool is_new = decides ? (it.record.heard & bit) == 0 : is_awaited;
+    const bool is_new = decides ? (it.record.reporters & bit) == 0 : is_awaited;
     FateRecord next = it.record;
-    if (decides) next.heard |= bit;
+    if (decides) next.reporters |= bit;
     next.awaited &= ~bit;
     const bool is_paid_out = decides && is_committed && (it.record.counting & bit) == 0;
     if (is_new && !is_paid_out && rules_.set.asks_each_source()) {
@@ -457,7 +457,8 @@ Reason Links::on_forget(abi::Decoder& in) {
     if (now() < it.bundle.deadline) return "the deadline has not come";
     if (it.record.awaited != 0) return "another ledger has not finished what it pays";
     const uint64_t everybody = (uint64_t{1} << it.bundle.participants().size()) - 1;
-    if (is_coordinator(it) && it.record.heard != everybody) return "others have not finished it";
+    if (is_coordinator(it) && it.record.reporters != everybody)
+        return "others have not finished it";
     // A coordinator that did not wait for this payer can lose its decision, adopt rules 8, and
     // wait.
     const uint64_t counting = rules_.set.credits_only_commits() ? everybody : 0;

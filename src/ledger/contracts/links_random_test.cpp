@@ -241,8 +241,8 @@ class World {
                 other.call(by, encode_finish(bundle, proof(decides, name)));
                 break;
             case 5: {
-                LinkedLedger& hears = random_.chance(1, 2) ? decides : any();
-                hears.call(by, encode_acknowledge(other.id, bundle, proof(other, name)));
+                LinkedLedger& recipient = random_.chance(1, 2) ? decides : any();
+                recipient.call(by, encode_acknowledge(other.id, bundle, proof(other, name)));
                 break;
             }
             default:

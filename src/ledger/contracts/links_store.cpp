@@ -12,7 +12,7 @@ constexpr uint8_t globals_area = 1, link_area = 2, link_list_area = 3, there_are
                   second_area = 14, total_area = 15;
 constexpr uint16_t owed_field = 2, links_field = 3, open_field = 4, released_field = 6;
 
-/// Bits of a FateRecord. Before rules 6, it has only a fate and `heard`.
+/// Bits of a FateRecord. Before rules 6, it has only a fate and `reporters`.
 constexpr uint64_t fate_mask = 0xff, partial_bit = 0x100, kept_bit = 0x200, late_bit = 0x400;
 constexpr unsigned places_bits = 32;
 constexpr uint64_t places_mask = (uint64_t{1} << places_bits) - 1;
@@ -87,7 +87,7 @@ Hash32 link_instance_slot(const Hash32& ledger) {
 
 FateRecord decode_fate(const U256& slot) {
     return {.fate = static_cast<chain::Fate>(slot.limbs[0] & fate_mask),
-            .heard = slot.limbs[1] & places_mask,
+            .reporters = slot.limbs[1] & places_mask,
             .awaited = slot.limbs[1] >> places_bits,
             .is_partial = (slot.limbs[0] & partial_bit) != 0,
             .is_kept = (slot.limbs[0] & kept_bit) != 0,
@@ -97,7 +97,7 @@ FateRecord decode_fate(const U256& slot) {
             .since = Height(slot.limbs[3])};
 }
 U256 encode_fate(const FateRecord& record) {
-    return {record.since.value, record.place, record.awaited << places_bits | record.heard,
+    return {record.since.value, record.place, record.awaited << places_bits | record.reporters,
             static_cast<uint64_t>(record.fate) | (record.is_partial ? partial_bit : 0) |
                 (record.is_kept ? kept_bit : 0) | (record.is_late ? late_bit : 0) |
                 record.counting << places_bits};

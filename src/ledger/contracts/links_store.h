@@ -48,7 +48,7 @@ Hash32 fate_slot(const Hash32& bundle);
 struct FateRecord {
     chain::Fate fate = chain::Fate::unknown;
     /// At the coordinator: the participants that sent a statement, as bits by their position.
-    uint64_t heard = 0;
+    uint64_t reporters = 0;
     /// The participants whose statement is still missing, in the same form. See links_sources.h.
     uint64_t awaited = 0;
     /// This ledger has done its part, but another one that should pay has not.

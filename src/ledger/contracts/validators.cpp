@@ -331,7 +331,7 @@ Reason Validators::on_remove(abi::Decoder& in) {
 }
 
 Reason Validators::on_own(NodeId id, const std::function<Reason(const chain::Member&)>& change) {
-    if (!rules_.set.hears_of_members()) return unknown_function;
+    if (!rules_.set.accepts_member_reports()) return unknown_function;
     const auto member = own_member(store_, rules_, caller_, id);
     return member ? change(*member) : Reason(member.error());
 }
@@ -377,14 +377,14 @@ Reason Validators::on_own_number(abi::Decoder& in,
 }
 
 Reason Validators::on_notes(abi::Decoder& in) {
-    if (!rules_.set.hears_of_members()) return unknown_function;
+    if (!rules_.set.accepts_member_reports()) return unknown_function;
     if (!in.done()) return "malformed arguments";
     output = list_notes(store_.storage(), store_.members());
     return std::nullopt;
 }
 
 Reason Validators::on_arrive(abi::Decoder& in) {
-    if (!rules_.set.hears_of_members()) return unknown_function;
+    if (!rules_.set.accepts_member_reports()) return unknown_function;
     const NodeId id(in.number64());
     const Height height(in.number64());
     in.expect(3 * abi::word_bytes);
@@ -408,14 +408,14 @@ Reason Validators::on_arrive(abi::Decoder& in) {
 }
 
 Reason Validators::on_expected(abi::Decoder& in) {
-    if (!rules_.set.hears_of_members()) return unknown_function;
+    if (!rules_.set.accepts_member_reports()) return unknown_function;
     if (!in.done()) return "malformed arguments";
     output = encode_set({.epoch = store_.epoch(), .members = expected()});
     return std::nullopt;
 }
 
 Reason Validators::on_report(abi::Decoder& in) {
-    if (!rules_.set.hears_of_members()) return unknown_function;
+    if (!rules_.set.accepts_member_reports()) return unknown_function;
     const NodeId about(in.number64());
     const uint64_t condition = in.number64(), number = in.number64();
     in.expect(4 * abi::word_bytes);
@@ -430,7 +430,7 @@ Reason Validators::on_report(abi::Decoder& in) {
 }
 
 Reason Validators::on_faults(abi::Decoder& in) {
-    if (!rules_.set.hears_of_members()) return unknown_function;
+    if (!rules_.set.accepts_member_reports()) return unknown_function;
     if (!in.done()) return "malformed arguments";
     output = list_faults(store_.storage());
     return std::nullopt;

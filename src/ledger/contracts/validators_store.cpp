@@ -196,7 +196,7 @@ crypto::NodePublicKey ValidatorsStore::former_key(NodeId id) {
 
 std::optional<crypto::NodePublicKey> ValidatorsStore::voting_key(const Rules& rules, NodeId id,
                                                                  uint64_t epoch) {
-    if (rules.set.hears_of_members())
+    if (rules.set.accepts_member_reports())
         if (const auto retired = retired_key(storage_, rules, id, epoch)) return retired;
     const auto found =
         is_member(id) ? key_of_slot<crypto::NodePublicKey>(read(slot_key(member_area, id.value, 1)))

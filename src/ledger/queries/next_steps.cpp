@@ -79,8 +79,8 @@ bool is_over(Fate fate) {
     return fate == Fate::committed || fate == Fate::aborted || fate == Fate::refused;
 }
 
-bool has_heard_all(const FateRecord& coordinator, const chain::Bundle& bundle) {
-    return coordinator.heard == (uint64_t{1} << bundle.participants().size()) - 1;
+bool have_all_reported(const FateRecord& coordinator, const chain::Bundle& bundle) {
+    return coordinator.reporters == (uint64_t{1} << bundle.participants().size()) - 1;
 }
 
 std::string_view to_string(LinkAct act) {
@@ -135,7 +135,7 @@ std::vector<LinkStep> next_steps(const chain::Bundle& bundle,
         const auto part = parts.find(ledger);
         if (part == parts.end()) continue;
         const Fate fate = part->second.record.fate;
-        const bool is_heard = (decided.heard >> i & 1) != 0;
+        const bool has_reported = (decided.reporters >> i & 1) != 0;
         // It was held there once. Whether that is lost, or over and forgotten, the ledger can tell.
         const bool is_gone = fate == Fate::unknown && decided.fate == Fate::committed &&
                              (!is_late(part->second) || is_late(coordinator->second));
@@ -144,17 +144,17 @@ std::vector<LinkStep> next_steps(const chain::Bundle& bundle,
         if (is_lost || (fate == Fate::held && !is_preparing)) continue;
         if (fate == Fate::unknown && is_preparing && !is_late(part->second))
             steps.push_back({.act = LinkAct::prepare, .at = ledger, .proof_from = decides});
-        else if (fate != Fate::unknown && is_preparing && !is_heard) {
+        else if (fate != Fate::unknown && is_preparing && !has_reported) {
             if (part->second.is_provable || !is_late(coordinator->second))
                 steps.push_back({.act = LinkAct::vote, .at = decides, .proof_from = ledger});
-        } else if (!is_preparing && !is_heard && (is_over(fate) || is_late(part->second)))
+        } else if (!is_preparing && !has_reported && (is_over(fate) || is_late(part->second)))
             steps.push_back({.act = LinkAct::acknowledge, .at = decides, .proof_from = ledger});
     }
     if (is_lost || !is_late(coordinator->second)) return steps;
     const bool is_voted = std::ranges::find(steps, LinkAct::vote, &LinkStep::act) != steps.end();
     if (is_preparing && !is_voted)
         steps.push_back({.act = LinkAct::cancel, .at = decides, .proof_from = {}});
-    else if (!is_preparing && has_heard_all(decided, bundle))
+    else if (!is_preparing && have_all_reported(decided, bundle))
         steps.push_back({.act = LinkAct::forget, .at = decides, .proof_from = {}});
     return steps;
 }

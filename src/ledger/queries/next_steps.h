@@ -21,7 +21,7 @@ struct BundlePart {
 /// Decided, and settled or undone there.
 bool is_over(chain::Fate fate);
 /// The coordinator knows that all others have done their part.
-bool has_heard_all(const FateRecord& coordinator, const chain::Bundle& bundle);
+bool have_all_reported(const FateRecord& coordinator, const chain::Bundle& bundle);
 
 enum class LinkAct : uint8_t { prepare, vote, cancel, finish, acknowledge, forget };
 std::string_view to_string(LinkAct act);

@@ -24,7 +24,7 @@ struct Rules {
     /// An approved member gets its seat only when its node has signed a recent block: until then,
     /// the others would miss its votes.
     [[nodiscard]] bool members_arrive() const {
-        return set.hears_of_members() && !traits().is_private;
+        return set.accepts_member_reports() && !traits().is_private;
     }
     /// The ledger has the links contract.
     [[nodiscard]] bool has_links() const { return set.links_ledgers(); }

@@ -57,7 +57,7 @@ inline constexpr std::string_view questions = "questions/";
 inline constexpr std::string_view manifest = "manifest/";  ///< number of a range -> its manifest
 /// Where journals ended, this node's own and those of others: see node/members/stale_copy.h.
 inline constexpr std::string_view journal_ending = "journal_ending";
-inline constexpr std::string_view journals_heard = "journals_heard/";
+inline constexpr std::string_view peer_journals = "journals_heard/";
 
 /// The part comes first in the key, so that bodies can be erased as one range while headers stay.
 enum class BlockPart : uint8_t { header = 1, body = 2, receipts = 3, mark = 4, given = 5 };
@@ -109,8 +109,8 @@ inline Bytes manifest_at(uint64_t number) {
 inline Bytes questions_at(uint64_t number) {
     return numbered(questions, number);
 }
-inline Bytes journal_heard_of(NodeId node) {
-    return numbered(journals_heard, node.value);
+inline Bytes peer_journals_of(NodeId node) {
+    return numbered(peer_journals, node.value);
 }
 inline Bytes joined(ByteView first, ByteView second) {
     Bytes key;

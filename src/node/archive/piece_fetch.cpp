@@ -25,11 +25,12 @@ std::vector<NodeId> peers_with_old_blocks(const Context& context) {
     for (const chain::Member& member : context.members.members) peers.push_back(member.id);
     // A member that lost its seat keeps its pieces until another one has them.
     for (const NodeId former : context.outsiders.former_members) peers.push_back(former);
-    // A follower is never unheard, and a member that a recovery has given up may never return.
+    // A follower is never unreachable, and a member that a recovery has given up may never return.
     for (const NodeId connected : context.neighbours)
         if (context.is_follower(connected)) peers.push_back(connected);
-    std::erase_if(
-        peers, [&](NodeId one) { return one == context.config.self || context.is_unheard(one); });
+    std::erase_if(peers, [&](NodeId one) {
+        return one == context.config.self || context.is_unreachable(one);
+    });
     return peers;
 }
 

@@ -423,7 +423,7 @@ void PieceKeeper::count_losses() {
             for (const auto& [id, inventory] : said_)
                 if (is_kept(range.sealed.number, id))
                     holders.insert(holders.end(), range.code.needed, id);
-        std::erase_if(holders, [this](NodeId one) { return context_.is_unheard(one); });
+        std::erase_if(holders, [this](NodeId one) { return context_.is_unreachable(one); });
         if (here) holders.insert(holders.end(), range.code.needed, context_.config.self);
         const auto survived = archive::losses_survived(std::move(holders), range.code.needed);
         if (!survived) ++counted_.out_of_reach;

@@ -87,7 +87,7 @@ std::optional<PieceQuestions::Asked> PieceQuestions::next_question(uint64_t rang
         Prepared& one = all[piece];
         if (keeper != NodeId{} && one.keeper != keeper) continue;
         if (one.is_used_up() || one.keeper == context_.config.self ||
-            context_.is_unheard(one.keeper) || piece >= keepers.size() ||
+            context_.is_unreachable(one.keeper) || piece >= keepers.size() ||
             keepers[piece] != one.keeper)
             continue;
         const PieceId id{.range = range, .piece = static_cast<uint8_t>(piece)};

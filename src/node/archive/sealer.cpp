@@ -21,7 +21,7 @@ void Sealer::on_message(NodeId from, const SealVote& vote) {
         ++context_.counters.messages_refused;
         return;
     }
-    heard_.insert_or_assign(from, vote);
+    votes_.insert_or_assign(from, vote);
 }
 
 void Sealer::on_look() {
@@ -90,7 +90,7 @@ void Sealer::broadcast_vote() {
             const SealVote vote{
                 .range = range,
                 .member_signature = {.signer = context_.config.self, .signature = signature}};
-            heard_.insert_or_assign(context_.config.self, vote);
+            votes_.insert_or_assign(context_.config.self, vote);
             context_.broadcast(env::Priority::bulk, vote);
         });
 }
@@ -102,13 +102,13 @@ uint64_t Sealer::gas() const {
 
 // All members soon have the same signatures, and one transaction is enough.
 void Sealer::bring_due() {
-    const auto own = heard_.find(context_.config.self);
+    const auto own = votes_.find(context_.config.self);
     // A device may not have signed it yet.
-    if (own == heard_.end() || own->second.range.manifest != archive::name_of(*own_)) return;
+    if (own == votes_.end() || own->second.range.manifest != archive::name_of(*own_)) return;
     const chain::SealedRange& range = own->second.range;
     std::vector<chain::MemberSignature> signatures;
     int64_t before = 0;  // so many other members try first
-    for (const auto& [signer, vote] : heard_) {
+    for (const auto& [signer, vote] : votes_) {
         if (vote.range != range || context_.members.find(signer) == nullptr) continue;
         signatures.push_back(vote.member_signature);
         if (signer < context_.config.self) ++before;

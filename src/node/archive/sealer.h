@@ -33,7 +33,7 @@ class Sealer {
     bool is_busy_ = false;
     std::optional<archive::Manifest> own_;  ///< of the next range, as this node has cut it
     uint64_t own_epoch_ = 0;                ///< of the members at that time
-    std::map<NodeId, SealVote> heard_;      ///< each member's newest signature
+    std::map<NodeId, SealVote> votes_;      ///< each member's newest signature
     std::optional<Instant> bring_at_;       ///< if a quorum has the same result
     Instant vote_at_, place_at_;
 };

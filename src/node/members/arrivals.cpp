@@ -32,13 +32,14 @@ void Arrivals::on_message(NodeId from, const ArrivalNotice& notice) {
 
 void Arrivals::note(const ArrivalNotice& notice) {
     const Instant first = context_.now() + context_.place() * bringing_turn;
-    heard_.try_emplace(notice.arrival.id, Heard{notice, first}).first->second.notice = notice;
+    arrivals_.try_emplace(notice.arrival.id, PendingArrival{notice, first}).first->second.notice =
+        notice;
 }
 
 void Arrivals::on_tick() {
     if (context_.now() < look_at_) return;
     look_at_ = context_.now() + notice_interval;
-    if (!context_.rules.hears_of_members() || context_.awaited) return;
+    if (!context_.rules.accepts_member_reports() || context_.awaited) return;
     // With stakes, a member may have to arrive too: if no candidate qualifies, the members stay.
     const bool may_announce =
         context_.is_member() ? context_.genesis.has_stakes() : context_.is_let_in();
@@ -67,18 +68,19 @@ void Arrivals::announce() {
 }
 
 void Arrivals::bring_due() {
-    if (heard_.empty()) return;
-    std::erase_if(heard_, [this](const auto& entry) { return !is_expected(entry.first); });
+    if (arrivals_.empty()) return;
+    std::erase_if(arrivals_, [this](const auto& entry) { return !is_expected(entry.first); });
     const ledger::Reader reader = context_.reader();
-    for (auto& [id, heard] : heard_) {
-        const chain::Arrival& arrival = heard.notice.arrival;
-        if (context_.now() < heard.bring_at || reader.block_hash(arrival.height) != arrival.block ||
+    for (auto& [id, pending] : arrivals_) {
+        const chain::Arrival& arrival = pending.notice.arrival;
+        if (context_.now() < pending.bring_at ||
+            reader.block_hash(arrival.height) != arrival.block ||
             arrival.height + (ledger::arrival_age_max - blocks_to_spare) < reader.head())
             continue;
-        heard.bring_at = context_.now() + bring_again;
+        pending.bring_at = context_.now() + bring_again;
         HF_SOMETIMES("node.arrival_brought");
         payer_.try_pay({.to = ledger::validators_address(),
-                        .data = ledger::encode_arrive(arrival, heard.notice.signature),
+                        .data = ledger::encode_arrive(arrival, pending.notice.signature),
                         .gas = arrive_gas},
                        fmt::format("the arrival of member {}", id));
     }

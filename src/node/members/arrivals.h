@@ -20,7 +20,7 @@ class Arrivals {
     [[nodiscard]] std::optional<Instant> deadline() const { return look_at_; }
 
   private:
-    struct Heard {
+    struct PendingArrival {
         ArrivalNotice notice;
         Instant bring_at;
     };
@@ -32,7 +32,7 @@ class Arrivals {
     const Context& context_;
     Payer& payer_;
     std::function<bool()> is_caught_up_;
-    std::map<NodeId, Heard> heard_;
+    std::map<NodeId, PendingArrival> arrivals_;
     bool is_signing_ = false;  ///< a device
     Instant look_at_;
 };

@@ -21,9 +21,9 @@ std::string changes_text(uint64_t changes) {
     return fmt::format(" ({} changes since the last line)", changes);
 }
 
-Contact::Contact(const Context& context, Hearing& hearing, Silent silent)
+Contact::Contact(const Context& context, Connectivity& connectivity, Silent silent)
     : context_(context),
-      hearing_(hearing),
+      connectivity_(connectivity),
       silent_(std::move(silent)),
       detector_(context.config.self, context.ports.clock.wall_millis(), context.now()),
       progress_at_(context.now()) {}
@@ -55,14 +55,14 @@ void Contact::on_tick() {
         beat.heartbeat.clock_ms = context_.ports.clock.wall_millis();
         context_.send(beat.to, env::Priority::consensus, beat.heartbeat);
     }
-    std::vector<NodeId> unheard, silent;
+    std::vector<NodeId> unreachable, silent;
     for (const chain::Member& member : context_.members.members) {
         const health::Liveness liveness = detector_.liveness(member.id);
-        if (liveness != health::Liveness::heard) unheard.push_back(member.id);
+        if (liveness != health::Liveness::alive) unreachable.push_back(member.id);
         if (liveness == health::Liveness::silent) silent.push_back(member.id);
     }
-    if (unheard != hearing_.unheard) {
-        hearing_.unheard = std::move(unheard);
+    if (unreachable != connectivity_.unreachable) {
+        connectivity_.unreachable = std::move(unreachable);
         look();
     }
     if (silent == told_silent_) return;
@@ -78,7 +78,7 @@ std::optional<Instant> Contact::deadline() const {
 Contact::Peer& Contact::peer(NodeId id) {
     const auto at = peers_.find(id);
     if (at != peers_.end()) return at->second;
-    const Peer fresh{.heard_at = context_.now(),
+    const Peer fresh{.last_seen = context_.now(),
                      .height = {},
                      .is_here = is_reachable(id),
                      .since_ms = context_.ports.clock.wall_millis(),
@@ -93,7 +93,8 @@ void Contact::on_neighbours(std::vector<NodeId> reachable) {
     had_company_ = had_company_ || !reachable_->empty();
     if (!context_.traits.members_vote) return;  // then any peer is as good as another
     for (const NodeId id : *reachable_)
-        if (!before || !std::ranges::binary_search(*before, id)) peer(id).heard_at = context_.now();
+        if (!before || !std::ranges::binary_search(*before, id))
+            peer(id).last_seen = context_.now();
     for (const NodeId id : before.value_or(std::vector<NodeId>{}))
         if (!std::ranges::binary_search(*reachable_, id)) {
             peer(id).lost_at = context_.now();
@@ -103,12 +104,12 @@ void Contact::on_neighbours(std::vector<NodeId> reachable) {
 }
 
 void Contact::on_message(NodeId from, const Message& message) {
-    detector_.on_heard(context_.now(), from);
+    detector_.on_message(context_.now(), from);
     if (const auto* heartbeat = std::get_if<health::Heartbeat>(&message)) {
         detector_.on_heartbeat(context_.now(), from, *heartbeat);
         peer(from).note_clock(static_cast<int64_t>(heartbeat->clock_ms) - context_.monotonic_ms());
     }
-    if (shows_participation(message)) peer(from).heard_at = context_.now();
+    if (shows_participation(message)) peer(from).last_seen = context_.now();
     if (const auto* said = std::get_if<Attestations>(&message); said && !said->attestations.empty())
         peer(from).height = said->attestations.back().height;
     if (const auto* said = std::get_if<BlocksReply>(&message)) peer(from).height = said->head;
@@ -131,11 +132,11 @@ bool Contact::is_silent(const Peer& peer) const {
     const std::chrono::milliseconds interval(context_.genesis.parameters.empty_interval_ms);
     const auto patience =
         std::max<Duration>(health::Limits::idle, health::Limits::idle_intervals * interval);
-    return progress_at_ > peer.heard_at + patience;
+    return progress_at_ > peer.last_seen + patience;
 }
 
 bool Contact::is_here(NodeId id) const {
-    if (!is_reachable(id) || detector_.liveness(id) != health::Liveness::heard) return false;
+    if (!is_reachable(id) || detector_.liveness(id) != health::Liveness::alive) return false;
     const auto at = peers_.find(id);
     return at == peers_.end() || !is_silent(at->second);
 }
@@ -146,7 +147,7 @@ void Contact::look() {
     for (const chain::Member& member : context_.members.members) {
         if (member.id == context_.config.self) continue;
         Peer& one = peer(member.id);
-        if (!context_.is_member()) one.heard_at = now;  // members send it nothing
+        if (!context_.is_member()) one.last_seen = now;  // members send it nothing
         const bool changed = one.is_here != is_here(member.id);
         if (changed) {
             one.is_here = !one.is_here;
@@ -257,11 +258,11 @@ void Contact::compare_clocks() {
         if (const auto at = peers_.find(member.id);
             at != peers_.end() && !at->second.clocks_ms.empty() && is_here(member.id))
             clocks.push_back(std::ranges::max(at->second.clocks_ms));
-    if (clocks.empty()) return hearing_.common_clock_ms.reset();
+    if (clocks.empty()) return connectivity_.common_clock_ms.reset();
     clocks.push_back(context_.wall_ms() - context_.monotonic_ms());
     const auto middle = clocks.begin() + static_cast<std::ptrdiff_t>((clocks.size() - 1) / 2);
     std::ranges::nth_element(clocks, middle);
-    hearing_.common_clock_ms = *middle;
+    connectivity_.common_clock_ms = *middle;
 }
 
 }  // namespace holdfast::node

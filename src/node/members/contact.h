@@ -16,7 +16,7 @@ class Contact {
     /// Gets the members that no node hears, after each change.
     using Silent = std::function<void(const std::vector<NodeId>&)>;
 
-    Contact(const Context& context, Hearing& hearing, Silent silent);
+    Contact(const Context& context, Connectivity& connectivity, Silent silent);
 
     /// All peers that this node can reach. Until the first call, all count as reachable.
     void on_neighbours(std::vector<NodeId> reachable);
@@ -48,8 +48,8 @@ class Contact {
 
   private:
     struct Peer {
-        Instant heard_at;  ///< a message that only a member that takes part sends
-        Height height;     ///< its newest block, by its last report
+        Instant last_seen;  ///< a message that only a member that takes part sends
+        Height height;      ///< its newest block, by its last report
         /// Its clock, less this machine's monotonic one. A late message makes the clock seem
         /// behind, so the highest of the last values is the best.
         std::deque<int64_t> clocks_ms;
@@ -72,7 +72,7 @@ class Contact {
     void compare_clocks();
 
     const Context& context_;
-    Hearing& hearing_;
+    Connectivity& connectivity_;
     Silent silent_;
     health::Detector detector_;
     std::optional<uint64_t> watched_epoch_;  ///< of the members that it watches

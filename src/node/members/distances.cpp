@@ -70,7 +70,7 @@ void Distances::on_echo(NodeId from, const Echo& echo) {
 std::optional<Duration> Distances::to_a_quorum() const {
     std::vector<std::pair<Duration, uint64_t>> weights;
     for (const chain::Member& member : context_.members.members) {
-        if (context_.is_unheard(member.id)) continue;
+        if (context_.is_unreachable(member.id)) continue;
         const auto peer = peers_.find(member.id);
         weights.emplace_back(peer == peers_.end() ? Duration{} : peer->second.round_trip,
                              member.weight);
@@ -89,10 +89,10 @@ std::optional<Duration> Distances::to_a_quorum() const {
 void Distances::follow() {
     constexpr Duration difference_min = 10ms;
     const auto measured = to_a_quorum();
-    const Duration tolerated = std::max(difference_min, hearing_.round_trip / 8);
-    if (!measured || std::chrono::abs(*measured - hearing_.round_trip) < tolerated) return;
+    const Duration tolerated = std::max(difference_min, connectivity_.round_trip / 8);
+    if (!measured || std::chrono::abs(*measured - connectivity_.round_trip) < tolerated) return;
     HF_SOMETIMES("node.round_trip_changed");
-    hearing_.round_trip = *measured;
+    connectivity_.round_trip = *measured;
     changed_();
 }
 

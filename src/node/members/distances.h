@@ -16,9 +16,9 @@ Duration timeout_for(Duration configured, Duration round_trip);
 
 class Distances {
   public:
-    /// `changed` is called when `hearing` has another round trip.
-    Distances(const Context& context, Hearing& hearing, std::function<void()> changed)
-        : context_(context), hearing_(hearing), changed_(std::move(changed)) {}
+    /// `changed` is called when `connectivity` has another round trip.
+    Distances(const Context& context, Connectivity& connectivity, std::function<void()> changed)
+        : context_(context), connectivity_(connectivity), changed_(std::move(changed)) {}
 
     void on_echo(NodeId from, const Echo& echo);
     void on_tick();
@@ -37,7 +37,7 @@ class Distances {
     void follow();
 
     const Context& context_;
-    Hearing& hearing_;
+    Connectivity& connectivity_;
     std::function<void()> changed_;
     std::map<NodeId, Peer> peers_;
     uint64_t echoes_ = 0;

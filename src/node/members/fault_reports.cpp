@@ -15,19 +15,20 @@ constexpr size_t reports_max = 256;
 }  // namespace
 
 void FaultReports::on_message(NodeId from, const FaultVote& vote) {
-    if (!context_.rules.hears_of_members() || vote.member_signature.signer != from ||
+    if (!context_.rules.accepts_member_reports() || vote.member_signature.signer != from ||
         !chain::verify(vote.report, vote.member_signature, context_.members, context_.instance)) {
         ++context_.counters.messages_refused;
         return;
     }
-    if (heard_.size() >= reports_max && !heard_.contains(vote.report)) return;
-    heard_[vote.report].insert_or_assign(from, vote.member_signature);
+    if (votes_.size() >= reports_max && !votes_.contains(vote.report)) return;
+    votes_[vote.report].insert_or_assign(from, vote.member_signature);
 }
 
 void FaultReports::on_tick() {
     if (context_.now() < look_at_) return;
     look_at_ = context_.now() + look_interval;
-    if (!context_.rules.hears_of_members() || !context_.is_member() || context_.awaited) return;
+    if (!context_.rules.accepts_member_reports() || !context_.is_member() || context_.awaited)
+        return;
     const auto missing = missing_();
     const ledger::Reader reader = context_.reader();
     for (const chain::Member& member : context_.members.members) {
@@ -45,10 +46,10 @@ void FaultReports::look_at(const chain::Member& member, bool is_missing,
     Seen& seen = seen_.try_emplace(member.id, Seen{condition, context_.now()}).first->second;
     if (seen.condition != condition) seen = {condition, context_.now()};
     const ledger::MemberFaults known = ledger::faults_of(reader, member.id);
-    std::erase_if(heard_, [&](const auto& entry) {
+    std::erase_if(votes_, [&](const auto& entry) {
         return entry.first.about == member.id && entry.first.number < known.reports;
     });
-    std::erase_if(bring_at_, [&](const auto& entry) { return !heard_.contains(entry.first); });
+    std::erase_if(bring_at_, [&](const auto& entry) { return !votes_.contains(entry.first); });
     const bool is_known = (known.silent_since != Height{}) == is_missing;
     if (is_known || context_.now() < seen.since + health::Limits::reported_after) return;
 
@@ -59,7 +60,7 @@ void FaultReports::look_at(const chain::Member& member, bool is_missing,
         [this, report](const crypto::NodeSignature& signature) {
             const chain::MemberSignature member_signature{.signer = context_.config.self,
                                                           .signature = signature};
-            heard_[report].insert_or_assign(context_.config.self, member_signature);
+            votes_[report].insert_or_assign(context_.config.self, member_signature);
             context_.broadcast(env::Priority::bulk, FaultVote{report, member_signature});
             bring_due(report);
         });
@@ -68,7 +69,7 @@ void FaultReports::look_at(const chain::Member& member, bool is_missing,
 // All members soon have the same signatures, and one transaction is enough.
 void FaultReports::bring_due(const chain::FaultReport& report) {
     std::vector<chain::MemberSignature> signatures;
-    for (const auto& [signer, member_signature] : heard_[report])
+    for (const auto& [signer, member_signature] : votes_[report])
         if (context_.members.find(signer) != nullptr) signatures.push_back(member_signature);
     if (!chain::check_report(report, signatures, context_.members, context_.instance,
                              context_.genesis.quorum_rule()))

@@ -34,7 +34,7 @@ class FaultReports {
     Payer& payer_;
     std::function<std::vector<MissingMember>()> missing_;
     std::map<NodeId, Seen> seen_;
-    std::map<chain::FaultReport, Signatures> heard_;
+    std::map<chain::FaultReport, Signatures> votes_;
     std::map<chain::FaultReport, Instant> bring_at_;  ///< if a quorum agrees
     Instant look_at_;
 };

@@ -25,11 +25,11 @@ constexpr Duration work_least = 30s;
 
 }  // namespace
 
-Readiness::Readiness(const Context& context, Hearing& hearing, std::function<Facts()> facts,
-                     Contact::Silent silent)
+Readiness::Readiness(const Context& context, Connectivity& connectivity,
+                     std::function<Facts()> facts, Contact::Silent silent)
     : context_(context),
       facts_(std::move(facts)),
-      contact_(context, hearing, std::move(silent)),
+      contact_(context, connectivity, std::move(silent)),
       look_at_(context.now()),
       started_(moment()),
       progress_(started_),
@@ -352,7 +352,7 @@ Duration Readiness::standstill_after() const {
     const std::chrono::milliseconds interval(context_.genesis.parameters.empty_interval_ms);
     const std::chrono::milliseconds delta(is_elected() ? 0 : context_.genesis.bft.delta_ms);
     return std::max<Duration>(least, intervals * interval + deltas * delta) +
-           round_trips * context_.hearing.round_trip;
+           round_trips * context_.connectivity.round_trip;
 }
 
 /// Of a node that has not stopped.

@@ -21,7 +21,7 @@ class Readiness {
         std::string_view left_behind = {};  ///< Finality::left_behind
     };
 
-    Readiness(const Context& context, Hearing& hearing, std::function<Facts()> facts,
+    Readiness(const Context& context, Connectivity& connectivity, std::function<Facts()> facts,
               Contact::Silent silent);
 
     void on_neighbours(std::vector<NodeId> reachable);

@@ -19,16 +19,16 @@ void OldCopies::start(const journal::Recovered& recovered) {
     mine_.incarnation = recovered.incarnation;
     mine_.boot = context_.config.fresh_incarnation;
     if (!recovered.records.empty()) mine_.begun = recovered.records.back().token;
-    const Bytes first = ledger::keys::journal_heard_of({});
-    const size_t prefix = ledger::keys::journals_heard.size();
+    const Bytes first = ledger::keys::peer_journals_of({});
+    const size_t prefix = ledger::keys::peer_journals.size();
     context_.ports.store.scan(env::Column::meta, first, [&](ByteView key, ByteView value) {
-        if (!text_of(key).starts_with(ledger::keys::journals_heard)) return false;
+        if (!text_of(key).starts_with(ledger::keys::peer_journals)) return false;
         Reader in(value);
-        Heard heard;
-        in.list(heard.journals, journals_max);
-        if (!in.finish() || heard.journals.empty()) return true;
-        heard.reminder = heard.journals.back();
-        heard_.emplace(ledger::keys::read_big_endian(key.subspan(prefix)), std::move(heard));
+        PeerHistory history;
+        in.list(history.journals, journals_max);
+        if (!in.finish() || history.journals.empty()) return true;
+        history.reminder = history.journals.back();
+        histories_.emplace(ledger::keys::read_big_endian(key.subspan(prefix)), std::move(history));
         return true;
     });
 }
@@ -63,63 +63,63 @@ void OldCopies::tell_all() {
 }
 
 void OldCopies::tell(NodeId to) {
-    const auto heard = heard_.find(to);
-    context_.send(
-        to, env::Priority::consensus,
-        JournalNotice{.mine = now(),
-                      .yours = heard == heard_.end() ? JournalBoot{} : heard->second.reminder});
+    const auto history = histories_.find(to);
+    context_.send(to, env::Priority::consensus,
+                  JournalNotice{.mine = now(),
+                                .yours = history == histories_.end() ? JournalBoot{}
+                                                                     : history->second.reminder});
 }
 
 void OldCopies::on_message(NodeId from, const JournalNotice& notice) {
     if (is_idle() || context_.members.find(from) == nullptr) return;
-    hear(from, notice);
+    record_notice(from, notice);
     judge(from, notice.yours);
 }
 
 // A peer repeats the last report of this node. If that is newer than the moment when this node
 // learned of the peer's newest boot, the peer sent its message after that moment. There is no other
 // way to tell a new journal from a late message of an older one, since incarnations are random.
-bool OldCopies::is_newest(const Heard& heard, const JournalBoot& answered) const {
-    return answered.boot == mine_.boot && (!heard.since || answered.last > *heard.since);
+bool OldCopies::is_newest(const PeerHistory& history, const JournalBoot& answered) const {
+    return answered.boot == mine_.boot && (!history.since || answered.last > *history.since);
 }
 
-void OldCopies::hear(NodeId from, const JournalNotice& notice) {
+void OldCopies::record_notice(NodeId from, const JournalNotice& notice) {
     const JournalBoot& said = notice.mine;
     if (said.incarnation == 0) return;
-    Heard& heard = heard_[from];
-    const bool is_new = is_newest(heard, notice.yours);
-    if (!is_new && std::ranges::find(heard.earlier, said.boot) != heard.earlier.end()) return;
-    auto& all = heard.journals;
+    PeerHistory& history = histories_[from];
+    const bool is_new = is_newest(history, notice.yours);
+    if (!is_new && std::ranges::find(history.earlier, said.boot) != history.earlier.end()) return;
+    auto& all = history.journals;
     const auto known = std::ranges::find(all, said.incarnation, &JournalBoot::incarnation);
     if (known != all.end() && known->boot == said.boot && known->last != journal::beyond_any) {
-        heard.has_forgotten = false;
+        history.has_forgotten = false;
         if (said.last <= known->last) return;
         const bool is_first_promise = known->last == known->begun;
         known->last = said.last;
-        heard.reminder = *known;
+        history.reminder = *known;
         return keep(from, is_first_promise);
     }
-    heard.has_forgotten = known != all.end() && said.begun < known->last;
+    history.has_forgotten = known != all.end() && said.begun < known->last;
     const bool is_of_newest_journal = all.empty() || all.back().incarnation == said.incarnation;
-    if (heard.has_forgotten) {
-        heard.reminder = *known;
+    if (history.has_forgotten) {
+        history.reminder = *known;
     } else if (is_new || is_of_newest_journal) {
         accept(from, said);
     } else {
         // The message may be late, and must not end the journal in use. If it is not late, the peer
         // repeats this node's answer, and that decides.
-        heard.reminder = said;
+        history.reminder = said;
         if (notice.yours.boot == mine_.boot && notice.yours.last >= now().last) return;
     }
     tell(from);
 }
 
 void OldCopies::accept(NodeId from, const JournalBoot& said) {
-    Heard& heard = heard_.at(from);
-    auto& all = heard.journals;
+    PeerHistory& history = histories_.at(from);
+    auto& all = history.journals;
     if (!all.empty()) {
-        heard.earlier.push_back(all.back().boot);
-        if (heard.earlier.size() > earlier_max) heard.earlier.pop_front();
+        history.earlier.push_back(all.back().boot);
+        if (history.earlier.size() > earlier_max) history.earlier.pop_front();
         if (all.back().incarnation == said.incarnation)
             all.pop_back();
         else
@@ -127,9 +127,9 @@ void OldCopies::accept(NodeId from, const JournalBoot& said) {
     }
     if (all.size() == journals_max) all.erase(all.begin());
     all.push_back(said);
-    std::erase(heard.earlier, said.boot);
-    heard.since = now().last;
-    heard.reminder = said;
+    std::erase(history.earlier, said.boot);
+    history.since = now().last;
+    history.reminder = said;
     keep(from, true);
 }
 
@@ -137,10 +137,10 @@ void OldCopies::accept(NodeId from, const JournalBoot& said) {
 // too, before the peer needs the answer.
 void OldCopies::keep(NodeId of, bool durably) const {
     Writer out;
-    out.list(heard_.at(of).journals, journals_max);
+    out.list(histories_.at(of).journals, journals_max);
     context_.ports.lanes.run(
         env::Lane::bulk,
-        [this, key = ledger::keys::journal_heard_of(of), record = out.take(), durably] {
+        [this, key = ledger::keys::peer_journals_of(of), record = out.take(), durably] {
             context_.ports.store.write({{env::Column::meta, key, record}});
             if (durably) context_.ports.store.flush();
         },
@@ -149,8 +149,8 @@ void OldCopies::keep(NodeId of, bool durably) const {
 
 bool OldCopies::has_forgotten(NodeId peer) const {
     if (context_.genesis.quorum_rule() != chain::QuorumRule::majority) return false;
-    const auto heard = heard_.find(peer);
-    return heard != heard_.end() && heard->second.has_forgotten;
+    const auto history = histories_.find(peer);
+    return history != histories_.end() && history->second.has_forgotten;
 }
 
 void OldCopies::judge(NodeId from, const JournalBoot& remembered) {

@@ -37,7 +37,7 @@ class OldCopies {
     }
 
   private:
-    struct Heard {
+    struct PeerHistory {
         /// Each at its latest state, the newest last. An older one must not return.
         std::vector<JournalBoot> journals;
         JournalBoot reminder;  ///< the one that is reported to the peer
@@ -52,8 +52,8 @@ class OldCopies {
     [[nodiscard]] JournalBoot now() const;
     void tell(NodeId to);
     void tell_all();
-    void hear(NodeId from, const JournalNotice& notice);
-    [[nodiscard]] bool is_newest(const Heard& heard, const JournalBoot& answered) const;
+    void record_notice(NodeId from, const JournalNotice& notice);
+    [[nodiscard]] bool is_newest(const PeerHistory& history, const JournalBoot& answered) const;
     void accept(NodeId from, const JournalBoot& said);
     void keep(NodeId of, bool durably) const;
     void judge(NodeId from, const JournalBoot& remembered);
@@ -62,7 +62,7 @@ class OldCopies {
     const Context& context_;
     Hooks hooks_;
     JournalBoot mine_;
-    std::map<NodeId, Heard> heard_;
+    std::map<NodeId, PeerHistory> histories_;
     std::set<NodeId> contradicted_by_;  ///< members that know more than this journal has
     Instant next_;
     bool greeted_ = false, has_told_promises_ = false;

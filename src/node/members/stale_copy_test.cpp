@@ -27,12 +27,12 @@ class OldCopiesTest : public NodeTest {
     /// Node 2 hears this of node 1's journal, and may answer what it remembers of it.
     std::optional<JournalBoot> answer_to(const JournalBoot& said, Sent sent = Sent::now) {
         wire_.items.clear();
-        JournalBoot heard;
+        JournalBoot received;
         if (sent == Sent::now)
-            heard = {.incarnation = 1,
-                     .boot = 1000 * machine(2).boots + 2,
-                     .last = consensus::Token(++answers_ + 1'000'000)};
-        const JournalNotice notice{.mine = said, .yours = heard};
+            received = {.incarnation = 1,
+                        .boot = 1000 * machine(2).boots + 2,
+                        .last = consensus::Token(++answers_ + 1'000'000)};
+        const JournalNotice notice{.mine = said, .yours = received};
         machine(2).node->on_message(NodeId(1), encode_message(notice));
         for (const Wire::Item& item : wire_.items) {
             const auto message = decode_message(*item.bytes);
@@ -119,14 +119,14 @@ TEST_F(OldCopiesTest, TheJournalIsSpokenOfBeforeTheFirstWordAndBeforeTheFirstPro
     machine(1).start();
     while (machine(1).lanes.run_any()) {
     }
-    std::string heard;
+    std::string received;
     for (const Wire::Item& item : wire_.items) {
         const auto message = decode_message(*item.bytes);
-        if (std::holds_alternative<EngineMessage>(*message)) heard += "engine ";
+        if (std::holds_alternative<EngineMessage>(*message)) received += "engine ";
         if (const auto* notice = std::get_if<JournalNotice>(&*message))
-            heard += fmt::format("{} ", notice->mine.last);
+            received += fmt::format("{} ", notice->mine.last);
     }
-    EXPECT_EQ(heard, "0 engine 5 engine engine ");
+    EXPECT_EQ(received, "0 engine 5 engine engine ");
 }
 
 TEST_F(OldCopiesTest, WhereMembersMayLieOneOfThemIsNotEnough) {

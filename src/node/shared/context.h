@@ -20,7 +20,7 @@ namespace holdfast::node {
 using ledger::TransactionPtr;
 
 /// Parts hold it as const. Only the node and its finality can write all of it. The parts that write
-/// `outsiders` and `hearing` get only those.
+/// `outsiders` and `connectivity` get only those.
 struct Context {
     static constexpr int64_t clock_apart_max_ms = 2000;
 
@@ -48,7 +48,7 @@ struct Context {
     U256 next_base_fee;
 
     Outsiders outsiders = {};
-    Hearing hearing = {};
+    Connectivity connectivity = {};
 
     // Written by the node.
     std::vector<NodeId> neighbours = {};  ///< peers that this node can reach, if any node may join
@@ -97,7 +97,9 @@ struct Context {
     /// How far this machine's clock is ahead of most members' clocks. It shows a jump at once,
     /// since the others' time advances with the monotonic clock.
     [[nodiscard]] int64_t clock_ahead_ms() const {
-        return hearing.common_clock_ms ? wall_ms() - monotonic_ms() - *hearing.common_clock_ms : 0;
+        return connectivity.common_clock_ms
+                   ? wall_ms() - monotonic_ms() - *connectivity.common_clock_ms
+                   : 0;
     }
     [[nodiscard]] bool is_clock_off() const {
         return std::abs(clock_ahead_ms()) > clock_apart_max_ms;
@@ -105,8 +107,8 @@ struct Context {
     /// The time for new blocks: that of most members' clocks, if this one is far off. With Raft and
     /// Paxos, no member refuses a leader's time, and the ledger's time never goes back.
     [[nodiscard]] WallMillis common_time() const {
-        return static_cast<WallMillis>(is_clock_off() ? monotonic_ms() + *hearing.common_clock_ms
-                                                      : wall_ms());
+        return static_cast<WallMillis>(
+            is_clock_off() ? monotonic_ms() + *connectivity.common_clock_ms : wall_ms());
     }
     [[nodiscard]] int64_t wall_ms() const {
         return static_cast<int64_t>(ports.clock.wall_millis());
@@ -143,15 +145,15 @@ struct Context {
         for (const NodeId id : outsiders.former_members)
             if (id != config.self) send(id, priority, bytes);
     }
-    [[nodiscard]] bool is_unheard(NodeId id) const {
-        return std::ranges::find(hearing.unheard, id) != hearing.unheard.end();
+    [[nodiscard]] bool is_unreachable(NodeId id) const {
+        return std::ranges::find(connectivity.unreachable, id) != connectivity.unreachable.end();
     }
     /// The next member around the ring, or former member that is still a peer; null id if none. It
     /// passes over members that this node does not hear, as long as it hears any.
     [[nodiscard]] NodeId next_member(NodeId after) const {
         // After a recovery, the members send nothing to a node that has not reached it.
-        const NodeId heard = awaited ? NodeId{} : next_member(after, hearing.unheard);
-        return heard != NodeId{} ? heard : next_member(after, {});
+        const NodeId reachable = awaited ? NodeId{} : next_member(after, connectivity.unreachable);
+        return reachable != NodeId{} ? reachable : next_member(after, {});
     }
     [[nodiscard]] NodeId next_member(NodeId after, std::span<const NodeId> but) const {
         NodeId first, next;
@@ -168,9 +170,10 @@ struct Context {
         return next != NodeId{} ? next : first;
     }
     /// The next follower; if wanted, also a member that this node does not hear. Null id if none.
-    [[nodiscard]] NodeId next_aside(NodeId after, bool with_unheard) const {
+    [[nodiscard]] NodeId next_aside(NodeId after, bool with_unreachable) const {
         std::set<NodeId> all;
-        if (with_unheard) all.insert(hearing.unheard.begin(), hearing.unheard.end());
+        if (with_unreachable)
+            all.insert(connectivity.unreachable.begin(), connectivity.unreachable.end());
         for (const chain::Member& one : outsiders.followers)
             if (one.id != config.self && is_follower(one.id)) all.insert(one.id);
         if (all.empty()) return {};

@@ -23,8 +23,8 @@ struct Outsiders {
 };
 
 /// What the other members send, or fail to send. Written by Contact and Distances.
-struct Hearing {
-    std::vector<NodeId> unheard;  ///< members that this node does not hear, by ascending id
+struct Connectivity {
+    std::vector<NodeId> unreachable;  ///< members that this node does not hear, by ascending id
     /// What most members' clocks show, less this machine's monotonic one; null: not known.
     std::optional<int64_t> common_clock_ms;
     Duration round_trip{};  ///< to a quorum, roughly; 0 if it is very short, or not known

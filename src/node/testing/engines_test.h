@@ -37,7 +37,8 @@ class DictatorEngine final : public consensus::Engine {
         if (auto* received = std::get_if<consensus::Received>(&input)) follow(*received, out);
         if (auto* read = std::get_if<consensus::Read>(&input))
             out.emplace_back(consensus::ReadAt{.id = read->id, .height = next_.previous()});
-        if (auto* changed = std::get_if<consensus::MembersChanged>(&input)) heard_ = *changed;
+        if (auto* changed = std::get_if<consensus::MembersChanged>(&input))
+            members_changed_ = *changed;
         if (auto* synced = std::get_if<consensus::Synced>(&input))
             if (synced->position >= next_) next_ = synced->position.next();
         if (auto* told = std::get_if<consensus::Silent>(&input)) silent = told->members;
@@ -47,12 +48,14 @@ class DictatorEngine final : public consensus::Engine {
     [[nodiscard]] consensus::Probe probe() const override { return {}; }
     [[nodiscard]] std::vector<NodeId> counted() const override {
         std::vector<NodeId> ids{self_};
-        if (!heard_) return others_;
-        for (const auto& voter : heard_->members.voters) ids.push_back(voter.id);
+        if (!members_changed_) return others_;
+        for (const auto& voter : members_changed_->members.voters) ids.push_back(voter.id);
         return ids;
     }
     [[nodiscard]] NodeId leader() const override { return leader_known ? NodeId(1) : NodeId{}; }
-    [[nodiscard]] const std::optional<consensus::MembersChanged>& heard() const { return heard_; }
+    [[nodiscard]] const std::optional<consensus::MembersChanged>& members_changed() const {
+        return members_changed_;
+    }
 
     [[nodiscard]] Height next() const { return next_; }
 
@@ -96,7 +99,7 @@ class DictatorEngine final : public consensus::Engine {
     Height next_;
     consensus::AskId last_ask_;
     consensus::Token last_token_;
-    std::optional<consensus::MembersChanged> heard_;
+    std::optional<consensus::MembersChanged> members_changed_;
 };
 
 }  // namespace holdfast::node::testing

@@ -151,7 +151,7 @@ TEST(going_back, blocks_are_on_the_disk_before_their_signatures_are_posted) {
         group.run(1);
     }
     group.run(1);
-    EXPECT_EQ(group[2].heard.size(), 1);
+    EXPECT_EQ(group[2].received.size(), 1);
 }
 
 TEST(going_back, a_damaged_record_is_fetched_again) {

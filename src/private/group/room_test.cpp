@@ -114,7 +114,7 @@ TEST(room, an_auditor_reads_everything_and_writes_nothing) {
     group.run(8);
     EXPECT_EQ(group[4].transactions(), (Said{"before", "add 4 as auditor", "after"}));
     EXPECT_EQ(group[4].blocks(), group[1].blocks());
-    EXPECT_TRUE(group[1].heard.empty());
+    EXPECT_TRUE(group[1].received.empty());
     group[4].lose_disk();
     group.run(4);
     EXPECT_EQ(group[4].blocks(), group[1].blocks());
@@ -199,8 +199,8 @@ TEST(room, words_reach_the_others_once) {
         group.run(1);
     }
     group.run(5);
-    EXPECT_EQ(group[2].heard, std::set<std::string>{"1: hello"});
-    EXPECT_TRUE(group[1].heard.empty());
+    EXPECT_EQ(group[2].received, std::set<std::string>{"1: hello"});
+    EXPECT_TRUE(group[1].received.empty());
     EXPECT_EQ(group.shared.posts().size(), 2);  // with the group key
     EXPECT_TRUE(group[2].blocks().empty());
 }
@@ -296,7 +296,7 @@ TEST(room, splits_words_that_exceed_the_whole_quota) {
     for (const char letter : {'a', 'b', 'c', 'd', 'e'}) group[1].say(std::string(900, letter));
     group[1].say(std::string(3000, 'f'));
     group.run(10);
-    EXPECT_EQ(group[2].heard.size(), 5);
+    EXPECT_EQ(group[2].received.size(), 5);
     EXPECT_EQ(group[1].host.refusals, 1);
 }
 

@@ -109,9 +109,9 @@ TEST(Isolated, ACheckIsAnOutcomeWithWhatWasKnownAndAnotherChildGoesOn) {
 
 TEST(Isolated, NamesHowAChildDied) {
     Pool pool({.run = misbehave});
-    const Violation unheard = first_of(pool, 101);
-    EXPECT_EQ(unheard.checker, "CHECK");
-    EXPECT_NE(unheard.what.find("not heard"), std::string::npos);
+    const Violation unreported = first_of(pool, 101);
+    EXPECT_EQ(unreported.checker, "CHECK");
+    EXPECT_NE(unreported.what.find("not heard"), std::string::npos);
     EXPECT_EQ(first_of(pool, 102).checker, "signal SIGSEGV");
     const Violation machine = first_of(pool, 104);
     EXPECT_EQ(machine.checker, "exit 70");

@@ -54,18 +54,18 @@ void run_all(const std::vector<Plan>& plans,
              const std::function<void(const Plan&, const Outcome&)>& done,
              const Runner& runner = run_plan) {
     Pool pool({.run = runner, .jobs = jobs});
-    size_t next = 0, heard = 0;
+    size_t next = 0, received = 0;
     pool.run(
         [&]() -> std::optional<Request> {
             if (next == plans.size()) return {};
             return Request{.plan = plans[next++]};
         },
         [&](size_t number, const Finished& finished) {
-            ++heard;
+            ++received;
             done(plans.at(number), finished.outcome);
             return true;
         });
-    EXPECT_EQ(heard, plans.size());
+    EXPECT_EQ(received, plans.size());
 }
 
 TEST(Smoke, EveryRuleHoldsUnderEveryProfile) {

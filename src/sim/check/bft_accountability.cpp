@@ -23,8 +23,12 @@ class Accountability final : public Checker {
         return names_ ? "bft-guilt" : "bft-accountability";
     }
 
-    void on_send(NodeId from, NodeId /*to*/, ByteView /*message*/) override { hear(from); }
-    void on_lie(NodeId from, NodeId /*to*/, ByteView /*message*/) override { hear(from); }
+    void on_send(NodeId from, NodeId /*to*/, ByteView /*message*/) override {
+        observe_message(from);
+    }
+    void on_lie(NodeId from, NodeId /*to*/, ByteView /*message*/) override {
+        observe_message(from);
+    }
     void on_effects(NodeId node, const consensus::Engine& /*engine*/,
                     std::span<const consensus::Effect> effects) override {
         for (const consensus::Effect& effect : effects) {
@@ -37,7 +41,7 @@ class Accountability final : public Checker {
     }
 
   private:
-    void hear(NodeId from) {
+    void observe_message(NodeId from) {
         const bft::Body* body = bft_->message();
         if (body == nullptr) return;
         if (const auto* vote = std::get_if<bft::Vote>(body)) note(from, vote->said);

@@ -128,7 +128,7 @@ class SessionChecker : public testing::CheckerTest {
         const Bytes message = to_bytes("k" + what);
         h.tell([&](Checker& it) { it.on_queued(one, two, priority, message); });
     }
-    void hear(const std::string& what) {
+    void receive(const std::string& what) {
         const Bytes message = to_bytes("k" + what);
         h.tell([&](Checker& it) { it.on_handed(two, one, connection_, message); });
     }
@@ -137,88 +137,88 @@ class SessionChecker : public testing::CheckerTest {
 
 TEST_F(SessionChecker, IsSilentAboutResumption) {
     for (const char* what : {"a", "b", "b", "c"}) say(what);
-    hear("a");
-    hear("b");
+    receive("a");
+    receive("b");
     connect(2);
-    hear("b");
-    hear("c");
+    receive("b");
+    receive("c");
     holds();
 }
 
 TEST_F(SessionChecker, SeesARepetition) {
     say("a");
     say("b");
-    hear("a");
+    receive("a");
     connect(2);
-    hear("a");
+    receive("a");
     flags("session");
 }
 
 TEST_F(SessionChecker, SeesAGap) {
     for (const char* what : {"a", "b", "c"}) say(what);
-    hear("a");
+    receive("a");
     connect(2);
-    hear("c");
+    receive("c");
     flags("session");
 }
 
 TEST_F(SessionChecker, SeesAnotherOrder) {
     say("a");
     say("b");
-    hear("b");
-    hear("a");
+    receive("b");
+    receive("a");
     flags("session");
 }
 
 TEST_F(SessionChecker, SeesWhatNobodySaid) {
     say("a");
-    hear("b");
+    receive("b");
     flags("session");
 }
 
 TEST_F(SessionChecker, LetsANewProcessMissWhatItsForerunnerWasSent) {
     for (const char* what : {"a", "b", "c", "d"}) say(what);
-    hear("a");
+    receive("a");
     reborn();
     connect(2);
-    hear("c");
-    hear("d");
+    receive("c");
+    receive("d");
     holds();
 }
 
 TEST_F(SessionChecker, SeesANewProcessHearWhatItsForerunnerHeard) {
     say("a");
     say("b");
-    hear("a");
-    hear("b");
+    receive("a");
+    receive("b");
     reborn();
     connect(2);
-    hear("b");
+    receive("b");
     flags("session");
 }
 
 TEST_F(SessionChecker, LetsWhatWasUnacknowledgedComeAgainToWhoBeganAnew) {
     say("a");
-    hear("a");
+    receive("a");
     begins(two, one);
     connect(2);
-    hear("a");
+    receive("a");
     holds();
 }
 
 TEST_F(SessionChecker, TellsALateConnectionFromTheNextSession) {
     say("a");
     say("b");
-    hear("a");
+    receive("a");
     // Node 1 restarts while its message is still in flight.
     h.tell([](Checker& it) { it.on_end(one, Death::power_lost); });
     begins(one, two);
     say("c");
-    hear("b");
+    receive("b");
     connect(2);
-    hear("c");
+    receive("c");
     holds();
-    hear("b");
+    receive("b");
     flags("session");
 }
 
@@ -226,10 +226,10 @@ TEST_F(SessionChecker, ForgivesAGapOfAFullQueue) {
     say("a");
     for (int i = 0; i < 40; ++i) say(std::to_string(i) + std::string(1 << 19, 'x'));
     say("b");
-    hear("a");
-    hear("b");
+    receive("a");
+    receive("b");
     holds();
-    hear("a");
+    receive("a");
     flags("session");
 }
 

@@ -43,10 +43,10 @@ class Sessions final : public Checker {
     struct Said {
         uint64_t number = 0;  ///< of the session
         std::array<Lane, env::priority_count> lanes;
-        uint64_t hearer = 0;  ///< the session that last received from it
-        uint64_t hearer_life = 0;
+        uint64_t receiver = 0;  ///< the session that last received from it
+        uint64_t receiver_boot = 0;
     };
-    void meet(Said& said, uint64_t hearer, uint64_t boot);
+    void meet(Said& said, uint64_t receiver, uint64_t boot);
     static bool take(Lane& lane, uint64_t print);
 
     std::map<NodeId, uint64_t> boots_;
@@ -59,7 +59,7 @@ class Sessions final : public Checker {
 void Sessions::on_session(NodeId node, NodeId peer) {
     const uint64_t number = ++numbers_[{node, peer}];
     auto& all = said_[{node, peer}];
-    all.push_back({.number = number, .lanes = {}, .hearer = 0, .hearer_life = 0});
+    all.push_back({.number = number, .lanes = {}, .receiver = 0, .receiver_boot = 0});
     if (all.size() > sessions_max) all.pop_front();
 }
 
@@ -83,11 +83,11 @@ void Sessions::on_queued(NodeId from, NodeId to, env::Priority priority, ByteVie
 
 // Another session receives now. A new process gets nothing that was handed over before. If the same
 // process only started a new session, messages without an acknowledgement may come again.
-void Sessions::meet(Said& said, uint64_t hearer, uint64_t boot) {
-    if (said.hearer == hearer) return;
-    const bool same_process = said.hearer != 0 && said.hearer_life == boot;
-    said.hearer = hearer;
-    said.hearer_life = boot;
+void Sessions::meet(Said& said, uint64_t receiver, uint64_t boot) {
+    if (said.receiver == receiver) return;
+    const bool same_process = said.receiver != 0 && said.receiver_boot == boot;
+    said.receiver = receiver;
+    said.receiver_boot = boot;
     for (Lane& lane : said.lanes) {
         if (same_process) lane.taken = 0;
         lane.places.clear();
@@ -114,14 +114,14 @@ bool Sessions::take(Lane& lane, uint64_t print) {
 }
 
 void Sessions::on_handed(NodeId node, NodeId from, uint64_t connection, ByteView message) {
-    const auto sender = ends_.find({connection, from}), hearer = ends_.find({connection, node});
-    if (message.empty() || sender == ends_.end() || hearer == ends_.end())
+    const auto sender = ends_.find({connection, from}), receiver = ends_.find({connection, node});
+    if (message.empty() || sender == ends_.end() || receiver == ends_.end())
         return violated(
             fmt::format("node {} is handed something of node {} that nobody sent", node, from));
     auto& all = said_[{from, node}];
     const auto said = std::ranges::find(all, sender->second, &Said::number);
     if (said == all.end()) return;  // too long ago
-    meet(*said, hearer->second, boots_[node]);
+    meet(*said, receiver->second, boots_[node]);
     const auto kind = lane_of_.find(message.front());
     if (kind != lane_of_.end() && take(said->lanes[kind->second], fingerprint(message))) return;
     violated(

@@ -298,7 +298,7 @@ std::string Audit::state_of(const ledger::OpenBundle& open) const {
         const auto record =
             ledger::decode_fate(ledger::links_slots(reader)(ledger::fate_slot(open.name)));
         text += fmt::format(" is {} at {} (heard {}, awaited {});", to_string(record.fate),
-                            site->name(), record.heard, record.awaited);
+                            site->name(), record.reporters, record.awaited);
     }
     return text;
 }

@@ -26,7 +26,7 @@ std::optional<Counterexample> RealRun::take(size_t seat, StepId id) {
     }
     states_.at(seat) = step.target;
     promised_.at(seat) = change.history;
-    const size_t heard = heard_.size();
+    const size_t intercepted = intercepted_.size();
     for (const InputId made : step.facts) {
         const Fact& fact = moves_->fact(made);
         for (const InputId other : claims_)
@@ -36,8 +36,8 @@ std::optional<Counterexample> RealRun::take(size_t seat, StepId id) {
                                                      text_of(*fact.bytes)));
         add(made);
     }
-    if (heard_.size() > heard)
-        for (const InputId forged : moves_->forge(heard_, view_max_)) add(forged);
+    if (intercepted_.size() > intercepted)
+        for (const InputId forged : moves_->forge(intercepted_, view_max_)) add(forged);
     return std::nullopt;
 }
 
@@ -45,7 +45,7 @@ void RealRun::add(InputId id) {
     const Fact& fact = moves_->fact(id);
     const auto seat = moves_->seat_of(fact.to);
     std::vector<InputId>& all =
-        fact.kind == Fact::Kind::claim ? claims_ : (seat ? inboxes_[*seat] : heard_);
+        fact.kind == Fact::Kind::claim ? claims_ : (seat ? inboxes_[*seat] : intercepted_);
     if (std::ranges::find(all, id) != all.end()) return;
     all.push_back(id);
     ++facts_;

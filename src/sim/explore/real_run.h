@@ -38,7 +38,7 @@ class RealRun {
     uint64_t view_max_;
     Tuple states_{}, promised_{};
     std::vector<std::vector<InputId>> inboxes_;
-    std::vector<InputId> claims_, heard_;
+    std::vector<InputId> claims_, intercepted_;
     size_t facts_ = 0;
 };
 

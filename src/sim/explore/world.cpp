@@ -33,7 +33,7 @@ World::World(Moves& moves, Histories& histories, uint64_t view_max)
 void World::include(PledgeId pledge) {
     Mark mark{.facts = facts_.size(),
               .taken = taken_.size(),
-              .heard = heard_.size(),
+              .intercepted = intercepted_.size(),
               .waits = waits_.size(),
               .is_suspect = is_suspect_};
     for (size_t seat = 0; seat < seats(); ++seat) {
@@ -72,17 +72,17 @@ void World::rewind() {
         if (moves_.fact(id).kind == Fact::Kind::claim && claimed_[moves_.subject_of(id)] == id)
             claimed_[moves_.subject_of(id)] = 0;
     }
-    heard_.resize(mark.heard);
-    forged_from_ = mark.heard;
+    intercepted_.resize(mark.intercepted);
+    forged_from_ = mark.intercepted;
     is_suspect_ = mark.is_suspect;
     marks_.pop_back();
 }
 
 void World::close(bool despite_suspicion) {
     for (bool grows = true; grows;) {
-        if (forged_from_ != heard_.size()) {
-            forged_from_ = heard_.size();
-            for (const InputId id : moves_.forge(heard_, view_max_)) add(id);
+        if (forged_from_ != intercepted_.size()) {
+            forged_from_ = intercepted_.size();
+            for (const InputId id : moves_.forge(intercepted_, view_max_)) add(id);
         }
         grows = false;
         for (size_t seat = 0; seat < seats(); ++seat)
@@ -151,7 +151,7 @@ void World::add(InputId id) {
     const Fact& fact = moves_.fact(id);
     if (fact.kind != Fact::Kind::claim) {
         const auto seat = moves_.seat_of(fact.to);
-        return (seat ? sides_[*seat].inbox : heard_).push_back(id);
+        return (seat ? sides_[*seat].inbox : intercepted_).push_back(id);
     }
     InputId& claimed = grown_to(claimed_, moves_.subject_of(id));
     if (claimed == 0)

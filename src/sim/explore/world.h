@@ -61,7 +61,7 @@ class World {
     /// The sizes before a call of `include`.
     struct Mark {
         Tuple places{}, inboxes{};
-        size_t facts = 0, taken = 0, heard = 0, waits = 0;
+        size_t facts = 0, taken = 0, intercepted = 0, waits = 0;
         bool is_suspect = false;
     };
 
@@ -85,9 +85,9 @@ class World {
     std::vector<PledgeId> waits_;  ///< one for each waiting step, oldest first
 
     std::vector<InputId> facts_;
-    std::vector<uint8_t> exists_;   ///< by fact
-    std::vector<InputId> claimed_;  ///< by subject; 0: nothing
-    std::vector<InputId> heard_;    ///< by the dishonest member
+    std::vector<uint8_t> exists_;       ///< by fact
+    std::vector<InputId> claimed_;      ///< by subject; 0: nothing
+    std::vector<InputId> intercepted_;  ///< by the dishonest member
     std::optional<size_t> forged_from_;
     /// With which histories a step was taken, or a state reached.
     std::vector<std::vector<HistoryId>> taken_with_, reached_with_;

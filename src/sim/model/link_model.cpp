@@ -68,7 +68,7 @@ std::vector<BundleEvent> bundle_events_in(const chain::Receipt& receipt) {
 std::vector<LinkModel::Payment> LinkModel::take(const BundleEvent& event) {
     Part& part = parts_[event.name];
     if (event.payer) {
-        hear_payer(part, *event.payer, event.fate);
+        on_payer_report(part, *event.payer, event.fate);
         return std::exchange(payments_, {});
     }
     if (event.fate == Fate::unknown) {
@@ -110,7 +110,7 @@ bool LinkModel::is_awaited(const chain::Bundle& bundle, const chain::Move& move)
            move.to_ledger == here_ && move.from_ledger != here_;
 }
 
-void LinkModel::hear_payer(const Part& part, const Hash32& payer, Fate fate) {
+void LinkModel::on_payer_report(const Part& part, const Hash32& payer, Fate fate) {
     if (is_under_way(part.fate)) problems_.push_back("money comes before it is decided");
     for (const chain::Move& move : part.bundle.moves) {
         if (move.to_ledger != here_ || move.from_ledger != payer) continue;

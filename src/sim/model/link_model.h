@@ -62,7 +62,7 @@ class LinkModel {
     std::vector<std::string> take_problems() { return std::exchange(problems_, {}); }
 
   private:
-    void hear_payer(const Part& part, const Hash32& payer, chain::Fate fate);
+    void on_payer_report(const Part& part, const Hash32& payer, chain::Fate fate);
     /// The money needs the payer's own proof, because neither ledger is the coordinator.
     [[nodiscard]] bool comes_later(const chain::Bundle& bundle, const chain::Move& move) const;
     /// The coordinator has reserved the money with its commit, and waits for the payer's.

@@ -57,7 +57,7 @@ MemberModel::Effect MemberModel::call(const Call& call) {
             return seal(call);
         if (call.rules >= archive_rules && is_call_of(call.data, "setRoom(uint64,uint64)"))
             return set_room(call);
-        if (is_call_of(call.data, "report(uint64,uint64,uint64,bytes)")) return hear(call);
+        if (is_call_of(call.data, "report(uint64,uint64,uint64,bytes)")) return apply_report(call);
         if (is_call_of(call.data, "changeKeys(uint64,bytes32,bytes32,bytes)"))
             return change_keys(call);
     }
@@ -89,12 +89,13 @@ crypto::NodePublicKey MemberModel::key_in(NodeId id, uint64_t epoch) const {
     return next == later->second.begin() ? member(id).voting_key : std::prev(next)->second;
 }
 
-MemberModel::Effect MemberModel::hear(const Call& call) {
+MemberModel::Effect MemberModel::apply_report(const Call& call) {
     const NodeId about(word_at(call.data, 0).low64());
     const uint64_t condition = word_at(call.data, 1).low64(),
                    number = word_at(call.data, 2).low64();
-    Heard& heard = heard_[about];
-    if (!weights_.contains(about) || number != heard.reports || heard.is_silent == (condition == 1))
+    FaultHistory& history = fault_histories_[about];
+    if (!weights_.contains(about) || number != history.reports ||
+        history.is_silent == (condition == 1))
         return {};
     Writer body;
     body.ordinal(about);
@@ -102,7 +103,7 @@ MemberModel::Effect MemberModel::hear(const Call& call) {
     body.u64(number);
     const Bytes said = crypto::signing_bytes("fault report", genesis_hash_, 0, body.take());
     if (!is_quorum(said, call, 4, about)) return {};
-    heard = {.reports = number + 1, .is_silent = condition == 1, .since_s = call.time_s};
+    history = {.reports = number + 1, .is_silent = condition == 1, .since_s = call.time_s};
     return {.success = true, .paid = {}};
 }
 
@@ -153,9 +154,9 @@ bool MemberModel::place(const Call& call) {
     constexpr uint64_t weight_usual = 128;
     std::map<NodeId, uint64_t> keepers;
     for (const auto& [id, weight] : weights_) {
-        const Heard& heard = heard_[id];
-        if (!heard.is_silent ||
-            call.time_s < heard.since_s + genesis_.parameters.archive_patience_s)
+        const FaultHistory& history = fault_histories_[id];
+        if (!history.is_silent ||
+            call.time_s < history.since_s + genesis_.parameters.archive_patience_s)
             keepers.emplace(id, rooms_.contains(id) ? rooms_.at(id) : weight_usual);
     }
     return std::exchange(keepers_, keepers) != keepers;

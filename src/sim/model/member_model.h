@@ -97,7 +97,7 @@ class MemberModel {
     [[nodiscard]] bool is_quorum(ByteView said, const Call& call, size_t words,
                                  NodeId but = {}) const;
     /// A quorum's report that a member is silent, or back.
-    Effect hear(const Call& call);
+    Effect apply_report(const Call& call);
     /// A quorum's statement that blocks were cut into pieces.
     Effect seal(const Call& call);
     /// Lists the members that keep pieces; false if that changes nothing.
@@ -115,12 +115,12 @@ class MemberModel {
     std::map<NodeId, uint64_t> guilts_;
     std::vector<Absence> absences_;
     std::vector<NodeId> arrivals_;
-    struct Heard {
+    struct FaultHistory {
         uint64_t reports = 0;
         bool is_silent = false;
         uint64_t since_s = 0;
     };
-    std::map<NodeId, Heard> heard_;
+    std::map<NodeId, FaultHistory> fault_histories_;
     uint64_t ranges_ = 0, sealed_upto_ = 0;
     std::map<NodeId, uint64_t> rooms_, keepers_;  ///< by their weights as keepers
     /// All keys after the first one, by the epoch from which each counts.

@@ -236,7 +236,7 @@ void draw_permanent_loss(Plan& plan, const Mask& mask, NodeId weak) {
 
 /// Until the end, one node hears another that does not hear it. So it must get what it missed while
 /// it was away from elsewhere. No later fault ends that.
-void draw_unheard(Plan& plan, const Mask& mask) {
+void draw_cut_off(Plan& plan, const Mask& mask) {
     constexpr uint64_t late_us = 10 * second_us, away_us = 3 * second_us;
     Random random = draw(plan.seed, "unheard");
     const auto lasts = static_cast<uint64_t>(plan.lasts.count());
@@ -251,13 +251,13 @@ void draw_unheard(Plan& plan, const Mask& mask) {
                .node = NodeId(node),
                .peer = {},
                .amount = 0};
-    Fault unheard = away;
-    unheard.kind = FaultKind::cut;
-    unheard.peer = random.chance(1, 2) ? current_leader : NodeId(other);
-    unheard.lasts = plan.lasts;
+    Fault cut_off = away;
+    cut_off.kind = FaultKind::cut;
+    cut_off.peer = random.chance(1, 2) ? current_leader : NodeId(other);
+    cut_off.lasts = plan.lasts;
     std::erase_if(plan.faults, [&](const Fault& it) { return it.at >= away.at; });
     plan.faults.push_back(away);
-    plan.faults.push_back(unheard);
+    plan.faults.push_back(cut_off);
     if (!mask[membership] || !random.chance(1, 2)) return;
     // The leader is removed, and does not hear all members that stay.
     plan.faults.push_back(
@@ -332,7 +332,7 @@ void draw_faults(Plan& plan, const Mask& mask) {
         }
     }
     draw_permanent_loss(plan, mask, luck.chance(1, 3) ? weak : NodeId{});
-    draw_unheard(plan, mask);
+    draw_cut_off(plan, mask);
     draw_final_power_cut(plan, mask);
     draw_early_loss(plan, mask);
     draw_faults_at_marks(plan, mask);

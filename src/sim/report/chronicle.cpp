@@ -26,7 +26,7 @@ class Chronicler final : public Checker {
     }
     void on_send(NodeId from, NodeId to, ByteView message) override {
         if (!timeline_.is_full() && has_dishonest())
-            chronicle_.stories.hear(run_, from, to, message);
+            chronicle_.stories.observe_message(run_, from, to, message);
     }
     void on_lie(NodeId from, NodeId to, ByteView message) override { on_send(from, to, message); }
     void on_block(NodeId node, const ledger::Executed& executed) override;

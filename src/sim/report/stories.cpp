@@ -19,7 +19,7 @@ void Stories::Round::note(Duration at, std::string_view name, const std::string&
     if (known.insert(keys).second) facts.push_back({at, name, keys});
 }
 
-void Stories::hear(const Stage& stage, NodeId from, NodeId to, ByteView message) {
+void Stories::observe_message(const Stage& stage, NodeId from, NodeId to, ByteView message) {
     const auto outer = node::decode_message(message);
     const auto* inner = outer ? std::get_if<node::EngineMessage>(&*outer) : nullptr;
     if (inner == nullptr) return;

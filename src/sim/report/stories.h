@@ -14,7 +14,7 @@ namespace holdfast::sim {
 class Stories {
   public:
     /// A message of any node, as node/shared/messages.h encodes it.
-    void hear(const Stage& stage, NodeId from, NodeId to, ByteView message);
+    void observe_message(const Stage& stage, NodeId from, NodeId to, ByteView message);
     void write(Timeline& timeline) const;
 
   private:

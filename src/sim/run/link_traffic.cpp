@@ -15,7 +15,7 @@ namespace {
 
 constexpr uint64_t begins_every_us = 2'000'000, interferes_every_us = 250'000;
 constexpr uint64_t calls_at_once_max = 8, honest_calls_max = 64;
-constexpr size_t heard_max = 400;
+constexpr size_t observations_max = 400;
 /// Dishonest relayers care only about the newest bundles.
 constexpr size_t remembered = 12;
 constexpr Duration time_to_rest = 60s;
@@ -181,11 +181,11 @@ void LinkTraffic::bring(uint64_t relayer, const Begun& one) {
     }
     for (const ledger::LinkStep& step : ledger::next_steps(one.bundle, parts))
         take_step(relayer, one, step, view);
-    for (auto& [ledger, heard] : view) {
-        if (heard_.size() < heard_max)
-            heard_.push_back(std::move(heard));
+    for (auto& [ledger, observation] : view) {
+        if (observations_.size() < observations_max)
+            observations_.push_back(std::move(observation));
         else
-            heard_[random_.below(heard_max)] = std::move(heard);
+            observations_[random_.below(observations_max)] = std::move(observation);
     }
     if (random_.chance(1, 12)) cancel(one);
     if (random_.chance(1, 4)) forget(one);
@@ -210,15 +210,16 @@ void LinkTraffic::take_step(uint64_t relayer, const Begun& one, const ledger::Li
     const bool is_decided =
         step.act == ledger::LinkAct::finish || step.act == ledger::LinkAct::acknowledge;
     if (is_decided && at == one.left_out && now_ < one.left_out_until) return;
-    const Heard* heard = step.proof_from.is_zero() ? nullptr : &view.at(step.proof_from);
+    const Observation* observation =
+        step.proof_from.is_zero() ? nullptr : &view.at(step.proof_from);
     const chain::StorageProof none;
-    const bool lies = heard != nullptr && random_.chance(1, 6);
+    const bool lies = observation != nullptr && random_.chance(1, 6);
     Bytes call = ledger::encode_step(step, one.bundle,
-                                     heard == nullptr ? none
-                                     : lies           ? another_statement(*heard)
-                                                      : heard->statement);
+                                     observation == nullptr ? none
+                                     : lies                 ? another_statement(*observation)
+                                                            : observation->statement);
     // The statement is at the end.
-    if (heard != nullptr && random_.chance(1, 12))
+    if (observation != nullptr && random_.chance(1, 12))
         call[call.size() - 1 - random_.below(call.size() / 2)] ^=
             static_cast<uint8_t>(1U << random_.below(8));
     const auto late = [&] {
@@ -231,17 +232,17 @@ void LinkTraffic::take_step(uint64_t relayer, const Begun& one, const ledger::Li
 }
 
 // Of an earlier time, of another ledger, or about another bundle.
-const chain::StorageProof& LinkTraffic::another_statement(const Heard& heard) {
+const chain::StorageProof& LinkTraffic::another_statement(const Observation& observation) {
     const bool is_about_it = random_.chance(2, 3);
-    std::vector<const Heard*> fit;
-    for (const Heard& old : heard_)
-        if (!is_about_it || old.bundle == heard.bundle) fit.push_back(&old);
-    return fit.empty() ? heard.statement : fit[random_.below(fit.size())]->statement;
+    std::vector<const Observation*> fit;
+    for (const Observation& old : observations_)
+        if (!is_about_it || old.bundle == observation.bundle) fit.push_back(&old);
+    return fit.empty() ? observation.statement : fit[random_.below(fit.size())]->statement;
 }
 
 void LinkTraffic::invent_step(uint64_t relayer, const Begun& one) {
     const auto others = one.bundle.participants();
-    if (others.empty() || heard_.empty()) return;
+    if (others.empty() || observations_.empty()) return;
     const Hash32& other = others[random_.below(others.size())];
     constexpr std::array acts{ledger::LinkAct::prepare, ledger::LinkAct::vote,
                               ledger::LinkAct::finish, ledger::LinkAct::acknowledge};
@@ -250,12 +251,12 @@ void LinkTraffic::invent_step(uint64_t relayer, const Begun& one) {
     const Hash32& decides = one.bundle.coordinator();
     // Participants need statements of each other as well.
     const bool is_between = act == ledger::LinkAct::acknowledge && random_.chance(1, 2);
-    const Hash32& hears = is_between ? others[random_.below(others.size())] : decides;
+    const Hash32& recipient = is_between ? others[random_.below(others.size())] : decides;
     const ledger::LinkStep step{
-        .act = act, .at = is_there ? other : hears, .proof_from = is_there ? decides : other};
-    std::vector<const Heard*> fit;
-    for (const Heard& heard : heard_)
-        if (heard.bundle == one.name) fit.push_back(&heard);
+        .act = act, .at = is_there ? other : recipient, .proof_from = is_there ? decides : other};
+    std::vector<const Observation*> fit;
+    for (const Observation& observation : observations_)
+        if (observation.bundle == one.name) fit.push_back(&observation);
     if (fit.empty()) return;
     send(place_of(step.at), relayer_number(relayer),
          ledger::encode_step(step, one.bundle, fit[random_.below(fit.size())]->statement));

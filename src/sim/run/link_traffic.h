@@ -33,11 +33,11 @@ class LinkTraffic {
         std::vector<std::pair<size_t, uint64_t>> payers;  ///< the ledger and the account of each
     };
     /// A statement that was true once.
-    struct Heard {
+    struct Observation {
         Hash32 ledger, bundle;
         chain::StorageProof statement;
     };
-    using View = std::map<Hash32, Heard>;  ///< by ledger
+    using View = std::map<Hash32, Observation>;  ///< by ledger
 
     void begin_bundles(size_t at);
     void begin(size_t at);
@@ -53,7 +53,7 @@ class LinkTraffic {
     void cancel(const Begun& one);
     void forget(const Begun& one);
     void repeat_call();
-    [[nodiscard]] const chain::StorageProof& another_statement(const Heard& heard);
+    [[nodiscard]] const chain::StorageProof& another_statement(const Observation& observation);
     void end_when_all_is_done();
 
     void send(size_t at, uint64_t caller, Bytes call, Duration after = {});
@@ -73,7 +73,7 @@ class LinkTraffic {
     Relayers honest_;
     Duration now_{};
     std::vector<Begun> begun_;
-    std::vector<Heard> heard_;
+    std::vector<Observation> observations_;
     std::vector<std::pair<size_t, Bytes>> sent_;  ///< calls, and to which ledger; the newest last
     std::optional<Duration> well_since_;
     bool is_over_ = false;

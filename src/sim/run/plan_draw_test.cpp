@@ -26,13 +26,13 @@ class Listener final : public Socket {
     explicit Listener(const Schedule& schedule) : schedule_(schedule) {}
     [[nodiscard]] bool listening() const override { return true; }
     [[nodiscard]] bool knows(NodeId /*peer*/) const override { return true; }
-    void on_message(NodeId /*from*/, Buffer /*message*/) override { heard.push_back(now()); }
+    void on_message(NodeId /*from*/, Buffer /*message*/) override { received.push_back(now()); }
     void on_connected(NodeId /*peer*/, ConnectionId /*connection*/) override {}
     void on_dial_failed(NodeId /*peer*/) override {}
     void on_bytes(NodeId /*peer*/, ConnectionId /*connection*/, Buffer /*bytes*/) override {}
     void on_room(NodeId /*peer*/, ConnectionId /*connection*/) override {}
     void on_broken(NodeId /*peer*/, ConnectionId /*connection*/) override {}
-    std::vector<Duration> heard;
+    std::vector<Duration> received;
 
   private:
     [[nodiscard]] Duration now() const { return schedule_.now(); }
@@ -48,7 +48,7 @@ std::vector<Duration> arrivals(uint64_t jitter_percent) {
     network.plug(NodeId(2), two);
     for (int i = 0; i < 20; ++i) network.send(NodeId(1), NodeId(2), make_buffer({1}));
     while (const auto action = schedule.take()) action();
-    return two.heard;
+    return two.received;
 }
 
 class Obituary final : public Checker {
@@ -276,12 +276,12 @@ TEST(World, AReplayBringsTheLastMessagesAgain) {
     EXPECT_FALSE(network.replay(replay)) << "nothing was ever said";
     for (int i = 0; i < 3; ++i) network.send(NodeId(1), NodeId(2), make_buffer({1}));
     play();
-    ASSERT_EQ(two.heard.size(), 3U);
+    ASSERT_EQ(two.received.size(), 3U);
     EXPECT_TRUE(network.replay(replay));
     play();
-    EXPECT_GT(two.heard.size(), 3U + 2 * 2);
-    EXPECT_TRUE(one.heard.empty());
-    EXPECT_LE(two.heard.back(), two.heard[2] + 1s);
+    EXPECT_GT(two.received.size(), 3U + 2 * 2);
+    EXPECT_TRUE(one.received.empty());
+    EXPECT_LE(two.received.back(), two.received[2] + 1s);
 }
 
 TEST(World, DelaysAreAllEqualWithoutJitter) {

@@ -192,7 +192,7 @@ void Liar::remember(const bft::Certificate& certificate) {
     if (notarized_.size() > told_max) notarized_.pop_front();
 }
 
-Buffer Liar::hears(Buffer message) {
+Buffer Liar::on_incoming(Buffer message) {
     if (message->empty() || message->front() != tag_) return message;
     auto body = bft::decode(ByteView(*message).subspan(1));
     if (!body) return message;
@@ -305,14 +305,15 @@ void Liar::tell_propose(bft::Propose propose, NodeId to, std::vector<Buffer>& ou
                                .view = place.view,
                                .digest = candidate.digest})
                               .signature;
-    heard_.push_back(candidate.digest);  // what it may vote for
+    seen_digests_.push_back(candidate.digest);  // what it may vote for
     out.push_back(message(propose));
 }
 
 Hash32 Liar::some_digest(const Statement& beside) {
-    if (!beside.digest.is_zero()) heard_.push_back(beside.digest);
-    if (heard_.size() > told_max) heard_.pop_front();
-    if (!heard_.empty() && random_.chance(3, 4)) return heard_[some_recent(heard_.size(), random_)];
+    if (!beside.digest.is_zero()) seen_digests_.push_back(beside.digest);
+    if (seen_digests_.size() > told_max) seen_digests_.pop_front();
+    if (!seen_digests_.empty() && random_.chance(3, 4))
+        return seen_digests_[some_recent(seen_digests_.size(), random_)];
     Hash32 made = beside.digest;
     made.bytes[0] ^= 1;
     return made;

@@ -26,7 +26,7 @@ class Liar {
     std::vector<Buffer> instead_of(NodeId to, const Buffer& message);
     /// The part of a message that the node may see, or null. A certificate with a signature that
     /// only its twin made would show the node that its key is used elsewhere, and silence it.
-    Buffer hears(Buffer message);
+    Buffer on_incoming(Buffer message);
 
   private:
     /// Forges the message. False if it stays as it is.
@@ -68,7 +68,7 @@ class Liar {
     std::deque<bft::Mark> notarized_;      ///< of those, with their certificates
     std::deque<Buffer> old_;               ///< messages that it sent
     std::set<chain::Statement> said_;
-    std::deque<Hash32> heard_;  ///< digests that it may vote for
+    std::deque<Hash32> seen_digests_;  ///< digests that it may vote for
     struct ForgedHandover {
         chain::Header offered;
         chain::MemberSet members;

@@ -104,7 +104,7 @@ bool Liar::forge_node_message(node::Message& message) {
                        if (!it.chunk.empty()) it.chunk[random_.below(it.chunk.size())] ^= 1;
                    },
                    [&](health::Heartbeat& it) {
-                       it.unheard = {NodeId(1 + random_.below(self_.value + 2))};
+                       it.unreachable = {NodeId(1 + random_.below(self_.value + 2))};
                        it.yours += random_.below(far);
                    },
                    [&](node::FaultVote& it) {

@@ -278,7 +278,8 @@ bool Machine::is_in_touch(NodeId peer) const {
 }
 
 void Machine::on_message(NodeId from, Buffer message) {
-    handle([this, from, message = std::move(message)] { process_->hear(from, message); });
+    handle(
+        [this, from, message = std::move(message)] { process_->receive_message(from, message); });
 }
 
 void Machine::on_connected(NodeId peer, ConnectionId connection) {

@@ -218,21 +218,21 @@ bool Process::is_known_to_program(ByteView message) const {
 }
 
 // NOLINTNEXTLINE(misc-no-recursion): sending yields no message to hear
-void Process::hear(NodeId from, const Buffer& message) {
+void Process::receive_message(NodeId from, const Buffer& message) {
     if (!is_known_to_program(*message)) return;
-    if (selfish_ && selfish_->hears(*message))
+    if (selfish_ && selfish_->on_incoming(*message))
         for (auto& [to, held] : selfish_->take_held())
             dispatch(to, env::Priority::consensus, std::move(held));
     Liar* liar = machine_.liar();
-    const Buffer heard = liar == nullptr ? message : liar->hears(message);
-    if (!heard) return;
+    const Buffer incoming = liar == nullptr ? message : liar->on_incoming(message);
+    if (!incoming) return;
     // Only now and then, because decoding takes as long as handling.
     constexpr uint64_t every = 16;
-    if (++heard_ % every == 0)
-        if (const auto read = node::decode_message(*heard); !read)
+    if (++messages_received_ % every == 0)
+        if (const auto read = node::decode_message(*incoming); !read)
             around_.watch.blamed(machine_.id_, from, read.error());
-    look_at_message(heard);
-    node_->on_message(from, heard);
+    look_at_message(incoming);
+    node_->on_message(from, incoming);
 }
 
 // False if the node has a link to the peer, but no connection.
@@ -448,7 +448,7 @@ void Process::apply(NodeId peer, Link& link, session::Output output) {
     // Last, because it may change everything, this link included.
     for (const Buffer& message : output.messages) {
         around_.watch.handed(machine_.id_, peer, connection.value, *message);
-        hear(peer, message);
+        receive_message(peer, message);
     }
 }
 

@@ -26,7 +26,7 @@ class Process final : public env::Transport, public env::Lanes, public node::Eve
     void rearm();
     void disarm() { armed_.reset(); }
 
-    void hear(NodeId from, const Buffer& message);
+    void receive_message(NodeId from, const Buffer& message);
     void on_connected(NodeId peer, ConnectionId connection);
     void on_dial_failed(NodeId peer);
     void on_bytes(NodeId peer, ConnectionId connection, ByteView bytes);
@@ -100,7 +100,7 @@ class Process final : public env::Transport, public env::Lanes, public node::Eve
     Miner miner_;
     std::optional<Selfish> selfish_;
     std::vector<NodeId> neighbours_;  ///< as last reported to the node
-    uint64_t heard_ = 0;              ///< messages received
+    uint64_t messages_received_ = 0;  ///< messages received
     uint64_t key_ = 0;                ///< number of this boot's voting key
     NodeId leader_;                   ///< the last that its engine knew
     uint64_t leaders_ = 0;            ///< how often that changed

@@ -48,10 +48,10 @@ bool Selfish::may_say(NodeId to, const Buffer& message) {
            headers->headers.back().height <= open_;
 }
 
-bool Selfish::hears(ByteView message) {
-    const auto heard = engine_message(message);
-    if (!heard) return false;
-    if (const auto* announce = std::get_if<pow::Announce>(&*heard))
+bool Selfish::on_incoming(ByteView message) {
+    const auto incoming = engine_message(message);
+    if (!incoming) return false;
+    if (const auto* announce = std::get_if<pow::Announce>(&*incoming))
         open_ = std::max(open_, announce->tip.height);
     if (!hides_ || tip_ > open_.next()) return false;
     hides_ = false;

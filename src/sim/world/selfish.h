@@ -18,7 +18,7 @@ class Selfish {
     /// Whether to send this now. Messages that reveal a hidden block are held back.
     [[nodiscard]] bool may_say(NodeId to, const Buffer& message);
     /// Reads what others have found. True if it is time to publish what is held back.
-    [[nodiscard]] bool hears(ByteView message);
+    [[nodiscard]] bool on_incoming(ByteView message);
     /// The newest one for each peer.
     std::map<NodeId, Buffer> take_held() { return std::exchange(held_, {}); }
 

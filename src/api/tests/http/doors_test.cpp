@@ -38,16 +38,16 @@ class Visitor {
         EXPECT_NE(answer.status, 0) << method << " " << path << " " << body;
         return answer.body;
     }
-    struct Heard {
+    struct ReceivedFrames {
         std::string answer, notices;  ///< notifications before the answer
     };
-    Heard over_websocket(std::string_view body) {
+    ReceivedFrames over_websocket(std::string_view body) {
         websocket_.send(body);
-        Heard heard;
-        while ((heard.answer = websocket_.receive()).contains(R"("method":"eth_subscription")"))
-            heard.notices += heard.answer;
-        EXPECT_FALSE(heard.answer.empty()) << body;
-        return heard;
+        ReceivedFrames received;
+        while ((received.answer = websocket_.receive()).contains(R"("method":"eth_subscription")"))
+            received.notices += received.answer;
+        EXPECT_FALSE(received.answer.empty()) << body;
+        return received;
     }
 
   private:
@@ -128,7 +128,7 @@ TEST_F(Doors, OfOperatorsAreShutToAllOthers) {
 
 TEST_F(Doors, SendNoticesToReadersOnly) {
     // When its receipt arrives, all notifications about it have been sent.
-    const auto heard_by = [&](Visitor& visitor, const Door& door) {
+    const auto received_by = [&](Visitor& visitor, const Door& door) {
         visitor.over_websocket(question("eth_subscribe", fill(door.ask)));
         const std::string receipt = ask(*reader, "eth_sendRawTransactionSync", R"(["$signed"])");
         EXPECT_TRUE(tells(receipt, fill("$kept"))) << receipt;
@@ -136,9 +136,9 @@ TEST_F(Doors, SendNoticesToReadersOnly) {
     };
     for (const Door& door : subscriptions) {
         Visitor subscriber(server->port(), pass());
-        const std::string told = heard_by(subscriber, door);
+        const std::string told = received_by(subscriber, door);
         EXPECT_TRUE(tells(told, fill(door.told))) << door.name << ": " << told;
-        EXPECT_EQ(heard_by(*stranger, door), "") << door.name;
+        EXPECT_EQ(received_by(*stranger, door), "") << door.name;
     }
 }
 

@@ -178,7 +178,7 @@ TEST_F(ReadersOnly, are_asked_for_by_rest) {
 
 TEST_F(ReadersOnly, hear_no_more_once_they_are_none) {
     /// Returns the number of notifications after the change, and the reason of the close.
-    const auto heard_after = [&](const std::string& pass, const std::function<void()>& change) {
+    const auto received_after = [&](const std::string& pass, const std::function<void()>& change) {
         WebSocket client(server->port(), "", "/?pass=" + pass);
         EXPECT_TRUE(told(client.rpc("eth_subscribe", R"(["newHeads"])")).starts_with(R"("0x)"));
         backend.mine();
@@ -188,12 +188,12 @@ TEST_F(ReadersOnly, hear_no_more_once_they_are_none) {
         while (!client.receive().empty()) ++notices;
         return std::pair(notices, client.close_code);
     };
-    const auto withdrawn = heard_after(token(reader), [&] {
+    const auto withdrawn = received_after(token(reader), [&] {
         decide(ledger::encode_revoke(led::account_address(reader), ledger::reader_role));
     });
     EXPECT_EQ(withdrawn, std::pair(0, 1008));
     const auto head = backend.reader().header(backend.reader().head());
-    const auto run_out = heard_after(token(led::administrator, head->timestamp + 2), [&] {
+    const auto run_out = received_after(token(led::administrator, head->timestamp + 2), [&] {
         for (int half_seconds = 0; half_seconds < 8; ++half_seconds) backend.mine();
     });
     EXPECT_LT(run_out.first, 8);

@@ -87,7 +87,7 @@ class TestMember {
             step(consensus::Received{.from = hosted::host_ledger, .bytes = encode(message)});
         }
         for (const auto& [from, label] : round.messages)
-            heard.insert(fmt::format("{}: {}", from, text_of(*label)));
+            received.insert(fmt::format("{}: {}", from, text_of(*label)));
         if (round.stop) stopped = round.stop;
     }
 
@@ -108,7 +108,7 @@ class TestMember {
 
   public:
     MemoryHost host;
-    std::set<std::string> heard;
+    std::set<std::string> received;
     std::map<uint64_t, Height> reads;
     std::optional<Error> stopped;
     int messages_lost = 0;    ///< from the room to the engine
