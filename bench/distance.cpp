@@ -3,7 +3,7 @@
 // network reaches this machine itself, and TCP sees real round trips. The kernel's own delays are a
 // module that not every machine has.
 //   holdfast_distance DEVICE
-// Says "ok" when the device exists, and after each line of input: the delay in milliseconds.
+// Prints "ok" when the device exists, and after each line of input: the delay in milliseconds.
 #include <algorithm>
 #include <array>
 #include <chrono>
@@ -61,7 +61,7 @@ class Wire {
     std::deque<Packet> waiting_;
 };
 
-void say_ok() {
+void print_ok() {
     std::puts("ok");
     std::fflush(stdout);
 }
@@ -80,7 +80,7 @@ int main(int argc, char** argv) {
     }
     // A real network does not wait for the nodes' processors.
     ::setpriority(PRIO_PROCESS, 0, PRIO_MIN);
-    say_ok();
+    print_ok();
     Wire wire(device);
     std::chrono::milliseconds delay{0};
     std::array<pollfd, 2> sources{{{device, POLLIN, 0}, {STDIN_FILENO, POLLIN, 0}}};
@@ -93,6 +93,6 @@ int main(int argc, char** argv) {
         std::array<char, 32> line{};
         if (::read(STDIN_FILENO, line.data(), line.size() - 1) <= 0) return 0;
         delay = std::chrono::milliseconds(std::strtol(line.data(), nullptr, 10));
-        say_ok();
+        print_ok();
     }
 }

@@ -51,7 +51,7 @@ double beside_hashes(Work&& work) {
     return (before + hashes_per_second()) / 2;
 }
 
-void say_ratio(double per_second, double hashes) {
+void print_ratio(double per_second, double hashes) {
     fmt::print("  {:.3f} for each hash of 64 bytes; {} hashes a second\n", per_second / hashes,
                whole(hashes));
 }
@@ -76,7 +76,7 @@ void measure_engines(double lasts) {
         share(events.payloads), share(events.timers),
         static_cast<double>(world.delivered()) / seconds(world.simulated()),
         seconds(world.simulated()) / took);
-    say_ratio(all / took, hashes);
+    print_ratio(all / took, hashes);
 }
 
 void measure_nodes(const std::string& profile, double lasts, uint64_t calls_per_second) {
@@ -111,7 +111,7 @@ void measure_nodes(const std::string& profile, double lasts, uint64_t calls_per_
         whole(events / took), whole(static_cast<double>(tally.engine_steps) / took),
         static_cast<double>(tally.transfers_acknowledged) / simulated,
         static_cast<double>(tally.blocks) / simulated, events / simulated);
-    say_ratio(events / took, hashes);
+    print_ratio(events / took, hashes);
 }
 
 }  // namespace

@@ -17,30 +17,31 @@ Hash32 digest(uint8_t of) {
     hash.bytes.fill(of);
     return hash;
 }
-Statement say(StatementKind kind, uint8_t of = 0, uint64_t view = 7, uint64_t epoch = 3) {
+Statement make_statement(StatementKind kind, uint8_t of = 0, uint64_t view = 7,
+                         uint64_t epoch = 3) {
     return {.kind = kind, .epoch = epoch, .view = view, .digest = digest(of)};
 }
 
 TEST(Statement, WhatNoHonestNodeSaysTwice) {
-    EXPECT_TRUE(conflict(say(propose, 1), say(propose, 2)));
-    EXPECT_TRUE(conflict(say(notarize, 1), say(notarize, 2)));
-    EXPECT_TRUE(conflict(say(finalize, 1), say(finalize, 2)));
-    EXPECT_TRUE(conflict(say(notarize, 1), say(finalize, 2)));
-    EXPECT_TRUE(conflict(say(finalize, 2), say(notarize, 1)));
-    EXPECT_TRUE(conflict(say(skip), say(finalize, 1)));
-    EXPECT_TRUE(conflict(say(finalize, 1), say(skip)));
+    EXPECT_TRUE(conflict(make_statement(propose, 1), make_statement(propose, 2)));
+    EXPECT_TRUE(conflict(make_statement(notarize, 1), make_statement(notarize, 2)));
+    EXPECT_TRUE(conflict(make_statement(finalize, 1), make_statement(finalize, 2)));
+    EXPECT_TRUE(conflict(make_statement(notarize, 1), make_statement(finalize, 2)));
+    EXPECT_TRUE(conflict(make_statement(finalize, 2), make_statement(notarize, 1)));
+    EXPECT_TRUE(conflict(make_statement(skip), make_statement(finalize, 1)));
+    EXPECT_TRUE(conflict(make_statement(finalize, 1), make_statement(skip)));
 }
 
 TEST(Statement, WhatAnHonestNodeMaySay) {
-    EXPECT_FALSE(conflict(say(notarize, 1), say(notarize, 1)));
-    EXPECT_FALSE(conflict(say(notarize, 1), say(finalize, 1)));
+    EXPECT_FALSE(conflict(make_statement(notarize, 1), make_statement(notarize, 1)));
+    EXPECT_FALSE(conflict(make_statement(notarize, 1), make_statement(finalize, 1)));
     // A vote to notarize stays open after a skip: only finalizing is excluded. [Simplex]
-    EXPECT_FALSE(conflict(say(skip), say(notarize, 1)));
-    EXPECT_FALSE(conflict(say(skip), say(skip)));
-    EXPECT_FALSE(conflict(say(propose, 1), say(notarize, 2)));
+    EXPECT_FALSE(conflict(make_statement(skip), make_statement(notarize, 1)));
+    EXPECT_FALSE(conflict(make_statement(skip), make_statement(skip)));
+    EXPECT_FALSE(conflict(make_statement(propose, 1), make_statement(notarize, 2)));
     // An honest node may vote differently in another view. (linera-protocol #6572)
-    EXPECT_FALSE(conflict(say(finalize, 1, 7), say(finalize, 2, 8)));
-    EXPECT_FALSE(conflict(say(finalize, 1, 7, 3), say(skip, 0, 7, 4)));
+    EXPECT_FALSE(conflict(make_statement(finalize, 1, 7), make_statement(finalize, 2, 8)));
+    EXPECT_FALSE(conflict(make_statement(finalize, 1, 7, 3), make_statement(skip, 0, 7, 4)));
 }
 
 class EvidenceTest : public ::testing::Test {
@@ -53,7 +54,8 @@ class EvidenceTest : public ::testing::Test {
 };
 
 TEST_F(EvidenceTest, ProvesGuiltToWhoKnowsTheKey) {
-    const Evidence evidence{NodeId(4), sign(say(notarize, 1)), sign(say(notarize, 2))};
+    const Evidence evidence{NodeId(4), sign(make_statement(notarize, 1)),
+                            sign(make_statement(notarize, 2))};
     const Bytes bytes = encode(evidence);
     EXPECT_EQ(bytes.size(), evidence_bytes);
     const auto read = decode_evidence(bytes);
@@ -68,16 +70,19 @@ TEST_F(EvidenceTest, ProvesNothingElse) {
         const Status status = verify_evidence(evidence, key, genesis);
         return status ? std::string() : std::string(status.error().code.name);
     };
-    const Evidence honest{NodeId(4), sign(say(notarize, 1, 7)), sign(say(notarize, 2, 8))};
+    const Evidence honest{NodeId(4), sign(make_statement(notarize, 1, 7)),
+                          sign(make_statement(notarize, 2, 8))};
     EXPECT_EQ(error(honest, key_.public_key(), genesis_), "evidence.no_conflict");
-    Evidence forged{NodeId(4), sign(say(notarize, 1)), sign(say(notarize, 2))};
+    Evidence forged{NodeId(4), sign(make_statement(notarize, 1)),
+                    sign(make_statement(notarize, 2))};
     EXPECT_EQ(error(forged, key_.public_key(), digest(8)), "evidence.bad_signature");
     forged.second.statement.digest = digest(3);
     EXPECT_EQ(error(forged, key_.public_key(), genesis_), "evidence.bad_signature");
 }
 
 TEST_F(EvidenceTest, MalformedBytesAreNamed) {
-    Bytes bytes = encode(Evidence{NodeId(4), sign(say(skip)), sign(say(finalize, 2))});
+    Bytes bytes =
+        encode(Evidence{NodeId(4), sign(make_statement(skip)), sign(make_statement(finalize, 2))});
     bytes[8] = 4;  // no such kind
     EXPECT_EQ(decode_evidence(bytes).error().code, errc::evidence_malformed);
     bytes[8] = 2;

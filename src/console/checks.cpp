@@ -19,10 +19,10 @@ std::optional<Check> clocks_check(const Overview& overview, const Texts& texts) 
         if (is_clock_wrong(member.vitals->clock_ahead_ms)) wrong.push_back(member.id);
     }
     if (!overview.is_watching || known < 2) return std::nullopt;
-    return Check{texts.say("check.clocks"),
-                 wrong.empty()
-                     ? texts.say("check.clocks.well", {grouped(std::max<uint64_t>(apart_ms, 1))})
-                     : texts.say("check.clocks.wrong", {texts.list(wrong)}),
+    return Check{texts.translate("check.clocks"),
+                 wrong.empty() ? texts.translate("check.clocks.well",
+                                                 {grouped(std::max<uint64_t>(apart_ms, 1))})
+                               : texts.translate("check.clocks.wrong", {texts.list(wrong)}),
                  wrong.empty()};
 }
 
@@ -32,29 +32,30 @@ Check rules_check(const node::NodeStatus& status, const Texts& texts) {
     for (const auto& [id, rules] : status.peers_know)
         if (rules < status.newest_rules) older.push_back(id);
     const std::string newest = std::to_string(status.newest_rules.number);
-    return {texts.say("check.rules"),
-            status.rules >= status.newest_rules ? texts.say("check.rules.newest", {in_force})
+    return {texts.translate("check.rules"),
+            status.rules >= status.newest_rules ? texts.translate("check.rules.newest", {in_force})
             : older.empty()
-                ? texts.say("check.rules.newer", {in_force, newest})
-                : texts.say("check.rules.unknown", {in_force, newest, texts.list(older)})};
+                ? texts.translate("check.rules.newer", {in_force, newest})
+                : texts.translate("check.rules.unknown", {in_force, newest, texts.list(older)})};
 }
 
 Check lies_check(const std::map<NodeId, uint64_t>& lies, const Texts& texts) {
     std::vector<NodeId> dishonest;
     for (const auto& [id, count] : lies)
         if (count != 0) dishonest.push_back(id);
-    return {texts.say("check.lies"),
-            dishonest.empty() ? texts.say("check.lies.none")
-                              : texts.say("check.lies.some", {texts.list(dishonest)}),
+    return {texts.translate("check.lies"),
+            dishonest.empty() ? texts.translate("check.lies.none")
+                              : texts.translate("check.lies.some", {texts.list(dishonest)}),
             dishonest.empty()};
 }
 
 Check archive_check(const node::ArchiveStatus& archive, const Texts& texts) {
-    return {texts.say("check.archive"),
+    return {texts.translate("check.archive"),
             archive.out_of_reach != 0
-                ? texts.say("check.archive.lost", {grouped(archive.out_of_reach)})
-            : archive.at_risk != 0 ? texts.say("check.archive.risk", {grouped(archive.at_risk)})
-                                   : texts.say("check.archive.well", {grouped(archive.upto.value)}),
+                ? texts.translate("check.archive.lost", {grouped(archive.out_of_reach)})
+            : archive.at_risk != 0
+                ? texts.translate("check.archive.risk", {grouped(archive.at_risk)})
+                : texts.translate("check.archive.well", {grouped(archive.upto.value)}),
             archive.out_of_reach + archive.at_risk == 0};
 }
 
@@ -63,9 +64,9 @@ Check archive_check(const node::ArchiveStatus& archive, const Texts& texts) {
 std::vector<Check> checks_of(const Overview& overview, const node::NodeStatus& status,
                              const std::map<NodeId, uint64_t>& lies, const Texts& texts) {
     std::vector<Check> all{
-        {texts.say("check.executed"),
-         texts.say("check.executed.count", {grouped(status.counters.transactions_executed)})},
-        {texts.say("check.waiting"), grouped(status.pending_transactions)}};
+        {texts.translate("check.executed"),
+         texts.translate("check.executed.count", {grouped(status.counters.transactions_executed)})},
+        {texts.translate("check.waiting"), grouped(status.pending_transactions)}};
     if (auto clocks = clocks_check(overview, texts)) all.push_back(std::move(*clocks));
     all.push_back(rules_check(status, texts));
     if (!lies.empty()) all.push_back(lies_check(lies, texts));

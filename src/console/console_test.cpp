@@ -404,7 +404,7 @@ TEST(Frame, NamesFurtherFilesAndOnlyALabOnThisMachine) {
 }
 
 TEST(Texts, LeaveValuesAsTheyAre) {
-    EXPECT_EQ(Texts::in("en").say("foot", {"{1}", "{0}"}), "Node {1} of ledger {0}");
+    EXPECT_EQ(Texts::in("en").translate("foot", {"{1}", "{0}"}), "Node {1} of ledger {0}");
 }
 
 TEST(Texts, AreTheSameInAllLanguages) {

@@ -48,7 +48,7 @@ std::string sentence_of(const Event& event, const Texts& texts) {
     for (size_t i = 0; i < values.size(); ++i)
         values[i] =
             name.args[i] == "member" ? std::to_string(event.args[i]) : grouped(event.args[i]);
-    return texts.say("event." + std::string(name.code), values);
+    return texts.translate("event." + std::string(name.code), values);
 }
 
 void EventFinder::follow(const Key& key, uint64_t value, Event event) {

@@ -87,12 +87,13 @@ std::string tabs_of(const Frame& frame, const Texts& texts, const Links& links) 
     std::string tabs;
     const auto tab = [&](Place place, const std::string& link, std::string_view name) {
         tabs += fmt::format(R"(<a href="{}"{}>{}</a>)", link,
-                            frame.place == place ? R"( aria-current="page")" : "", texts.say(name));
+                            frame.place == place ? R"( aria-current="page")" : "",
+                            texts.translate(name));
     };
     const std::string node = escaped(frame.node);
     tab(Place::health, node + links.to("/console"), "health");
     tab(Place::blocks, node + links.to("/console/blocks"), "explorer");
-    const std::string language = "?lang=" + texts.say("code");
+    const std::string language = "?lang=" + texts.translate("code");
     if (frame.place == Place::lab || !lab_url().empty())
         tab(Place::lab, lab_url() + language, "lab");
     return tabs;
@@ -201,7 +202,7 @@ std::string Links::hidden(std::string_view name) const {
 }
 
 std::string framed(const Frame& frame, const Texts& texts, const Links& links) {
-    const std::string code = texts.say("code"), other = texts.say("other.code");
+    const std::string code = texts.translate("code"), other = texts.translate("other.code");
     const std::string node = escaped(frame.node);
     // The policy of a page allows forms only to its own server.
     const std::string search =
@@ -210,7 +211,7 @@ std::string framed(const Frame& frame, const Texts& texts, const Links& links) {
             : fmt::format(R"(<form action="{3}" role="search"><input type="search" )"
                           R"(name="q" aria-label="{0}" placeholder="{0}" autocomplete="off" )"
                           R"(spellcheck="false">{1}{2}</form>)",
-                          texts.say("find"), links.hidden("lang"), links.hidden("pass"),
+                          texts.translate("find"), links.hidden("lang"), links.hidden("pass"),
                           links.place_of("/console/find"));
     return fmt::format(
         R"(<!doctype html><html lang="{0}"><head><meta charset="utf-8">)"
@@ -221,8 +222,8 @@ std::string framed(const Frame& frame, const Texts& texts, const Links& links) {
         R"(<a class="language" href="{6}" lang="{7}" hreflang="{7}">{8}</a></header>)"
         "<main{9}>{10}</main><footer>{11}</footer></body></html>",
         code, escaped(frame.title), files_of(frame, links), node + links.to("/console"),
-        tabs_of(frame, texts, links), search, links.in_language(other), other, texts.say("other"),
-        frame.is_live ? " data-live" : "", frame.main, frame.foot,
+        tabs_of(frame, texts, links), search, links.in_language(other), other,
+        texts.translate("other"), frame.is_live ? " data-live" : "", frame.main, frame.foot,
         links.place_of("/console/mark.svg"));
 }
 

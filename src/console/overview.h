@@ -37,7 +37,7 @@ enum class Finding : uint8_t {
 enum class Cause : uint8_t {
     unknown,
     no_program,  ///< its machine answers, but nothing listens there
-    silent,      ///< it is connected, and says nothing
+    silent,      ///< it is connected, and sends nothing
     no_answer,   ///< its machine, or the network
     // By its own last report.
     stopped,  ///< by its operator

@@ -30,7 +30,7 @@ std::string command_box(const std::string& command, const Texts& texts) {
     return fmt::format(
         R"(<div class="command"><code translate="no"><span><span>{}</span></span></code>)"
         R"(<button type="button" data-copied="{}" hidden>{}</button></div>)",
-        spans, texts.say("copied"), texts.say("copy"));
+        spans, texts.translate("copied"), texts.translate("copy"));
 }
 
 class Page {
@@ -63,7 +63,7 @@ class Page {
     std::string whole() {
         // An overloaded node may not get to look at itself. Then all that is known is the verdict.
         if (status_.engine.empty()) {
-            add(R"(<div id="lost" role="alert" hidden><p>{}</p></div>)", say("live.silent"));
+            add(R"(<div id="lost" role="alert" hidden><p>{}</p></div>)", translate("live.silent"));
             head();
             return frame("");
         }
@@ -79,13 +79,13 @@ class Page {
             checks();
             add("</div>");
         } else {
-            add(R"(<p id="stranger">{} <a href="{}">{}</a></p>)", say("stranger"),
-                links_.to("/console/blocks"), say("stranger.link"));
+            add(R"(<p id="stranger">{} <a href="{}">{}</a></p>)", translate("stranger"),
+                links_.to("/console/blocks"), translate("stranger.link"));
         }
         const std::string foot =
             fmt::format("<span>{}</span><span>{}</span><span>{}</span>",
-                        say("foot", {self_, std::to_string(facts_.genesis.chain_id)}),
-                        escaped(facts_.version), say("foot.time", {time(status_.clock_ms)}));
+                        translate("foot", {self_, std::to_string(facts_.genesis.chain_id)}),
+                        escaped(facts_.version), translate("foot.time", {time(status_.clock_ms)}));
         return frame(foot);
     }
 
@@ -105,29 +105,30 @@ class Page {
         fmt::format_to(std::back_inserter(html_), format, std::forward<Args>(args)...);
     }
     /// The values are HTML.
-    [[nodiscard]] std::string say(std::string_view key,
-                                  const std::vector<std::string>& values = {}) const {
-        return texts_.say(key, values);
+    [[nodiscard]] std::string translate(std::string_view key,
+                                        const std::vector<std::string>& values = {}) const {
+        return texts_.translate(key, values);
     }
     [[nodiscard]] std::string time(WallMillis then) const { return moment(then, status_.clock_ms); }
 
     /// Shown by the scripts when this node no longer answers.
     void lost() {
         add(R"(<div id="lost" role="alert" hidden><p role="heading" aria-level="1">{}</p>)",
-            say("live.lost", {self_, time(status_.clock_ms)}));
+            translate("live.lost", {self_, time(status_.clock_ms)}));
         std::vector<NodeId> tried;
         for (const OtherNode& place : others_) {
             const std::string id = fmt::format("{}", place.id);
             add(R"(<a href="{0}/console?lang={1}" data-live="{0}/live" data-going="{2}" hidden>)"
                 "{3} ({4})</a>",
-                escaped(place.api), say("code"), place.is_own_host ? say("live.going", {id}) : "",
-                say("live.other", {id}), escaped(place.api.substr(place.api.find("//") + 2)));
+                escaped(place.api), translate("code"),
+                place.is_own_host ? translate("live.going", {id}) : "",
+                translate("live.other", {id}), escaped(place.api.substr(place.api.find("//") + 2)));
             tried.push_back(place.id);
         }
         if (!tried.empty())
             add(R"(<span id="going" hidden></span><button id="stay" type="button" hidden>{}</button>)"
                 R"(<span id="alone" hidden>{}</span>)",
-                say("live.stay"), say("live.alone", {texts_.list(tried)}));
+                translate("live.stay"), translate("live.alone", {texts_.list(tried)}));
         add("</div>");
     }
 
@@ -139,15 +140,15 @@ class Page {
         // Without a quorum, the node's reason only repeats the verdict.
         const bool is_said = !overview_.reason.empty() && !overview_.is_stopped_everywhere;
         if (is_said)
-            add(R"(<p class="said"><span>{}</span> <bdi lang="en">{}</bdi></p>)", say("node.says"),
-                escaped(overview_.reason));
+            add(R"(<p class="said"><span>{}</span> <bdi lang="en">{}</bdi></p>)",
+                translate("node.says"), escaped(overview_.reason));
         add("</div>");
         if (overview_.may_lose && overview_.members.size() > 1) {
             const bool is_short = overview_.wanted != 0;
             const size_t count = is_short ? overview_.wanted : *overview_.may_lose;
             add("<figure><figcaption>{} <b>{}</b></figcaption>{}</figure>",
-                say(is_short ? "bears.wanted" : "bears"),
-                count == 0 ? say("bears.none") : std::to_string(count),
+                translate(is_short ? "bears.wanted" : "bears"),
+                count == 0 ? translate("bears.none") : std::to_string(count),
                 picture_of(overview_, texts_));
         }
         add("</div>");
@@ -157,16 +158,17 @@ class Page {
         const auto all =
             steps_of(overview_, status_.self, facts_.is_for_reader ? facts_.config : "");
         // Always there, so that live.js changes nothing else when it appears.
-        add(R"(<section id="steps"{}><h2>{}</h2>)", all.empty() ? " hidden" : "", say("steps"));
+        add(R"(<section id="steps"{}><h2>{}</h2>)", all.empty() ? " hidden" : "",
+            translate("steps"));
         add(" <small>{}</small>", overview_.away.size() == 1 ? absence() : "");
         add(R"(<ol class="card steps">)");
         for (const Step& step : all) {
             const std::string key = fmt::format("step.{}", step.code);
             const std::string members = texts_.list(step.members);
             add(R"(<li data-step="{}"><span><b>{}</b>{}{}</span>{}</li>)", step.code,
-                step.bytes == 0 ? say(key, {members})
-                                : say(key + ".amount", {members, size_text(step.bytes)}),
-                say(key + ".more"), machine_of(step),
+                step.bytes == 0 ? translate(key, {members})
+                                : translate(key + ".amount", {members, size_text(step.bytes)}),
+                translate(key + ".more"), machine_of(step),
                 step.command.empty() ? "" : command_box(step.command, texts_));
         }
         add("</ol></section>");
@@ -177,35 +179,36 @@ class Page {
         if (step.command.empty() || member == overview_.members.end()) return {};
         const auto place = host_and_port(member->endpoint);
         if (!place) return {};
-        return fmt::format("<small>{}</small>", say("steps.host", {escaped(place->host)}));
+        return fmt::format("<small>{}</small>", translate("steps.host", {escaped(place->host)}));
     }
     /// Of the only member that is away.
     [[nodiscard]] std::string absence() const {
         const MemberView& member =
             *std::ranges::find(overview_.members, overview_.away.front(), &MemberView::id);
         const uint64_t ms = status_.clock_ms - std::min(member.away_since, status_.clock_ms);
-        return say("away.for",
-                   {fmt::format("{}", member.id), texts_.duration(ms / 1000), why(member)});
+        return translate("away.for",
+                         {fmt::format("{}", member.id), texts_.duration(ms / 1000), why(member)});
     }
     [[nodiscard]] std::string why(const MemberView& member) const {
         if (member.cause == Cause::unknown) return {};
-        return say(fmt::format("cause.{}", name_of(member.cause)));
+        return translate(fmt::format("cause.{}", name_of(member.cause)));
     }
 
     void members() {
         add(R"(<section id="members"><h2>{}</h2> <small>{}</small><table class="card"><thead><tr>)"
             R"(<th>{}<th>{}<th class="number">{}<th class="number wide">{}<th class="number wide">{})"
             "<tbody>",
-            say("members"),
-            say("members.seen", {self_, texts_.duration(status_.head_age_ms / 1000)}),
-            say("member"), say("state"), say("member.block"), say("member.disk"),
-            say("member.clock"));
+            translate("members"),
+            translate("members.seen", {self_, texts_.duration(status_.head_age_ms / 1000)}),
+            translate("member"), translate("state"), translate("member.block"),
+            translate("member.disk"), translate("member.clock"));
         for (const MemberView& member : overview_.members) {
             const auto [level, state] = state_of(member);
             add(R"(<tr class="{}"><td><b>{}</b> <bdi class="wide">{}</bdi>{}<td>{})",
                 name_of(level), member.id, escaped(member.endpoint),
-                member.is_here ? fmt::format(R"( <span class="wide tag">{}</span>)", say("here"))
-                               : "",
+                member.is_here
+                    ? fmt::format(R"( <span class="wide tag">{}</span>)", translate("here"))
+                    : "",
                 state);
             const auto& vitals = member.vitals;
             const bool is_new = vitals && member.away_since == 0;
@@ -224,24 +227,26 @@ class Page {
             return std::pair(level, icon(level) + html);
         };
         if (member.away_since != 0)
-            return state(std::max(overview_.level, Level::attention),
-                         fmt::format("{}<small>{}</small>",
-                                     say("away.since", {time(member.away_since)}), why(member)));
+            return state(
+                std::max(overview_.level, Level::attention),
+                fmt::format("{}<small>{}</small>",
+                            translate("away.since", {time(member.away_since)}), why(member)));
         if (member.is_here && overview_.finding == Finding::halted)
-            return state(Level::stopped, say("here.down"));
-        if (!overview_.is_watching && !member.is_here) return {Level::well, say("not.watched")};
-        if (member.is_disk_low()) return state(Level::attention, say("disk.low"));
+            return state(Level::stopped, translate("here.down"));
+        if (!overview_.is_watching && !member.is_here)
+            return {Level::well, translate("not.watched")};
+        if (member.is_disk_low()) return state(Level::attention, translate("disk.low"));
         if (member.vitals && member.vitals->is_catching_up)
-            return state(Level::attention, say("catching.up"));
-        return state(Level::well, say(member.is_here ? "here.up" : "in.touch"));
+            return state(Level::attention, translate("catching.up"));
+        return state(Level::well, translate(member.is_here ? "here.up" : "in.touch"));
     }
 
     void events() {
-        add(R"(<section id="events"><h2>{}</h2><div class="card"><ol>)", say("events"));
+        add(R"(<section id="events"><h2>{}</h2><div class="card"><ol>)", translate("events"));
         size_t count = 0;
         for (const Event& event : facts_.past->events | std::views::reverse) {
             if (count++ == events_shown)
-                add("</ol><details><summary>{}</summary><ol>", say("events.earlier"));
+                add("</ol><details><summary>{}</summary><ol>", translate("events.earlier"));
             add(R"(<li class="{}"><time>{}</time>{})", name_of(name_of(event.what).level),
                 time(event.time_ms), sentence_of(event, texts_));
         }
@@ -254,9 +259,9 @@ class Page {
                       facts_.past ? facts_.past->lies : std::map<NodeId, uint64_t>{}, texts_);
         const bool is_well = std::ranges::all_of(all, &Check::is_well);
         add(R"(<section id="checks"><h2>{}</h2><dl class="card">)",
-            say(!is_well                            ? "checks.look"
-                : overview_.level == Level::stopped ? "checks.other"
-                                                    : "checks.well"));
+            translate(!is_well                            ? "checks.look"
+                      : overview_.level == Level::stopped ? "checks.other"
+                                                          : "checks.well"));
         for (const Check& check : all)
             add("<div><dt>{}</dt><dd{}>{}{}</dd></div>", check.name,
                 check.is_well ? "" : R"( class="attention")",
@@ -288,15 +293,15 @@ std::string health_query(const Links& links, bool keeps_pass, WallMillis until_m
     const bool is_range = plot_range(links.range()).name == links.range();
     const bool is_drawn = links.drawn() == std::to_string(until_ms / sample_ms);
     return fmt::format("lang={}&range={}&drawn={}&pass={}",
-                       language.empty() ? "" : Texts::in(language).say("code"),
+                       language.empty() ? "" : Texts::in(language).translate("code"),
                        is_range ? links.range() : "", is_drawn ? links.drawn() : "",
                        keeps_pass ? links.pass() : "");
 }
 
 Frame operator_page(const Texts& texts) {
-    return {.title = texts.say("operator"),
-            .main = fmt::format(R"(<h1>{}</h1><p class="sentence">{}</p>{})", texts.say("operator"),
-                                texts.say("operator.how"),
+    return {.title = texts.translate("operator"),
+            .main = fmt::format(R"(<h1>{}</h1><p class="sentence">{}</p>{})",
+                                texts.translate("operator"), texts.translate("operator.how"),
                                 command_box("holdfast console --config FILE", texts)),
             .foot = ""};
 }
@@ -305,7 +310,8 @@ void offer_wallet(Frame& frame, const Texts& texts) {
     frame.main += fmt::format(
         R"(<p class="pass"><button id="wallet" type="button" hidden>{}</button>)"
         R"(<span id="pass-said" role="status" data-refused="{}" data-failed="{}"></span></p>)",
-        texts.say("wallet"), texts.say("wallet.refused"), texts.say("wallet.failed"));
+        texts.translate("wallet"), texts.translate("wallet.refused"),
+        texts.translate("wallet.failed"));
     frame.scripts.emplace_back("pass.js");
 }
 

@@ -33,7 +33,7 @@ std::string picture_of(const Overview& overview, const Texts& texts) {
         }
     const size_t end = *overview.needed * step - 6;
     svg += fmt::format(R"(<path d="M6 46v6h{}v-6"/><text x="{}" y="68">{}</text></svg>)", end - 6,
-                       end / 2 + 3, texts.say("needed", {std::to_string(*overview.needed)}));
+                       end / 2 + 3, texts.translate("needed", {std::to_string(*overview.needed)}));
     return svg;
 }
 

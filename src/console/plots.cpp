@@ -70,12 +70,12 @@ class Plot {
         }
         const auto usual = curve_.value(all);
         add(R"(<figure class="plot"><figcaption><h3>{}</h3><b>{}</b></figcaption>)",
-            texts_.say(name), newest ? curve_.text(*newest) : "–");
+            texts_.translate(name), newest ? curve_.text(*newest) : "–");
         picture(usual.has_value());
         add("<p>{}</p>",
-            usual ? texts_.say(name + ".says", {curve_.text(*usual), curve_.text(highest_)})
-                  : texts_.say(all.ran_ms == 0 ? "plot.nothing" : "plot.no_receipt"));
-        if (usual) table(texts_.say(name));
+            usual ? texts_.translate(name + ".says", {curve_.text(*usual), curve_.text(highest_)})
+                  : texts_.translate(all.ran_ms == 0 ? "plot.nothing" : "plot.no_receipt"));
+        if (usual) table(texts_.translate(name));
         return html_ + "</figure>";
     }
 
@@ -136,13 +136,13 @@ class Plot {
                 above, to - from, tall);
             const std::string then = time_text(step.time_ms);
             const bool is_right = from > 50;
-            label =
-                fmt::format(R"(<text class="{} {}" x="{:.1f}%" y="14">{}</text>)", level,
-                            is_right ? "left" : "right", is_right ? to : from,
-                            step.lacked_quorum ? texts_.say("plot.no_quorum", {then})
-                            : step.members_away == 1
-                                ? texts_.say("plot.away", {fmt::format("{}", step.away), then})
-                                : texts_.say("plot.away.many", {grouped(step.members_away), then}));
+            label = fmt::format(
+                R"(<text class="{} {}" x="{:.1f}%" y="14">{}</text>)", level,
+                is_right ? "left" : "right", is_right ? to : from,
+                step.lacked_quorum ? texts_.translate("plot.no_quorum", {then})
+                : step.members_away == 1
+                    ? texts_.translate("plot.away", {fmt::format("{}", step.away), then})
+                    : texts_.translate("plot.away.many", {grouped(step.members_away), then}));
         }
         html_ += label;
     }
@@ -173,9 +173,9 @@ class Plot {
         constexpr size_t rows_max = 10;
         const size_t joined = (steps_.size() + rows_max - 1) / rows_max;
         add(R"(<div class="unseen"><table><caption>{0}</caption><tr><th>{1}<th>{0}{2}<th>{3})",
-            title, texts_.say("plot.from"),
-            curve_.second ? "<th>" + texts_.say("plot.slowest") : "",
-            texts_.say("plot.members_away"));
+            title, texts_.translate("plot.from"),
+            curve_.second ? "<th>" + texts_.translate("plot.slowest") : "",
+            texts_.translate("plot.members_away"));
         for (size_t at = 0; at < steps_.size(); at += joined) {
             Sample row;
             for (const Sample& step : steps_.subspan(at, std::min(joined, steps_.size() - at)))
@@ -221,13 +221,13 @@ std::string plots_of(std::span<const Sample> steps, WallMillis until_ms, const T
         steps = steps.subspan(1);
     std::string html = fmt::format(
         R"(<section id="plots" data-drawn="{}"><div class="heading"><h2>{}</h2><nav aria-label="{}">)",
-        mark, texts.say("plots"), texts.say("plots.range"));
+        mark, texts.translate("plots"), texts.translate("plots.range"));
     const std::string here = links.to("/console");
     for (const PlotRange& one : plot_ranges)
         html += fmt::format(R"(<a href="{}{}range={}#plots"{}>{}</a>)", here,
                             here.contains('?') ? "&amp;" : "?", one.name,
                             &one == &range ? R"( aria-current="true")" : "",
-                            texts.say(fmt::format("range.{}", one.name)));
+                            texts.translate(fmt::format("range.{}", one.name)));
     html += R"(</nav></div><div class="pair">)";
     for (const Curve& curve : std::span(curves).first(is_shortest ? 2 : curves.size()))
         html += Plot(curve, steps, range, texts).whole();

@@ -51,8 +51,8 @@ std::string file_check_element(const Texts& texts) {
         R"(<details hidden><summary>{}</summary><label>{}<textarea rows="3" spellcheck="false" )"
         R"(maxlength="80"></textarea></label><label class="drop">{}<input type="file"></label>{})"
         "</details>",
-        escaped(texts.say("proof.file")), escaped(texts.say("proof.file.genesis")),
-        escaped(texts.say("proof.file.choose")), outcome_element());
+        escaped(texts.translate("proof.file")), escaped(texts.translate("proof.file.genesis")),
+        escaped(texts.translate("proof.file.choose")), outcome_element());
 }
 
 }  // namespace
@@ -61,16 +61,16 @@ std::string proof_section(ProofKind kind, std::string_view subject_hex, const Te
                           const PageClaims& claims) {
     const bool has_checker = std::ranges::any_of(
         resources(), [](const Resource& file) { return file.name == "proof_checker.js"; });
-    const auto say = [&texts](std::string_view key) { return escaped(texts.say(key)); };
+    const auto translate = [&texts](std::string_view key) { return escaped(texts.translate(key)); };
     return fmt::format(
         R"(<section class="proof" data-keep data-proof="{0}" data-subject="{1}"{2}><h2>{3}</h2>)"
         R"(<div class="plain"><p>{4}</p><code>holdfast proof {0} {1}</code></div>{5})"
         R"(<p class="trust" hidden>{6}</p><p class="actions"><a class="download" hidden>{7}</a>)"
         R"(<small></small><button type="button" hidden></button></p>{8}{9}</section>{10})",
         kind == ProofKind::receipt ? "receipt" : "account", escaped(subject_hex),
-        has_checker ? " data-checker" : "", say("proof"), say("proof.command"), outcome_element(),
-        say("proof.trust"), say("proof.download"), has_checker ? file_check_element(texts) : "",
-        script_texts(texts), claims_element(claims));
+        has_checker ? " data-checker" : "", translate("proof"), translate("proof.command"),
+        outcome_element(), translate("proof.trust"), translate("proof.download"),
+        has_checker ? file_check_element(texts) : "", script_texts(texts), claims_element(claims));
 }
 
 }  // namespace holdfast::console

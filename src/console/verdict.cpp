@@ -17,12 +17,13 @@ std::string count(size_t number) {
 
 Verdict well(const Overview& it, const Texts& texts) {
     const size_t members = it.members.size(), spare = it.may_lose.value_or(0);
-    std::string text = !it.may_lose   ? texts.say("text.well.open")
-                       : members == 1 ? texts.say("text.well.alone")
-                       : spare == 0   ? texts.say("text.well.tight", {count(members)})
-                       : spare == 1   ? texts.say("text.well.one", {count(members)})
-                                    : texts.say("text.well.spare", {count(members), count(spare)});
-    return {texts.say("label.well"), texts.say("title.well"), std::move(text)};
+    std::string text = !it.may_lose   ? texts.translate("text.well.open")
+                       : members == 1 ? texts.translate("text.well.alone")
+                       : spare == 0   ? texts.translate("text.well.tight", {count(members)})
+                       : spare == 1
+                           ? texts.translate("text.well.one", {count(members)})
+                           : texts.translate("text.well.spare", {count(members), count(spare)});
+    return {texts.translate("label.well"), texts.translate("title.well"), std::move(text)};
 }
 
 Verdict weakened(const Overview& it, const Texts& texts) {
@@ -30,12 +31,13 @@ Verdict weakened(const Overview& it, const Texts& texts) {
     const size_t spare = it.may_lose.value_or(0);
     const bool is_disk =
         is_one && std::ranges::count(it.members, Cause::disk_full, &MemberView::cause) != 0;
-    return {is_disk  ? texts.say("label.weakened.disk", {texts.list(it.away)})
-            : is_one ? texts.say("label.weakened.one")
-                     : texts.say("label.weakened.many", {count(it.away.size())}),
-            texts.say(is_one ? "title.weakened.one" : "title.weakened.many", {texts.list(it.away)}),
-            spare == 0 ? texts.say("text.weakened.last")
-                       : texts.say("text.weakened.spare", {count(spare)})};
+    return {is_disk  ? texts.translate("label.weakened.disk", {texts.list(it.away)})
+            : is_one ? texts.translate("label.weakened.one")
+                     : texts.translate("label.weakened.many", {count(it.away.size())}),
+            texts.translate(is_one ? "title.weakened.one" : "title.weakened.many",
+                            {texts.list(it.away)}),
+            spare == 0 ? texts.translate("text.weakened.last")
+                       : texts.translate("text.weakened.spare", {count(spare)})};
 }
 
 Verdict standstill(const Overview& it, const node::NodeStatus& status, const Texts& texts) {
@@ -43,35 +45,35 @@ Verdict standstill(const Overview& it, const node::NodeStatus& status, const Tex
                                  : it.away.size() == 1             ? "text.standstill.one"
                                  : it.wanted == 1                  ? "text.standstill.any"
                                                                    : "text.standstill.some";
-    return {texts.say("label.standstill", {moment(status.head_time_ms, status.clock_ms)}),
+    return {texts.translate("label.standstill", {moment(status.head_time_ms, status.clock_ms)}),
             it.is_stopped_everywhere
-                ? texts.say("title.standstill.all")
-                : texts.say("title.standstill", {fmt::format("{}", status.self)}),
-            texts.say(key, {texts.list(it.away), count(it.wanted)})};
+                ? texts.translate("title.standstill.all")
+                : texts.translate("title.standstill", {fmt::format("{}", status.self)}),
+            texts.translate(key, {texts.list(it.away), count(it.wanted)})};
 }
 
 Verdict behind(const node::NodeStatus& status, const Texts& texts) {
     const bool is_known = status.sync_target > status.head;
-    return {texts.say("label.behind"), texts.say("title.behind"),
-            is_known ? texts.say("text.behind", {count(status.sync_target - status.head)})
-                     : texts.say("text.behind.unknown")};
+    return {texts.translate("label.behind"), texts.translate("title.behind"),
+            is_known ? texts.translate("text.behind", {count(status.sync_target - status.head)})
+                     : texts.translate("text.behind.unknown")};
 }
 
 Verdict own_disk(const node::DiskRoom& room, const Texts& texts) {
     constexpr uint64_t soon_s = 86'400;
     const uint64_t seconds = room.full_in_seconds.value_or(UINT64_MAX);
-    return {texts.say("label.disk"),
-            seconds < soon_s ? texts.say("title.disk", {texts.duration(seconds)})
-                             : texts.say("title.disk.low"),
-            texts.say("text.disk", {size_text(room.free_bytes)})};
+    return {texts.translate("label.disk"),
+            seconds < soon_s ? texts.translate("title.disk", {texts.duration(seconds)})
+                             : texts.translate("title.disk.low"),
+            texts.translate("text.disk", {size_text(room.free_bytes)})};
 }
 
 Verdict member_disk(const Overview& it, const Texts& texts) {
     const bool is_one = it.disks_low.size() == 1;
-    return {texts.say("label.member_disk"),
-            texts.say(is_one ? "title.member_disk.one" : "title.member_disk.many",
-                      {texts.list(it.disks_low)}),
-            texts.say("text.member_disk")};
+    return {texts.translate("label.member_disk"),
+            texts.translate(is_one ? "title.member_disk.one" : "title.member_disk.many",
+                            {texts.list(it.disks_low)}),
+            texts.translate("text.member_disk")};
 }
 
 Verdict clock(const node::NodeStatus& status, const Texts& texts) {
@@ -79,8 +81,8 @@ Verdict clock(const node::NodeStatus& status, const Texts& texts) {
     const auto seconds = static_cast<uint64_t>(std::abs(ahead)) / 1000;
     const std::string much =
         seconds == 0 ? fmt::format("{} ms", std::abs(ahead)) : texts.duration(seconds);
-    return {texts.say("label.clock"), texts.say("title.clock"),
-            texts.say(ahead > 0 ? "text.clock.ahead" : "text.clock.behind", {much})};
+    return {texts.translate("label.clock"), texts.translate("title.clock"),
+            texts.translate(ahead > 0 ? "text.clock.ahead" : "text.clock.behind", {much})};
 }
 
 }  // namespace
@@ -94,15 +96,16 @@ Verdict verdict_of(const Overview& overview, const node::NodeStatus& status, con
         case Finding::standstill:
             return standstill(overview, status, texts);
         case Finding::halted:
-            return {texts.say("label.halted"), texts.say("title.halted"), texts.say("text.halted")};
+            return {texts.translate("label.halted"), texts.translate("title.halted"),
+                    texts.translate("text.halted")};
         case Finding::starting:
-            return {texts.say("label.starting"), texts.say("title.starting"),
-                    texts.say("text.starting")};
+            return {texts.translate("label.starting"), texts.translate("title.starting"),
+                    texts.translate("text.starting")};
         case Finding::behind:
             return behind(status, texts);
         case Finding::outsider:
-            return {texts.say("label.outsider"), texts.say("title.outsider"),
-                    texts.say("text.outsider")};
+            return {texts.translate("label.outsider"), texts.translate("title.outsider"),
+                    texts.translate("text.outsider")};
         case Finding::clock:
             return clock(status, texts);
         case Finding::disk:
@@ -110,10 +113,10 @@ Verdict verdict_of(const Overview& overview, const node::NodeStatus& status, con
         case Finding::member_disk:
             return member_disk(overview, texts);
         case Finding::overloaded:
-            return {texts.say("label.overloaded"), texts.say("title.overloaded"),
-                    texts.say("text.overloaded")};
+            return {texts.translate("label.overloaded"), texts.translate("title.overloaded"),
+                    texts.translate("text.overloaded")};
         case Finding::noted:
-            return {texts.say("label.noted"), texts.say("title.noted"), ""};
+            return {texts.translate("label.noted"), texts.translate("title.noted"), ""};
     }
     return {};
 }

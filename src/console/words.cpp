@@ -28,7 +28,7 @@ const Texts& Texts::in(std::string_view accepted) {
     return zh < en ? chinese : english;
 }
 
-std::string Texts::say(std::string_view key, const std::vector<std::string>& values) const {
+std::string Texts::translate(std::string_view key, const std::vector<std::string>& values) const {
     const auto found = texts_.find(key);
     CHECK(found != texts_.end(), "the page has words for everything that it says");
     // One pass over the text, since a value may look like a place.
@@ -48,7 +48,7 @@ std::string Texts::say(std::string_view key, const std::vector<std::string>& val
 std::string Texts::list(const std::vector<NodeId>& ids) const {
     std::string text;
     for (size_t i = 0; i < ids.size(); ++i) {
-        if (i > 0) text += say(i + 1 == ids.size() ? "list.last" : "list.next");
+        if (i > 0) text += translate(i + 1 == ids.size() ? "list.last" : "list.next");
         text += fmt::format("{}", ids[i]);
     }
     return text;
@@ -63,8 +63,8 @@ std::string Texts::duration(uint64_t seconds) const {
                                       Unit{60, "minutes"}};
     for (const Unit& unit : units)
         if (seconds >= 2 * unit.seconds)
-            return say(unit.key, {std::to_string(seconds / unit.seconds)});
-    return say("seconds", {std::to_string(seconds)});
+            return translate(unit.key, {std::to_string(seconds / unit.seconds)});
+    return translate("seconds", {std::to_string(seconds)});
 }
 
 }  // namespace holdfast::console

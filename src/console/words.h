@@ -17,8 +17,8 @@ class Texts {
     static const Texts& in(std::string_view accepted);
 
     /// "{0}" stands for the first value.
-    [[nodiscard]] std::string say(std::string_view key,
-                                  const std::vector<std::string>& values = {}) const;
+    [[nodiscard]] std::string translate(std::string_view key,
+                                        const std::vector<std::string>& values = {}) const;
     /// "3 and 4".
     [[nodiscard]] std::string list(const std::vector<NodeId>& ids) const;
     /// "5 min".

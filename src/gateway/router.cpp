@@ -46,7 +46,7 @@ std::optional<Sight> sight_in(const Hash32& ledger, const Answers& answers) {
     const auto nonce = U256::parse(rpc_client::string_at(told, "/nonce"));
     if (!at_home || !balance || !nonce) return std::nullopt;
     // Older nodes do not report it: there, an account that sent nothing has its part's first nonce.
-    const bool says_so = told.as_object().contains("hasSent");
+    const bool has_sent_field = told.as_object().contains("hasSent");
     const uint64_t part_nonces = uint64_t{1} << chain::Parameters::part_shift;
     return Sight{.ledger = ledger,
                  .home = *at_home,
@@ -55,7 +55,7 @@ std::optional<Sight> sight_in(const Hash32& ledger, const Answers& answers) {
                  .is_chosen = is("isChosen"),
                  .balance = *balance,
                  .nonce = nonce->low64(),
-                 .has_sent = says_so ? is("hasSent") : nonce->low64() % part_nonces != 0,
+                 .has_sent = has_sent_field ? is("hasSent") : nonce->low64() % part_nonces != 0,
                  .code = kind_of_code(text_in(*code))};
 }
 

@@ -36,10 +36,10 @@ class Cluster {
             for (auto& [id, node] : nodes_) {
                 if (paused_.contains(id)) continue;
                 if (chatter_ && now_.time_since_epoch() % *chatter_ < step)
-                    for (const NodeId to : others_of(id)) say(id, to, std::nullopt);
+                    for (const NodeId to : others_of(id)) transmit(id, to, std::nullopt);
                 if (now_ < node.detector.deadline()) continue;
                 for (const auto& beat : node.detector.tick(now_, node.said_at))
-                    say(id, beat.to, beat.heartbeat);
+                    transmit(id, beat.to, beat.heartbeat);
             }
         }
     }
@@ -63,7 +63,7 @@ class Cluster {
         std::erase(others, id);
         return others;
     }
-    void say(NodeId from, NodeId to, std::optional<Heartbeat> heartbeat) {
+    void transmit(NodeId from, NodeId to, std::optional<Heartbeat> heartbeat) {
         ++said_;
         nodes_.at(from).said_at[to] = now_;
         if (!cuts_.contains({from, to}))

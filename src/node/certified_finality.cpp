@@ -49,7 +49,7 @@ consensus::Base CertifiedFinality::base() {
 // Members come first: requests and transactions of followers get half of the room at most.
 bool CertifiedFinality::accepts_from(NodeId from, const Message& message) const {
     if (!context_.is_follower(from)) return true;
-    if (!Peers::follower_may_say(message)) return false;
+    if (!Peers::follower_may_send(message)) return false;
     if (std::holds_alternative<BlocksReply>(message)) return true;
     if (std::holds_alternative<Transactions>(message)) return !parts_.intake.is_half_full();
     return !parts_.sync_server.is_half_busy();

@@ -25,7 +25,7 @@ class TestDevice final : public crypto::VotingDevice {
 
 class SigningTest : public ::testing::Test {
   protected:
-    void say(const std::string& text) {
+    void request_signature(const std::string& text) {
         signing_.sign(key_, to_bytes(std::string_view(text)), note(text));
     }
     void vote(uint64_t ask, const std::string& text) {
@@ -52,15 +52,15 @@ class SigningTest : public ::testing::Test {
 
 TEST_F(SigningTest, KeyInMemoryAnswersAtOnce) {
     key_ = crypto::VotingKey(crypto::NodeSeed{});
-    say("a");
+    request_signature("a");
     EXPECT_EQ(signed_, std::vector<std::string>{"a"});
     EXPECT_EQ(lanes_.waiting(env::Lane::sign), 0U);
 }
 
 TEST_F(SigningTest, VotesGoFirstAndOnlyIfNeeded) {
-    say("a");  // the device has it already
-    say("b");
-    say("b");
+    request_signature("a");  // the device has it already
+    request_signature("b");
+    request_signature("b");
     vote(1, "vote 1");
     vote(2, "vote 2");
     signing_.cancel(consensus::AskId(1));

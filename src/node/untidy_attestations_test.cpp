@@ -40,7 +40,7 @@ class Meeting : public NodeTest {
             const uint64_t from = random_.between(1, machines_.size());
             if (dishonest.contains(from)) lie(from);
             if (!dishonest.contains(from) && random_.chance(1, 5))
-                say(from, {signed_by(from, right_)});
+                attest_to_all(from, {signed_by(from, right_)});
             if (step >= 20 && random_.chance(1, 10)) propose();
             work_a_little();
             expect_no_harm();
@@ -48,7 +48,7 @@ class Meeting : public NodeTest {
         propose();
         for (uint64_t from = 1; from <= machines_.size(); ++from)
             for (const uint64_t to : {1U, 2U})
-                if (!dishonest.contains(from)) say_to(to, from, {signed_by(from, right_)});
+                if (!dishonest.contains(from)) attest_to(to, from, {signed_by(from, right_)});
         settle();
         expect_no_harm();
         for (const uint64_t id : {1U, 2U}) EXPECT_EQ(machine(id).status().certified, Height(1));
@@ -63,7 +63,7 @@ class Meeting : public NodeTest {
         for (int step = 0; step < 30 && !machine(1).stopped; ++step) {
             const uint64_t from = random_.between(2, machines_.size());
             against.insert(from);
-            say_to(1, from, {signed_by(from, wrong(1)), signed_by(from, wrong(1))});
+            attest_to(1, from, {signed_by(from, wrong(1)), signed_by(from, wrong(1))});
             run_and_deliver();
             ASSERT_EQ(machine(1).stopped.has_value(), 3 * weight_of(against) > 2 * total());
             EXPECT_EQ(machine(1).status().certified, Height(0));
@@ -86,7 +86,7 @@ class Meeting : public NodeTest {
     void propose() {
         if (proposal_) machine(2).node->on_message(NodeId(1), std::exchange(proposal_, nullptr));
     }
-    void say_to(uint64_t to, uint64_t from, const std::vector<chain::Attestation>& all) {
+    void attest_to(uint64_t to, uint64_t from, const std::vector<chain::Attestation>& all) {
         if (to == from) return;
         if (std::ranges::find(all, signed_by(from, right_)) != all.end())
             valid_senders_[to].insert(from);
@@ -95,8 +95,8 @@ class Meeting : public NodeTest {
                                     : Message(Attestations{all});
         machine(to).node->on_message(NodeId(from), encode_message(message));
     }
-    void say(uint64_t from, const std::vector<chain::Attestation>& all) {
-        say_to(random_.between(1, 2), from, all);
+    void attest_to_all(uint64_t from, const std::vector<chain::Attestation>& all) {
+        attest_to(random_.between(1, 2), from, all);
     }
 
     void lie(uint64_t from) {
@@ -106,7 +106,7 @@ class Meeting : public NodeTest {
             if (random_.chance(1, 6)) all.back().block_hash = right_;
             if (random_.chance(1, 6)) all.back().signer = NodeId(random_.between(1, 9));
         }
-        say(from, all);
+        attest_to_all(from, all);
         if (!random_.chance(1, 4)) return;
         // Its own signature, often enough for a quorum.
         const chain::Attestation own = signed_by(from, random_.chance(1, 2) ? right_ : wrong(1));

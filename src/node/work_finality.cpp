@@ -27,7 +27,7 @@ consensus::Base WorkFinality::base() {
 }
 
 bool WorkFinality::accepts_from(NodeId /*from*/, const Message& message) const {
-    return Peers::anybody_may_say(message);
+    return Peers::any_peer_may_send(message);
 }
 
 void WorkFinality::on_message(NodeId from, Message& message) {

@@ -1,4 +1,4 @@
-// What nodes say to each other beside their engines: what decodes encodes to the same bytes, and
+// What nodes send to each other beside their engines: what decodes encodes to the same bytes, and
 // nothing takes more memory than its length allows.
 #include "base/check.h"
 #include "memory_bound.h"

@@ -1,5 +1,5 @@
 // A session fed with anything, in any pieces: it never crashes, never holds or delivers more than
-// its limits, and after it has closed it says nothing more.
+// its limits, and after it has closed it sends nothing more.
 #include <cstdint>
 
 #include "base/check.h"

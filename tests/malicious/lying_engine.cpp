@@ -145,16 +145,16 @@ Buffer LyingEngine::other_propose(const bft::Propose& propose) {
                                                          .transactions = {}}));
     candidate.proposal.payload_hash = crypto::sha256(*candidate.payload);
     candidate.digest = candidate.proposal.digest();
-    candidate.signature = say({.kind = StatementKind::propose,
-                               .epoch = candidate.proposal.place.epoch,
-                               .view = candidate.proposal.place.view,
-                               .digest = candidate.digest})
+    candidate.signature = sign_statement({.kind = StatementKind::propose,
+                                          .epoch = candidate.proposal.place.epoch,
+                                          .view = candidate.proposal.place.view,
+                                          .digest = candidate.digest})
                               .signature;
     return bft::encode(other);
 }
 
-// For the other proposal if there is one, else for one that nobody made; and who says finalize
-// elsewhere says skip here.
+// For the other proposal if there is one, else for one that nobody made; and a member that votes
+// finalize elsewhere votes skip here.
 Buffer LyingEngine::other_vote(const bft::Vote& vote) {
     Statement lie = vote.said.statement;
     const auto other = std::ranges::find_if(lies_, [&](const Statement& said) {
@@ -171,10 +171,10 @@ Buffer LyingEngine::other_vote(const bft::Vote& vote) {
     } else {
         lie.digest.bytes[0] ^= 1;
     }
-    return bft::encode(bft::Vote{say(lie)});
+    return bft::encode(bft::Vote{sign_statement(lie)});
 }
 
-chain::SignedStatement LyingEngine::say(const Statement& statement) {
+chain::SignedStatement LyingEngine::sign_statement(const Statement& statement) {
     lies_.push_back(statement);
     if (lies_.size() > lies_max) lies_.pop_front();
     return {statement, *key_.sign_at_once(chain::statement_bytes(genesis_, statement))};

@@ -35,7 +35,7 @@ class LyingEngine final : public consensus::Engine {
     Buffer other_vote(const bft::Vote& vote);
     void replay(NodeId to, consensus::Effects& out);
 
-    [[nodiscard]] chain::SignedStatement say(const chain::Statement& statement);
+    [[nodiscard]] chain::SignedStatement sign_statement(const chain::Statement& statement);
     /// The one peer that is lied to in this view; in the views of one moment, who hears nothing.
     [[nodiscard]] NodeId fooled_in(bft::View view) const;
     [[nodiscard]] NodeId deaf_in(bft::View view) const;

@@ -92,7 +92,7 @@ class RealServer final : public Server {
 
     void stop() override {
         if (loop_ == nullptr) return;
-        say_goodbye();
+        drain_websockets();
         loop_->stop();
         // Sockets, timers and pending work use the loop's context, so they are destroyed before it.
         service_->abandon();
@@ -130,7 +130,7 @@ class RealServer final : public Server {
     }
 
     /// Without a close frame, a client takes the end for a broken network. [RFC 6455 §7.4.1]
-    void say_goodbye() {
+    void drain_websockets() {
         constexpr Duration patience = 500ms, pause = 5ms;
         service_->post([service = service_] { service->close_websockets(); });
         for (Duration waited{}; waited < patience && service_->metrics().websockets_open > 0;

@@ -12,10 +12,10 @@ namespace {
 
 /// {"en": ..., "zh": ...}
 void write_in_each_language(JsonOut& out,
-                            const std::function<std::string(const console::Texts&)>& say) {
+                            const std::function<std::string(const console::Texts&)>& render) {
     out.object();
     for (const std::string_view code : {"en", "zh"})
-        out.key(code).text(say(console::Texts::in(code)));
+        out.key(code).text(render(console::Texts::in(code)));
     out.end_object();
 }
 

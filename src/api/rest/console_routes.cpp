@@ -45,7 +45,7 @@ RestRequest with_plain_query(Service& service, RestRequest request) {
 
 /// All that the first page depends on in a request.
 std::string variant_of(const RestRequest& request) {
-    const std::string code = texts_for(request, console::Links(request.query)).say("code");
+    const std::string code = texts_for(request, console::Links(request.query)).translate("code");
     return fmt::format("{} {} {} {}", code, !request.caller.refusal, request.query, request.host);
 }
 

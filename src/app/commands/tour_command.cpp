@@ -36,7 +36,7 @@ class Tour {
     explicit Tour(InitOptions ledger) : ledger_(std::move(ledger)) {}
 
     Status run() {
-        say("Starting a new ledger with the engine {}.", ledger_.engine);
+        print_line("Starting a new ledger with the engine {}.", ledger_.engine);
         TRY(begin());
         TRY(under_load());
         TRY(kill_leader());
@@ -48,7 +48,7 @@ class Tour {
 
   private:
     template <class... Args>
-    void say(fmt::format_string<Args...> format, Args&&... args) {
+    void print_line(fmt::format_string<Args...> format, Args&&... args) {
         const double seconds = std::chrono::duration<double>(Clock::now() - started_).count();
         fmt::print("{:6.1f} s  {}\n", seconds, fmt::format(format, std::forward<Args>(args)...));
         std::fflush(stdout);
@@ -70,10 +70,10 @@ class Tour {
         TRY(cluster_->wait_ready(ready_patience_ms));
         is_pow_ = cluster_->is_pow();
         if (is_pow_)
-            say("All {} nodes answer, and mine.", cluster_->nodes().size());
+            print_line("All {} nodes answer, and mine.", cluster_->nodes().size());
         else
-            say("All {} nodes answer; node {} leads.", cluster_->nodes().size(),
-                cluster_->leader().value_or(0));
+            print_line("All {} nodes answer; node {} leads.", cluster_->nodes().size(),
+                       cluster_->leader().value_or(0));
         return {};
     }
 
@@ -86,7 +86,7 @@ class Tour {
         std::this_thread::sleep_for(3s);
         wait_for_luck(0);
         if (load_->acknowledged() == 0) return failed("nothing was acknowledged within 3 s");
-        say("Ten accounts send transfers: {} acknowledged in 3 s.", load_->acknowledged());
+        print_line("Ten accounts send transfers: {} acknowledged in 3 s.", load_->acknowledged());
         return {};
     }
 
@@ -97,14 +97,14 @@ class Tour {
         const uint64_t before = load_->acknowledged();
         load_->reset_silence();
         cluster_->kill(killed_);
-        say("kill -9 of node {}, {}, under this load.", killed_,
-            is_pow_ ? "a third of all computing power" : "the leader");
+        print_line("kill -9 of node {}, {}, under this load.", killed_,
+                   is_pow_ ? "a third of all computing power" : "the leader");
         std::this_thread::sleep_for(5s);
         wait_for_luck(before);
         const uint64_t after = load_->acknowledged() - before;
         if (after == 0) return failed("the other nodes acknowledged nothing within 5 s");
-        say("The ledger keeps working: {} more acknowledged in 5 s; longest silence {} ms.", after,
-            load_->silence_max_ms());
+        print_line("The ledger keeps working: {} more acknowledged in 5 s; longest silence {} ms.",
+                   after, load_->silence_max_ms());
         return {};
     }
 
@@ -123,21 +123,21 @@ class Tour {
                 if (Clock::now() > end) return failed("block {} does not become final", upto);
                 std::this_thread::sleep_for(100ms);
             }
-        say("Block {}, the last with transfers, is final on all nodes.", upto);
+        print_line("Block {}, the last with transfers, is final on all nodes.", upto);
         return {};
     }
 
     Status bring_back() {
         const auto start = Clock::now();
         TRY(cluster_->start(killed_));
-        say("Node {} is started again, still under load.", killed_);
+        print_line("Node {} is started again, still under load.", killed_);
         // Ten clients without pauses use all cores. The restarted node fetches blocks from the
         // start, but reaches the others only when it gets some processor time.
         std::this_thread::sleep_for(3s);
         report_ = load_->finish();
         load_.reset();
-        say("The load ends: {} sent, {} acknowledged, {} without an answer.", report_.sent,
-            report_.acknowledged, report_.unacknowledged);
+        print_line("The load ends: {} sent, {} acknowledged, {} without an answer.", report_.sent,
+                   report_.acknowledged, report_.unacknowledged);
         while (Clock::now() - start < std::chrono::milliseconds(catch_up_patience_ms)) {
             const auto mine = cluster_->head(killed_);
             uint64_t highest = 0;
@@ -147,7 +147,7 @@ class Tour {
             if (mine && *mine + 2 >= highest && highest > 0) {
                 const auto took =
                     std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now() - start);
-                say("It has caught up to block {} in {} ms.", *mine, took.count());
+                print_line("It has caught up to block {} in {} ms.", *mine, took.count());
                 return {};
             }
             std::this_thread::sleep_for(20ms);
@@ -166,7 +166,7 @@ class Tour {
             if (missing != 0)
                 return failed("node {} lost {} acknowledged transfers", node.id, missing);
         }
-        say("Each node has a receipt for every acknowledged transfer.");
+        print_line("Each node has a receipt for every acknowledged transfer.");
         return {};
     }
 
@@ -187,7 +187,7 @@ class Tour {
 
     Status audit() {
         if (!cluster_->stop_all()) return failed("a node did not stop cleanly");
-        say("All nodes are stopped. Now all data on each disk is checked, from genesis on.");
+        print_line("All nodes are stopped. Now all data on each disk is checked, from genesis on.");
         for (const ClusterNode& node : cluster_->nodes()) {
             const auto config = TRY(read_config(node.config_file));
             auto verified = TRY(verify_data(config));
@@ -195,9 +195,9 @@ class Tour {
                 return failed("node {}: {}", node.id,
                               verified.ledger.problems.empty() ? verified.journal_note
                                                                : verified.ledger.problems[0]);
-            say("Node {}: {} blocks, {} transactions, {} certificates, {} wei: sound.", node.id,
-                verified.ledger.blocks, verified.ledger.transactions, verified.ledger.certificates,
-                verified.ledger.total_balance.to_decimal());
+            print_line("Node {}: {} blocks, {} transactions, {} certificates, {} wei: sound.",
+                       node.id, verified.ledger.blocks, verified.ledger.transactions,
+                       verified.ledger.certificates, verified.ledger.total_balance.to_decimal());
         }
         return compare();
     }
@@ -222,8 +222,8 @@ class Tour {
                 return failed("node {} has another block {}", cluster_->nodes()[i].id, *lowest);
             hash = here;
         }
-        say("Block {} is {} on all nodes: nothing lost, nothing different.", *lowest,
-            to_hex0x(hash->view()));
+        print_line("Block {} is {} on all nodes: nothing lost, nothing different.", *lowest,
+                   to_hex0x(hash->view()));
         return {};
     }
 

@@ -39,9 +39,9 @@ std::string replaced(std::string_view text, std::string_view old, std::string_vi
 
 class EncryptedKeys : public testing::Test {
   protected:
-    EncryptedKeys() { say("correct horse\r\nand a second line\n"); }
+    EncryptedKeys() { write_passphrase("correct horse\r\nand a second line\n"); }
     void TearDown() override { ::unsetenv(passphrase_variable); }
-    void say(std::string_view passphrase) {
+    void write_passphrase(std::string_view passphrase) {
         EXPECT_TRUE(storage::write_file(folder_ / "passphrase", view_of(passphrase), 0600));
         ::setenv(passphrase_variable, (folder_ / "passphrase").c_str(), 1);
     }
@@ -87,7 +87,8 @@ TEST_F(EncryptedKeys, StayTheSameKeyInEitherForm) {
 
     ASSERT_TRUE(rewrite_key(file, KeyForm::encrypted));
     EXPECT_EQ(storage::read_file(file, 1 << 16).value(), text) << "it has that form already";
-    say("\xef\xbb\xbf"
+    write_passphrase(
+        "\xef\xbb\xbf"
         "correct horse");
     ASSERT_TRUE(rewrite_key(file, KeyForm::plain));
     EXPECT_EQ(form_of(file), KeyForm::plain);
@@ -97,7 +98,7 @@ TEST_F(EncryptedKeys, StayTheSameKeyInEitherForm) {
 TEST_F(EncryptedKeys, NeedTheirPassphrase) {
     const auto file = folder_ / "k";
     ASSERT_TRUE(write_key(file, new_account_key().view(), KeyForm::encrypted));
-    say("wrong");
+    write_passphrase("wrong");
     const auto refused = read_account_key(file.string());
     ASSERT_FALSE(refused);
     EXPECT_EQ(refused.error().code, crypto::errc::wrong_passphrase);
@@ -105,7 +106,7 @@ TEST_F(EncryptedKeys, NeedTheirPassphrase) {
     EXPECT_FALSE(rewrite_key(file, KeyForm::plain));
     EXPECT_EQ(form_of(file), KeyForm::encrypted);
 
-    say("\n");
+    write_passphrase("\n");
     EXPECT_EQ(write_key(folder_ / "other", new_node_key().view(), KeyForm::encrypted).error().code,
               errc::key_locked);
     EXPECT_FALSE(std::filesystem::exists(folder_ / "other"));
@@ -124,7 +125,7 @@ TEST_F(EncryptedKeys, BehindALinkStayBehindIt) {
 
 // ethers keeps the words from which a wallet derives its other accounts.
 TEST_F(EncryptedKeys, WithTheWordsOfAWalletStayAsTheyAre) {
-    say("testpassword");
+    write_passphrase("testpassword");
     const std::string text = replaced(by_pbkdf2, "\"version\"",
                                       "\"x-ethers\": {\"mnemonicCiphertext\": \"\"}, \"version\"");
     ASSERT_TRUE(storage::write_file(folder_ / "k", view_of(text), 0600));

@@ -51,7 +51,7 @@ class ProgressLine {
     ProgressLine(const ProgressLine&) = delete;
     ProgressLine& operator=(const ProgressLine&) = delete;
 
-    void say(const std::string& text) {
+    void print_line(const std::string& text) {
         const auto now = Clock::now();
         if (!shown_ || now - drawn_ < redraw_every) return;
         drawn_ = now;
@@ -140,10 +140,10 @@ class Simulation {
         const bool held = summary_.violated.empty();
         shown_ = held ? *summary_.last : summary_.violated.front();
         plan_ = TRY(plan_of(shown_.seed));
-        if (!held) say_violations();
+        if (!held) print_violations();
         if (!held && options_.minimize) minimize_plan();
         TRY(save());
-        if (held || options_.keep_going) say_table();
+        if (held || options_.keep_going) print_table();
         TRY(draw());
         TRY(record());
         return exit_of(shown_.verdict);
@@ -191,7 +191,7 @@ class Simulation {
                     [this](const sim::Outcome& outcome, const sim::Tally& tally) {
                         if (options_.trace)
                             fmt::print("trace: {} {:016x}\n", outcome.seed, outcome.trace);
-                        progress_.say(progress_text(tally, options_.seeds));
+                        progress_.print_line(progress_text(tally, options_.seeds));
                     }};
     }
 
@@ -224,7 +224,7 @@ class Simulation {
         return "holdfast sim --scenario " + options_.save;
     }
 
-    void say_violations() {
+    void print_violations() {
         const sim::Violation& first = shown_.violations.front();
         fmt::print("violated: {}: {}\nseed: {}\nseeds: {}\n", first.checker, first.what,
                    shown_.seed, summary_.tally.seeds);
@@ -250,9 +250,9 @@ class Simulation {
         const size_t faults = plan_.faults.size(), operations = plan_.operations.size();
         const sim::MinimizeOptions options{
             .tries_max = options_.tries, .progress = [this](const sim::MinimizeProgress& it) {
-                progress_.say(fmt::format("minimizing: {} tries, {} faults and {} operations left",
-                                          it.tries, it.best.faults.size(),
-                                          it.best.operations.size()));
+                progress_.print_line(
+                    fmt::format("minimizing: {} tries, {} faults and {} operations left", it.tries,
+                                it.best.faults.size(), it.best.operations.size()));
             }};
         sim::Minimized small = sim::minimize(plan_, shown_, pool_, options);
         progress_.clear();
@@ -285,7 +285,7 @@ class Simulation {
         return {};
     }
 
-    void say_table() {
+    void print_table() {
         if (options_.quiet) return;
         if (options_.combinations) return print_combinations(summary_.tally);
         fmt::print("{}", sim::table(sim::rows(summary_.tally, marks_to_pass())));

@@ -59,8 +59,8 @@ class Core final : public consensus::Engine {
     void skip_ahead();
     std::optional<crypto::NodeSignature> sign(const Statement& statement);
     void on_signed(const consensus::Signed& answer);
-    [[nodiscard]] bool can_say(const std::vector<Statement>& statements);
-    bool say(StatementKind kind, View view, const Hash32& digest);
+    [[nodiscard]] bool can_sign_all(const std::vector<Statement>& statements);
+    bool sign_and_broadcast(StatementKind kind, View view, const Hash32& digest);
     [[nodiscard]] bool may_participate() const;
     /// Others would wait for the turns of a member that cannot sign, unless it is silent.
     [[nodiscard]] bool is_mute() const { return keys_.is_stuck(now_, config_.delta); }
@@ -155,10 +155,10 @@ class Core final : public consensus::Engine {
     std::map<View, Slot> slots_;          ///< above what is delivered
     View current_ = 1;                    ///< the lowest view that is not cleared
     std::optional<Instant> proposal_at_;  ///< when that of the current view came
-    Duration view_timeout_min_{};         ///< for the present network, says the host
+    Duration view_timeout_min_{};         ///< for the present network, from the host
     std::set<NodeId> idle_leaders_;       ///< missed their turn, and silent since
     uint64_t cautious_turns_ = 0;         ///< own turns until it proposes early again
-    std::set<NodeId> silent_;             ///< no node hears them, says the host
+    std::set<NodeId> silent_;             ///< no node hears them, from the host
     // finality
     View final_view_ = 0, delivered_view_ = 0, checkpoint_view_ = 0;
     Hash32 final_digest_, delivered_digest_;

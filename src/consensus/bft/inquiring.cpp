@@ -193,15 +193,15 @@ void Core::remember() {
         if (is_untouched(*round_, epoch_, place(view))) untouched.push_back(view);
     std::vector<Statement> skips{skip_in(place(last + 1))};
     for (const View view : untouched) skips.push_back(skip_in(place(view)));
-    if (!can_say(skips)) return;
+    if (!can_sign_all(skips)) return;
     go_on_from(place(untouched.empty() ? last : untouched.front() - 1));
-    for (const View view : untouched) say(StatementKind::skip, view, Hash32{});
+    for (const View view : untouched) sign_and_broadcast(StatementKind::skip, view, Hash32{});
     if (!untouched.empty()) {
         HF_SOMETIMES("bft.skipped_what_nobody_notarized");
         gate_.close(place(last));
         record_.closed = place(last);
     }
-    if (say(StatementKind::skip, last + 1, Hash32{})) return;
+    if (sign_and_broadcast(StatementKind::skip, last + 1, Hash32{})) return;
     // It lacks its voting key, but may have that again after a restart.
     gate_.close(place(last + 1));
     record_.closed = place(last + 1);

@@ -43,7 +43,7 @@ void Core::give_up_lost_turn() {
     const SignedStatement* own = gate_.said(place(current_), StatementKind::propose);
     const Known* known = own == nullptr ? nullptr : candidates_.find(own->statement.digest);
     if (known == nullptr || has_parent(known->candidate.proposal)) return;
-    if (!say(StatementKind::skip, current_, Hash32{})) return;
+    if (!sign_and_broadcast(StatementKind::skip, current_, Hash32{})) return;
     HF_SOMETIMES("bft.early_proposal_lost_its_parent");
     cautious_turns_ = cautious_turns;
 }
@@ -113,7 +113,7 @@ void Core::propose(const Opening& opening, const Buffer& payload) {
     proposing_ = std::move(candidate);
     if (opening.view > current_) HF_SOMETIMES("bft.proposed_early");
     if (cautious_turns_ > 0) --cautious_turns_;
-    say(StatementKind::propose, opening.view, proposing_->digest);
+    sign_and_broadcast(StatementKind::propose, opening.view, proposing_->digest);
 }
 
 // A proposal, only until its view ends, or a vote.

@@ -1,6 +1,6 @@
 // A voter that lost its journal, where a quorum needs all: two or three of equal weight. It cannot
 // keep silent until the others are past whatever it may have said, since they need its vote. So it
-// asks all of them what they have notarized. From that follows what it can have said, and it says
+// asks all of them what they have notarized. From that follows what it can have said, and it signs
 // nothing that contradicts it:
 //
 // - It has finalized a view only if the view was notarized. Then all others have notarized the same
@@ -105,14 +105,14 @@ void Core::recollect() {
                       .view = view,
                       .digest = *digest};
     }
-    if (!can_say(own)) return;
+    if (!can_sign_all(own)) return;
     HF_SOMETIMES("bft.recollected");
     go_on_from(floor);
     for (View view = floor.view + 1; view <= last; ++view) {
         const auto one = notarized.find(view);
         if (one == notarized.end()) {
-            say(StatementKind::skip, view, Hash32{});
-        } else if (say(StatementKind::notarize, view, one->second)) {
+            sign_and_broadcast(StatementKind::skip, view, Hash32{});
+        } else if (sign_and_broadcast(StatementKind::notarize, view, one->second)) {
             Known& known = *candidates_.find(one->second);
             known.validity = Validity::good;  // as all others have found
             record_.keep(known.candidate);

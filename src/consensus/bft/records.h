@@ -36,7 +36,7 @@ inline constexpr size_t record_bytes_max = size_t{16} * 1024 * 1024;
 
 /// Candidates have whole payloads, so a record may be too large for the journal. Then several
 /// records share its content, and are written in this order. All but the last have only candidates
-/// and certificates, so a crash between two of them does not change what this node may say.
+/// and certificates, so a crash between two of them does not change what this node may sign.
 std::vector<Record> split(Record record);
 Buffer encode(const Record& record);
 Result<Record> decode_record(ByteView bytes);

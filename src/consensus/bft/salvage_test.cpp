@@ -20,7 +20,7 @@ Candidate lettered(char letter, const Candidate* parent = nullptr) {
     return {.proposal = proposal, .digest = proposal.digest(), .signature = {}, .payload = payload};
 }
 
-consensus::JournalRecords journal_saying(
+consensus::JournalRecords journal_with_votes(
     const std::vector<std::pair<StatementKind, Candidate>>& statements) {
     consensus::JournalRecords journal;
     for (const auto& [kind, candidate] : statements) {
@@ -46,8 +46,8 @@ std::string salvaged(const std::vector<consensus::JournalRecords>& journals) {
 TEST(BftSalvage, ContinuesFromTheNewestProposalWithAVote) {
     using enum StatementKind;
     const Candidate a = lettered('a'), b = lettered('b', &a);
-    EXPECT_EQ(salvaged({journal_saying({{notarize, a}}),
-                        journal_saying({{notarize, a}, {propose, b}, {notarize, b}})}),
+    EXPECT_EQ(salvaged({journal_with_votes({{notarize, a}}),
+                        journal_with_votes({{notarize, a}, {propose, b}, {notarize, b}})}),
               "ab");
 }
 
@@ -64,8 +64,8 @@ TEST(BftSalvage, NeedsNoVoteForAProposalWithoutRival) {
 TEST(BftSalvage, AnEarlyProposalDoesNotReplaceWhatMayBeFinal) {
     using enum StatementKind;
     const Candidate a = lettered('a'), x = lettered('x'), early = lettered('y', &x);
-    EXPECT_EQ(salvaged({journal_saying({{notarize, x}, {propose, early}}),
-                        journal_saying({{notarize, a}, {finalize, a}})}),
+    EXPECT_EQ(salvaged({journal_with_votes({{notarize, x}, {propose, early}}),
+                        journal_with_votes({{notarize, a}, {finalize, a}})}),
               "a");
 }
 

@@ -1,4 +1,4 @@
-// R1, R3, R4, R5: the current view, and what this node says in it. [Simplex §2]
+// R1, R3, R4, R5: the current view, and what this node signs in it. [Simplex §2]
 #include "base/check.h"
 #include "base/sometimes.h"
 #include "consensus/bft/core.h"
@@ -72,8 +72,9 @@ std::optional<crypto::NodeSignature> Core::sign(const Statement& statement) {
     return std::nullopt;
 }
 
-/// So `say` will make all of them at once. If a device has to sign, its answers come first.
-bool Core::can_say(const std::vector<Statement>& statements) {
+/// So `sign_and_broadcast` will make all of them at once. If a device has to sign, its answers come
+/// first.
+bool Core::can_sign_all(const std::vector<Statement>& statements) {
     bool all = true;
     for (const Statement& one : statements) all = sign(one).has_value() && all;
     return all;
@@ -96,7 +97,7 @@ void Core::on_signed(const consensus::Signed& answer) {
 }
 
 // The only way to make a statement: past the gate, into the record, and out when that is durable.
-bool Core::say(StatementKind kind, View view, const Hash32& digest) {
+bool Core::sign_and_broadcast(StatementKind kind, View view, const Hash32& digest) {
     if (!may_participate() || is_closed()) return false;
     const Statement statement{.kind = kind, .epoch = epoch_.number, .view = view, .digest = digest};
     if (!gate_.allows(statement) || gate_.said(place(view), kind) != nullptr) return false;
@@ -115,7 +116,8 @@ void Core::vote() {
         if (view > current_) break;
         notarize(view);
         // R4: not after skipping the view, and only the digest that was notarized.
-        if (slot.notarized) say(StatementKind::finalize, view, slot.notarized->statement.digest);
+        if (slot.notarized)
+            sign_and_broadcast(StatementKind::finalize, view, slot.notarized->statement.digest);
     }
 }
 
@@ -139,7 +141,8 @@ void Core::notarize(View view) {
             check(known);
         }
         if (known.validity != Validity::good) continue;
-        if (say(StatementKind::notarize, view, digest) && epoch_.leader_of(view) != config_.self)
+        if (sign_and_broadcast(StatementKind::notarize, view, digest) &&
+            epoch_.leader_of(view) != config_.self)
             record_.keep(known.candidate);
         return;
     }
@@ -256,7 +259,7 @@ void Core::skip_if_due() {
         HF_SOMETIMES("bft.leader_let_its_turn_pass");
         idle_leaders_.insert(epoch_.leader_of(current_));
     }
-    say(StatementKind::skip, current_, Hash32{});
+    sign_and_broadcast(StatementKind::skip, current_, Hash32{});
 }
 
 // R5, one view early: so the turn of an absent member costs no time. Only if it missed a turn
@@ -264,7 +267,8 @@ void Core::skip_if_due() {
 void Core::skip_ahead() {
     const NodeId leader = epoch_.leader_of(current_ + 1);
     if (!idle_leaders_.contains(leader) || !silent_.contains(leader)) return;
-    if (say(StatementKind::skip, current_ + 1, Hash32{})) HF_SOMETIMES("bft.skipped_ahead");
+    if (sign_and_broadcast(StatementKind::skip, current_ + 1, Hash32{}))
+        HF_SOMETIMES("bft.skipped_ahead");
 }
 
 }  // namespace holdfast::bft

@@ -69,7 +69,7 @@ class Run {
             if (!silent_) lines_.push_back(std::move(line));
         });
     }
-    void say(std::string line) { lines_.push_back(std::move(line)); }
+    void print_line(std::string line) { lines_.push_back(std::move(line)); }
     [[nodiscard]] bool cut(const Packet& packet) const {
         return cuts_.contains({packet.from, packet.to});
     }
@@ -176,12 +176,12 @@ std::string Run::stanza(const std::vector<std::string>& texts) {
 void Run::try_command(const std::string& text) {
     const Words words = split(text);
     const auto found = commands().find(words.front());
-    if (found == commands().end()) return say("no such command: " + words.front());
+    if (found == commands().end()) return print_line("no such command: " + words.front());
     const bool names_node = words.size() > 1 && words.front() != "cluster" &&
                             words.front() != "add" && words.front() != "wait" &&
                             words.front() != "members" && words.front() != "run";
     if (names_node && !cluster_->machines().contains(node(words[1])))
-        return say("no such node: " + words[1]);
+        return print_line("no such node: " + words[1]);
     (this->*found->second)(words);
 }
 
@@ -239,7 +239,7 @@ void Run::on_propose(const Words& words) {
     const NodeId id = node(words.at(1));
     Machine& machine = cluster_->machine(id);
     for (size_t i = 2; i < words.size(); ++i) {
-        if (!machine.need) return say(words[1] + ": asks for no payload");
+        if (!machine.need) return print_line(words[1] + ": asks for no payload");
         const NeedPayload need = *machine.need;
         machine.need.reset();
         cluster_->feed(id, cluster_->payload_for(need, words[i]));
@@ -249,7 +249,7 @@ void Run::on_propose(const Words& words) {
 // seal 1 [wrongly]: its miner answers with a good nonce, or with a wrong one
 void Run::on_seal(const Words& words) {
     const NodeId id = node(words.at(1));
-    if (!cluster_->machine(id).seal) return say(words[1] + ": has nothing to seal");
+    if (!cluster_->machine(id).seal) return print_line(words[1] + ": has nothing to seal");
     cluster_->seal(id, words.size() < 3);
 }
 
@@ -276,7 +276,7 @@ void Run::on_probe(const Words& words) {
     for (const auto& [name, value] : probe)
         if (std::ranges::find(words, name) != words.end())
             text += fmt::format(" {}={}", name, value);
-    say(text);
+    print_line(text);
 }
 
 std::vector<size_t> Run::chosen(const Words& words) {
@@ -304,7 +304,7 @@ void Run::deliver_everything() {
 void Run::on_deliver(const Words& words) {
     if (words.size() == 1) return deliver_everything();
     const auto places = chosen(words);
-    if (places.empty()) return say("nothing is under way");
+    if (places.empty()) return print_line("nothing is under way");
     const std::string which = words.size() > 4 ? words[4] : "first";
     if (which == "last") return cluster_->deliver_packet(places.back());
     if (which == "first") return cluster_->deliver_packet(places.front());
@@ -314,7 +314,7 @@ void Run::on_deliver(const Words& words) {
 
 void Run::on_drop(const Words& words) {
     const auto places = chosen(words);
-    if (places.empty()) return say("nothing is under way");
+    if (places.empty()) return print_line("nothing is under way");
     const bool first_only = words.size() > 4 && words[4] == "first";
     size_t gone = 0;
     for (const size_t place : places) {
@@ -326,7 +326,7 @@ void Run::on_drop(const Words& words) {
 
 void Run::on_repeat(const Words& words) {
     const auto places = chosen(words);
-    if (places.empty()) return say("nothing is under way");
+    if (places.empty()) return print_line("nothing is under way");
     const Packet again = cluster_->packets()[places.front()];
     cluster_->packets().push_back(again);
 }
@@ -444,7 +444,7 @@ void Run::on_garbage(const Words& words) {
     for (size_t i = 4; i < words.size(); ++i) {
         const Words parts = split(words[i], '*');
         const auto part = from_hex(parts.at(0));
-        if (!part) return say("not hex: " + parts[0]);
+        if (!part) return print_line("not hex: " + parts[0]);
         const uint64_t times = parts.size() > 1 ? number(parts[1]) : 1;
         for (uint64_t n = 0; n < times; ++n) append(bytes, *part);
     }
@@ -454,8 +454,8 @@ void Run::on_garbage(const Words& words) {
 void Run::on_packets(const Words& words) {
     for (const size_t place : chosen(words)) {
         const Packet& packet = cluster_->packets()[place];
-        say(fmt::format("under way {} -> {}: {}", packet.from, packet.to,
-                        family_.describe_message(*packet.bytes)));
+        print_line(fmt::format("under way {} -> {}: {}", packet.from, packet.to,
+                               family_.describe_message(*packet.bytes)));
     }
 }
 
@@ -463,20 +463,21 @@ void Run::on_status(const Words& words) {
     for (const auto& [id, machine] : cluster_->machines()) {
         if (words.size() > 1 && id != node(words[1])) continue;
         if (!machine.engine) {
-            say(fmt::format("{} down", id));
+            print_line(fmt::format("{} down", id));
             continue;
         }
         const EngineStatus status = machine.engine->status();
-        say(fmt::format("{} {:<10} view={} leader={} final={} last={} epoch={}", id, status.role,
-                        status.view, status.leader ? fmt::to_string(*status.leader) : "none",
-                        status.final, status.last, status.members_epoch));
+        print_line(fmt::format("{} {:<10} view={} leader={} final={} last={} epoch={}", id,
+                               status.role, status.view,
+                               status.leader ? fmt::to_string(*status.leader) : "none",
+                               status.final, status.last, status.members_epoch));
     }
 }
 
 void Run::on_note(const Words& words) {
     const auto& engine = cluster_->machine(node(words.at(1))).engine;
     const std::string note = engine ? engine->status().note : "down";
-    say(words[1] + ": " + (note.empty() ? "nothing to note" : note));
+    print_line(words[1] + ": " + (note.empty() ? "nothing to note" : note));
 }
 
 void Run::on_silent(const Words&) {

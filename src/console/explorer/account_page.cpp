@@ -27,21 +27,21 @@ std::string history_panel(const Context& context, Names& names, const Address& a
     using End = History::End;
     std::string items, remark, links;
     for (const Executed& one : past.found)
-        items += list_item(
-            names, *one.transaction, one.receipt,
-            names.say("explorer.block.at", {names.block(one.height), time_text(one.timestamp)}),
-            address);
+        items += list_item(names, *one.transaction, one.receipt,
+                           names.translate("explorer.block.at",
+                                           {names.block(one.height), time_text(one.timestamp)}),
+                           address);
     if (past.end == End::genesis && items.empty())
-        remark = names.say(context.asked.from ? "explorer.end.no_more" : "explorer.end.none");
+        remark = names.translate(context.asked.from ? "explorer.end.no_more" : "explorer.end.none");
     if (past.end == End::exhausted)
-        remark = names.say("explorer.end.searched", {grouped(past.next.value + 1)});
-    if (past.end == End::archive) remark = names.say("explorer.end.archive");
-    if (past.end == End::deleted) remark = names.say("explorer.end.deleted");
+        remark = names.translate("explorer.end.searched", {grouped(past.next.value + 1)});
+    if (past.end == End::archive) remark = names.translate("explorer.end.archive");
+    if (past.end == End::deleted) remark = names.translate("explorer.end.deleted");
     if (context.asked.from)
-        links += names.link(account_path(address), names.say("explorer.page.newest"));
+        links += names.link(account_path(address), names.translate("explorer.page.newest"));
     if (past.end != End::genesis && past.end != End::deleted)
         links +=
-            names.link(account_path(address), names.say("explorer.page.older"),
+            names.link(account_path(address), names.translate("explorer.page.older"),
                        fmt::format("from={}{}", past.next,
                                    past.index ? fmt::format("&amp;index={}", *past.index) : ""));
     return names.panel("explorer.transactions",
@@ -62,31 +62,32 @@ std::string tokens_panel(Names& names, const Address& address, const History& pa
     for (const auto& [token, is_item] : has_items) {
         names.token(token);  // for its name
         if (const auto balance = names.balance_in(token, address))
-            items += fmt::format(
-                "<li>{}</li>", is_item ? names.say("explorer.tokens.items",
-                                                   {amount_text(*balance, 0), names.account(token)})
-                                       : names.amount(token, *balance, false));
+            items += fmt::format("<li>{}</li>", is_item ? names.translate("explorer.tokens.items",
+                                                                          {amount_text(*balance, 0),
+                                                                           names.account(token)})
+                                                        : names.amount(token, *balance, false));
     }
     if (items.empty()) return {};
     return names.panel("explorer.tokens", R"(<ul class="lines">)" + items + "</ul>" +
-                                              paragraph(names.say("explorer.tokens.text")));
+                                              paragraph(names.translate("explorer.tokens.text")));
 }
 
 std::string contract_panel(Names& names, const Address& address, size_t code_bytes) {
     if (!names.native(address).empty())
-        return names.panel("explorer.contract", paragraph(names.say("explorer.native.text")));
+        return names.panel("explorer.contract", paragraph(names.translate("explorer.native.text")));
     const Token& token = names.token(address, Names::subject_gas_max);
     std::string facts;
     if (!token.name.empty()) facts += names.row("explorer.token.name", user_text(token.name));
     if (!token.symbol.empty()) facts += names.row("explorer.token.symbol", user_text(token.symbol));
     if (token.decimals) facts += names.row("explorer.token.decimals", grouped(*token.decimals));
-    const std::string caution = facts.empty() ? "" : paragraph(names.say("explorer.token.text"));
+    const std::string caution =
+        facts.empty() ? "" : paragraph(names.translate("explorer.token.text"));
     const solidity::Verified* source = names.verified(address);
     facts += names.row("explorer.code", size_text(code_bytes)) +
              names.row("explorer.source",
                        names.link("/console/contract/" + to_hex0x(address.view()),
-                                  names.say(source == nullptr ? "explorer.source.none"
-                                                              : "explorer.source.verified")));
+                                  names.translate(source == nullptr ? "explorer.source.none"
+                                                                    : "explorer.source.verified")));
     return names.panel("explorer.contract", rows(facts) + caution);
 }
 
@@ -110,18 +111,21 @@ Page account_page(const Context& context, const Address& address) {
                           .ranges_max = context.asked.from ? ArchiveBudget::ranges_max : 0});
     std::string narrow = is_contract ? contract_panel(names, address, code.size()) : "";
     if (delegate)
-        narrow += names.panel("explorer.code", paragraph(names.say("explorer.code.delegated",
-                                                                   {names.account(*delegate)})));
+        narrow += names.panel(
+            "explorer.code",
+            paragraph(names.translate("explorer.code.delegated", {names.account(*delegate)})));
     narrow += tokens_panel(names, address, past);  // first, while the page has gas for names
     const std::string wide = history_panel(context, names, address, past);
     const std::string whole = crypto::with_checksum(address);
     if (has_proofs(context))
         narrow += proof_section(ProofKind::account, to_hex0x(address.view()), context.texts,
                                 {head, account.balance, account.nonce, {}, {}, {}});
-    std::string figures = figure(names.say("explorer.balance"), names.ether(account.balance));
-    if (!is_contract) figures += figure(names.say("explorer.nonce.next"), grouped(account.nonce));
-    figures += figure(names.say("explorer.as_of"), grouped(head.value));
-    const std::string kind = names.say(is_contract ? "explorer.contract" : "explorer.account");
+    std::string figures = figure(names.translate("explorer.balance"), names.ether(account.balance));
+    if (!is_contract)
+        figures += figure(names.translate("explorer.nonce.next"), grouped(account.nonce));
+    figures += figure(names.translate("explorer.as_of"), grouped(head.value));
+    const std::string kind =
+        names.translate(is_contract ? "explorer.contract" : "explorer.account");
     const std::string name = names.name(address);
     Page page = page_of(kind + " " + shortened(whole),
                         fmt::format(R"({}<h1>{} {}</h1><p class="lead"><code>{}</code></p>)"

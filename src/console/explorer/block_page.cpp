@@ -16,23 +16,23 @@ std::string transactions_panel(const Context& context, Names& names, const chain
     const Height height = block.header.number;
     if (count == 0)
         return names.panel("explorer.transactions",
-                           paragraph(names.say(height == Height{} ? "explorer.block.genesis"
-                                                                  : "explorer.block.empty")));
+                           paragraph(names.translate(height == Height{} ? "explorer.block.genesis"
+                                                                        : "explorer.block.empty")));
     const size_t first = std::min<size_t>(context.asked.from.value_or(0), count - 1);
     const size_t end = std::min(first + transactions_shown, count);
     std::string items, links;
     for (size_t i = first; i < end; ++i)
         items += list_item(names, *block.transactions[i], receipts[i], "");
     const auto link = [&](std::string_view key, size_t from) {
-        links += names.link(fmt::format("/console/block/{}", height), names.say(key),
+        links += names.link(fmt::format("/console/block/{}", height), names.translate(key),
                             fmt::format("from={}", from));
     };
     if (first > 0) link("explorer.page.previous", first - std::min(first, transactions_shown));
     if (end < count) link("explorer.page.next", end);
     const std::string part =
-        links.empty()
-            ? grouped(count)
-            : names.say("explorer.page.part", {grouped(first + 1), grouped(end), grouped(count)});
+        links.empty() ? grouped(count)
+                      : names.translate("explorer.page.part",
+                                        {grouped(first + 1), grouped(end), grouped(count)});
     return names.panel("explorer.transactions", list_of(items) + pager(links), soft(part));
 }
 
@@ -49,9 +49,10 @@ std::string certificate_panel(const Context& context, Height height) {
         "explorer.certificate",
         rows(html.row(signers.size() > signers_shown ? "explorer.signatures" : "explorer.signers",
                       listed) +
-             html.row("explorer.quorum", html.say(is_majority ? "explorer.quorum.half"
-                                                              : "explorer.quorum.two_thirds"))) +
-            paragraph(html.say("explorer.certificate.text")));
+             html.row("explorer.quorum",
+                      html.translate(is_majority ? "explorer.quorum.half"
+                                                 : "explorer.quorum.two_thirds"))) +
+            paragraph(html.translate("explorer.certificate.text")));
 }
 
 std::string hashes_panel(const Html& html, const chain::Block& block) {
@@ -70,22 +71,23 @@ std::string hashes_panel(const Html& html, const chain::Block& block) {
 Page block_page(const Context& context, Height height) {
     Names names(context);
     const Height head = context.reader.head();
-    if (height > head) return names.nothing(names.say("explorer.nothing.yet", {names.block(head)}));
+    if (height > head)
+        return names.nothing(names.translate("explorer.nothing.yet", {names.block(head)}));
     const auto block = context.reader.block(height);
     const auto receipts = block ? context.reader.receipts(height) : std::nullopt;
-    if (!receipts) return names.nothing(names.say("explorer.nothing.deleted"));
+    if (!receipts) return names.nothing(names.translate("explorer.nothing.deleted"));
     const chain::Header& header = block->header;
-    const std::string title = names.say("explorer.block.number", {grouped(height.value)});
+    const std::string title = names.translate("explorer.block.number", {grouped(height.value)});
     const std::string by = proposer(context, header);
     std::string facts =
         (by.empty() ? "" : names.row("explorer.proposer", by)) +
-        names.row("explorer.gas", names.say("explorer.gas.of", {grouped(header.gas_used),
-                                                                grouped(header.gas_limit)})) +
+        names.row("explorer.gas", names.translate("explorer.gas.of", {grouped(header.gas_used),
+                                                                      grouped(header.gas_limit)})) +
         names.row("explorer.base_fee",
                   amount_text(header.base_fee_per_gas, gwei_decimals) + " gwei");
     if (height < context.here_from && height > Height{})
-        facts += names.row("explorer.stored", names.say("explorer.stored.archive"));
-    const std::string steps = step(names, Reached::yes, names.say("explorer.step.executed"),
+        facts += names.row("explorer.stored", names.translate("explorer.stored.archive"));
+    const std::string steps = step(names, Reached::yes, names.translate("explorer.step.executed"),
                                    time_text(header.timestamp) + " UTC") +
                               last_steps(context, height);
     const bool replaces = context.was_replaced && context.was_replaced(height);
@@ -93,7 +95,7 @@ Page block_page(const Context& context, Height height) {
         title,
         fmt::format(
             R"({}{}<div class="top"><h1>{}</h1>{}</div>{}{})", names.trail({grouped(height.value)}),
-            notice(replaces ? names.say("explorer.rolled_back.block") : ""), title,
+            notice(replaces ? names.translate("explorer.rolled_back.block") : ""), title,
             names.neighbours(height, head), height == Height{} ? "" : steps_line(steps),
             columns(
                 transactions_panel(context, names, *block, *receipts) + hashes_panel(names, *block),

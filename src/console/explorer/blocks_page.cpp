@@ -22,10 +22,10 @@ std::string newest_panel(const Context& context) {
     std::string items;
     for (const Executed& one : newest.found)
         items += list_item(names, *one.transaction, one.receipt,
-                           names.say("explorer.block.number", {names.block(one.height)}));
+                           names.translate("explorer.block.number", {names.block(one.height)}));
     return names.panel("explorer.newest",
-                       items.empty() ? paragraph(names.say("explorer.newest.none",
-                                                           {grouped(newest_blocks_searched)}))
+                       items.empty() ? paragraph(names.translate("explorer.newest.none",
+                                                                 {grouped(newest_blocks_searched)}))
                                      : list_of(items));
 }
 
@@ -51,17 +51,18 @@ std::string blocks_panel(const Context& context, Height top) {
         links += html.link(top + blocks_shown >= reader.head()
                                ? "/console/blocks"
                                : fmt::format("/console/blocks/{}", top + blocks_shown),
-                           html.say("explorer.page.newer"));
+                           html.translate("explorer.page.newer"));
     if (shown <= top.value && !is_deleted)
         links += html.link(fmt::format("/console/blocks/{}", top - shown),
-                           html.say("explorer.page.older"));
+                           html.translate("explorer.page.older"));
     return html.panel(
         "explorer.blocks",
         fmt::format(R"(<table><thead><tr><th>{}</th><th>{}</th><th class="wide">{}</th><th>{}</th>)"
                     "</tr></thead><tbody>{}</tbody></table>{}{}",
-                    html.say("explorer.block"), html.say("explorer.time"),
-                    html.say("explorer.proposer"), html.say("explorer.transactions"), lines,
-                    is_deleted ? paragraph(html.say("explorer.end.deleted")) : "", pager(links)));
+                    html.translate("explorer.block"), html.translate("explorer.time"),
+                    html.translate("explorer.proposer"), html.translate("explorer.transactions"),
+                    lines, is_deleted ? paragraph(html.translate("explorer.end.deleted")) : "",
+                    pager(links)));
 }
 
 }  // namespace
@@ -69,10 +70,10 @@ std::string blocks_panel(const Context& context, Height top) {
 Page blocks_page(const Context& context, std::optional<Height> upto) {
     const Html html(context);
     const Height top = std::min(upto.value_or(context.reader.head()), context.reader.head());
-    const std::string heading =
-        html.say(upto ? "explorer.blocks.upto" : "explorer.blocks.head", {grouped(top.value)});
+    const std::string heading = html.translate(
+        upto ? "explorer.blocks.upto" : "explorer.blocks.head", {grouped(top.value)});
     const std::string blocks = blocks_panel(context, top);
-    return page_of(html.say("explorer.blocks"),
+    return page_of(html.translate("explorer.blocks"),
                    fmt::format("{}<h1>{}</h1>{}", html.tabs(true), heading,
                                upto ? blocks
                                     : fmt::format(R"(<div class="halves">{}{}</div>)",

@@ -81,11 +81,11 @@ std::string_view panic_text_key(uint8_t code) {
 }
 
 std::string reason_of(Names& names, const Calls& calls) {
-    if (calls.exit == evm::Exit::out_of_gas) return names.say("explorer.reason.gas");
+    if (calls.exit == evm::Exit::out_of_gas) return names.translate("explorer.reason.gas");
     if (calls.exit != evm::Exit::revert && calls.output.empty())
-        return calls.count == 0 ? names.say("explorer.reason.none")
+        return calls.count == 0 ? names.translate("explorer.reason.none")
                                 : user_text(evm::error_text(calls.exit));
-    if (calls.output.empty()) return names.say("explorer.reason.none");
+    if (calls.output.empty()) return names.translate("explorer.reason.none");
     const auto error = names.error(calls.raised_by, calls.output);
     if (!error) {
         // The start of a text that is too long to be kept whole.
@@ -93,28 +93,30 @@ std::string reason_of(Names& names, const Calls& calls) {
         if (calls.output.size() == input_bytes_max &&
             equal(ByteView(calls.output).first(4), ledger::abi::selector("Error(string)")))
             return "<q>" + user_text(text_of(calls.output).substr(text_at)) + "</q>";
-        return names.say("explorer.reason.unknown", {hex_code(calls.output)});
+        return names.translate("explorer.reason.unknown", {hex_code(calls.output)});
     }
     const solidity::Value* only = error->values.size() == 1 ? &error->values.front() : nullptr;
     if (only != nullptr && error->name == "Error" && only->kind == solidity::Kind::string)
         return "<q>" + user_text(text_of(only->bytes)) + "</q>";
     if (only != nullptr && error->name == "Panic" && only->kind == solidity::Kind::unsigned_number)
         if (const std::string_view key = panic_text_key(only->bytes.back()); !key.empty())
-            return names.say(key);
+            return names.translate(key);
     return Names::name_of(*error) + names.values(*error);
 }
 
 std::string item_of(Names& names, const SeenCall& call) {
     const auto decoded = call.is_creation ? std::nullopt : names.call(call.contract, call.input);
     std::string text = names.account(call.contract);
-    if (decoded) text = names.say("explorer.function.of", {Names::name_of(*decoded), text});
-    if (call.is_creation) text = names.say("explorer.call.creates", {call.has_failed ? "" : text});
-    if (call.is_delegated) text += " " + soft(names.say("explorer.call.delegated"));
+    if (decoded) text = names.translate("explorer.function.of", {Names::name_of(*decoded), text});
+    if (call.is_creation)
+        text = names.translate("explorer.call.creates", {call.has_failed ? "" : text});
+    if (call.is_delegated) text += " " + soft(names.translate("explorer.call.delegated"));
     if (!call.value.is_zero())
-        text = names.say("explorer.call.with", {text, names.ether(call.value)});
+        text = names.translate("explorer.call.with", {text, names.ether(call.value)});
     if (call.is_undone && !call.has_failed)
-        text = fmt::format("<b>{}</b> {}", names.say("explorer.call.undone"), text);
-    if (call.has_failed) text = fmt::format("<b>{}</b> {}", names.say("explorer.failed"), text);
+        text = fmt::format("<b>{}</b> {}", names.translate("explorer.call.undone"), text);
+    if (call.has_failed)
+        text = fmt::format("<b>{}</b> {}", names.translate("explorer.failed"), text);
     return fmt::format(R"(<li class="depth{}">{}</li>)", std::min(call.depth, indent_max), text);
 }
 
@@ -135,7 +137,8 @@ std::optional<Replayed> replayed(const Context& context, Names& names,
     for (const SeenCall& call : calls.seen) result.calls += item_of(names, call);
     result.calls = fmt::format(R"(<ol class="calls">{}</ol>)", result.calls);
     if (calls.count > calls_max)
-        result.calls += paragraph(names.say("explorer.more", {grouped(calls.count - calls_max)}));
+        result.calls +=
+            paragraph(names.translate("explorer.more", {grouped(calls.count - calls_max)}));
     return result;
 }
 

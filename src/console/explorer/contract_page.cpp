@@ -19,7 +19,7 @@ std::string file_element(const Html& html, const std::string& name, const std::s
     return fmt::format(R"(<details class="file"{}><summary>{} {}</summary>{}</details>)",
                        is_open ? " open" : "", user_text(name), soft(size_text(text.size())),
                        fits ? R"(<pre lang="en">)" + source_lines(text) + "</pre>"
-                            : paragraph(html.say("explorer.source.large")));
+                            : paragraph(html.translate("explorer.source.large")));
 }
 
 std::string source_panel(const Html& html, const solidity::Verified& source) {
@@ -41,7 +41,8 @@ std::string interface_panel(const Html& html, const solidity::Abi& abi) {
                 items += fmt::format("<li><code><b>{}</b>({})</code></li>", user_text(entry.name),
                                      user_text(entry.parameters(), parameters_shown));
         if (count > entries_shown)
-            items += "<li>" + html.say("explorer.more", {grouped(count - entries_shown)}) + "</li>";
+            items += "<li>" + html.translate("explorer.more", {grouped(count - entries_shown)}) +
+                     "</li>";
         return count == 0 ? "" : html.row(key, R"(<ul class="lines">)" + items + "</ul>");
     };
     return html.panel("explorer.abi",
@@ -60,7 +61,8 @@ std::string filled_row(const Html& html, std::string_view key,
             items += fmt::format("<li>{} <code>{}</code></li>", shows_names ? user_text(name) : "",
                                  user_text(value));
     if (count > filled_shown)
-        items += "<li>" + html.say("explorer.more", {grouped(count - filled_shown)}) + "</li>";
+        items +=
+            "<li>" + html.translate("explorer.more", {grouped(count - filled_shown)}) + "</li>";
     return items.empty() ? "" : html.row(key, R"(<ul class="lines">)" + items + "</ul>");
 }
 
@@ -68,14 +70,15 @@ std::string facts_panel(const Html& html, const solidity::Verified& source,
                         const Address& address) {
     return html.panel(
         "explorer.verification",
-        rows(html.row("explorer.compiler", "solc " + user_text(source.compiler)) +
-             html.row("explorer.match", html.say(source.is_exact ? "explorer.match.exact"
-                                                                 : "explorer.match.partial")) +
-             filled_row(html, "explorer.immutables", source.immutables, false) +
-             filled_row(html, "explorer.libraries", source.libraries, true) +
-             html.row("explorer.also", html.link("/v1/contracts/" + to_hex0x(address.view()),
-                                                 html.say("explorer.source.json")))) +
-            paragraph(html.say("explorer.verification.text")));
+        rows(
+            html.row("explorer.compiler", "solc " + user_text(source.compiler)) +
+            html.row("explorer.match", html.translate(source.is_exact ? "explorer.match.exact"
+                                                                      : "explorer.match.partial")) +
+            filled_row(html, "explorer.immutables", source.immutables, false) +
+            filled_row(html, "explorer.libraries", source.libraries, true) +
+            html.row("explorer.also", html.link("/v1/contracts/" + to_hex0x(address.view()),
+                                                html.translate("explorer.source.json")))) +
+            paragraph(html.translate("explorer.verification.text")));
 }
 
 }  // namespace
@@ -83,25 +86,27 @@ std::string facts_panel(const Html& html, const solidity::Verified& source,
 Page contract_page(const Context& context, const Address& address) {
     Names names(context);
     if (context.reader.account_at_head(address).code_hash == chain::new_account().code_hash)
-        return names.nothing(names.say("explorer.nothing.code", {names.address(address)}));
+        return names.nothing(names.translate("explorer.nothing.code", {names.address(address)}));
     if (!names.native(address).empty()) return account_page(context, address);
     const std::string whole = crypto::with_checksum(address);
-    const std::string trail = names.trail({names.address(address), names.say("explorer.source")});
-    const std::string title = names.say("explorer.source") + " " + shortened(whole);
-    if (!context.is_node) return names.nothing(names.say("explorer.nothing.sources"));
+    const std::string trail =
+        names.trail({names.address(address), names.translate("explorer.source")});
+    const std::string title = names.translate("explorer.source") + " " + shortened(whole);
+    if (!context.is_node) return names.nothing(names.translate("explorer.nothing.sources"));
     const solidity::Verified* source = names.verified(address);
     if (source == nullptr)
         return page_of(
             title, fmt::format(R"({}<h1>{}</h1><p class="lead">{}</p><div class="command"><code>)"
                                "holdfast contract verify {} --input BUILD_INFO.json --solc solc "
                                R"(--config config.toml</code></div>)",
-                               trail, names.say("explorer.unverified"),
-                               names.say("explorer.unverified.text"), whole));
-    return page_of(title,
-                   fmt::format(R"({}<h1>{}</h1><p class="lead checked">{}{}</p>{}{}{})", trail,
-                               names.account(address), icon(Level::well),
-                               names.say("explorer.verified"), facts_panel(names, *source, address),
-                               interface_panel(names, source->abi), source_panel(names, *source)));
+                               trail, names.translate("explorer.unverified"),
+                               names.translate("explorer.unverified.text"), whole));
+    return page_of(
+        title,
+        fmt::format(R"({}<h1>{}</h1><p class="lead checked">{}{}</p>{}{}{})", trail,
+                    names.account(address), icon(Level::well), names.translate("explorer.verified"),
+                    facts_panel(names, *source, address), interface_panel(names, source->abi),
+                    source_panel(names, *source)));
 }
 
 }  // namespace holdfast::console::explorer

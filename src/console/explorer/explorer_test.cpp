@@ -80,7 +80,7 @@ class Explorer : public ::testing::Test {
     Page find(const FixedBytes<N, Tag>& name, std::string_view query = "") {
         return find(to_hex0x(name.view()), query);
     }
-    static ::testing::AssertionResult says(const Page& page, const std::string& part) {
+    static ::testing::AssertionResult shows_text(const Page& page, const std::string& part) {
         const std::string text = without_tags(page);
         if (text.contains(part)) return ::testing::AssertionSuccess();
         return ::testing::AssertionFailure() << "no \"" << part << "\" in: " << text;
@@ -96,14 +96,15 @@ class Explorer : public ::testing::Test {
 
 TEST_F(Explorer, FollowsAPaymentUntilItIsCertified) {
     const Hash32 hash = send(bob, {}, led::ether * U256(3) / U256(2));
-    EXPECT_TRUE(says(find(hash), short_name(alice) + " paid 1.5 ether to " + short_name(bob)));
-    EXPECT_TRUE(says(find(hash), "waits for signatures"));
+    EXPECT_TRUE(
+        shows_text(find(hash), short_name(alice) + " paid 1.5 ether to " + short_name(bob)));
+    EXPECT_TRUE(shows_text(find(hash), "waits for signatures"));
     EXPECT_TRUE(find(hash).frame.is_live);
     chain.certify_head();
-    EXPECT_TRUE(says(find(hash), "3 of 3 members signed"));
+    EXPECT_TRUE(shows_text(find(hash), "3 of 3 members signed"));
     EXPECT_FALSE(find(hash).frame.is_live);
-    EXPECT_TRUE(says(find("1"), "Signed by members1, 2 and 3"));
-    EXPECT_TRUE(says(find("1"), "Proposed bymember 1"));
+    EXPECT_TRUE(shows_text(find("1"), "Signed by members1, 2 and 3"));
+    EXPECT_TRUE(shows_text(find("1"), "Proposed bymember 1"));
 }
 
 TEST_F(Explorer, WaitsForNoCertificateOnADevelopmentNetwork) {
@@ -111,8 +112,8 @@ TEST_F(Explorer, WaitsForNoCertificateOnADevelopmentNetwork) {
     Context network = context();
     network.is_node = false;
     const Page page = transaction_page(network, hash, {});
-    EXPECT_TRUE(says(page, "In block 1"));
-    EXPECT_FALSE(page.frame.is_live || says(page, "Certified") || says(page, "Proof"));
+    EXPECT_TRUE(shows_text(page, "In block 1"));
+    EXPECT_FALSE(page.frame.is_live || shows_text(page, "Certified") || shows_text(page, "Proof"));
 }
 
 TEST_F(Explorer, SaysWhyATransactionIsInNoBlock) {
@@ -121,11 +122,13 @@ TEST_F(Explorer, SaysWhyATransactionIsInNoBlock) {
         return transaction_page(context(), late->hash, known);
     };
     EXPECT_EQ(page({}).status, 404U);
-    EXPECT_TRUE(says(page({.pending = late}), "Pending: " + short_name(alice) + " pays 1 ether"));
-    EXPECT_TRUE(says(page({.pending = late}), "waits for the sender's nonce 0"));
-    EXPECT_TRUE(says(page({.pending = late, .rolled_back = Height(7)}), "Block 7 was rolled back"));
+    EXPECT_TRUE(
+        shows_text(page({.pending = late}), "Pending: " + short_name(alice) + " pays 1 ether"));
+    EXPECT_TRUE(shows_text(page({.pending = late}), "waits for the sender's nonce 0"));
+    EXPECT_TRUE(
+        shows_text(page({.pending = late, .rolled_back = Height(7)}), "Block 7 was rolled back"));
     const Error replaced{{"transaction.replaced"}, to_hex0x(Hash32{}.view())};
-    EXPECT_TRUE(says(page({.dropped = replaced}), "replaced it with 0x000000…0000"));
+    EXPECT_TRUE(shows_text(page({.dropped = replaced}), "replaced it with 0x000000…0000"));
 }
 
 TEST_F(Explorer, FindsWhatPeoplePaste) {
@@ -140,7 +143,7 @@ TEST_F(Explorer, FindsWhatPeoplePaste) {
         EXPECT_EQ(find(typed).frame.title, "Transaction " + shortened(hash)) << typed;
     for (const std::string& typed : {address, address.substr(0, 22), short_name(bob)})
         EXPECT_EQ(find(typed).frame.title, "Account " + short_name(bob)) << typed;
-    EXPECT_TRUE(says(find("0x00000000000000"), "Validators contract"));
+    EXPECT_TRUE(shows_text(find("0x00000000000000"), "Validators contract"));
     EXPECT_EQ(asked_in("lang=zh&q=1%2C029+%zz%").typed, "1,029 %zz%");
 }
 
@@ -159,7 +162,7 @@ TEST_F(Explorer, RefusesNonsenseInWords) {
         {std::string(64, 'e'), "no transaction and no block"}};
     for (const auto& [typed, why] : all) {
         EXPECT_EQ(find(typed).status, 404U) << typed;
-        EXPECT_TRUE(says(find(typed), why));
+        EXPECT_TRUE(shows_text(find(typed), why));
     }
 }
 
@@ -188,12 +191,12 @@ TEST_F(Explorer, PagesThroughEachTransactionOfAnAccountOnce) {
         EXPECT_EQ(found, expected);
     }
     EXPECT_TRUE(find(bob).frame.main.contains("?lang=en&amp;from=3&amp;index=43"));
-    EXPECT_TRUE(says(find("3", "from=50"), "51 to 70 of 70"));
-    EXPECT_TRUE(says(find("3", "from=99999"), "70 to 70 of 70"));
+    EXPECT_TRUE(shows_text(find("3", "from=50"), "51 to 70 of 70"));
+    EXPECT_TRUE(shows_text(find("3", "from=99999"), "70 to 70 of 70"));
     chain.certify_all();
     chain.ledger().prune(Height(4));
-    EXPECT_TRUE(says(find(bob), "does not have older blocks"));
-    EXPECT_TRUE(says(blocks_page(context(), {}), "does not have older blocks"));
+    EXPECT_TRUE(shows_text(find(bob), "does not have older blocks"));
+    EXPECT_TRUE(shows_text(blocks_page(context(), {}), "does not have older blocks"));
     EXPECT_EQ(find("3").status, 404U);
 }
 
@@ -202,10 +205,11 @@ TEST_F(Explorer, ShowsTheNameOfATokenAsTextNextToItsAddress) {
     const Bytes answer = ledger::abi::Encoder().word(32).bytes(view_of(name)).take();
     const Address token = deploy(answering(transferring(alice, bob), answer));
     const Hash32 hash = send(token, {1});
-    EXPECT_TRUE(says(find(hash), "paid 1,250 units of &lt;script&gt;{1}[U+202E]&#xfffd;x... " +
-                                     short_name(token) + " to " + short_name(bob)));
+    EXPECT_TRUE(
+        shows_text(find(hash), "paid 1,250 units of &lt;script&gt;{1}[U+202E]&#xfffd;x... " +
+                                   short_name(token) + " to " + short_name(bob)));
     for (const Page& page : {find(hash), find(token), find(bob), blocks_page(context(), {})}) {
-        EXPECT_TRUE(says(page, "&lt;script&gt;"));
+        EXPECT_TRUE(shows_text(page, "&lt;script&gt;"));
         for (const std::string& bad : {std::string("<script>"), std::string("\u202e"),
                                        std::string("\xff"), std::string(201, 'x')})
             EXPECT_FALSE(page.frame.main.contains(bad));
@@ -214,13 +218,14 @@ TEST_F(Explorer, ShowsTheNameOfATokenAsTextNextToItsAddress) {
 
 TEST_F(Explorer, NeverSaysThatAnAccountPaidWhichDidNotSign) {
     const Address token = deploy(transferring(bob, alice));
-    EXPECT_TRUE(says(find(send(token, {1})), short_name(alice) + " moved 1,250 units of token"));
+    EXPECT_TRUE(
+        shows_text(find(send(token, {1})), short_name(alice) + " moved 1,250 units of token"));
 }
 
 TEST_F(Explorer, GivesUpOnAContractThatNeverAnswers) {
     const Address endless = deploy(led::assemble({Opcode::jumpdest, 0, Opcode::jump}));
-    EXPECT_TRUE(says(find(endless), "not verified"));
-    EXPECT_TRUE(says(find(send(endless, {1})), "It ran out of gas"));
+    EXPECT_TRUE(shows_text(find(endless), "not verified"));
+    EXPECT_TRUE(shows_text(find(send(endless, {1})), "It ran out of gas"));
 }
 
 TEST_F(Explorer, SaysWhyACallFailedAndWhere) {
@@ -228,32 +233,33 @@ TEST_F(Explorer, SaysWhyACallFailedAndWhere) {
         deploy(answering({}, ledger::abi::encode_revert("<b>no"), Opcode::revert));
     const Address outer = deploy(led::caller_of(Opcode::call));
     const Hash32 hash = send(outer, led::call_data_for(inner, {}));
-    EXPECT_TRUE(says(find(hash), "Failed: " + short_name(alice) + " calls " + short_name(outer)));
-    EXPECT_TRUE(says(find(hash), "Why it failed&lt;b&gt;no"));
-    EXPECT_TRUE(says(find(hash, "show=calls"), "Failed " + short_name(inner)));
+    EXPECT_TRUE(
+        shows_text(find(hash), "Failed: " + short_name(alice) + " calls " + short_name(outer)));
+    EXPECT_TRUE(shows_text(find(hash), "Why it failed&lt;b&gt;no"));
+    EXPECT_TRUE(shows_text(find(hash, "show=calls"), "Failed " + short_name(inner)));
     for (uint64_t i = 0; i <= ledger::history_blocks; ++i) chain.execute({});
     chain.certify_all();
-    EXPECT_TRUE(says(find(hash), "its block is too old"));
+    EXPECT_TRUE(shows_text(find(hash), "its block is too old"));
 }
 
 TEST_F(Explorer, NamesNativeContractsAndTheirFunctions) {
     Bytes data = to_bytes(ByteView(ledger::abi::selector("removeMember(uint64)")));
     append(data, ledger::abi::word_of(3).view());
     const Page page = find(send(ledger::validators_address(), data));
-    EXPECT_TRUE(says(page, "removeMember of Validators contract"));
-    EXPECT_TRUE(says(page, "id 3"));
-    EXPECT_TRUE(says(page, "Why it failed"));
+    EXPECT_TRUE(shows_text(page, "removeMember of Validators contract"));
+    EXPECT_TRUE(shows_text(page, "id 3"));
+    EXPECT_TRUE(shows_text(page, "Why it failed"));
 }
 
 TEST_F(Explorer, ShowsNoPaymentInCallsThatMadeNone) {
     const Address undoing = deploy(
         led::assemble({0, 0, 0, 0, 1, bob, Opcode::gas, Opcode::call, 0, 0, Opcode::revert}));
-    EXPECT_TRUE(
-        says(find(send(undoing, {1}, 1), "show=calls"), "Undone " + short_name(bob) + " with"));
+    EXPECT_TRUE(shows_text(find(send(undoing, {1}, 1), "show=calls"),
+                           "Undone " + short_name(bob) + " with"));
     const Address keeping =
         deploy(led::assemble({0, 0, 0, 0, 1, bob, Opcode::gas, Opcode::callcode}));
     const Page page = find(send(keeping, {1}, 1), "show=calls");
-    EXPECT_TRUE(says(page, short_name(bob) + " (delegated call)Details"));
+    EXPECT_TRUE(shows_text(page, short_name(bob) + " (delegated call)Details"));
 }
 
 TEST_F(Explorer, ShowsTheFateOfABundleNextToItsPayments) {
@@ -263,8 +269,8 @@ TEST_F(Explorer, ShowsTheFateOfABundleNextToItsPayments) {
         .moves = {{Hash32{{1}}, bob, here, alice, here, 1},
                   {here, alice, here, bob, here, led::ether * U256(1'000'000)}}};
     const Page page = find(send(ledger::links_address(), ledger::encode_refuse(bundle)));
-    EXPECT_TRUE(says(page, "Proposed paymentsRefused here: nothing was paid"));
-    EXPECT_TRUE(says(page, "1,000,000 ether of this ledger"));
+    EXPECT_TRUE(shows_text(page, "Proposed paymentsRefused here: nothing was paid"));
+    EXPECT_TRUE(shows_text(page, "1,000,000 ether of this ledger"));
 }
 
 TEST_F(Explorer, CallsOnlyAPostToItsInboxSealed) {
@@ -273,9 +279,10 @@ TEST_F(Explorer, CallsOnlyAPostToItsInboxSealed) {
         return deploy(led::assemble({0x100 + kind, topic, 0, 0, static_cast<Opcode>(0xa2)}));
     };
     const Address inbox = announcing(0), other = announcing(2);
-    EXPECT_TRUE(says(find(send(inbox, {1, 0, 7})), short_name(inbox) + " with 3 B of sealed data"));
-    EXPECT_FALSE(says(find(send(inbox, {9, 9, 9})), "ealed"));
-    EXPECT_TRUE(says(find(send(other, {1, 2})), "called " + short_name(other) + "Executed"));
+    EXPECT_TRUE(
+        shows_text(find(send(inbox, {1, 0, 7})), short_name(inbox) + " with 3 B of sealed data"));
+    EXPECT_FALSE(shows_text(find(send(inbox, {9, 9, 9})), "ealed"));
+    EXPECT_TRUE(shows_text(find(send(other, {1, 2})), "called " + short_name(other) + "Executed"));
 }
 
 TEST_F(Explorer, ShowsAuthorizations) {
@@ -283,7 +290,7 @@ TEST_F(Explorer, ShowsAuthorizations) {
     pending->transaction.authorizations.push_back(
         {.code_address = bob, .signature = pending->transaction.signature});
     const Page page = transaction_page(context(), pending->hash, {.pending = pending});
-    EXPECT_TRUE(says(page, "asks to run the code of " + short_name(bob)));
+    EXPECT_TRUE(shows_text(page, "asks to run the code of " + short_name(bob)));
 }
 
 TEST_F(Explorer, ShowsATokenAmongContractsThatBurnAllGas) {
@@ -294,8 +301,8 @@ TEST_F(Explorer, ShowsATokenAmongContractsThatBurnAllGas) {
     Bytes burning = led::assemble({1, Opcode::calldatasize, Opcode::sub, 0, Opcode::jumpi});
     append(burning, transferring(alice, bob));
     for (int i = 0; i < 15; ++i) send(deploy(burning), {1});
-    EXPECT_TRUE(says(find(bob), "paid 12.5 token " + short_name(good)));
-    EXPECT_TRUE(says(find(bob), "0.02 token " + short_name(good)));
+    EXPECT_TRUE(shows_text(find(bob), "paid 12.5 token " + short_name(good)));
+    EXPECT_TRUE(shows_text(find(bob), "0.02 token " + short_name(good)));
 }
 
 TEST(Amounts, HaveTheDecimalsOfTheirToken) {

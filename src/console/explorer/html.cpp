@@ -130,19 +130,19 @@ std::string Html::transaction(const Hash32& hash) const {
 
 std::string Html::ether(const U256& wei) const {
     constexpr size_t decimals = 18;
-    return say("explorer.ether", {amount_text(wei, decimals)});
+    return translate("explorer.ether", {amount_text(wei, decimals)});
 }
 
 std::string Html::row(std::string_view key, std::string_view value) const {
-    return row_of(say(key), value);
+    return row_of(translate(key), value);
 }
 
 std::string Html::panel(std::string_view key, std::string_view body, std::string_view aside) const {
-    return panel_of(say(key), body, aside);
+    return panel_of(translate(key), body, aside);
 }
 
 std::string Html::trail(const std::vector<std::string>& steps) const {
-    std::string items = "<li>" + link("/console/blocks", say("explorer.blocks")) + "</li>";
+    std::string items = "<li>" + link("/console/blocks", translate("explorer.blocks")) + "</li>";
     for (const std::string& step : steps) items += "<li>" + step + "</li>";
     return fmt::format(R"(<ol class="trail">{}</ol>)", items);
 }
@@ -150,7 +150,7 @@ std::string Html::trail(const std::vector<std::string>& steps) const {
 std::string Html::tabs(bool is_blocks) const {
     const auto tab = [this](std::string_view path, std::string_view key, bool is_here) {
         return fmt::format(R"(<a href="{}"{}>{}</a>)", href(path),
-                           is_here ? R"( aria-current="page")" : "", say(key));
+                           is_here ? R"( aria-current="page")" : "", translate(key));
     };
     return fmt::format(R"(<p class="views">{}{}</p>)",
                        tab("/console/blocks", "explorer.blocks", is_blocks),
@@ -160,7 +160,7 @@ std::string Html::tabs(bool is_blocks) const {
 std::string Html::neighbours(Height height, Height head) const {
     const auto arrow = [this](Height to, std::string_view key, std::string_view sign) {
         return fmt::format(R"(<a href="{}" aria-label="{}">{}</a>)",
-                           href(fmt::format("/console/block/{}", to)), say(key), sign);
+                           href(fmt::format("/console/block/{}", to)), translate(key), sign);
     };
     return fmt::format(
         R"(<span class="arrows">{}{}</span>)",
@@ -169,9 +169,9 @@ std::string Html::neighbours(Height height, Height head) const {
 }
 
 Page Html::nothing(std::string_view why) const {
-    const std::string title = say("explorer.nothing");
+    const std::string title = translate("explorer.nothing");
     Page page = page_of(title, fmt::format(R"({}<h1>{}</h1><p class="lead">{}</p>)",
-                                           trail({say("explorer.search")}), title, why));
+                                           trail({translate("explorer.search")}), title, why));
     page.status = 404;
     return page;
 }

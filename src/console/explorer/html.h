@@ -27,9 +27,9 @@ class Html {
     Html(const Texts& texts, const Links& links) : texts_(texts), links_(links) {}
     explicit Html(const Context& context) : Html(context.texts, context.links) {}
 
-    [[nodiscard]] std::string say(std::string_view key,
-                                  const std::vector<std::string>& values = {}) const {
-        return texts_.say(key, values);
+    [[nodiscard]] std::string translate(std::string_view key,
+                                        const std::vector<std::string>& values = {}) const {
+        return texts_.translate(key, values);
     }
     /// An attribute's value. `query`: such as "from=50".
     [[nodiscard]] std::string href(std::string_view path, std::string_view query = {}) const;

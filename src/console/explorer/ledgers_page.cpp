@@ -22,12 +22,13 @@ std::string linked_panel(const Context& context, const Html& html) {
             lines += row_of(fmt::format("<code>{}</code>", chain::to_string(link->engine)),
                             hex_code(name.view()));
     if (all.empty())
-        return html.panel("explorer.linked", paragraph(html.say("explorer.linked.none")));
+        return html.panel("explorer.linked", paragraph(html.translate("explorer.linked.none")));
     const size_t rest = all.size() - std::min(all.size(), ledgers_shown);
-    return html.panel("explorer.linked",
-                      paragraph(html.say("explorer.linked.text")) + rows(lines) +
-                          (rest == 0 ? "" : paragraph(html.say("explorer.more", {grouped(rest)}))),
-                      soft(grouped(all.size())));
+    return html.panel(
+        "explorer.linked",
+        paragraph(html.translate("explorer.linked.text")) + rows(lines) +
+            (rest == 0 ? "" : paragraph(html.translate("explorer.more", {grouped(rest)}))),
+        soft(grouped(all.size())));
 }
 
 std::optional<chain::Bundle> bundle_of(const Context& context, const ledger::OpenBundle& open) {
@@ -46,25 +47,26 @@ std::string bundles_panel(const Context& context, const Names& names) {
          ledger::open_bundles(context.reader, first, bundles_shown, ledger::Told::names)) {
         const auto bundle = bundle_of(context, open);
         lines += row_of(
-            names.say("explorer.block.number", {names.block(open.record.since)}),
+            names.translate("explorer.block.number", {names.block(open.record.since)}),
             fmt::format("<b>{}</b>{}<p>{}</p>", names.fate(open.record.fate),
                         bundle ? names.moves(*bundle) : "", soft(hex_code(open.name.view()))));
     }
     const auto link = [&](std::string_view key, uint64_t from) {
-        links += names.link("/console/ledgers", names.say(key), fmt::format("from={}", from));
+        links += names.link("/console/ledgers", names.translate(key), fmt::format("from={}", from));
     };
     if (first > 0) link("explorer.page.previous", first - std::min<uint64_t>(first, bundles_shown));
     if (first + bundles_shown < count) link("explorer.page.next", first + bundles_shown);
-    return names.panel("explorer.bundles",
-                       paragraph(names.say("explorer.bundles.text")) + rows(lines) + pager(links),
-                       soft(grouped(count)));
+    return names.panel(
+        "explorer.bundles",
+        paragraph(names.translate("explorer.bundles.text")) + rows(lines) + pager(links),
+        soft(grouped(count)));
 }
 
 std::string private_panel(const Context& context, Names& names) {
     if (context.genesis.traits().is_private) {
         const chain::HostedParameters& host = context.genesis.hosted;
         return names.panel("explorer.hosted",
-                           paragraph(names.say("explorer.hosted.text")) +
+                           paragraph(names.translate("explorer.hosted.text")) +
                                rows(names.row("explorer.hosted.by", hex_code(host.ledger.view())) +
                                     names.row("explorer.inbox", hex_code(host.inbox.view()))));
     }
@@ -78,50 +80,53 @@ std::string private_panel(const Context& context, Names& names) {
                                             .blocks_max = blocks_searched});
     std::string items;
     for (const Executed& one : posts.found)
-        items += list_item(
-            names, *one.transaction, one.receipt,
-            names.say("explorer.block.at", {names.block(one.height), time_text(one.timestamp)}));
+        items += list_item(names, *one.transaction, one.receipt,
+                           names.translate("explorer.block.at",
+                                           {names.block(one.height), time_text(one.timestamp)}));
     return names.panel(
         "explorer.private",
-        items.empty() ? paragraph(names.say("explorer.private.none", {grouped(posts.next.value)}))
-                      : paragraph(names.say("explorer.private.text")) + list_of(items));
+        items.empty()
+            ? paragraph(names.translate("explorer.private.none", {grouped(posts.next.value)}))
+            : paragraph(names.translate("explorer.private.text")) + list_of(items));
 }
 
 std::string archive_panel(const Context& context, const Html& html,
                           const node::ArchiveStatus& archive) {
-    std::string facts = html.row("explorer.archive.here",
-                                 html.say("explorer.range", {html.block(context.here_from),
-                                                             html.block(context.reader.head())}));
+    std::string facts = html.row(
+        "explorer.archive.here",
+        html.translate("explorer.range",
+                       {html.block(context.here_from), html.block(context.reader.head())}));
     if (archive.ranges == 0)
         return html.panel("explorer.archive",
-                          rows(facts) + paragraph(html.say("explorer.archive.none")));
-    facts +=
-        html.row("explorer.archive.blocks",
-                 html.say("explorer.range", {html.block(Height(1)), html.block(archive.upto)})) +
-        html.row("explorer.size", size_text(archive.bytes)) +
-        html.row("explorer.archive.pieces",
-                 html.say("explorer.archive.needed",
-                          {grouped(archive.needed), grouped(archive.pieces)})) +
-        html.row("explorer.archive.files", grouped(archive.files));
+                          rows(facts) + paragraph(html.translate("explorer.archive.none")));
+    facts += html.row("explorer.archive.blocks",
+                      html.translate("explorer.range",
+                                     {html.block(Height(1)), html.block(archive.upto)})) +
+             html.row("explorer.size", size_text(archive.bytes)) +
+             html.row("explorer.archive.pieces",
+                      html.translate("explorer.archive.needed",
+                                     {grouped(archive.needed), grouped(archive.pieces)})) +
+             html.row("explorer.archive.files", grouped(archive.files));
     if (archive.may_lose)
         facts += html.row("explorer.archive.may_lose", grouped(*archive.may_lose));
     const std::string warning =
         archive.out_of_reach > 0
-            ? html.say("explorer.archive.lost", {grouped(archive.out_of_reach)})
-        : archive.at_risk > 0 ? html.say("explorer.archive.at_risk", {grouped(archive.at_risk)})
-                              : "";
-    return html.panel("explorer.archive",
-                      notice(warning) + rows(facts) + paragraph(html.say("explorer.archive.text")));
+            ? html.translate("explorer.archive.lost", {grouped(archive.out_of_reach)})
+        : archive.at_risk > 0
+            ? html.translate("explorer.archive.at_risk", {grouped(archive.at_risk)})
+            : "";
+    return html.panel("explorer.archive", notice(warning) + rows(facts) +
+                                              paragraph(html.translate("explorer.archive.text")));
 }
 
 }  // namespace
 
 Page ledgers_page(const Context& context, const node::ArchiveStatus& archive) {
     Names names(context);
-    const std::string title = names.say("explorer.ledgers");
-    const std::string own =
-        fmt::format(R"(<p class="lead">{}</p>)",
-                    names.say("explorer.ledgers.own", {hex_code(context.reader.genesis().view())}));
+    const std::string title = names.translate("explorer.ledgers");
+    const std::string own = fmt::format(
+        R"(<p class="lead">{}</p>)",
+        names.translate("explorer.ledgers.own", {hex_code(context.reader.genesis().view())}));
     return page_of(
         title, fmt::format("{}<h1>{}</h1>{}{}", names.tabs(false), title, own,
                            columns(linked_panel(context, names) + bundles_panel(context, names) +

@@ -116,7 +116,7 @@ std::string Names::native(const Address& address) const {
     if (key.empty()) return {};
     const bool exists =
         context_.reader.account_at_head(address).code_hash != chain::new_account().code_hash;
-    return exists ? say(key) : "";
+    return exists ? translate(key) : "";
 }
 
 std::string Names::name(const Address& address) {
@@ -151,40 +151,41 @@ std::string Names::amount(const Address& token, const U256& amount, bool is_item
         is_item ? amount.to_decimal() : amount_text(amount, about.decimals.value_or(0));
     const std::string unit =
         fmt::format(R"({} <span class="of">{}</span>)",
-                    about.symbol.empty() ? say("explorer.token.unnamed")
+                    about.symbol.empty() ? translate("explorer.token.unnamed")
                                          : chosen(about.symbol, symbol_bytes_shown),
                     address(token));
-    return say(is_item          ? "explorer.amount.item"
-               : about.decimals ? "explorer.amount"
-                                : "explorer.amount.units",
-               {number, unit});
+    return translate(is_item          ? "explorer.amount.item"
+                     : about.decimals ? "explorer.amount"
+                                      : "explorer.amount.units",
+                     {number, unit});
 }
 
 std::string Names::ledger_name(const Hash32& ledger) const {
-    if (ledger == context_.reader.genesis()) return say("explorer.ledger.this");
+    if (ledger == context_.reader.genesis()) return translate("explorer.ledger.this");
     const std::string whole = to_hex0x(ledger.view());
-    return say("explorer.ledger.other",
-               {fmt::format(R"(<code title="{}">{}</code>)", whole, shortened(whole))});
+    return translate("explorer.ledger.other",
+                     {fmt::format(R"(<code title="{}">{}</code>)", whole, shortened(whole))});
 }
 
 std::string Names::fate(chain::Fate fate) const {
-    return say(fate_words(fate));
+    return translate(fate_words(fate));
 }
 
 std::string Names::moves(const chain::Bundle& bundle) const {
     const auto party = [this](const Hash32& ledger, const Address& account) {
         const bool is_here = ledger == context_.reader.genesis();
-        return say("explorer.move.party",
-                   {is_here ? address(account)
-                            : "<code>" + shortened(crypto::with_checksum(account)) + "</code>",
-                    ledger_name(ledger)});
+        return translate(
+            "explorer.move.party",
+            {is_here ? address(account)
+                     : "<code>" + shortened(crypto::with_checksum(account)) + "</code>",
+             ledger_name(ledger)});
     };
     std::string items;
     for (const chain::Move& move : bundle.moves)
-        items += fmt::format("<li>{}</li>",
-                             say("explorer.move", {ether(move.amount), ledger_name(move.asset),
-                                                   party(move.from_ledger, move.from),
-                                                   party(move.to_ledger, move.to)}));
+        items += fmt::format(
+            "<li>{}</li>", translate("explorer.move", {ether(move.amount), ledger_name(move.asset),
+                                                       party(move.from_ledger, move.from),
+                                                       party(move.to_ledger, move.to)}));
     return fmt::format(R"(<ul class="lines">{}</ul>)", items);
 }
 
@@ -241,7 +242,7 @@ std::string Names::values(const solidity::Decoded& decoded) const {
     for (const solidity::Value& one : decoded.values)
         items += fmt::format("<li>{} {}</li>", soft(user_text(one.name, 2 * name_bytes_shown)),
                              value(one));
-    if (decoded.has_more) items += "<li>" + soft(say("explorer.values.more")) + "</li>";
+    if (decoded.has_more) items += "<li>" + soft(translate("explorer.values.more")) + "</li>";
     return items.empty() ? "" : fmt::format(R"(<ul class="lines">{}</ul>)", items);
 }
 

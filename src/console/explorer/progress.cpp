@@ -13,27 +13,27 @@ namespace {
 
 std::string certified_step(const Context& context, std::optional<Height> height) {
     const Html html(context);
-    const std::string title = html.say("explorer.step.certified");
+    const std::string title = html.translate("explorer.step.certified");
     if (!height) return step(html, Reached::no, title, "");
     const auto certificate = context.reader.certificate(*height);
     const auto members = certificate ? context.reader.members(height->previous()) : std::nullopt;
     if (members)
         return step(html, Reached::yes, title,
-                    html.say("explorer.step.signed", {grouped(certificate->signatures.size()),
-                                                      grouped(members->members.size())}));
+                    html.translate("explorer.step.signed", {grouped(certificate->signatures.size()),
+                                                            grouped(members->members.size())}));
     const bool is_covered = *height <= context.reader.certified();
     return step(html, is_covered ? Reached::yes : Reached::no, title,
-                html.say(is_covered ? "explorer.step.covered" : "explorer.step.unsigned"));
+                html.translate(is_covered ? "explorer.step.covered" : "explorer.step.unsigned"));
 }
 
 std::string confirmed_step(const Context& context, std::optional<Height> height) {
     const Html html(context);
-    const std::string title = html.say("explorer.step.confirmed");
+    const std::string title = html.translate("explorer.step.confirmed");
     if (!height) return step(html, Reached::no, title, "");
     const uint64_t depth = context.genesis.pow.final_depth;
     const uint64_t on_top = std::min(context.reader.head() - *height, depth);
     return step(html, on_top == depth ? Reached::yes : Reached::no, title,
-                html.say("explorer.step.on_top", {grouped(on_top), grouped(depth)}));
+                html.translate("explorer.step.on_top", {grouped(on_top), grouped(depth)}));
 }
 
 }  // namespace
@@ -43,7 +43,7 @@ std::string step(const Html& html, Reached reached, std::string_view title,
     const std::string mark =
         reached == Reached::no
             ? fmt::format(R"(<span class="ring" role="img" aria-label="{}"></span>)",
-                          html.say("explorer.step.open"))
+                          html.translate("explorer.step.open"))
             : icon(reached == Reached::yes ? Level::well : Level::stopped);
     return fmt::format(R"(<li class="{}">{}<b>{}</b><small>{}</small></li>)",
                        reached == Reached::yes  ? "reached"
@@ -58,9 +58,9 @@ std::string last_steps(const Context& context, std::optional<Height> height) {
     const bool is_pow = context.reader.is_final_by_work();
     const bool is_final = height && *height <= context.reader.finalized();
     const std::string detail =
-        height ? html.say(is_final ? "explorer.step.stays" : "explorer.step.may_go") : "";
+        height ? html.translate(is_final ? "explorer.step.stays" : "explorer.step.may_go") : "";
     return (is_pow ? confirmed_step(context, height) : certified_step(context, height)) +
-           step(html, is_final ? Reached::yes : Reached::no, html.say("explorer.step.final"),
+           step(html, is_final ? Reached::yes : Reached::no, html.translate("explorer.step.final"),
                 detail);
 }
 
@@ -83,7 +83,8 @@ std::string proposer(const Context& context, const chain::Header& header) {
     if (context.reader.is_final_by_work() || !extra)
         return Names(context).address(header.beneficiary);
     if (extra->origin.proposer == NodeId{}) return {};
-    return context.texts.say("explorer.member", {std::to_string(extra->origin.proposer.value)});
+    return context.texts.translate("explorer.member",
+                                   {std::to_string(extra->origin.proposer.value)});
 }
 
 }  // namespace holdfast::console::explorer

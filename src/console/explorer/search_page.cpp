@@ -136,7 +136,8 @@ Page matches_page(const Context& context, std::string_view typed, const Pattern&
                                            ? std::set<Address>{}
                                            : AccountSearch(context, pattern).run();
     const size_t count = hashes.size() + accounts.size() + (block ? 1 : 0);
-    if (count == 0) return names.nothing(names.say("explorer.nothing.start", {user_text(typed)}));
+    if (count == 0)
+        return names.nothing(names.translate("explorer.nothing.start", {user_text(typed)}));
     if (count == 1)
         return block            ? block_page(context, *block)
                : hashes.empty() ? account_page(context, *accounts.begin())
@@ -155,10 +156,10 @@ Page matches_page(const Context& context, std::string_view typed, const Pattern&
     std::string all;
     for (size_t i = 0; i < std::min(lines.size(), matches_shown); ++i) all += lines[i];
     const std::string rest =
-        count > matches_shown ? paragraph(names.say("explorer.matches.more")) : "";
-    return page_of(names.say("explorer.search"),
-                   fmt::format("{}<h1>{}</h1>{}", names.trail({names.say("explorer.search")}),
-                               names.say("explorer.matches.for", {user_text(typed)}),
+        count > matches_shown ? paragraph(names.translate("explorer.matches.more")) : "";
+    return page_of(names.translate("explorer.search"),
+                   fmt::format("{}<h1>{}</h1>{}", names.trail({names.translate("explorer.search")}),
+                               names.translate("explorer.matches.for", {user_text(typed)}),
                                names.panel("explorer.matches", rows(all) + rest)));
 }
 
@@ -200,7 +201,7 @@ Page search_page(const Context& context, std::string_view typed, const Unconfirm
     if (const auto hash = hash_in(typed)) return hash_page(context, *hash, unconfirmed);
     if (const auto address = crypto::typed_address(typed)) return account_page(context, *address);
     if (crypto::has_wrong_checksum(typed))
-        return html.nothing(html.say("explorer.nothing.checksum"));
+        return html.nothing(html.translate("explorer.nothing.checksum"));
     const bool has_prefix = typed.starts_with("0x") || typed.starts_with("0X");
     const auto number = has_prefix ? number_in(typed.substr(2), 16) : decimal_in(typed);
     const bool is_block = number && *number <= context.reader.head().value;
@@ -212,8 +213,8 @@ Page search_page(const Context& context, std::string_view typed, const Unconfirm
         if (page.status == 200 || has_prefix || !number) return page;
     }
     if (number) return block_page(context, Height(*number));
-    return html.nothing(pattern ? html.say("explorer.nothing.short", {grouped(digits_min)})
-                                : html.say("explorer.nothing.form"));
+    return html.nothing(pattern ? html.translate("explorer.nothing.short", {grouped(digits_min)})
+                                : html.translate("explorer.nothing.form"));
 }
 
 }  // namespace holdfast::console::explorer

@@ -31,30 +31,31 @@ std::string transfer_sentence(Names& names, const Address& sender,
                               const ledger::TokenTransfer& transfer) {
     const std::string signer = names.address(sender), to = names.account(transfer.to);
     const std::string amount = names.amount(transfer.token, transfer.amount, transfer.is_item);
-    if (transfer.from.is_zero()) return names.say("explorer.did.mint", {signer, amount, to});
+    if (transfer.from.is_zero()) return names.translate("explorer.did.mint", {signer, amount, to});
     if (transfer.from != sender)
-        return names.say("explorer.did.move", {signer, amount, names.account(transfer.from), to});
-    if (transfer.to.is_zero()) return names.say("explorer.did.burn", {signer, amount});
-    return names.say(transfer.is_item ? "explorer.did.send" : "explorer.did.pay",
-                     {signer, amount, to});
+        return names.translate("explorer.did.move",
+                               {signer, amount, names.account(transfer.from), to});
+    if (transfer.to.is_zero()) return names.translate("explorer.did.burn", {signer, amount});
+    return names.translate(transfer.is_item ? "explorer.did.send" : "explorer.did.pay",
+                           {signer, amount, to});
 }
 
 /// "transfer of Crown 0xee170e…5200", or only the contract.
 std::string called(Names& names, const chain::Transaction& transaction) {
     const auto decoded = names.call(*transaction.to, transaction.data);
     const std::string contract = names.account(*transaction.to);
-    return decoded ? names.say("explorer.function.of", {Names::name_of(*decoded), contract})
+    return decoded ? names.translate("explorer.function.of", {Names::name_of(*decoded), contract})
                    : contract;
 }
 
 std::string request_sentence(Names& names, const chain::RecoveredTransaction& recovered) {
     const chain::Transaction& it = recovered.transaction;
     const std::string signer = names.address(recovered.sender);
-    if (!it.to) return names.say("explorer.asked.create", {signer});
+    if (!it.to) return names.translate("explorer.asked.create", {signer});
     if (it.data.empty())
-        return names.say("explorer.asked.pay",
-                         {signer, names.ether(it.value), names.account(*it.to)});
-    return names.say("explorer.asked.call", {signer, called(names, it)});
+        return names.translate("explorer.asked.pay",
+                               {signer, names.ether(it.value), names.account(*it.to)});
+    return names.translate("explorer.asked.call", {signer, called(names, it)});
 }
 
 }  // namespace
@@ -90,37 +91,40 @@ std::string sentence(Names& names, const chain::RecoveredTransaction& transactio
         receipt->logs.size() == 1 && it.value.is_zero() ? &receipt->logs.front() : nullptr;
     if (only != nullptr && is_sealed_post(it, *only))
         return post_kind(*only) == sealing::PostKind::key
-                   ? names.say("explorer.did.key", {signer, names.account(*it.to)})
-                   : names.say("explorer.did.post",
-                               {signer, size_text(it.data.size()), names.account(*it.to)});
+                   ? names.translate("explorer.did.key", {signer, names.account(*it.to)})
+                   : names.translate("explorer.did.post",
+                                     {signer, size_text(it.data.size()), names.account(*it.to)});
     if (!it.to) {
         const bool is_card = only != nullptr && post_kind(*only) == sealing::PostKind::card;
         const Address made = chain::contract_address(transaction.sender, it.nonce);
-        return names.say(is_card ? "explorer.did.card" : "explorer.did.create",
-                         {signer, names.account(made)});
+        return names.translate(is_card ? "explorer.did.card" : "explorer.did.create",
+                               {signer, names.account(made)});
     }
     if (const auto transfer = only_transfer(it, *receipt))
         return transfer_sentence(names, transaction.sender, *transfer);
     if (it.data.empty())
-        return names.say("explorer.did.pay",
-                         {signer, names.ether(it.value), names.account(*it.to)});
-    if (it.value.is_zero()) return names.say("explorer.did.call", {signer, called(names, it)});
-    return names.say("explorer.did.call.pay", {signer, called(names, it), names.ether(it.value)});
+        return names.translate("explorer.did.pay",
+                               {signer, names.ether(it.value), names.account(*it.to)});
+    if (it.value.is_zero())
+        return names.translate("explorer.did.call", {signer, called(names, it)});
+    return names.translate("explorer.did.call.pay",
+                           {signer, called(names, it), names.ether(it.value)});
 }
 
 std::string transfer_text(Names& names, const ledger::TokenTransfer& transfer) {
     const std::string amount = names.amount(transfer.token, transfer.amount, transfer.is_item);
     if (transfer.from.is_zero())
-        return names.say("explorer.transfer.minted", {amount, names.account(transfer.to)});
-    return names.say("explorer.transfer",
-                     {amount, names.account(transfer.from), names.account(transfer.to)});
+        return names.translate("explorer.transfer.minted", {amount, names.account(transfer.to)});
+    return names.translate("explorer.transfer",
+                           {amount, names.account(transfer.from), names.account(transfer.to)});
 }
 
 std::string list_item(Names& names, const chain::RecoveredTransaction& transaction,
                       const chain::Receipt& receipt, std::string_view place,
                       const std::optional<Address>& account) {
     std::string text = sentence(names, transaction, &receipt);
-    if (!receipt.success) text = fmt::format("<b>{}</b> {}", names.say("explorer.failed"), text);
+    if (!receipt.success)
+        text = fmt::format("<b>{}</b> {}", names.translate("explorer.failed"), text);
     std::string transfers;
     size_t count = 0;
     if (account && !only_transfer(transaction.transaction, receipt))

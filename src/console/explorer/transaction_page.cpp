@@ -26,18 +26,19 @@ std::string authorizations_row(Names& names, const chain::Transaction& transacti
     std::string items;
     for (const chain::Authorization& one : std::span(transaction.authorizations).first(shown)) {
         const auto signer = chain::authority_of(one);
-        items +=
-            fmt::format("<li>{}</li>",
-                        !signer ? names.say("explorer.delegation.invalid")
-                        : one.code_address.is_zero()
-                            ? names.say("explorer.delegation.ends", {names.address(*signer)})
-                            : names.say("explorer.delegation",
-                                        {names.address(*signer), names.account(one.code_address)}));
+        items += fmt::format(
+            "<li>{}</li>",
+            !signer ? names.translate("explorer.delegation.invalid")
+            : one.code_address.is_zero()
+                ? names.translate("explorer.delegation.ends", {names.address(*signer)})
+                : names.translate("explorer.delegation",
+                                  {names.address(*signer), names.account(one.code_address)}));
     }
     if (count > shown)
-        items += "<li>" + names.say("explorer.more", {grouped(count - shown)}) + "</li>";
-    return names.row("explorer.delegations", R"(<ul class="lines">)" + items + "</ul>" +
-                                                 soft(names.say("explorer.delegations.text")));
+        items += "<li>" + names.translate("explorer.more", {grouped(count - shown)}) + "</li>";
+    return names.row("explorer.delegations",
+                     R"(<ul class="lines">)" + items + "</ul>" +
+                         soft(names.translate("explorer.delegations.text")));
 }
 
 /// The rows that the transaction alone determines.
@@ -90,7 +91,7 @@ std::string result_rows(const Context& context, Names& names,
     }
     if (count > transfers_max)
         transfers +=
-            "<li>" + names.say("explorer.more", {grouped(count - transfers_max)}) + "</li>";
+            "<li>" + names.translate("explorer.more", {grouped(count - transfers_max)}) + "</li>";
     if (!transfers.empty())
         all += names.row("explorer.tokens", R"(<ul class="lines">)" + transfers + "</ul>");
     return all;
@@ -102,22 +103,23 @@ std::string sealed_panel(Names& names, const chain::RecoveredTransaction& recove
     if (log == nullptr || !is_sealed_post(recovered.transaction, *log)) return {};
     const Bytes& data = recovered.transaction.data;
     return names.panel("explorer.sealed",
-                       paragraph(names.say("explorer.sealed.text")) +
+                       paragraph(names.translate("explorer.sealed.text")) +
                            rows(names.row("explorer.inbox", names.whole_account(log->address)) +
                                 names.row("explorer.size", size_text(data.size())) +
                                 names.row("explorer.sealed.bytes", hex_code(data))));
 }
 
 std::string event_row(Names& names, const chain::Log& log) {
-    const std::string emitter = soft(names.say("explorer.event.by", {names.account(log.address)}));
+    const std::string emitter =
+        soft(names.translate("explorer.event.by", {names.account(log.address)}));
     if (const auto event = names.event(log))
         return row_of(Names::name_of(*event), emitter + names.values(*event));
     if (post_kind(log)) return names.row("explorer.event.post", emitter);
     std::string items;
     for (const Hash32& topic : log.topics) items += "<li>" + hex_code(topic.view()) + "</li>";
     if (!log.data.empty())
-        items +=
-            fmt::format("<li>{} {}</li>", soft(names.say("explorer.data")), hex_code(log.data));
+        items += fmt::format("<li>{} {}</li>", soft(names.translate("explorer.data")),
+                             hex_code(log.data));
     return names.row("explorer.event.unknown", emitter + R"(<ul class="lines">)" + items + "</ul>");
 }
 
@@ -129,7 +131,7 @@ std::string events_panel(Names& names, const chain::Receipt& receipt) {
     const size_t rest = receipt.logs.size() - shown;
     return names.panel(
         "explorer.events",
-        rows(all) + (rest == 0 ? "" : paragraph(names.say("explorer.more", {grouped(rest)}))),
+        rows(all) + (rest == 0 ? "" : paragraph(names.translate("explorer.more", {grouped(rest)}))),
         soft(grouped(receipt.logs.size())));
 }
 
@@ -144,8 +146,8 @@ std::string details_panel(Names& names, const chain::RecoveredTransaction& recov
                                                    size_text(it.data.size()), hex_code(it.data)));
     std::string more = names.link("/v1/transactions/" + to_hex0x(recovered.hash.view()), "JSON");
     if (offers_calls)
-        more.insert(0, names.link(transaction_path(recovered.hash), names.say("explorer.calls"),
-                                  "show=calls"));
+        more.insert(0, names.link(transaction_path(recovered.hash),
+                                  names.translate("explorer.calls"), "show=calls"));
     all += names.row("explorer.also", R"(<span class="links">)" + more + "</span>");
     return names.panel("explorer.details", rows(all));
 }
@@ -156,7 +158,7 @@ std::string block_panel(const Context& context, const chain::Block& block) {
     const std::string by = proposer(context, block.header);
     const std::string hash = "<code>" + shortened(to_hex0x(block.hash.view())) + "</code>";
     return panel_of(
-        html.say("explorer.block.number", {grouped(height.value)}),
+        html.translate("explorer.block.number", {grouped(height.value)}),
         rows((by.empty() ? "" : html.row("explorer.proposer", by)) +
              html.row("explorer.transactions", grouped(block.transactions.size())) +
              html.row("explorer.hash", html.link(fmt::format("/console/block/{}", height), hash))),
@@ -170,7 +172,7 @@ Page with_proof_files(Page page) {
 }
 
 std::string title_of(const Html& html, const Hash32& hash) {
-    return html.say("explorer.transaction.number", {shortened(to_hex0x(hash.view()))});
+    return html.translate("explorer.transaction.number", {shortened(to_hex0x(hash.view()))});
 }
 
 Page executed_page(const Context& context, const chain::Block& block,
@@ -188,20 +190,23 @@ Page executed_page(const Context& context, const chain::Block& block,
     std::string did =
         request_rows(names, recovered) + result_rows(context, names, recovered, receipt);
     if (!receipt.success)
-        did.insert(0, names.row("explorer.reason",
-                                again ? again->reason : soft(names.say("explorer.replay.gone"))));
+        did.insert(
+            0, names.row("explorer.reason",
+                         again ? again->reason : soft(names.translate("explorer.replay.gone"))));
     const uint64_t gas =
         receipt.cumulative_gas_used - (index == 0 ? 0 : receipts[index - 1].cumulative_gas_used);
     const U256 price =
         chain::effective_gas_price(it, block.header.base_fee_per_gas).value_or(U256{});
     const std::string fee =
         names.ether(price * U256(gas)) + " " +
-        soft(names.say("explorer.fee.gas", {grouped(gas), amount_text(price, gwei_decimals)}));
+        soft(
+            names.translate("explorer.fee.gas", {grouped(gas), amount_text(price, gwei_decimals)}));
     std::string wide = names.panel(receipt.success ? "explorer.did" : "explorer.asked", rows(did)) +
                        sealed_panel(names, recovered, receipt) + events_panel(names, receipt);
     if (context.asked.shows_calls)
-        wide += names.panel("explorer.calls",
-                            again ? again->calls : paragraph(names.say("explorer.replay.gone")));
+        wide +=
+            names.panel("explorer.calls",
+                        again ? again->calls : paragraph(names.translate("explorer.replay.gone")));
     wide += details_panel(names, recovered, names.row("explorer.fee", fee), !it.data.empty());
     const std::string proof =
         !has_proofs(context)
@@ -209,23 +214,24 @@ Page executed_page(const Context& context, const chain::Block& block,
             : proof_section(ProofKind::receipt, to_hex0x(recovered.hash.view()), context.texts,
                             {height, it.value, it.nonce, receipt.success, recovered.sender, it.to});
     const std::string steps =
-        step(names, receipt.success ? Reached::yes : Reached::failed,
-             names.say(receipt.success ? "explorer.step.executed" : "explorer.failed"),
-             names.say(receipt.success ? "explorer.step.succeeded" : "explorer.step.undone")) +
-        step(names, Reached::yes, names.say("explorer.step.block", {grouped(height.value)}),
+        step(
+            names, receipt.success ? Reached::yes : Reached::failed,
+            names.translate(receipt.success ? "explorer.step.executed" : "explorer.failed"),
+            names.translate(receipt.success ? "explorer.step.succeeded" : "explorer.step.undone")) +
+        step(names, Reached::yes, names.translate("explorer.step.block", {grouped(height.value)}),
              time_text(block.header.timestamp) + " UTC") +
         last_steps(context, height);
-    const std::string moved = rolled_back
-                                  ? names.say("explorer.rolled_back.again",
-                                              {grouped(rolled_back->value), grouped(height.value)})
-                                  : "";
+    const std::string moved =
+        rolled_back ? names.translate("explorer.rolled_back.again",
+                                      {grouped(rolled_back->value), grouped(height.value)})
+                    : "";
     return page_of(
         title_of(names, recovered.hash),
         fmt::format("{}{}<h1>{}</h1>{}{}",
                     names.trail({names.block(height),
-                                 names.say("explorer.transaction.number", {grouped(index)})}),
+                                 names.translate("explorer.transaction.number", {grouped(index)})}),
                     notice(moved),
-                    receipt.success ? said : names.say("explorer.was.failed", {said}),
+                    receipt.success ? said : names.translate("explorer.was.failed", {said}),
                     steps_line(steps), columns(wide, proof + block_panel(context, block))),
         !is_settled(context, height));
 }
@@ -233,18 +239,19 @@ Page executed_page(const Context& context, const chain::Block& block,
 std::string why_it_waits(const Context& context, const chain::RecoveredTransaction& recovered) {
     const uint64_t next = context.reader.account_at_head(recovered.sender).nonce;
     if (next < recovered.transaction.nonce)
-        return context.texts.say("explorer.waits.nonce", {grouped(next)});
+        return context.texts.translate("explorer.waits.nonce", {grouped(next)});
     const auto head = context.reader.header(context.reader.head());
     const bool is_cheap = head && recovered.transaction.max_fee_per_gas <
                                       chain::next_base_fee(*head, context.genesis.fees);
-    return context.texts.say(is_cheap ? "explorer.waits.fee" : "explorer.waits.block");
+    return context.texts.translate(is_cheap ? "explorer.waits.fee" : "explorer.waits.block");
 }
 
 std::string why_dropped(const Html& html, const Error& error) {
     const auto other = fixed_from_hex<Hash32>(error.detail);
     if (other && error.code.name == "transaction.replaced")
-        return html.say("explorer.dropped.replaced", {html.transaction(*other)});
-    return html.say("explorer.dropped.why", {"<code>" + user_text(describe(error)) + "</code>"});
+        return html.translate("explorer.dropped.replaced", {html.transaction(*other)});
+    return html.translate("explorer.dropped.why",
+                          {"<code>" + user_text(describe(error)) + "</code>"});
 }
 
 /// The node keeps only the hash of a transaction that is neither in a block nor in the pool.
@@ -254,29 +261,31 @@ Page unconfirmed_page(const Context& context, const Hash32& hash, const Unconfir
     std::string heading, wide, first_step;
     if (known.pending != nullptr) {
         const chain::Transaction& it = known.pending->transaction;
-        heading = names.say("explorer.was.pending", {sentence(names, *known.pending, nullptr)});
-        const std::string fee =
-            names.say("explorer.fee.most", {names.ether(it.max_fee_per_gas * U256(it.gas_limit))});
+        heading =
+            names.translate("explorer.was.pending", {sentence(names, *known.pending, nullptr)});
+        const std::string fee = names.translate(
+            "explorer.fee.most", {names.ether(it.max_fee_per_gas * U256(it.gas_limit))});
         wide = names.panel("explorer.asked", rows(request_rows(names, *known.pending))) +
                details_panel(names, *known.pending, names.row("explorer.fee", fee), false);
         first_step = why_it_waits(context, *known.pending);
     } else {
-        heading = names.say(is_dropped ? "explorer.dropped" : "explorer.rolled_back");
+        heading = names.translate(is_dropped ? "explorer.dropped" : "explorer.rolled_back");
         const std::string why = is_dropped ? why_dropped(names, *known.dropped)
-                                           : names.say("explorer.rolled_back.text");
+                                           : names.translate("explorer.rolled_back.text");
         wide =
             names.panel("explorer.details",
                         paragraph(why) + rows(names.row("explorer.hash", hex_code(hash.view()))));
     }
     const std::string steps =
         step(names, is_dropped ? Reached::failed : Reached::no,
-             names.say(is_dropped ? "explorer.step.dropped" : "explorer.step.executed"),
+             names.translate(is_dropped ? "explorer.step.dropped" : "explorer.step.executed"),
              first_step) +
-        step(names, Reached::no, names.say("explorer.step.some_block"), "") +
+        step(names, Reached::no, names.translate("explorer.step.some_block"), "") +
         last_steps(context, std::nullopt);
-    const std::string moved = known.rolled_back ? names.say("explorer.rolled_back.from",
-                                                            {grouped(known.rolled_back->value)})
-                                                : "";
+    const std::string moved =
+        known.rolled_back
+            ? names.translate("explorer.rolled_back.from", {grouped(known.rolled_back->value)})
+            : "";
     return page_of(title_of(names, hash),
                    fmt::format("{}{}<h1>{}</h1>{}{}", names.trail({title_of(names, hash)}),
                                notice(moved), heading, steps_line(steps), columns(wide, "")),
@@ -295,7 +304,7 @@ Page transaction_page(const Context& context, const Hash32& hash, const Unconfir
     if (unconfirmed.pending != nullptr || unconfirmed.dropped || unconfirmed.rolled_back)
         return with_proof_files(unconfirmed_page(context, hash, unconfirmed));
     const Html html(context);
-    return html.nothing(html.say("explorer.nothing.hash"));
+    return html.nothing(html.translate("explorer.nothing.hash"));
 }
 
 }  // namespace holdfast::console::explorer

@@ -36,7 +36,7 @@ class ArchiveNodeTest : public NodeTest {
         }
     }
     /// What its operator says of the member's room; 0: none.
-    void say_room(uint64_t id, uint64_t gigabytes) {
+    void declare_capacity(uint64_t id, uint64_t gigabytes) {
         const ledger::Reader reader(machine(1).store.snapshot());
         const auto from = static_cast<uint8_t>(id);
         const uint64_t nonce = reader.account(account(from), reader.head())->nonce;
@@ -225,7 +225,7 @@ TEST_F(ArchivedBlocks, WhoIsAwayForLongIsReplaced) {
 
 // Such a placement has no keepers, which is no reason to delete the pieces that are there.
 TEST_F(ArchivedBlocks, StayWhenNoMemberHasRoom) {
-    for (uint64_t id = 1; id <= 5; ++id) say_room(id, 0);
+    for (uint64_t id = 1; id <= 5; ++id) declare_capacity(id, 0);
     execute(40);
     pass(60s);
     EXPECT_GT(archive().placement, 1U);
@@ -239,14 +239,14 @@ TEST_F(ArchivedBlocks, StayWhenNoMemberHasRoom) {
     EXPECT_EQ(recalled(2, 5).value(), old_);
     const uint64_t newest = ledger::Reader(machine(1).store.snapshot()).head().value - 10;
     EXPECT_FALSE(body_at(newest).empty());
-    for (uint64_t id = 1; id <= 5; ++id) say_room(id, 500);
+    for (uint64_t id = 1; id <= 5; ++id) declare_capacity(id, 500);
     pass(60s);
     for (uint64_t id = 1; id <= 5; ++id)
         EXPECT_EQ(archive(id).lacking + archive(id).at_risk + archive(id).out_of_reach, 0U) << id;
 }
 
 TEST_F(ArchivedBlocks, CountAsReadableWhereOthersHaveThemAndNobodyHasRoom) {
-    for (uint64_t id = 1; id <= 5; ++id) say_room(id, 0);
+    for (uint64_t id = 1; id <= 5; ++id) declare_capacity(id, 0);
     execute(40);
     pass(60s);
     const uint64_t newest = archive().upto.value;
@@ -262,7 +262,7 @@ TEST_F(ArchivedBlocks, CountAsReadableWhereOthersHaveThemAndNobodyHasRoom) {
 }
 
 TEST_F(ArchivedBlocks, StayWhileTheOnlyMemberWithRoomIsAway) {
-    for (uint64_t id = 2; id <= 5; ++id) say_room(id, 0);
+    for (uint64_t id = 2; id <= 5; ++id) declare_capacity(id, 0);
     pass(60s);
     cut_.insert(1);
     pass(180s);
@@ -305,7 +305,7 @@ TEST_F(ArchiveNodeTest, WhoHasNoRoomForItsPiecesForgetsNoBlocks) {
 
 TEST_F(ArchiveNodeTest, BlocksWithoutPiecesStayOnANodeThatKeepsOnlyAFew) {
     begin(4, 0);
-    for (uint64_t id = 1; id <= 4; ++id) say_room(id, 0);
+    for (uint64_t id = 1; id <= 4; ++id) declare_capacity(id, 0);
     execute(130);
     machine(2).crash();
     machine(2).start(16);

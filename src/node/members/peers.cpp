@@ -131,14 +131,14 @@ void Peers::look_for_followers() {
         });
 }
 
-bool Peers::follower_may_say(const Message& message) {
+bool Peers::follower_may_send(const Message& message) {
     return is_any_of<Transactions, AttestationAgain, CertificatesRequest, BlocksRequest,
                      BlocksReply, SnapshotRequest, HistoryRequest, ChunkRequest, RulesKnown,
                      ArrivalNotice, PieceRequest, PieceReply, EarlierRequest, EarlierReply>(
         message);
 }
 
-bool Peers::anybody_may_say(const Message& message) {
+bool Peers::any_peer_may_send(const Message& message) {
     return is_any_of<EngineMessage, Transactions, BlocksRequest, BlocksReply, RulesKnown>(message);
 }
 

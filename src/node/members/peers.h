@@ -25,9 +25,9 @@ class Peers {
     [[nodiscard]] PeerSet all() const;
     /// Whether members accept this message from a follower. It has no vote: it can only send
     /// transactions, request blocks and certificates, and answer requests for blocks.
-    [[nodiscard]] static bool follower_may_say(const Message& message);
+    [[nodiscard]] static bool follower_may_send(const Message& message);
     /// The same for all peers if work decides: then there are no signatures.
-    [[nodiscard]] static bool anybody_may_say(const Message& message);
+    [[nodiscard]] static bool any_peer_may_send(const Message& message);
 
   private:
     void tell();

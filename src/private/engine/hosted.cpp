@@ -102,13 +102,13 @@ class Engine final : public consensus::Engine {
         Instant due;
     };
 
-    void say(const ToHost& message, Effects& out) const {
+    void send_to_shared(const ToHost& message, Effects& out) const {
         out.emplace_back(consensus::Send{.to = host_ledger, .bytes = encode(message)});
     }
 
     void follow(Instant now, Effects& out) {
         followed_at_ = now;
-        say(Follow{.height = at_, .mark = mark_}, out);
+        send_to_shared(Follow{.height = at_, .mark = mark_}, out);
     }
 
     void ask_for_payload(Effects& out, size_t bytes_max = payload_bytes_max) {
@@ -131,7 +131,7 @@ class Engine final : public consensus::Engine {
     void post(Instant now, Buffer payload, Effects& out) {
         empty_.reset();
         posted_ = Posted{.number = ++posts_, .payload = std::move(payload), .said_at = now};
-        say(Post{.number = posted_->number, .payload = posted_->payload}, out);
+        send_to_shared(Post{.number = posted_->number, .payload = posted_->payload}, out);
     }
 
     [[nodiscard]] bool has_vote() const { return turn_of_an_empty_one().has_value(); }
@@ -159,7 +159,7 @@ class Engine final : public consensus::Engine {
             return;
         }
         reads_.emplace(id, now);
-        say(Ask{id}, out);
+        send_to_shared(Ask{id}, out);
     }
 
     // ----------------------------------------------------------------- from the host ledger
@@ -176,7 +176,7 @@ class Engine final : public consensus::Engine {
                            condition_ = std::move(one);
                            if (condition_.mark != mark_) return follow_again(now, out);
                            for (const auto& [id, since] : reads_)
-                               if (now >= since + follow_pause) say(Ask{id}, out);
+                               if (now >= since + follow_pause) send_to_shared(Ask{id}, out);
                        },
                    },
                    *message);
@@ -228,7 +228,7 @@ class Engine final : public consensus::Engine {
     void on_time(Instant now, Effects& out) {
         if (posted_ && now >= posted_->said_at + repeat_after) {
             posted_->said_at = now;
-            say(Post{.number = posted_->number, .payload = posted_->payload}, out);
+            send_to_shared(Post{.number = posted_->number, .payload = posted_->payload}, out);
         }
         if (empty_ && !posted_ && !condition_.wants_no_empty && now >= empty_->due) {
             out.emplace_back(consensus::Cancel{ask_});

@@ -1,5 +1,5 @@
-// What the engine and the host ledger say to each other. On the host ledger's side, `group` speaks.
-// The messages never leave the node.
+// What the engine and the host ledger send to each other. On the host ledger's side, `group`
+// speaks. The messages never leave the node.
 #pragma once
 
 #include <variant>
@@ -14,7 +14,7 @@ inline constexpr NodeId host_ledger{UINT64_MAX};
 /// Most bytes of a payload: what fits one transaction on the host ledger.
 inline constexpr size_t payload_bytes_max = 130'799;
 
-/// To the host ledger: say what follows this block.
+/// To the host ledger: report what follows this block.
 struct Follow {
     Height height;
     Bytes mark;  ///< of that block; empty: from the beginning

@@ -145,7 +145,7 @@ TEST(going_back, a_node_starts_with_a_key_post_that_the_shared_ledger_has_pruned
 TEST(going_back, blocks_are_on_the_disk_before_their_signatures_are_posted) {
     TestGroup group{1, 2};
     group.run(2);
-    group[1].say("signature");
+    group[1].broadcast("signature");
     for (int second = 0; second < 5 && group[1].host.syncs == 0; ++second) {
         EXPECT_EQ(group.shared.pending_nonce_of(group[1].host.payer()), 0);
         group.run(1);

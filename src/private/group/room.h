@@ -1,5 +1,5 @@
 // One member's part in a private ledger: reads the posts of its group on the shared ledger, tells
-// the node what counts, and posts what the node has to say. It decides everything and does no I/O:
+// the node what counts, and posts what the node has to send. It decides everything and does no I/O:
 // call `work` again and again, on a thread that may wait for `Host`.
 #pragma once
 

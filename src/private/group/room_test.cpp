@@ -109,7 +109,7 @@ TEST(room, an_auditor_reads_everything_and_writes_nothing) {
     group.run(8);
     EXPECT_EQ(group[4].status().role, "listener");
     group[4].submit("by 4");
-    group[4].say("hello");
+    group[4].broadcast("hello");
     group[1].submit("after");
     group.run(8);
     EXPECT_EQ(group[4].transactions(), (Said{"before", "add 4 as auditor", "after"}));
@@ -195,7 +195,7 @@ TEST(room, words_reach_the_others_once) {
     TestGroup group{1, 2, 3};
     group.run(2);
     for (int i = 0; i < 5; ++i) {
-        group[1].say("hello");
+        group[1].broadcast("hello");
         group.run(1);
     }
     group.run(5);
@@ -211,7 +211,7 @@ TEST(room, payloads_do_not_wait_behind_words) {
     group.run(3);
     for (int i = 0; i < 10; ++i) {
         group[1].submit(std::to_string(i));
-        group[1].say("word " + std::to_string(i));
+        group[1].broadcast("word " + std::to_string(i));
         group.shared.time_s += 60;
         group.run(1);
     }
@@ -293,8 +293,9 @@ TEST(room, splits_words_that_exceed_the_whole_quota) {
     TestGroup group{1, 2};
     group.run(3);
     group[1].host.quota_bytes = 2000;
-    for (const char letter : {'a', 'b', 'c', 'd', 'e'}) group[1].say(std::string(900, letter));
-    group[1].say(std::string(3000, 'f'));
+    for (const char letter : {'a', 'b', 'c', 'd', 'e'})
+        group[1].broadcast(std::string(900, letter));
+    group[1].broadcast(std::string(3000, 'f'));
     group.run(10);
     EXPECT_EQ(group[2].received.size(), 5);
     EXPECT_EQ(group[1].host.refusals, 1);

@@ -78,7 +78,7 @@ testing::KeyPostParts first_parts(const chain::Genesis& genesis = test_genesis()
     return parts;
 }
 
-std::string all_say_first(const testing::KeyPostParts& parts) {
+std::string common_first_verdict(const testing::KeyPostParts& parts) {
     const Bytes post = parts.post();
     const std::string first = outcome(judge_first_key_post(post, 0, testing::own_keys(1)));
     for (const uint8_t member : {uint8_t{2}, uint8_t{3}})
@@ -87,36 +87,36 @@ std::string all_say_first(const testing::KeyPostParts& parts) {
 }
 
 TEST(FirstKeyPost, IsRefusedForAnythingWrong) {
-    EXPECT_EQ(all_say_first(first_parts()), "counts");
+    EXPECT_EQ(common_first_verdict(first_parts()), "counts");
     auto parts = first_parts();
     parts.spare = to_bytes(view_of("{}"));
-    EXPECT_TRUE(all_say_first(parts).starts_with("genesis."));
+    EXPECT_TRUE(common_first_verdict(parts).starts_with("genesis."));
     chain::Genesis other = test_genesis();
     other.chain_id = 78;
     parts = first_parts();
     parts.spare = to_bytes(chain::genesis_to_json(other));
-    EXPECT_EQ(all_say_first(parts), "private.malformed");
+    EXPECT_EQ(common_first_verdict(parts), "private.malformed");
     parts = first_parts();
     parts.former = testing::group_key(1).secret();
-    EXPECT_EQ(all_say_first(parts), "private.malformed");
+    EXPECT_EQ(common_first_verdict(parts), "private.malformed");
     parts = first_parts();
     parts.readers = {testing::auditor_key().receiver()};
-    EXPECT_EQ(all_say_first(parts), "private.malformed");
+    EXPECT_EQ(common_first_verdict(parts), "private.malformed");
     parts = first_parts();
     parts.sealed_by = testing::group_key(1);
-    EXPECT_EQ(all_say_first(parts), "private.malformed");
+    EXPECT_EQ(common_first_verdict(parts), "private.malformed");
     parts = first_parts();
     parts.height = 1;
-    EXPECT_EQ(all_say_first(parts), "private.late");
+    EXPECT_EQ(common_first_verdict(parts), "private.late");
     parts = first_parts();
     parts.signer = 4;
-    EXPECT_EQ(all_say_first(parts), "private.not_a_member");
+    EXPECT_EQ(common_first_verdict(parts), "private.not_a_member");
     parts = first_parts();
     parts.voting_key = testing::voting_key(2);
-    EXPECT_EQ(all_say_first(parts), "private.bad_signature");
+    EXPECT_EQ(common_first_verdict(parts), "private.bad_signature");
     parts = first_parts();
     parts.boxes.push_back(parts.boxes[0]);
-    EXPECT_EQ(all_say_first(parts), "private.wrong_boxes by 1");
+    EXPECT_EQ(common_first_verdict(parts), "private.wrong_boxes by 1");
     // A member without a box knows nothing of this ledger; the others refuse it.
     parts = first_parts();
     parts.boxes[2] = {};

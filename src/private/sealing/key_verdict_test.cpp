@@ -19,8 +19,8 @@ KeyVerdict judge(ByteView post, const OwnKeys& own, const Group& group = testing
 }
 
 /// What the three members and the auditor say, if it is the same.
-std::string all_say(ByteView post, const Group& group = testing::three_members(),
-                    uint64_t shared_time_s = testing::soon_enough_s) {
+std::string common_verdict(ByteView post, const Group& group = testing::three_members(),
+                           uint64_t shared_time_s = testing::soon_enough_s) {
     const std::string first = outcome(judge(post, testing::own_keys(1), group, shared_time_s));
     for (const OwnKeys& own : {testing::own_keys(2), testing::own_keys(3), testing::auditor()}) {
         const std::string next = outcome(judge(post, own, group, shared_time_s));
@@ -38,7 +38,7 @@ TEST(KeyVerdict, CountsAKeyPostForAllReceivers) {
     EXPECT_EQ(post.size(), 574U);
     EXPECT_EQ(to_hex(id_of(post).view()),
               "786602e733c8a6331115e468affafafa029deb9b5fa8562a2670976db3225935");
-    EXPECT_EQ(all_say(post), "counts");
+    EXPECT_EQ(common_verdict(post), "counts");
     for (const OwnKeys& own : {testing::own_keys(1), testing::auditor()}) {
         const auto now = std::get<KeyInForce>(judge(post, own));
         EXPECT_TRUE(now.key == parts.key);
@@ -75,7 +75,7 @@ TEST(KeyVerdict, RefusesEveryMixtureOfTwoKeys) {
         KeyPostParts parts;
         for (size_t i = 0; i < receivers.size(); ++i)
             if ((mixture >> i & 1) != 0) parts.boxes[i] = other.box(parts.previous, receivers[i]);
-        EXPECT_EQ(all_say(parts.post()), mixture == 0 ? "counts" : false_key) << mixture;
+        EXPECT_EQ(common_verdict(parts.post()), mixture == 0 ? "counts" : false_key) << mixture;
     }
 }
 
@@ -83,7 +83,7 @@ TEST(KeyVerdict, RefusesABoxThatDoesNotOpen) {
     for (size_t i = 0; i < 3; ++i) {
         KeyPostParts parts;
         parts.boxes[i] = {};
-        EXPECT_EQ(all_say(parts.post()), false_key) << i;
+        EXPECT_EQ(common_verdict(parts.post()), false_key) << i;
     }
     // An auditor cannot tell a false box from the loss of its right to read, so it waits.
     KeyPostParts parts;
@@ -96,7 +96,7 @@ TEST(KeyVerdict, RefusesAnotherListOfReceivers) {
     Group fewer = testing::three_members(), more = fewer;
     fewer.members.pop_back();
     more.members.push_back(testing::test_member(4));
-    EXPECT_EQ(all_say(KeyPostParts(more).post()), false_key);
+    EXPECT_EQ(common_verdict(KeyPostParts(more).post()), false_key);
     // Here the auditor's box is in the place of the third member's.
     EXPECT_EQ(outcome(judge(KeyPostParts(fewer).post(), testing::own_keys(1))), false_key);
     EXPECT_EQ(outcome(judge(KeyPostParts(fewer).post(), testing::own_keys(3))), false_key);
@@ -104,9 +104,9 @@ TEST(KeyVerdict, RefusesAnotherListOfReceivers) {
     KeyPostParts without_readers(fewer);
     without_readers.readers.clear();
     without_readers.boxes.pop_back();
-    EXPECT_EQ(all_say(without_readers.post()), false_key);
+    EXPECT_EQ(common_verdict(without_readers.post()), false_key);
     // A new list is that of all payloads before the post.
-    EXPECT_EQ(all_say(KeyPostParts(more).post(), more), "counts");
+    EXPECT_EQ(common_verdict(KeyPostParts(more).post(), more), "counts");
 }
 
 // New members find the key by this value.
@@ -117,7 +117,7 @@ TEST(KeyVerdict, RefusesAPublicValueOfAnotherKey) {
     const auto receivers = testing::receivers_in(testing::three_members(), parts.readers);
     for (size_t i = 0; i < receivers.size(); ++i)
         parts.boxes[i] = other.box(parts.previous, receivers[i]);
-    EXPECT_EQ(all_say(parts.post()), false_key);
+    EXPECT_EQ(common_verdict(parts.post()), false_key);
 }
 
 TEST(KeyVerdict, RefusesAnotherSealedPart) {
@@ -130,7 +130,7 @@ TEST(KeyVerdict, RefusesAnotherSealedPart) {
     twice.readers.push_back(twice.readers[0]);
     twice.boxes.push_back(twice.boxes[3]);
     for (const KeyPostParts* parts : {&past, &spare, &cipher, &unnamed, &twice, &genesis})
-        EXPECT_EQ(all_say(parts->post()), false_key);
+        EXPECT_EQ(common_verdict(parts->post()), false_key);
 }
 
 TEST(KeyVerdict, IgnoresWhatDoesNotProveDishonesty) {
@@ -139,42 +139,42 @@ TEST(KeyVerdict, IgnoresWhatDoesNotProveDishonesty) {
     low.height = 4;
     high.height = 10;
     ledger.genesis = Hash32{};
-    EXPECT_EQ(all_say(previous.post()), "private.other_key");
-    EXPECT_EQ(all_say(low.post()), "private.late");
-    EXPECT_EQ(all_say(high.post()), "private.late");
-    EXPECT_EQ(all_say(ledger.post()), "private.bad_signature");
+    EXPECT_EQ(common_verdict(previous.post()), "private.other_key");
+    EXPECT_EQ(common_verdict(low.post()), "private.late");
+    EXPECT_EQ(common_verdict(high.post()), "private.late");
+    EXPECT_EQ(common_verdict(ledger.post()), "private.bad_signature");
     for (const uint64_t height : {5U, 9U}) {
         KeyPostParts parts;
         parts.height = height;
-        EXPECT_EQ(all_say(parts.post()), "counts") << height;
+        EXPECT_EQ(common_verdict(parts.post()), "counts") << height;
     }
 }
 
 TEST(KeyVerdict, NeedsTheSignatureOfAMemberInForce) {
     KeyPostParts by_other, by_auditor;
     by_other.voting_key = testing::voting_key(2);
-    EXPECT_EQ(all_say(by_other.post()), "private.bad_signature");
+    EXPECT_EQ(common_verdict(by_other.post()), "private.bad_signature");
     by_auditor.signer = 9;
     by_auditor.voting_key = testing::voting_key(9);
-    EXPECT_EQ(all_say(by_auditor.post()), "private.not_a_member");
+    EXPECT_EQ(common_verdict(by_auditor.post()), "private.not_a_member");
     // An auditor receives the key, but does not replace it.
     Group group = testing::three_members();
     group.members[0].has_vote = false;
-    EXPECT_EQ(all_say(KeyPostParts().post(), group), "private.not_a_member");
+    EXPECT_EQ(common_verdict(KeyPostParts().post(), group), "private.not_a_member");
     KeyPostParts by_second;
     by_second.signer = 2;
     by_second.voting_key = testing::voting_key(2);
-    EXPECT_EQ(all_say(by_second.post(), group), "counts");
+    EXPECT_EQ(common_verdict(by_second.post(), group), "counts");
 }
 
 TEST(KeyVerdict, ComesAfterTenMinutesUnlessTheMembersChanged) {
     const Bytes post = KeyPostParts().post();
     Group group = testing::three_members();
     const uint64_t too_soon_s = testing::soon_enough_s - 1;
-    EXPECT_EQ(all_say(post, group, too_soon_s), "private.too_soon");
+    EXPECT_EQ(common_verdict(post, group, too_soon_s), "private.too_soon");
     // Members that only change their keys have to wait as well.
     group.changed = Height(7);
-    EXPECT_EQ(all_say(post, group, too_soon_s), "private.too_soon");
+    EXPECT_EQ(common_verdict(post, group, too_soon_s), "private.too_soon");
     KeyInForce now = testing::former_key();
     now.record.members.pop_back();
     EXPECT_TRUE(may_replace(now.record, group, too_soon_s));
@@ -190,7 +190,7 @@ TEST(KeyVerdict, RefusesAKeyOfZeros) {
     for (const ReceiverKey& receiver :
          testing::receivers_in(testing::three_members(), parts.readers))
         parts.boxes.push_back(parts.key.box(parts.previous, receiver));
-    EXPECT_EQ(all_say(parts.post(), testing::three_members()), "private.wrong_boxes by 1");
+    EXPECT_EQ(common_verdict(parts.post(), testing::three_members()), "private.wrong_boxes by 1");
 }
 
 /// The key with a point of order 2 added: another key, of order 2L.
@@ -253,7 +253,7 @@ TEST(KeyVerdict, RefusesEveryChangeOfAPost) {
     for (size_t at = 0; at < post.size(); at += 1 + random.below(10)) {
         Bytes changed = post;
         changed[at] ^= static_cast<uint8_t>(1U << random.below(8));
-        const std::string by_stranger = all_say(changed);
+        const std::string by_stranger = common_verdict(changed);
         EXPECT_TRUE(by_stranger == "private.malformed" || by_stranger == "private.other_key" ||
                     by_stranger == "private.not_a_member" || by_stranger == "private.bad_signature")
             << at << by_stranger;
@@ -270,7 +270,7 @@ TEST(KeyVerdict, RefusesEveryChangeOfAPost) {
             << at;
     }
     for (size_t size = 0; size < post.size(); size += 1 + random.below(20))
-        EXPECT_NE(all_say(ByteView(post).first(size)), "counts") << size;
+        EXPECT_NE(common_verdict(ByteView(post).first(size)), "counts") << size;
 }
 
 }  // namespace

@@ -57,7 +57,7 @@ void PrivateNetwork::stop() {
     if (thread_.joinable()) thread_.join();
 }
 
-// What nodes say to each member is the same for all, so it is taken once.
+// What nodes send to each member is the same for all, so it is taken once.
 void PrivateNetwork::send(NodeId to, env::Priority /*priority*/, Buffer message) {
     if (to != hosted::host_ledger) {
         if (!node::is_worth_a_post(*message)) return;

@@ -88,7 +88,7 @@ void PrivateLedger::take(Machine& from, NodeId to, const Buffer& message) {
     Boot& boot = rooms_[from.id()];
     if (boot.number != from.boots()) boot = {.number = from.boots(), .thread = start_room(from)};
     Buffer said = message;
-    if (forger_ == from.id() && to != hosted::host_ledger) say_nonsense(from, said);
+    if (forger_ == from.id() && to != hosted::host_ledger) send_garbage(from, said);
     boot.thread->take(to, said);
 }
 
@@ -121,7 +121,7 @@ SharedView::Setup PrivateLedger::view_of(NodeId member) {
 }
 
 // It signs another hash than that of its block.
-void PrivateLedger::say_nonsense(const Machine& forger, Buffer& encoded_message) const {
+void PrivateLedger::send_garbage(const Machine& forger, Buffer& encoded_message) const {
     auto message = node::decode_message(*encoded_message);
     auto* said = message ? std::get_if<node::Attestations>(&*message) : nullptr;
     if (said == nullptr) return;

@@ -39,7 +39,7 @@ class PrivateLedger final : public Outside {
     };
     [[nodiscard]] std::shared_ptr<RoomThread> start_room(Machine& machine);
     [[nodiscard]] SharedView::Setup view_of(NodeId member);
-    void say_nonsense(const Machine& forger, Buffer& encoded_message) const;
+    void send_garbage(const Machine& forger, Buffer& encoded_message) const;
     [[nodiscard]] Bytes with_wrong_box(Bytes post);
 
     void look();

@@ -32,7 +32,7 @@ constexpr int poll_ms = 200;
 constexpr size_t runs_per_child_max = 5'000;
 
 /// What a frame from a child is.
-enum class Saying : uint8_t { finished, crash_report };
+enum class ReportKind : uint8_t { finished, crash_report };
 
 void throw_errno(const char* what) {
     throw std::system_error(errno, std::generic_category(), what);
@@ -67,9 +67,9 @@ bool receive_exactly(int socket, std::span<uint8_t> into) {
 
 // ------------------------------------------------------------------------------ the child's side
 
-void answer(int socket, Saying saying, const Outcome& outcome, const Recorder* recorder) {
+void answer(int socket, ReportKind report_kind, const Outcome& outcome, const Recorder* recorder) {
     Writer out;
-    out.u8(static_cast<uint8_t>(saying));
+    out.u8(static_cast<uint8_t>(report_kind));
     out(outcome);
     out.boolean(recorder != nullptr);
     if (recorder != nullptr) out(*recorder);
@@ -82,7 +82,7 @@ void run_one_plan(int socket, const Plan& plan, bool record, const Runner& run) 
     if (record) options.recorder = &recorder;
     const Recorder* recorded = options.recorder;
     options.last_outcome = [&](const Outcome& outcome) {
-        answer(socket, Saying::crash_report, outcome, recorded);
+        answer(socket, ReportKind::crash_report, outcome, recorded);
     };
     Outcome outcome;
     try {
@@ -92,7 +92,7 @@ void run_one_plan(int socket, const Plan& plan, bool record, const Runner& run) 
         outcome.violations = {{.checker = "exception", .what = error.what()}};
     }
     outcome.seed = plan.seed;
-    answer(socket, Saying::finished, outcome, recorded);
+    answer(socket, ReportKind::finished, outcome, recorded);
 }
 
 [[noreturn]] void live_as_child(int socket, int stderr_fd, const Runner& run) {
@@ -219,12 +219,12 @@ class Pool::Child {
         const size_t length = head.u32();
         if (head.left() < length) return std::nullopt;
         Reader in(ByteView(in_).subspan(4, length));
-        const auto saying = static_cast<Saying>(in.u8());
+        const auto report_kind = static_cast<ReportKind>(in.u8());
         Finished finished{.outcome = in.read<Outcome>(), .recorder = {}};
         if (in.boolean()) finished.recorder = in.read<Recorder>();
         CHECK(in.finish().has_value(), "sim: parent and child speak alike");
         in_.erase(in_.begin(), in_.begin() + static_cast<ptrdiff_t>(4 + length));
-        if (saying == Saying::crash_report) {
+        if (report_kind == ReportKind::crash_report) {
             crash_report_ = std::move(finished);
             return std::nullopt;
         }

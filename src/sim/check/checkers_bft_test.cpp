@@ -80,11 +80,11 @@ class BftCheckers : public ::testing::Test, public Stage {
     static Statement of(StatementKind kind, bft::View view, const Hash32& digest = {}) {
         return {.kind = kind, .epoch = 0, .view = view, .digest = digest};
     }
-    void say(const std::vector<NodeId>& who, const Statement& statement) {
+    void sign_durably(const std::vector<NodeId>& who, const Statement& statement) {
         for (const NodeId node : who)
             write(node, {.floor = {}, .said = {signed_by(node, statement)}});
     }
-    void say(const std::vector<NodeId>& who, const bft::Candidate& candidate) {
+    void sign_durably(const std::vector<NodeId>& who, const bft::Candidate& candidate) {
         for (const NodeId node : who)
             write(node, {.floor = {},
                          .said = {signed_by(
@@ -133,8 +133,8 @@ class BftCheckers : public ::testing::Test, public Stage {
     }
     /// Proposed, notarized by all, finalized by all.
     void make_final(const bft::Candidate& it) {
-        say(everybody, it);
-        say(everybody, of(finalize, it.proposal.place.view, it.digest));
+        sign_durably(everybody, it);
+        sign_durably(everybody, of(finalize, it.proposal.place.view, it.digest));
     }
 
     void holds() { EXPECT_THAT(findings(), ::testing::IsEmpty()) << finding_texts(); }
@@ -170,7 +170,7 @@ class BftCheckers : public ::testing::Test, public Stage {
 TEST_F(BftCheckers, AreContentWithAnHonestHistory) {
     const bft::Candidate first = candidate(1, "a");
     make_final(first);
-    say({one, two, three}, of(skip, 2));
+    sign_durably({one, two, three}, of(skip, 2));
     const bft::Candidate second = candidate(3, "b", &first);
     make_final(second);
     send(one, bft::Vote{signed_by(one, of(finalize, 3, second.digest))});
@@ -189,20 +189,20 @@ TEST_F(BftCheckers, RecordsSeeNonsenseAndAnOldToken) {
 
 TEST_F(BftCheckers, OneVoiceSeesWhatExcludesItself) {
     const bft::Candidate a = candidate(1, "a"), b = candidate(1, "b");
-    say({one}, a);
+    sign_durably({one}, a);
     holds();
-    say({one}, b);
+    sign_durably({one}, b);
     flags("bft-one-voice");
-    say({two}, of(skip, 1));
+    sign_durably({two}, of(skip, 1));
     holds();
-    say({two}, of(finalize, 1, a.digest));
+    sign_durably({two}, of(finalize, 1, a.digest));
     flags("bft-one-voice");
 }
 
 TEST_F(BftCheckers, OneVoiceSeesAStrangerAndAnEpochTooEarly) {
     Statement early = of(skip, 1);
     early.epoch = 1;
-    say({one}, early);
+    sign_durably({one}, early);
     flags("bft-one-voice");
     const Statement said = of(skip, 1);
     write(NodeId(5), {.floor = {}, .said = {signed_by(NodeId(5), said)}});
@@ -219,45 +219,45 @@ TEST_F(BftCheckers, PromiseSeesWhatIsNotOnThePlatter) {
 
 TEST_F(BftCheckers, QuorumsSeeTwoThatCanBe) {
     const bft::Candidate a = candidate(1, "a"), b = candidate(1, "b");
-    say({one, two, three}, a);
+    sign_durably({one, two, three}, a);
     holds();
-    say({two, three, four}, b);
+    sign_durably({two, three, four}, b);
     flags("bft-quorums");
-    say({one, two, three}, of(finalize, 1, a.digest));
+    sign_durably({one, two, three}, of(finalize, 1, a.digest));
     findings();
-    say({two, three}, of(skip, 1));
+    sign_durably({two, three}, of(skip, 1));
     findings();
-    say({four}, of(skip, 1));
+    sign_durably({four}, of(skip, 1));
     flags("bft-quorums");
 }
 
 TEST_F(BftCheckers, QuorumsLetALiarSupportEverything) {
     begin(0b0001);
     const bft::Candidate a = candidate(1, "a"), b = candidate(1, "b");
-    say({two, three}, a);
+    sign_durably({two, three}, a);
     holds();
-    say({four}, b);
+    sign_durably({four}, b);
     holds();
-    say({three}, b);
+    sign_durably({three}, b);
     flags("bft-quorums");
 }
 
 TEST_F(BftCheckers, NotarizedSeesAFinalizationTooEarly) {
     const bft::Candidate a = candidate(1, "a");
-    say({one, two}, a);
-    say({one}, of(finalize, 1, a.digest));
+    sign_durably({one, two}, a);
+    sign_durably({one}, of(finalize, 1, a.digest));
     flags("bft-notarized");
 }
 
 TEST_F(BftCheckers, ParentSeesAGapAndAParentThatIsNone) {
     const bft::Candidate a = candidate(1, "a");
-    say({one, two}, of(skip, 1));
-    say({one}, candidate(2, "b"));
+    sign_durably({one, two}, of(skip, 1));
+    sign_durably({one}, candidate(2, "b"));
     flags("bft-parent");
-    say({one}, a);
-    say({one}, candidate(2, "c", &a));
+    sign_durably({one}, a);
+    sign_durably({one}, candidate(2, "c", &a));
     flags("bft-parent");
-    say({two}, of(notarize, 2, Hash32{}));
+    sign_durably({two}, of(notarize, 2, Hash32{}));
     flags("bft-parent");
 }
 
@@ -265,7 +265,7 @@ TEST_F(BftCheckers, ParentSeesAHeightThatDoesNotFollow) {
     bft::Candidate a = candidate(1, "a");
     a.proposal.height = Height(2);
     a.digest = a.proposal.digest();
-    say({one}, a);
+    sign_durably({one}, a);
     flags("bft-parent");
 }
 
@@ -278,7 +278,7 @@ TEST_F(BftCheckers, FinalitySeesAnotherLine) {
 
 TEST_F(BftCheckers, FinalitySeesWhatIsNotFinal) {
     const bft::Candidate a = candidate(1, "a");
-    say(everybody, a);
+    sign_durably(everybody, a);
     effects(one, {deliver(a)});
     flags("bft-finality");
 }
@@ -299,7 +299,7 @@ TEST_F(BftCheckers, FinalitySeesAMarkOfAnother) {
 
 TEST_F(BftCheckers, CertificatesAreCountedAgain) {
     const Statement said = of(skip, 1);
-    say({one, two, three}, said);
+    sign_durably({one, two, three}, said);
     send(one, bft::Certified{certificate(said, {one, two, three})});
     holds();
     send(one, bft::Certified{certificate(said, {one, two})});
@@ -337,8 +337,8 @@ TEST_F(BftCheckers, GuiltIsNamedWhenAgreementBreaks) {
     for (const NodeId liar : {two, three})
         for (const bft::Candidate* it : {&a, &b})
             send(liar, bft::Vote{signed_by(liar, of(notarize, 1, it->digest))}, true);
-    say({one}, a);
-    say({four}, b);
+    sign_durably({one}, a);
+    sign_durably({four}, b);
     effects(one, {deliver(a)});
     EXPECT_FALSE(findings().contains("bft-guilt"));
     effects(four, {deliver(b)});
@@ -361,7 +361,7 @@ TEST_F(BftCheckers, AccountabilitySeesTooFewGuilty) {
 }
 
 TEST_F(BftCheckers, StabilitySeesAForgottenRecordAndALowerView) {
-    say({one}, of(skip, 1));
+    sign_durably({one}, of(skip, 1));
     start(one, {});
     flags("bft-stability");
     engines_[two].probe_of = {{"epoch", 0}, {"view", 5}, {"final_view", 3}, {"delivered", 2}};
@@ -374,9 +374,9 @@ TEST_F(BftCheckers, StabilitySeesAForgottenRecordAndALowerView) {
 
 TEST_F(BftCheckers, DurabilitySeesAPayloadThatFewHave) {
     const bft::Candidate a = candidate(1, "a");
-    say({one, two}, a);
-    say({three, four}, of(notarize, 1, a.digest));
-    say(everybody, of(finalize, 1, a.digest));
+    sign_durably({one, two}, a);
+    sign_durably({three, four}, of(notarize, 1, a.digest));
+    sign_durably(everybody, of(finalize, 1, a.digest));
     holds();
     effects(one, {deliver(a)});
     flags("bft-durability");

@@ -124,7 +124,7 @@ class SessionChecker : public testing::CheckerTest {
         begins(two, one);
     }
     /// From node 1 to node 2. Kinds differ by their first byte, as messages do.
-    void say(const std::string& what, env::Priority priority = env::Priority::consensus) {
+    void send_message(const std::string& what, env::Priority priority = env::Priority::consensus) {
         const Bytes message = to_bytes("k" + what);
         h.tell([&](Checker& it) { it.on_queued(one, two, priority, message); });
     }
@@ -136,7 +136,7 @@ class SessionChecker : public testing::CheckerTest {
 };
 
 TEST_F(SessionChecker, IsSilentAboutResumption) {
-    for (const char* what : {"a", "b", "b", "c"}) say(what);
+    for (const char* what : {"a", "b", "b", "c"}) send_message(what);
     receive("a");
     receive("b");
     connect(2);
@@ -146,8 +146,8 @@ TEST_F(SessionChecker, IsSilentAboutResumption) {
 }
 
 TEST_F(SessionChecker, SeesARepetition) {
-    say("a");
-    say("b");
+    send_message("a");
+    send_message("b");
     receive("a");
     connect(2);
     receive("a");
@@ -155,7 +155,7 @@ TEST_F(SessionChecker, SeesARepetition) {
 }
 
 TEST_F(SessionChecker, SeesAGap) {
-    for (const char* what : {"a", "b", "c"}) say(what);
+    for (const char* what : {"a", "b", "c"}) send_message(what);
     receive("a");
     connect(2);
     receive("c");
@@ -163,21 +163,21 @@ TEST_F(SessionChecker, SeesAGap) {
 }
 
 TEST_F(SessionChecker, SeesAnotherOrder) {
-    say("a");
-    say("b");
+    send_message("a");
+    send_message("b");
     receive("b");
     receive("a");
     flags("session");
 }
 
 TEST_F(SessionChecker, SeesWhatNobodySaid) {
-    say("a");
+    send_message("a");
     receive("b");
     flags("session");
 }
 
 TEST_F(SessionChecker, LetsANewProcessMissWhatItsForerunnerWasSent) {
-    for (const char* what : {"a", "b", "c", "d"}) say(what);
+    for (const char* what : {"a", "b", "c", "d"}) send_message(what);
     receive("a");
     reborn();
     connect(2);
@@ -187,8 +187,8 @@ TEST_F(SessionChecker, LetsANewProcessMissWhatItsForerunnerWasSent) {
 }
 
 TEST_F(SessionChecker, SeesANewProcessHearWhatItsForerunnerHeard) {
-    say("a");
-    say("b");
+    send_message("a");
+    send_message("b");
     receive("a");
     receive("b");
     reborn();
@@ -198,7 +198,7 @@ TEST_F(SessionChecker, SeesANewProcessHearWhatItsForerunnerHeard) {
 }
 
 TEST_F(SessionChecker, LetsWhatWasUnacknowledgedComeAgainToWhoBeganAnew) {
-    say("a");
+    send_message("a");
     receive("a");
     begins(two, one);
     connect(2);
@@ -207,13 +207,13 @@ TEST_F(SessionChecker, LetsWhatWasUnacknowledgedComeAgainToWhoBeganAnew) {
 }
 
 TEST_F(SessionChecker, TellsALateConnectionFromTheNextSession) {
-    say("a");
-    say("b");
+    send_message("a");
+    send_message("b");
     receive("a");
     // Node 1 restarts while its message is still in flight.
     h.tell([](Checker& it) { it.on_end(one, Death::power_lost); });
     begins(one, two);
-    say("c");
+    send_message("c");
     receive("b");
     connect(2);
     receive("c");
@@ -223,9 +223,9 @@ TEST_F(SessionChecker, TellsALateConnectionFromTheNextSession) {
 }
 
 TEST_F(SessionChecker, ForgivesAGapOfAFullQueue) {
-    say("a");
-    for (int i = 0; i < 40; ++i) say(std::to_string(i) + std::string(1 << 19, 'x'));
-    say("b");
+    send_message("a");
+    for (int i = 0; i < 40; ++i) send_message(std::to_string(i) + std::string(1 << 19, 'x'));
+    send_message("b");
     receive("a");
     receive("b");
     holds();

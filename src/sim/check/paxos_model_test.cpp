@@ -40,7 +40,7 @@ class PaxosModelTest : public ::testing::Test {
         write(node, record);
     }
     void promise(NodeId node, const paxos::Ballot& in) { accept(node, in, 0, ""); }
-    void say(NodeId node, const paxos::Ballot& in, const paxos::Body& body) {
+    void send_message(NodeId node, const paxos::Ballot& in, const paxos::Body& body) {
         models_.on_message(node, *encode({in, {.incarnation = 10 + node.value}}, body));
     }
     void deliver(uint64_t height, std::string_view text) {
@@ -98,10 +98,10 @@ TEST_F(PaxosModelTest, AnotherJournalsAcceptanceIsNoVotersOwn) {
 
 TEST_F(PaxosModelTest, APromiseIsOnThePlatterAndIsKept) {
     const paxos::Promise empty{.granted = true, .first = paxos::Slot(1)};
-    say(two, ballot(2, three), empty);
+    send_message(two, ballot(2, three), empty);
     EXPECT_EQ(found()[0], 1U) << "not written";
     promise(two, ballot(2, three));
-    say(two, ballot(2, three), empty);
+    send_message(two, ballot(2, three), empty);
     EXPECT_EQ(found(), nothing);
     write(two, {.accepted = {{paxos::Slot(1), ballot(1, one), payload("a")}}});
     EXPECT_EQ(found()[0], 1U) << "accepted below it";
@@ -112,22 +112,24 @@ TEST_F(PaxosModelTest, APromiseIsOnThePlatterAndIsKept) {
 TEST_F(PaxosModelTest, APromiseKeepsNothingBack) {
     accept(two, ballot(1, one), 4, "a");
     promise(two, ballot(2, three));
-    say(two, ballot(2, three), paxos::Promise{.granted = true, .first = paxos::Slot(5)});
+    send_message(two, ballot(2, three), paxos::Promise{.granted = true, .first = paxos::Slot(5)});
     EXPECT_EQ(found(), nothing) << "not asked for";
-    say(two, ballot(2, three),
-        paxos::Promise{.granted = true, .first = paxos::Slot(1), .start = paxos::Slot(4)});
+    send_message(two, ballot(2, three),
+                 paxos::Promise{.granted = true, .first = paxos::Slot(1), .start = paxos::Slot(4)});
     EXPECT_EQ(found(), nothing) << "it says that it has forgotten";
-    say(two, ballot(2, three), paxos::Promise{.granted = true, .first = paxos::Slot(1)});
+    send_message(two, ballot(2, three), paxos::Promise{.granted = true, .first = paxos::Slot(1)});
     EXPECT_EQ(found()[0], 1U);
 }
 
 TEST_F(PaxosModelTest, WhatIsSaidToBeAcceptedIsOnThePlatter) {
     accept(two, ballot(1, one), 1, "a");
-    say(two, ballot(1, one), paxos::Accepted{.granted = true, .first = paxos::Slot(1), .count = 1});
+    send_message(two, ballot(1, one),
+                 paxos::Accepted{.granted = true, .first = paxos::Slot(1), .count = 1});
     EXPECT_EQ(found(), nothing);
-    say(two, ballot(1, one), paxos::Accepted{.granted = true, .first = paxos::Slot(2), .count = 1});
+    send_message(two, ballot(1, one),
+                 paxos::Accepted{.granted = true, .first = paxos::Slot(2), .count = 1});
     EXPECT_EQ(found()[0], 1U);
-    say(two, ballot(1, one), paxos::Accepted{.granted = true, .durable = paxos::Slot(2)});
+    send_message(two, ballot(1, one), paxos::Accepted{.granted = true, .durable = paxos::Slot(2)});
     EXPECT_EQ(found()[0], 1U);
 }
 

@@ -300,10 +300,10 @@ void Liar::tell_propose(bft::Propose propose, NodeId to, std::vector<Buffer>& ou
         candidate.proposal.height = candidate.proposal.height.next();
     }
     candidate.digest = candidate.proposal.digest();
-    candidate.signature = say({.kind = StatementKind::propose,
-                               .epoch = place.epoch,
-                               .view = place.view,
-                               .digest = candidate.digest})
+    candidate.signature = sign_statement({.kind = StatementKind::propose,
+                                          .epoch = place.epoch,
+                                          .view = place.view,
+                                          .digest = candidate.digest})
                               .signature;
     seen_digests_.push_back(candidate.digest);  // what it may vote for
     out.push_back(message(propose));
@@ -333,7 +333,7 @@ void Liar::tell_vote(const bft::Vote& vote, std::vector<Buffer>& out) {
         lie.digest.bytes[1] ^= static_cast<uint8_t>(told);
         if (lie.kind == StatementKind::skip) lie.digest = {};
         if (random_.chance(1, 8)) lie.view += random_.between(1, 3);
-        out.push_back(message(bft::Vote{say(lie)}));
+        out.push_back(message(bft::Vote{sign_statement(lie)}));
     }
 }
 
@@ -341,7 +341,7 @@ Buffer Liar::message(const bft::Body& body) const {
     return node::encode_message(node::EngineMessage{*bft::encode(body)});
 }
 
-chain::SignedStatement Liar::say(const Statement& statement) const {
+chain::SignedStatement Liar::sign_statement(const Statement& statement) const {
     return {statement, key_.sign(chain::statement_bytes(genesis_, statement))};
 }
 

@@ -48,7 +48,7 @@ class Liar {
     void tell_vote(const bft::Vote& vote, std::vector<Buffer>& out);
     [[nodiscard]] bool betrays(const bft::Certificate& certificate) const;
     [[nodiscard]] Buffer message(const bft::Body& body) const;
-    [[nodiscard]] chain::SignedStatement say(const chain::Statement& statement) const;
+    [[nodiscard]] chain::SignedStatement sign_statement(const chain::Statement& statement) const;
     [[nodiscard]] const bft::Proposal* some_older(bft::Place place, Random& random) const;
     [[nodiscard]] Hash32 some_digest(const chain::Statement& beside);
 

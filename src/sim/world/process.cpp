@@ -205,7 +205,7 @@ void Process::send(NodeId to, env::Priority priority, Buffer message) {
         around_.watch.sent(machine_.id_, to, *message);
         return around_.elsewhere(machine_, to, message);
     }
-    if (selfish_ && !selfish_->may_say(to, message)) return;
+    if (selfish_ && !selfish_->may_send(to, message)) return;
     Liar* liar = machine_.liar();
     if (liar == nullptr) return dispatch(to, priority, std::move(message));
     if (!machine_.talks_to(to)) return;

@@ -35,7 +35,7 @@ void Selfish::stands_on(Height height, bool is_own) {
     tip_ = height;
 }
 
-bool Selfish::may_say(NodeId to, const Buffer& message) {
+bool Selfish::may_send(NodeId to, const Buffer& message) {
     const auto said = engine_message(*message);
     if (!said) return !hides_ || !brings_blocks(*message);
     if (const auto* announce = std::get_if<pow::Announce>(&*said)) {

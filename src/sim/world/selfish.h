@@ -16,7 +16,7 @@ class Selfish {
     explicit Selfish(NodeId self) : self_(self) {}
 
     /// Whether to send this now. Messages that reveal a hidden block are held back.
-    [[nodiscard]] bool may_say(NodeId to, const Buffer& message);
+    [[nodiscard]] bool may_send(NodeId to, const Buffer& message);
     /// Reads what others have found. True if it is time to publish what is held back.
     [[nodiscard]] bool on_incoming(ByteView message);
     /// The newest one for each peer.

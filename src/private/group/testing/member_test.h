@@ -74,7 +74,7 @@ class TestMember {
     [[nodiscard]] bool was_submitted(const std::string& label) const {
         return submitted_.contains(label);
     }
-    void say(const std::string& label) {
+    void broadcast(const std::string& label) {
         room_->queue_message(now(), make_buffer(to_bytes(label)));
     }
     void read(uint64_t id) { step(consensus::Read{consensus::ReadId(id)}); }
