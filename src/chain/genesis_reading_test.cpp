@@ -32,7 +32,7 @@ std::string hand_with(std::string_view old_piece, std::string_view new_piece) {
 }
 
 /// The warnings, one a line, or the error.
-std::string said_of(std::string_view json, LedgerAge age = LedgerAge::runs) {
+std::string messages_of(std::string_view json, LedgerAge age = LedgerAge::runs) {
     GenesisRemarks remarks(age);
     const auto genesis = read_genesis(json, remarks);
     if (!genesis) return describe(genesis.error());
@@ -42,8 +42,8 @@ std::string said_of(std::string_view json, LedgerAge age = LedgerAge::runs) {
 }
 
 TEST(GenesisByHand, IsReadWithoutAWordIfAllIsWell) {
-    EXPECT_EQ(said_of(by_hand), "");
-    EXPECT_EQ(said_of(by_hand, LedgerAge::begins), "");
+    EXPECT_EQ(messages_of(by_hand), "");
+    EXPECT_EQ(messages_of(by_hand, LedgerAge::begins), "");
 }
 
 std::string hand_under(int rules, std::string_view top, std::string_view own = "") {
@@ -57,20 +57,21 @@ TEST(GenesisByHand, NoNewLedgerStartsWithAValueThatStopsIt) {
     const std::string why =
         "gasLimit: 1000000001 is above 1000000000: one transaction can stop the ledger for a long "
         "time";
-    EXPECT_EQ(said_of(hand_under(8, ""), LedgerAge::begins), "");
-    EXPECT_EQ(said_of(hand_under(8, endless), LedgerAge::begins), "genesis.invalid: " + why);
-    EXPECT_EQ(said_of(hand_under(8, endless)), why + "\n");
-    EXPECT_EQ(said_of(hand_under(7, endless), LedgerAge::begins), why + "\n");
-    EXPECT_EQ(said_of(hand_under(8, endless, "\"dev\": true, "), LedgerAge::begins), why + "\n");
-    EXPECT_TRUE(said_of(hand_under(8, "\"gasLimit\": 100000, "), LedgerAge::begins)
+    EXPECT_EQ(messages_of(hand_under(8, ""), LedgerAge::begins), "");
+    EXPECT_EQ(messages_of(hand_under(8, endless), LedgerAge::begins), "genesis.invalid: " + why);
+    EXPECT_EQ(messages_of(hand_under(8, endless)), why + "\n");
+    EXPECT_EQ(messages_of(hand_under(7, endless), LedgerAge::begins), why + "\n");
+    EXPECT_EQ(messages_of(hand_under(8, endless, "\"dev\": true, "), LedgerAge::begins),
+              why + "\n");
+    EXPECT_TRUE(messages_of(hand_under(8, "\"gasLimit\": 100000, "), LedgerAge::begins)
                     .starts_with("genesis.invalid: gasLimit: 100000 is below 8000000"));
 }
 
 TEST(GenesisByHand, NoNewLedgerStartsWithoutMoneyForAVote) {
     const std::string poor = hand_with("\"engine\"", "\"rules\": 8, \"engine\"");
-    EXPECT_TRUE(said_of(poor, LedgerAge::begins).starts_with("genesis.invalid: alloc: a vote"));
+    EXPECT_TRUE(messages_of(poor, LedgerAge::begins).starts_with("genesis.invalid: alloc: a vote"));
     const std::string free = testing::replaced(poor, "\"rules\"", "\"fees\": \"none\", \"rules\"");
-    EXPECT_EQ(said_of(free, LedgerAge::begins), "");
+    EXPECT_EQ(messages_of(free, LedgerAge::begins), "");
 }
 
 TEST(GenesisByHand, AllMistakesAreToldAtOnce) {
@@ -78,7 +79,7 @@ TEST(GenesisByHand, AllMistakesAreToldAtOnce) {
     bad = testing::replaced(bad, "\"balance\": \"1000\"", "\"balance\": \"a lot\"");
     bad = testing::replaced(bad, "\"id\": 1", "\"wight\": 1");
     bad = testing::replaced(bad, "\"engine\"", "\"fees\": {\"elasticity\": 0}, \"engine\"");
-    EXPECT_EQ(said_of(bad),
+    EXPECT_EQ(messages_of(bad),
               "genesis.malformed: several things are wrong:\n"
               "  config.chainId: wants a number, not a boolean\n"
               "  alloc.0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed.balance: \"a lot\" is not an "
@@ -91,14 +92,14 @@ TEST(GenesisByHand, AllMistakesAreToldAtOnce) {
 TEST(GenesisByHand, OfManyMistakesTenAreTold) {
     std::string fields;
     for (int i = 0; i < 30; ++i) fields += fmt::format("\"field{}\": 1, ", i);
-    const std::string said = said_of(hand_with("\"alloc\"", fields + "\"alloc\""));
-    EXPECT_NE(said.find("field9: "), std::string::npos) << said;
-    EXPECT_EQ(said.find("field10: "), std::string::npos) << said;
-    EXPECT_TRUE(said.ends_with("  and more\n")) << said;
+    const std::string messages = messages_of(hand_with("\"alloc\"", fields + "\"alloc\""));
+    EXPECT_NE(messages.find("field9: "), std::string::npos) << messages;
+    EXPECT_EQ(messages.find("field10: "), std::string::npos) << messages;
+    EXPECT_TRUE(messages.ends_with("  and more\n")) << messages;
 }
 
 TEST(GenesisByHand, ASlipIsToldFromTheNameThatWasMeant) {
-    EXPECT_EQ(said_of(hand_with("\"engine\"", "\"allow_unprotected\": true, \"engine\"")),
+    EXPECT_EQ(messages_of(hand_with("\"engine\"", "\"allow_unprotected\": true, \"engine\"")),
               "genesis.unknown_field: holdfast.allow_unprotected: is not a field of a genesis, but "
               "allowUnprotected is");
 }
@@ -112,7 +113,7 @@ TEST(GenesisByHand, AnotherClientsIsToldWhatToDo) {
               "alloc": {"fe3b557e8fb62b89f4916b721be55ceb828dbd73":
                         {"privateKey": "8f2a", "comment": "never in use", "balance": "0x1"}}})"})
         EXPECT_EQ(
-            said_of(theirs),
+            messages_of(theirs),
             "genesis.foreign: there is no object \"holdfast\", so this is a genesis of geth's "
             "or Besu's kind. To begin a ledger with its accounts: holdfast init --out FOLDER "
             "--state FILE --chain-id 1337");
@@ -121,40 +122,40 @@ TEST(GenesisByHand, AnotherClientsIsToldWhatToDo) {
 TEST(GenesisByHand, WithoutAnEngineItIsRaftAndSaysSo) {
     const std::string raft = hand_with("\"engine\": \"bft\",", "");
     EXPECT_EQ(parse_genesis(raft)->engine, EngineKind::raft);
-    EXPECT_EQ(said_of(raft),
+    EXPECT_EQ(messages_of(raft),
               "holdfast.engine: none is named, so it is raft, which withstands members that fail "
               "and none that lies; bft withstands both\n");
-    EXPECT_EQ(said_of(hand_with("\"bft\"", "null")), said_of(raft));
-    EXPECT_EQ(said_of(hand_with("\"engine\": \"bft\"", "\"bft\": {\"policy\": \"poa\"}")),
+    EXPECT_EQ(messages_of(hand_with("\"bft\"", "null")), messages_of(raft));
+    EXPECT_EQ(messages_of(hand_with("\"engine\": \"bft\"", "\"bft\": {\"policy\": \"poa\"}")),
               "genesis.unknown_field: holdfast.bft: counts only with \"engine\": \"bft\", and no "
               "engine is named");
-    EXPECT_EQ(said_of(hand_with("\"engine\": \"bft\"", "\"engine\": \"pow\", \"bft\": {}")),
+    EXPECT_EQ(messages_of(hand_with("\"engine\": \"bft\"", "\"engine\": \"pow\", \"bft\": {}")),
               "genesis.unknown_field: holdfast.bft: counts only with \"engine\": \"bft\", and it "
               "is pow");
 }
 
 TEST(GenesisByHand, WhatCountsForNothingIsWarnedOf) {
-    EXPECT_EQ(said_of(hand_with("7001", "7001, \"clique\": {\"period\": 5}, \"ethash\": {}")),
+    EXPECT_EQ(messages_of(hand_with("7001", "7001, \"clique\": {\"period\": 5}, \"ethash\": {}")),
               "config: clique: changes nothing, holdfast.engine says how the members agree\n");
-    EXPECT_EQ(said_of(hand_with("7001",
-                                "7001, \"londonBlock\": 0, \"berlinBlock\": 12244000, "
-                                "\"pragueTime\": \"0x7\", \"verkleTime\": 0")),
+    EXPECT_EQ(messages_of(hand_with("7001",
+                                    "7001, \"londonBlock\": 0, \"berlinBlock\": 12244000, "
+                                    "\"pragueTime\": \"0x7\", \"verkleTime\": 0")),
               "config: berlinBlock, pragueTime: changes nothing, these forks hold from block 0\n"
               "config: verkleTime: changes nothing, there is no such fork here\n");
-    EXPECT_EQ(said_of(hand_with("\"nonce\": 1", "\"code\": \"0x6001\"")),
+    EXPECT_EQ(messages_of(hand_with("\"nonce\": 1", "\"code\": \"0x6001\"")),
               "alloc: 1 of the accounts have code, which does not run by the rules 1 that the "
               "ledger begins with\n");
-    EXPECT_EQ(said_of(testing::replaced(hand_with("\"nonce\": 1", "\"code\": \"0x6001\""),
-                                        "\"engine\"", "\"rules\": 3, \"engine\"")),
+    EXPECT_EQ(messages_of(testing::replaced(hand_with("\"nonce\": 1", "\"code\": \"0x6001\""),
+                                            "\"engine\"", "\"rules\": 3, \"engine\"")),
               "");
 }
 
 TEST(GenesisByHand, NullIsNoNumberAndIsNamed) {
-    EXPECT_EQ(said_of(hand_with("\"1000\"", "null")),
+    EXPECT_EQ(messages_of(hand_with("\"1000\"", "null")),
               "alloc.0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed.balance: null is no number; 0 "
               "counts in its place\n");
-    EXPECT_EQ(said_of(hand_with("\"engine\": \"bft\"",
-                                "\"engine\": \"bft\", \"bft\": {\"epochBlocks\": null}")),
+    EXPECT_EQ(messages_of(hand_with("\"engine\": \"bft\"",
+                                    "\"engine\": \"bft\", \"bft\": {\"epochBlocks\": null}")),
               "holdfast.bft.epochBlocks: null is no number; 256 counts in its place\n");
 }
 
@@ -165,15 +166,15 @@ TEST(GenesisByHand, AMistypedAddressIsRefusedWhereALedgerBegins) {
         "letters";
     const std::string paid = hand_with("0x5aAeb6053F3E", "0x5aAeb6053F3F");
     const std::string place = "alloc.0x5aAeb6053F3F94C9b9A09f33669435E7Ef1BeAed";
-    EXPECT_EQ(said_of(paid, LedgerAge::begins), "genesis.invalid: " + place + why);
-    EXPECT_EQ(said_of(paid), place + why + "\n");
+    EXPECT_EQ(messages_of(paid, LedgerAge::begins), "genesis.invalid: " + place + why);
+    EXPECT_EQ(messages_of(paid), place + why + "\n");
     EXPECT_TRUE(parse_genesis(paid));
     const std::string trusted = hand_with("0xfB6916095ca1", "0xfB6916095ca2");
-    EXPECT_EQ(said_of(trusted, LedgerAge::begins),
+    EXPECT_EQ(messages_of(trusted, LedgerAge::begins),
               "genesis.invalid: holdfast.members[0].account" + why);
-    EXPECT_EQ(said_of(hand_with("0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed",
-                                "5aaeb6053f3f94c9b9a09f33669435e7ef1beaed"),
-                      LedgerAge::begins),
+    EXPECT_EQ(messages_of(hand_with("0x5aAeb6053F3E94C9b9A09f33669435E7Ef1BeAed",
+                                    "5aaeb6053f3f94c9b9a09f33669435e7ef1beaed"),
+                          LedgerAge::begins),
               "");
 }
 
@@ -220,7 +221,7 @@ TEST(GenesisPage, HasAnExampleThatALedgerCanBeginWith) {
     std::ifstream in(HOLDFAST_SOURCE_DIR "/docs/reference/genesis.md");
     const std::string page(std::istreambuf_iterator<char>(in), {});
     const size_t from = page.find("```json\n") + 8;
-    EXPECT_EQ(said_of(page.substr(from, page.find("```", from) - from), LedgerAge::begins), "");
+    EXPECT_EQ(messages_of(page.substr(from, page.find("```", from) - from), LedgerAge::begins), "");
 }
 
 TEST(GenesisPage, HasEveryFieldAndNoOther) {

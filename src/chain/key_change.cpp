@@ -26,23 +26,23 @@ KeyProof join(const crypto::NodeSignature& voting, const crypto::NodeSignature& 
 }  // namespace
 
 KeyProof prove_keys(NodeId id, const crypto::NodeKey& voting, const crypto::NodeKey& transport) {
-    const Bytes said = bytes_to_sign({id, voting.public_key(), transport.public_key()});
-    return join(voting.sign(said), transport.sign(said));
+    const Bytes signed_bytes = bytes_to_sign({id, voting.public_key(), transport.public_key()});
+    return join(voting.sign(signed_bytes), transport.sign(signed_bytes));
 }
 
 Result<KeyProof> prove_keys(NodeId id, const crypto::VotingKey& voting,
                             const crypto::NodeKey& transport) {
-    const Bytes said = bytes_to_sign({id, voting.public_key(), transport.public_key()});
-    return join(TRY(voting.sign(said)), transport.sign(said));
+    const Bytes signed_bytes = bytes_to_sign({id, voting.public_key(), transport.public_key()});
+    return join(TRY(voting.sign(signed_bytes)), transport.sign(signed_bytes));
 }
 
 bool verify(const KeyChange& change, const KeyProof& proof) {
-    const Bytes said = bytes_to_sign(change);
+    const Bytes signed_bytes = bytes_to_sign(change);
     const ByteView both = proof.view();
     constexpr size_t size = crypto::NodeSignature::size_bytes;
-    return crypto::verify(change.voting_key, said,
+    return crypto::verify(change.voting_key, signed_bytes,
                           *crypto::NodeSignature::from(both.first(size))) &&
-           crypto::verify(change.transport_key, said,
+           crypto::verify(change.transport_key, signed_bytes,
                           *crypto::NodeSignature::from(both.subspan(size)));
 }
 

@@ -39,7 +39,7 @@ class Console : public ::testing::Test {
         return *contacts.back().vitals;
     }
     std::string title() { return verdict_of(overview(), status, texts).title; }
-    std::string said() { return verdict_of(overview(), status, texts).text; }
+    std::string verdict_text() { return verdict_of(overview(), status, texts).text; }
     std::vector<std::string> commands(const std::string& config = "node1/config.toml") {
         std::vector<std::string> all;
         for (const Step& step : steps_of(overview(), status.self, config))
@@ -68,13 +68,13 @@ using Commands = std::vector<std::string>;
 
 TEST_F(Console, SaysThatAllIsWell) {
     EXPECT_EQ(title(), "The ledger is well.");
-    EXPECT_TRUE(said().contains("Any one could fail"));
+    EXPECT_TRUE(verdict_text().contains("Any one could fail"));
     EXPECT_TRUE(commands().empty());
     EXPECT_EQ(overview().needed, 2);
     members(5);
-    EXPECT_TRUE(said().contains("Any 2 could fail"));
+    EXPECT_TRUE(verdict_text().contains("Any 2 could fail"));
     members(1);
-    EXPECT_TRUE(said().contains("one member"));
+    EXPECT_TRUE(verdict_text().contains("one member"));
     genesis.engine = chain::EngineKind::bft;
     members(4);
     EXPECT_EQ(overview().needed, 3);
@@ -85,7 +85,7 @@ TEST_F(Console, SaysWhichMemberToStart) {
     lose(4);
     contacts = {{.id = NodeId(4), .last_error = "Connection refused"}};
     EXPECT_EQ(title(), "The ledger keeps working without member 4.");
-    EXPECT_TRUE(said().contains("can lose 1 more"));
+    EXPECT_TRUE(verdict_text().contains("can lose 1 more"));
     EXPECT_EQ(overview().members[3].cause, Cause::no_program);
     EXPECT_EQ(commands()[0], "holdfast node --config node4/config.toml");
     EXPECT_EQ(commands("/etc/holdfast/config.toml")[0], "systemctl start holdfast");
@@ -101,7 +101,7 @@ TEST_F(Console, SaysWhichMemberToStart) {
     EXPECT_EQ(commands(), Commands{"holdfast doctor --config node4/config.toml"});
     lose(5);
     EXPECT_EQ(title(), "The ledger keeps working without members 4 and 5.");
-    EXPECT_TRUE(said().contains("One more loss"));
+    EXPECT_TRUE(verdict_text().contains("One more loss"));
 }
 
 TEST_F(Console, SaysHowManyHaveToComeBack) {
@@ -109,7 +109,7 @@ TEST_F(Console, SaysHowManyHaveToComeBack) {
     for (const uint64_t id : {2U, 3U, 4U, 5U}) lose(id);
     status.has_quorum = status.is_ready = false;
     EXPECT_EQ(title(), "Node 1 cannot accept transactions.");
-    EXPECT_TRUE(said().contains("as soon as 2 of them are back"));
+    EXPECT_TRUE(verdict_text().contains("as soon as 2 of them are back"));
     EXPECT_EQ(commands().back(), "holdfast recover plan --config node1/config.toml --lost 2,3,4,5");
     EXPECT_EQ(steps_of(overview(), status.self, "").back().place, status.self);
     EXPECT_EQ(overview().level, Level::stopped);
@@ -271,14 +271,14 @@ TEST_F(Console, SaysWhatIsWrongWithThisNode) {
     status.phase = node::Phase::degraded;
     status.clock_ahead_ms = -90'000;
     EXPECT_EQ(title(), "The clock of this machine is wrong.");
-    EXPECT_TRUE(said().contains("90 s behind"));
+    EXPECT_TRUE(verdict_text().contains("90 s behind"));
     status.clock_ahead_ms = 0;
     status.room = {.free_bytes = 12'300'000'000, .full_in_seconds = 7'300};
     EXPECT_EQ(title(), "The disk of this node is full in 2 h.");
-    EXPECT_TRUE(said().contains("12 GB"));
+    EXPECT_TRUE(verdict_text().contains("12 GB"));
     status.state = node::NodeState::syncing;
     status.sync_target = Height(9'000);
-    EXPECT_TRUE(said().contains("9000 blocks"));
+    EXPECT_TRUE(verdict_text().contains("9000 blocks"));
     status.state = node::NodeState::stopped;
     status.trouble = "journal.damaged";
     EXPECT_EQ(title(), "This node has stopped itself.");

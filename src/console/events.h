@@ -1,4 +1,4 @@
-// What has happened to a node and its members, as codes and numbers: so it can be said in any
+// What has happened to a node and its members, as codes and numbers: so it can be shown in any
 // language.
 #pragma once
 

@@ -138,8 +138,8 @@ class Page {
             name_of(overview_.level), icon(overview_.level), verdict_.label, verdict_.title,
             verdict_.text);
         // Without a quorum, the node's reason only repeats the verdict.
-        const bool is_said = !overview_.reason.empty() && !overview_.is_stopped_everywhere;
-        if (is_said)
+        const bool shows_reason = !overview_.reason.empty() && !overview_.is_stopped_everywhere;
+        if (shows_reason)
             add(R"(<p class="said"><span>{}</span> <bdi lang="en">{}</bdi></p>)",
                 translate("node.says"), escaped(overview_.reason));
         add("</div>");

@@ -100,7 +100,7 @@ bool Detector::is_vouched_for(NodeId id, const Peer& peer) const {
 }
 
 std::vector<Detector::HeartbeatTo> Detector::tick(Instant now,
-                                                  const std::map<NodeId, Instant>& said_at) {
+                                                  const std::map<NodeId, Instant>& last_sent_at) {
     note_own_pause(now);
     bool news = false, doubts = false;
     std::vector<NodeId> unreachable;
@@ -118,8 +118,9 @@ std::vector<Detector::HeartbeatTo> Detector::tick(Instant now,
     std::vector<HeartbeatTo> beats;
     for (auto& [id, peer] : peers_) {
         settle(now, id, peer);
-        const auto said = said_at.find(id);
-        const Instant next = said == said_at.end() ? now : said->second + Limits::heartbeat;
+        const auto last_sent = last_sent_at.find(id);
+        const Instant next =
+            last_sent == last_sent_at.end() ? now : last_sent->second + Limits::heartbeat;
         const bool was_asked = std::exchange(peer.asked, false);
         if (news || was_asked || now >= next)
             beats.push_back({id, Heartbeat{.incarnation = incarnation_,

@@ -36,9 +36,9 @@ class Detector {
         NodeId to;
         Heartbeat heartbeat;
     };
-    /// Updates the state of all peers, and returns the heartbeats to send. `said_at` is when each
-    /// peer was last sent anything.
-    std::vector<HeartbeatTo> tick(Instant now, const std::map<NodeId, Instant>& said_at);
+    /// Updates the state of all peers, and returns the heartbeats to send. `last_sent_at` is when
+    /// each peer was last sent anything.
+    std::vector<HeartbeatTo> tick(Instant now, const std::map<NodeId, Instant>& last_sent_at);
     [[nodiscard]] Instant deadline() const { return wake_at_; }
 
     /// As of the last tick. A peer that is not watched counts as alive.

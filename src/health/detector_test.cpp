@@ -38,20 +38,20 @@ class Cluster {
                 if (chatter_ && now_.time_since_epoch() % *chatter_ < step)
                     for (const NodeId to : others_of(id)) transmit(id, to, std::nullopt);
                 if (now_ < node.detector.deadline()) continue;
-                for (const auto& beat : node.detector.tick(now_, node.said_at))
+                for (const auto& beat : node.detector.tick(now_, node.last_sent_at))
                     transmit(id, beat.to, beat.heartbeat);
             }
         }
     }
     Detector& of(uint64_t id) { return nodes_.at(NodeId(id)).detector; }
     Liveness liveness(uint64_t by, uint64_t about) { return of(by).liveness(NodeId(about)); }
-    [[nodiscard]] size_t said() const { return said_; }
+    [[nodiscard]] size_t sent_count() const { return sent_count_; }
     [[nodiscard]] Instant now() const { return now_; }
 
   private:
     struct Node {
         Detector detector;
-        std::map<NodeId, Instant> said_at;
+        std::map<NodeId, Instant> last_sent_at;
     };
     struct Packet {
         Instant at;
@@ -64,8 +64,8 @@ class Cluster {
         return others;
     }
     void transmit(NodeId from, NodeId to, std::optional<Heartbeat> heartbeat) {
-        ++said_;
-        nodes_.at(from).said_at[to] = now_;
+        ++sent_count_;
+        nodes_.at(from).last_sent_at[to] = now_;
         if (!cuts_.contains({from, to}))
             packets_.push_back({now_ + on_the_way, from, to, std::move(heartbeat)});
     }
@@ -89,7 +89,7 @@ class Cluster {
     std::set<std::pair<NodeId, NodeId>> cuts_;
     std::deque<Packet> packets_;
     std::optional<Duration> chatter_;
-    size_t said_ = 0;
+    size_t sent_count_ = 0;
 };
 
 TEST(Detector, WhoIsGoneIsSilentForAllOthersInTwoSeconds) {
@@ -202,12 +202,12 @@ TEST(Detector, PulsesGoWhereNothingElseWasSaid) {
     Cluster busy(3);
     busy.chatter(100ms);
     busy.run(1s);
-    const size_t before = busy.said();
+    const size_t before = busy.sent_count();
     busy.run(10s);
-    EXPECT_LE(busy.said() - before, 100 * 6 + 5 * 6);
+    EXPECT_LE(busy.sent_count() - before, 100 * 6 + 5 * 6);
     Cluster idle(3);
     idle.run(10s);
-    EXPECT_LE(idle.said(), 22 * 6);
+    EXPECT_LE(idle.sent_count(), 22 * 6);
 }
 
 TEST(Detector, WhoWasReportedIsSilentUntilItSpeaks) {

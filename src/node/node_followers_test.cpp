@@ -135,12 +135,12 @@ TEST_F(FollowerTest, HasNoVoice) {
     EXPECT_EQ(machine(2).status().state, NodeState::syncing) << "a member is believed";
 
     // Nor does it say what a block was: only what it asks for is answered.
-    for (const Message& said :
+    for (const Message& forbidden :
          {Message(Attestations{}), Message(chain::Certificate{}), Message(Certificates{}),
           Message(SnapshotOffer{}), Message(ChunkReply{})}) {
         const uint64_t before = machine(3).status().counters.messages_refused;
-        machine(3).node->on_message(NodeId(4), encode_message(said));
-        EXPECT_EQ(machine(3).status().counters.messages_refused, before + 1) << said.index();
+        machine(3).node->on_message(NodeId(4), encode_message(forbidden));
+        EXPECT_EQ(machine(3).status().counters.messages_refused, before + 1) << forbidden.index();
     }
 }
 

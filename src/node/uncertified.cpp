@@ -51,14 +51,14 @@ Examined examine(std::span<const SyncBlock> blocks, Height from, Height upto,
 }
 
 void UncertifiedBlocks::note(NodeId from, Height first, std::span<const Hash32> hashes) {
-    for (size_t i = 0; i < hashes.size(); ++i) said_[first + i][from] = hashes[i];
+    for (size_t i = 0; i < hashes.size(); ++i) reported_hashes_[first + i][from] = hashes[i];
 }
 
 size_t UncertifiedBlocks::believed(Height first, std::span<const Hash32> hashes,
                                    const chain::MemberSet& members) const {
     for (size_t count = hashes.size(); count > 0; --count) {
-        const auto at = said_.find(first + (count - 1));
-        if (at == said_.end()) continue;
+        const auto at = reported_hashes_.find(first + (count - 1));
+        if (at == reported_hashes_.end()) continue;
         uint64_t weight = 0;
         for (const auto& [node, hash] : at->second)
             if (const chain::Member* member = members.find(node);

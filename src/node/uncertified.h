@@ -33,10 +33,12 @@ class UncertifiedBlocks {
     /// have executed them, so one of these is honest.
     [[nodiscard]] size_t believed(Height first, std::span<const Hash32> hashes,
                                   const chain::MemberSet& members) const;
-    void forget(Height upto) { said_.erase(said_.begin(), said_.upper_bound(upto)); }
+    void forget(Height upto) {
+        reported_hashes_.erase(reported_hashes_.begin(), reported_hashes_.upper_bound(upto));
+    }
 
   private:
-    std::map<Height, std::map<NodeId, Hash32>> said_;
+    std::map<Height, std::map<NodeId, Hash32>> reported_hashes_;
 };
 
 }  // namespace holdfast::node

@@ -110,8 +110,9 @@ class Boot {
         const auto record = bft::decode_record(*persist.record);
         CHECK(record.has_value(), "what is written can be read");
         for (const bft::Candidate& one : record->candidates) voters_.learn(one);
-        for (const chain::SignedStatement& said : record->said)
-            CHECK(voters_.add(fuzz::tested, said.statement), "it never contradicts itself");
+        for (const chain::SignedStatement& signed_statement : record->statements)
+            CHECK(voters_.add(fuzz::tested, signed_statement.statement),
+                  "it never contradicts itself");
         journal_.push_back({persist.token, persist.record});
         step(consensus::Durable{persist.token});
     }
@@ -119,7 +120,8 @@ class Boot {
         const auto body = check_decoder(*send.bytes);
         CHECK(body.has_value(), "what is sent can be read");
         if (const auto* vote = std::get_if<bft::Vote>(&*body))
-            CHECK(voters_.signs(fuzz::tested, vote->said.statement), "what is said is written");
+            CHECK(voters_.signs(fuzz::tested, vote->signed_statement.statement),
+                  "what is said is written");
         if (const auto* one = std::get_if<bft::Certified>(&*body))
             CHECK(voters_.is_certified(one->certificate.statement), "it passes on what is good");
     }
@@ -189,7 +191,7 @@ class Maker {
 
     /// Null: there is nothing yet that it could be about.
     [[nodiscard]] std::optional<bft::Body> make(NodeId from, uint8_t kind, uint8_t which) const {
-        const auto about = [&](StatementKind said) { return statement(said, which); };
+        const auto about = [&](StatementKind of_kind) { return statement(of_kind, which); };
         switch (kind % 8) {
             case 0:
                 return propose(from, kind / 8, which);

@@ -1,7 +1,7 @@
 // What members of Byzantine agreement may have signed, for a fuzzer, who cannot make signatures.
 // Node 1 is the engine under test, 2 and 3 are honest, and 4 lies. Whoever shows a statement of an
-// honest one is believed if it could have said that: by the rules of consensus/bft/README.md, and
-// by all that it has said before. So the engine meets every lie of one member, and none of a
+// honest one is believed if it could have signed that: by the rules of consensus/bft/README.md, and
+// by all that it has signed before. So the engine meets every lie of one member, and none of a
 // second.
 #pragma once
 
@@ -33,15 +33,15 @@ class HonestVoters {
     /// Whether `who` has signed that. If it can have, it has from now on.
     bool signs(NodeId who, const chain::Statement& statement) {
         if (who == liar) return true;
-        const bft::Said& said = said_[{who, bft::place_of(statement)}];
-        if (const auto* one = said.find(statement.kind)) return one->statement == statement;
+        const bft::VoteRecord& recorded = records_[{who, bft::place_of(statement)}];
+        if (const auto* one = recorded.find(statement.kind)) return one->statement == statement;
         return who != tested && is_due(who, statement) && add(who, statement);
     }
-    /// False: it contradicts what was said before.
+    /// False: it contradicts what was signed before.
     bool add(NodeId who, const chain::Statement& statement) {
-        bft::Said& said = said_[{who, bft::place_of(statement)}];
-        if (said.contradiction(statement) != nullptr) return false;
-        said.add({.statement = statement, .signature = {}});
+        bft::VoteRecord& recorded = records_[{who, bft::place_of(statement)}];
+        if (recorded.contradiction(statement) != nullptr) return false;
+        recorded.add({.statement = statement, .signature = {}});
         signers_[statement].insert(who);
         return true;
     }
@@ -103,7 +103,7 @@ class HonestVoters {
 
     const bft::Config& config_;
     std::vector<bft::Candidate> shown_;
-    std::map<std::pair<NodeId, bft::Place>, bft::Said> said_;
+    std::map<std::pair<NodeId, bft::Place>, bft::VoteRecord> records_;
     std::map<chain::Statement, std::set<NodeId>> signers_;
 };
 

@@ -19,14 +19,14 @@ enum class Form : uint8_t { post, signed_key_post, inside_key_post, genesis, ins
 void judge_as_all(ByteView post) {
     static const KeyInForce now = sealing::testing::former_key();
     static const Group group = sealing::testing::three_members();
-    const auto said_by = [&](const OwnKeys& own) {
+    const auto verdict_by = [&](const OwnKeys& own) {
         return sealing::testing::outcome(
             judge_key_post(post, sealing::testing::soon_enough_s, now, group, own));
     };
-    const std::string first = said_by(sealing::testing::own_keys(1));
+    const std::string first = verdict_by(sealing::testing::own_keys(1));
     for (const uint8_t other : {uint8_t{2}, uint8_t{3}})
-        CHECK(said_by(sealing::testing::own_keys(other)) == first, "members agree");
-    const std::string auditors = said_by(sealing::testing::auditor());
+        CHECK(verdict_by(sealing::testing::own_keys(other)) == first, "members agree");
+    const std::string auditors = verdict_by(sealing::testing::auditor());
     CHECK(auditors == first || auditors == "undecided", "an auditor does not contradict them");
     judge_first_key_post(post, 0, sealing::testing::own_keys(1));
 }
@@ -57,11 +57,11 @@ Bytes payload_post_with(Bytes text) {
     Reader in(text);
     in.raw(crypto::NodeSignature::size_bytes);
     const ByteView rest = in.rest();
-    Reader said(rest);
-    const auto member = said.ordinal<NodeId>();
-    const auto type = static_cast<ContentType>(said.u8());
-    const Bytes bytes = said.bytes_copy(content_bytes_max);
-    if (!said.failed()) {
+    Reader inner(rest);
+    const auto member = inner.ordinal<NodeId>();
+    const auto type = static_cast<ContentType>(inner.u8());
+    const Bytes bytes = inner.bytes_copy(content_bytes_max);
+    if (!inner.failed()) {
         const auto own = draft_payload_post(now, {}, {member, type, bytes}).value();
         const auto& key = sealing::testing::voting_key(static_cast<uint8_t>(member.value));
         std::ranges::copy(key.sign(own.message).bytes, text.begin());

@@ -28,7 +28,8 @@ constexpr uint64_t replay_period = 5;
 std::optional<bft::View> view_of(const bft::Body& body) {
     if (const auto* propose = std::get_if<bft::Propose>(&body))
         return propose->candidate.proposal.place.view;
-    if (const auto* vote = std::get_if<bft::Vote>(&body)) return vote->said.statement.view;
+    if (const auto* vote = std::get_if<bft::Vote>(&body))
+        return vote->signed_statement.statement.view;
     return std::nullopt;
 }
 
@@ -156,10 +157,10 @@ Buffer LyingEngine::other_propose(const bft::Propose& propose) {
 // For the other proposal if there is one, else for one that nobody made; and a member that votes
 // finalize elsewhere votes skip here.
 Buffer LyingEngine::other_vote(const bft::Vote& vote) {
-    Statement lie = vote.said.statement;
-    const auto other = std::ranges::find_if(lies_, [&](const Statement& said) {
-        return said.kind == StatementKind::propose && said.epoch == lie.epoch &&
-               said.view == lie.view;
+    Statement lie = vote.signed_statement.statement;
+    const auto other = std::ranges::find_if(lies_, [&](const Statement& voted) {
+        return voted.kind == StatementKind::propose && voted.epoch == lie.epoch &&
+               voted.view == lie.view;
     });
     if (lie.kind == StatementKind::skip) return nullptr;
     if (other == lies_.end() && lie.view % votes_period != 0) return nullptr;

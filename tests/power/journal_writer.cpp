@@ -27,10 +27,11 @@ Bytes record(uint64_t token) {
 }
 
 /// What should be there and is not; empty if nothing.
-std::string missing(const journal::Recovered& found, uint64_t said) {
+std::string missing(const journal::Recovered& found, uint64_t acknowledged) {
     if (found.health != consensus::JournalHealth::intact) return found.note;
     const uint64_t last = found.records.empty() ? 0 : found.records.back().token.value;
-    if (last < said) return fmt::format("record {} was durable, but the last is {}", said, last);
+    if (last < acknowledged)
+        return fmt::format("record {} was durable, but the last is {}", acknowledged, last);
     uint64_t expected = last + 1 - found.records.size();
     for (const auto& [token, bytes] : found.records) {
         if (token != Token(expected) || *bytes != record(expected))
@@ -55,7 +56,7 @@ std::string missing(const journal::Recovered& found, uint64_t said) {
     }
 }
 
-int run(const std::filesystem::path& folder, uint64_t said) {
+int run(const std::filesystem::path& folder, uint64_t acknowledged) {
     const journal::Identity identity{.genesis = {}, .node = NodeId(1)};
     const auto device = storage::open_journal_folder(folder);
     if (!device) {
@@ -63,11 +64,11 @@ int run(const std::filesystem::path& folder, uint64_t said) {
         return 1;
     }
     // Power may have gone during the birth: then there is one, or there is not yet.
-    if (said == 0)
+    if (acknowledged == 0)
         std::ignore = journal::Journal::create(**device, identity, journal::Birth::newborn, 7);
     journal::Journal journal(**device, rotate_bytes);
     const auto found = journal.open(identity, 8);
-    const std::string reason = found ? missing(*found, said) : describe(found.error());
+    const std::string reason = found ? missing(*found, acknowledged) : describe(found.error());
     if (!reason.empty()) {
         fmt::print(stderr, "{}\n", reason);
         return 1;

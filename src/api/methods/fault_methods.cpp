@@ -49,12 +49,12 @@ Answer method::faults(Service& service, const Call& /*call*/) {
     }
     out.end_array().key("members").array();
     for (const auto& [id, lies] : proven_lies(reader, genesis)) {
-        const ledger::MemberFaults said = ledger::faults_of(reader, id);
+        const ledger::MemberFaults recorded = ledger::faults_of(reader, id);
         out.object().key("id").number(id.value).key("silentSince");
-        if (said.silent_since == Height{})
+        if (recorded.silent_since == Height{})
             out.null();
         else
-            out.number(said.silent_since.value);
+            out.number(recorded.silent_since.value);
         out.key("lies").number(lies).end_object();
     }
     return out.end_array().end_object().take();

@@ -86,9 +86,9 @@ void StepTracer::write_storage(const evm::Frame& frame) {
 }
 
 void StepTracer::write(JsonOut& out, const TracedTransaction& transaction) {
-    const bool has_said = last_.success() || last_.exit == evm::Exit::revert;
+    const bool has_output = last_.success() || last_.exit == evm::Exit::revert;
     out.object().key("gas").number(transaction.gas_used).key("failed").boolean(!last_.success());
-    out.key("returnValue").data(has_said ? ByteView(last_.output) : ByteView{});
+    out.key("returnValue").data(has_output ? ByteView(last_.output) : ByteView{});
     out.key("structLogs").raw(steps_.end_array().take()).end_object();
 }
 

@@ -67,10 +67,11 @@ std::optional<std::vector<Hash32>> read_hashes(const json::value* list) {
 /// A node that was asked by address does not report its listener for peers, and a configuration
 /// without one is invalid. write_backup takes it from the ledger.
 Result<Config> read_settings_of(std::string text) {
-    constexpr std::string_view unsaid = "\npeers = \"\"", anywhere = "\npeers = \"127.0.0.1:8546\"";
-    const size_t place = text.find(unsaid);
+    constexpr std::string_view no_address = "\npeers = \"\"",
+                               anywhere = "\npeers = \"127.0.0.1:8546\"";
+    const size_t place = text.find(no_address);
     if (place == std::string::npos) return parse_config(text);
-    auto config = parse_config(text.replace(place, unsaid.size(), anywhere));
+    auto config = parse_config(text.replace(place, no_address.size(), anywhere));
     if (config) config->listen.peers.clear();
     return config;
 }

@@ -308,10 +308,10 @@ class EndOfEpoch : public Behind {
     EndOfEpoch() : Behind({{"epoch", boundary.value}}) {}
     /// The next voters were announced already: a ledger executes a block once.
     void answer_all_but_members(Machine& machine) {
-        const auto is_said = [](const consensus::Input& input) {
+        const auto is_members_changed = [](const consensus::Input& input) {
             return std::holds_alternative<MembersChanged>(input);
         };
-        while (std::erase_if(machine.answers, is_said), !machine.answers.empty())
+        while (std::erase_if(machine.answers, is_members_changed), !machine.answers.empty())
             cluster.answer(behind, 1);
     }
     [[nodiscard]] uint64_t number() {

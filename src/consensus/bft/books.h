@@ -51,7 +51,7 @@ struct Opening {
 struct PayloadAsk {
     consensus::AskId id;
     Opening opening;
-    Instant waiting_said_at;
+    Instant waiting_sent_at;
 };
 
 /// What this node knows from its ledger alone about its place in the sequence of views.
@@ -122,7 +122,7 @@ struct PendingRead {
 /// An own statement that does not count yet.
 struct Unsynced {
     consensus::Token token;
-    SignedStatement said;
+    SignedStatement signed_statement;
 };
 
 }  // namespace holdfast::bft

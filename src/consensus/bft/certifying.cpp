@@ -12,10 +12,10 @@ constexpr size_t unwritten_max = 1024;
 
 }  // namespace
 
-consensus::VerifyItem Core::item(NodeId signer, const SignedStatement& said) const {
+consensus::VerifyItem Core::item(NodeId signer, const SignedStatement& one) const {
     return {.key = epoch_.voter(signer)->voting_key,
-            .message = chain::statement_bytes(config_.genesis, said.statement),
-            .signature = said.signature};
+            .message = chain::statement_bytes(config_.genesis, one.statement),
+            .signature = one.signature};
 }
 
 void Core::verify(Asked asked, std::vector<consensus::VerifyItem> items) {
@@ -26,20 +26,21 @@ void Core::verify(Asked asked, std::vector<consensus::VerifyItem> items) {
 
 // ---------------------------------------------------------------------------------------- votes
 
-void Core::on_vote(NodeId from, const SignedStatement& said) {
-    const Statement& statement = said.statement;
+void Core::on_vote(NodeId from, const SignedStatement& signed_statement) {
+    const Statement& statement = signed_statement.statement;
     if (statement.epoch != epoch_.number || is_closed() || epoch_.voter(from) == nullptr) return;
     // The voter has left the views before. So can this node, once it has their certificates.
     if (statement.view > current_ + 1) announce_at_ = std::min(announce_at_, now_ + config_.delta);
     if (statement.view <= final_view_ || statement.view > current_ + views_ahead_max) return;
-    add_statement(from, said, Trust::unchecked);
+    add_statement(from, signed_statement, Trust::unchecked);
     certify(statement);
 }
 
-void Core::add_statement(NodeId signer, const SignedStatement& said, Trust trust) {
-    if (said.statement.view <= delivered_view_) return;
-    const auto lie = slots_[said.statement.view].add_statement(signer, said, trust);
-    if (lie) suspect(signer, *lie, said);
+void Core::add_statement(NodeId signer, const SignedStatement& signed_statement, Trust trust) {
+    if (signed_statement.statement.view <= delivered_view_) return;
+    const auto lie =
+        slots_[signed_statement.statement.view].add_statement(signer, signed_statement, trust);
+    if (lie) suspect(signer, *lie, signed_statement);
 }
 
 // Checks as many votes as a quorum still lacks, once there are enough for one.
@@ -59,7 +60,7 @@ void Core::certify(const Statement& statement) {
         if (consensus::more_than_two_thirds(hoped_for, epoch_.whole)) break;
         hoped_for += epoch_.voter(signer)->weight;
         check.signers.push_back(signer);
-        items.push_back(item(signer, slot.find(signer, statement.kind)->said));
+        items.push_back(item(signer, slot.find(signer, statement.kind)->signed_statement));
     }
     if (check.signers.empty() || !consensus::more_than_two_thirds(hoped_for, epoch_.whole)) return;
     for (const NodeId signer : check.signers) slot.mark_checking(signer, statement.kind);
@@ -98,12 +99,13 @@ void Core::on_certificate(NodeId from, const Certificate& certificate) {
     std::vector<consensus::VerifyItem> items;
     const Slot* here = slot(certificate.statement.view);
     for (const auto& [signer, signature] : certificate.signatures) {
-        const SignedStatement said{certificate.statement, signature};
+        const SignedStatement signed_statement{certificate.statement, signature};
         const ReceivedStatement* received =
             here == nullptr ? nullptr : here->find(signer, certificate.statement.kind);
-        if (received != nullptr && received->trust == Trust::good && received->said == said)
+        if (received != nullptr && received->trust == Trust::good &&
+            received->signed_statement == signed_statement)
             continue;
-        items.push_back(item(signer, said));
+        items.push_back(item(signer, signed_statement));
     }
     if (items.empty()) return accept(certificate, from);
     certifying_.try_emplace(certificate.statement);
@@ -134,9 +136,9 @@ void Core::adopt(const Certificate& certificate) {
     const Statement& statement = certificate.statement;
     changed_ = true;
     for (const auto& [signer, signature] : certificate.signatures) {
-        const SignedStatement said{statement, signature};
+        const SignedStatement signed_statement{statement, signature};
         if (signer == config_.self && place(statement.view) > gate_.closed() && !forgetful_) {
-            const auto* own = gate_.said(place(statement.view), statement.kind);
+            const auto* own = gate_.find(place(statement.view), statement.kind);
             if (own == nullptr || own->statement != statement) {
                 silenced_ = true;
                 note_ =
@@ -144,7 +146,7 @@ void Core::adopt(const Certificate& certificate) {
                     "copied the key, and replace the member";
             }
         }
-        add_statement(signer, said, Trust::good);
+        add_statement(signer, signed_statement, Trust::good);
     }
     auto& place_for = slots_[statement.view].of_kind(statement.kind);
     if (place_for) {
@@ -166,12 +168,12 @@ void Core::on_votes_verified(const VoteCheck& check, const std::vector<bool>& va
     if (const auto here = slots_.find(statement.view); here != slots_.end()) {
         for (size_t i = 0; i < check.signers.size() && i < valid.size(); ++i) {
             const ReceivedStatement* received = here->second.find(check.signers[i], statement.kind);
-            if (received == nullptr || received->said.statement != statement ||
+            if (received == nullptr || received->signed_statement.statement != statement ||
                 received->trust != Trust::checking)
                 continue;
             if (valid[i]) {
-                here->second.add_statement(check.signers[i], SignedStatement(received->said),
-                                           Trust::good);
+                here->second.add_statement(
+                    check.signers[i], SignedStatement(received->signed_statement), Trust::good);
             } else {
                 here->second.drop(check.signers[i], statement.kind);
             }
@@ -228,7 +230,7 @@ void Core::on_verified(const consensus::Verified& verified) {
     }
 }
 
-// Both signatures must be good, or a member could be blamed for what it never said.
+// Both signatures must be good, or a member could be blamed for what it never signed.
 void Core::suspect(NodeId signer, const SignedStatement& one, const SignedStatement& other) {
     if (signer == config_.self || epoch_.voter(signer) == nullptr) return;
     if (!accused_.emplace(signer, place_of(one.statement)).second) return;

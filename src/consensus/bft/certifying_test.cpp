@@ -49,7 +49,9 @@ class SlowWorkers : public testing::Test {
         }
         return count;
     }
-    static const Statement& statement_of(const Vote& vote) { return vote.said.statement; }
+    static const Statement& statement_of(const Vote& vote) {
+        return vote.signed_statement.statement;
+    }
     static const Statement& statement_of(const Certified& one) { return one.certificate.statement; }
     [[nodiscard]] size_t questions() { return cluster.machine(slow).answers.size(); }
     [[nodiscard]] uint64_t view() { return cluster.machine(slow).engine->status().view; }
@@ -77,7 +79,7 @@ TEST_F(SlowWorkers, CheckOneCertificateOfMany) {
 TEST_F(SlowWorkers, GoOnWithTheCertificatesIfAVoteIsBad) {
     bool is_first = true;
     hand_over<Vote>(StatementKind::notarize, [&](Vote& vote) {
-        if (std::exchange(is_first, false)) vote.said.signature.bytes[0] ^= 1;
+        if (std::exchange(is_first, false)) vote.signed_statement.signature.bytes[0] ^= 1;
     });
     is_first = true;
     hand_over<Certified>(StatementKind::notarize, [&](Certified& one) {

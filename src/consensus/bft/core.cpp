@@ -103,7 +103,7 @@ void Core::on_received(NodeId from, const Buffer& bytes) {
     silent_.erase(from);
     std::visit(Overload{
                    [&](const Propose& m) { on_propose(from, m); },
-                   [&](const Vote& m) { on_vote(from, m.said); },
+                   [&](const Vote& m) { on_vote(from, m.signed_statement); },
                    [&](const Certified& m) { on_certificate(from, m.certificate); },
                    [&](const Waiting& m) { on_waiting(from, m); },
                    [&](const Standing& m) { on_standing(from, m); },
@@ -124,11 +124,11 @@ void Core::on_durable(consensus::Token token) {
     if (token >= next_token_) return;  // nothing of ours
     durable_ = std::max(durable_, token);
     while (!unsynced_.empty() && unsynced_.front().token <= durable_) {
-        const SignedStatement said = unsynced_.front().said;
+        const SignedStatement signed_statement = unsynced_.front().signed_statement;
         unsynced_.pop_front();
-        if (place_of(said.statement).epoch != epoch_.number) continue;
-        add_statement(config_.self, said, Trust::good);
-        certify(said.statement);
+        if (place_of(signed_statement.statement).epoch != epoch_.number) continue;
+        add_statement(config_.self, signed_statement, Trust::good);
+        certify(signed_statement.statement);
     }
 }
 
@@ -206,13 +206,13 @@ Record Core::checkpoint() const {
                   .forgetful = forgetful_,
                   .floor = gate_.floor(),
                   .closed = std::nullopt,
-                  .said = {},
+                  .statements = {},
                   .candidates = {},
                   .certificates = {}};
     if (gate_.closed() > gate_.floor()) record.closed = gate_.closed();
-    for (const auto& [place, said] : gate_.all())
-        said.each([&](const SignedStatement& one) {
-            if (is_signed(one)) record.said.push_back(one);
+    for (const auto& [place, recorded] : gate_.all())
+        recorded.each([&](const SignedStatement& one) {
+            if (is_signed(one)) record.statements.push_back(one);
         });
     for (const Candidate& one : record_.candidates)
         if (!candidates_.open().contains(one.digest)) record.candidates.push_back(one);
@@ -241,7 +241,7 @@ void Core::flush_timer(consensus::Effects& out) {
         if (at) next = std::min(next, *at);
     };
     sooner(skip_at());
-    if (ask_ && ask_->opening.view == current_) sooner(ask_->waiting_said_at + config_.delta);
+    if (ask_ && ask_->opening.view == current_) sooner(ask_->waiting_sent_at + config_.delta);
     if (round_) sooner(round_->again_at);
     if (!reads_next_.empty() || !reads_pending_.empty()) sooner(reads_expire_at_);
     for (const auto& [digest, fetching] : fetching_) sooner(fetching.again_at);

@@ -74,7 +74,7 @@ class Core final : public consensus::Engine {
     void lead();
     void give_up_lost_turn();
     void propose(const Opening& opening, const Buffer& payload);
-    void publish(const SignedStatement& said);
+    void publish(const SignedStatement& signed_statement);
     void on_payload(consensus::AskId ask, const Buffer& payload);
     void on_propose(NodeId from, const Propose& propose);
     void on_waiting(NodeId from, const Waiting& waiting);
@@ -83,7 +83,7 @@ class Core final : public consensus::Engine {
     [[nodiscard]] std::vector<Certificate> justification(View parent) const;
 
     // certifying.cpp: votes into certificates, R7, evidence
-    void on_vote(NodeId from, const SignedStatement& said);
+    void on_vote(NodeId from, const SignedStatement& signed_statement);
     void on_certificate(NodeId from, const Certificate& certificate);
     void on_verified(const consensus::Verified& verified);
     void on_votes_verified(const VoteCheck& check, const std::vector<bool>& valid);
@@ -92,7 +92,7 @@ class Core final : public consensus::Engine {
     void certify(const Statement& statement);
     void accept(const Certificate& certificate, NodeId from);
     void adopt(const Certificate& certificate);
-    void add_statement(NodeId signer, const SignedStatement& said, Trust trust);
+    void add_statement(NodeId signer, const SignedStatement& signed_statement, Trust trust);
     void suspect(NodeId signer, const SignedStatement& one, const SignedStatement& other);
     [[nodiscard]] bool is_wanted(const Statement& statement) const;
 
@@ -115,7 +115,7 @@ class Core final : public consensus::Engine {
     void announce();
     void on_standing(NodeId from, const Standing& standing);
     void help(NodeId peer, const Standing& standing);
-    [[nodiscard]] bool is_durable(const SignedStatement& said) const;
+    [[nodiscard]] bool is_durable(const SignedStatement& signed_statement) const;
     void want(const Hash32& digest, NodeId hint);
     void fetch_notarized();
     void fetch_again();
@@ -127,7 +127,7 @@ class Core final : public consensus::Engine {
     void catch_up(Height upto, NodeId source);
     [[nodiscard]] NodeId some_peer();
 
-    // inquiring.cpp, recollecting.cpp: reads, and what a lost journal may have said
+    // inquiring.cpp, recollecting.cpp: reads, and what a lost journal may have signed
     void on_read(consensus::ReadId id);
     void on_inquiry(NodeId from, const Inquiry& inquiry);
     void on_answer(NodeId from, const Answer& answer);
@@ -171,7 +171,7 @@ class Core final : public consensus::Engine {
     Recalled recalled_;  ///< of later epochs
     // questions to the host
     void verify(Asked asked, std::vector<consensus::VerifyItem> items);
-    [[nodiscard]] consensus::VerifyItem item(NodeId signer, const SignedStatement& said) const;
+    [[nodiscard]] consensus::VerifyItem item(NodeId signer, const SignedStatement& one) const;
     std::map<consensus::AskId, Asked> verifying_;
     /// Statements with a quorum of signatures that are being checked; certificates that came since.
     std::map<Statement, std::vector<CertificateCheck>> certifying_;

@@ -56,7 +56,7 @@ std::string describe_message(ByteView bytes) {
             [](const Propose& m) {
                 return "Propose " + describe(m.candidate) + describe(m.justification);
             },
-            [](const Vote& m) { return "Vote " + describe(m.said.statement); },
+            [](const Vote& m) { return "Vote " + describe(m.signed_statement.statement); },
             [](const Certified& m) { return "Certified " + describe(m.certificate); },
             [](const Waiting& m) { return "Waiting " + describe(m.place); },
             [](const Standing& m) {
@@ -100,7 +100,8 @@ std::string describe_record(ByteView bytes) {
     if (record->incarnation) add(record->forgetful ? "birth, forgetful" : "birth");
     if (record->floor) add("floor " + describe(*record->floor));
     if (record->closed) add("closed " + describe(*record->closed));
-    for (const SignedStatement& said : record->said) add(describe(said.statement));
+    for (const SignedStatement& signed_statement : record->statements)
+        add(describe(signed_statement.statement));
     for (const Candidate& candidate : record->candidates)
         add("candidate " + short_of(candidate.digest));
     for (const Certificate& certificate : record->certificates)

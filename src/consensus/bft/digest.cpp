@@ -26,7 +26,8 @@ void put(Writer& out, const Slot& slot, const consensus::Members& members) {
             const ReceivedStatement* received = slot.find(voter.id, kind);
             out(received != nullptr);
             if (received != nullptr)
-                out(received->said.statement.digest, static_cast<uint8_t>(received->trust));
+                out(received->signed_statement.statement.digest,
+                    static_cast<uint8_t>(received->trust));
         }
     }
 }
@@ -55,8 +56,9 @@ void Core::digest(consensus::Digest& digest) const {
     out.list(silent_, SIZE_MAX);
     out.list(gate_.all(), SIZE_MAX, [&](const auto& entry) {
         for (const StatementKind kind : all_kinds) {
-            const SignedStatement* said = entry.second.find(kind);
-            out(said == nullptr ? std::nullopt : std::optional(said->statement));
+            const SignedStatement* signed_statement = entry.second.find(kind);
+            out(signed_statement == nullptr ? std::nullopt
+                                            : std::optional(signed_statement->statement));
         }
     });
     out.list(slots_, SIZE_MAX, [&](const auto& entry) {
@@ -74,8 +76,9 @@ void Core::digest(consensus::Digest& digest) const {
         const auto helped = last_help_.find(voter.id);
         out(helped != last_help_.end() && is_recent(helped->second.again_at));
     }
-    out.list(unsynced_, SIZE_MAX,
-             [&](const Unsynced& one) { out(one.token - durable_, one.said.statement); });
+    out.list(unsynced_, SIZE_MAX, [&](const Unsynced& one) {
+        out(one.token - durable_, one.signed_statement.statement);
+    });
     if (!digest.may_restart) return;
     std::set<Statement> unwritten;
     for (const Certificate& one : record_.certificates) unwritten.insert(one.statement);

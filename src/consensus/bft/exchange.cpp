@@ -60,23 +60,24 @@ void Core::help(NodeId peer, const Standing& standing) {
         if (++helped > helped_views_max) break;
         for (const auto* one : {&slot.notarized, &slot.skipped})
             if (*one) send(peer, Certified{**one});
-        const auto said = gate_.all().find(place(view));
-        if (said == gate_.all().end() || (slot.is_cleared() && !slot.notarized)) continue;
+        const auto recorded = gate_.all().find(place(view));
+        if (recorded == gate_.all().end() || (slot.is_cleared() && !slot.notarized)) continue;
         for (const StatementKind kind :
              {StatementKind::notarize, StatementKind::skip, StatementKind::finalize})
-            if (const auto* one = said->second.find(kind); one != nullptr && is_durable(*one))
+            if (const auto* one = recorded->second.find(kind); one != nullptr && is_durable(*one))
                 send(peer, Vote{*one});
     }
-    const auto* own = gate_.said(place(current_), StatementKind::propose);
+    const auto* own = gate_.find(place(current_), StatementKind::propose);
     if (own == nullptr || standing.current != current_ || !is_durable(*own)) return;
     if (const Known* known = candidates_.find(own->statement.digest))
         send(peer, Propose{known->candidate, justification(known->candidate.proposal.parent_view)});
 }
 
 // Statements of an earlier list that still wait for the disk must not leave in this one.
-bool Core::is_durable(const SignedStatement& said) const {
-    return is_signed(said) &&
-           std::ranges::none_of(unsynced_, [&](const Unsynced& one) { return one.said == said; });
+bool Core::is_durable(const SignedStatement& signed_statement) const {
+    return is_signed(signed_statement) && std::ranges::none_of(unsynced_, [&](const Unsynced& one) {
+               return one.signed_statement == signed_statement;
+           });
 }
 
 // ------------------------------------------------------------------------------------- candidates

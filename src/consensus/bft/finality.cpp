@@ -187,9 +187,9 @@ void Core::start_epoch(uint64_t number, const consensus::Members& members, Heigh
 // What the journal holds of this epoch, from before a restart.
 void Core::recall_epoch() {
     std::vector<Statement> own;
-    for (const auto& [at, said] : gate_.all()) {
+    for (const auto& [at, recorded] : gate_.all()) {
         if (at.epoch != epoch_.number) continue;
-        said.each([&](const SignedStatement& one) {
+        recorded.each([&](const SignedStatement& one) {
             add_statement(config_.self, one, Trust::good);
             own.push_back(one.statement);
             // If it proposed early, its vote for that may still be due.

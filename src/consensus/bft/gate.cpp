@@ -5,54 +5,55 @@
 
 namespace holdfast::bft {
 
-const SignedStatement* Said::contradiction(const Statement& statement) const {
-    for (const auto& said : by_kind_)
-        if (said && chain::conflict(said->statement, statement)) return &*said;
+const SignedStatement* VoteRecord::contradiction(const Statement& statement) const {
+    for (const auto& signed_statement : by_kind_)
+        if (signed_statement && chain::conflict(signed_statement->statement, statement))
+            return &*signed_statement;
     return nullptr;
 }
 
-const SignedStatement* Said::find(StatementKind kind) const {
-    const auto& said = by_kind_.at(static_cast<size_t>(kind));
-    return said ? &*said : nullptr;
+const SignedStatement* VoteRecord::find(StatementKind kind) const {
+    const auto& signed_statement = by_kind_.at(static_cast<size_t>(kind));
+    return signed_statement ? &*signed_statement : nullptr;
 }
 
-void Said::add(const SignedStatement& said) {
-    auto& place = by_kind_.at(static_cast<size_t>(said.statement.kind));
-    if (!place) place = said;
+void VoteRecord::add(const SignedStatement& signed_statement) {
+    auto& place = by_kind_.at(static_cast<size_t>(signed_statement.statement.kind));
+    if (!place) place = signed_statement;
 }
 
-void Said::sign(const SignedStatement& said) {
-    by_kind_.at(static_cast<size_t>(said.statement.kind)) = said;
+void VoteRecord::sign(const SignedStatement& signed_statement) {
+    by_kind_.at(static_cast<size_t>(signed_statement.statement.kind)) = signed_statement;
 }
 
 bool Gate::allows(const Statement& statement) const {
     if (place_of(statement) <= floor_) return false;
-    const auto at = said_.find(place_of(statement));
+    const auto at = records_.find(place_of(statement));
     if (place_of(statement) <= closed_) {
-        const SignedStatement* one = said(place_of(statement), statement.kind);
+        const SignedStatement* one = find(place_of(statement), statement.kind);
         return one != nullptr && one->statement == statement;
     }
-    return at == said_.end() || at->second.contradiction(statement) == nullptr;
+    return at == records_.end() || at->second.contradiction(statement) == nullptr;
 }
 
-void Gate::record(const SignedStatement& said) {
-    CHECK(allows(said.statement), "bft: a statement that contradicts an earlier one");
-    said_[place_of(said.statement)].add(said);
+void Gate::record(const SignedStatement& signed_statement) {
+    CHECK(allows(signed_statement.statement), "bft: a statement that contradicts an earlier one");
+    records_[place_of(signed_statement.statement)].add(signed_statement);
 }
 
-const SignedStatement* Gate::said(Place place, StatementKind kind) const {
-    const auto at = said_.find(place);
-    return at == said_.end() ? nullptr : at->second.find(kind);
+const SignedStatement* Gate::find(Place place, StatementKind kind) const {
+    const auto at = records_.find(place);
+    return at == records_.end() ? nullptr : at->second.find(kind);
 }
 
 void Gate::raise_floor(Place floor) {
     if (floor <= floor_) return;
     floor_ = floor;
-    said_.erase(said_.begin(), said_.upper_bound(floor));
+    records_.erase(records_.begin(), records_.upper_bound(floor));
 }
 
 Place Gate::highest() const {
-    return said_.empty() ? closed() : std::max(closed(), said_.rbegin()->first);
+    return records_.empty() ? closed() : std::max(closed(), records_.rbegin()->first);
 }
 
 }  // namespace holdfast::bft

@@ -10,58 +10,62 @@
 namespace holdfast::bft {
 
 /// A statement without its signature was promised, but not made: a device still has to sign it.
-inline bool is_signed(const SignedStatement& said) {
-    return !said.signature.is_zero();
+inline bool is_signed(const SignedStatement& signed_statement) {
+    return !signed_statement.signature.is_zero();
 }
 
-/// What one validator has said in one view: at most one statement of each kind.
-class Said {
+/// What one validator has signed in one view: at most one statement of each kind.
+class VoteRecord {
   public:
     /// Null if an honest node may also make this statement. Repeating a statement is honest.
     [[nodiscard]] const SignedStatement* contradiction(const Statement& statement) const;
-    /// Null if nothing of the kind was said.
+    /// Null if nothing of the kind is recorded.
     [[nodiscard]] const SignedStatement* find(StatementKind kind) const;
     /// Calls `visit` for each statement, by ascending kind.
     template <class Visit>
     void each(Visit visit) const {
-        for (const auto& said : by_kind_)
-            if (said) visit(*said);
+        for (const auto& signed_statement : by_kind_)
+            if (signed_statement) visit(*signed_statement);
     }
     /// The first of a kind stays.
-    void add(const SignedStatement& said);
-    void sign(const SignedStatement& said);
+    void add(const SignedStatement& signed_statement);
+    void sign(const SignedStatement& signed_statement);
 
   private:
     std::array<std::optional<SignedStatement>, 4> by_kind_;
 };
 
-/// A node's own statements. A forgotten statement must not be contradicted. So nothing is said up
+/// A node's own statements. A forgotten statement must not be contradicted. So nothing is signed up
 /// to a floor, which only rises: at final views, and above what a lost journal may have held. Up to
 /// `closed`, earlier statements stay and none are added.
 class Gate {
   public:
     [[nodiscard]] bool allows(const Statement& statement) const;
     /// The statement must be allowed.
-    void record(const SignedStatement& said);
+    void record(const SignedStatement& signed_statement);
     /// Adds the signature to a statement that was recorded without.
-    void sign(const SignedStatement& said) { said_.at(place_of(said.statement)).sign(said); }
-    /// Said in the view, or null.
-    [[nodiscard]] const SignedStatement* said(Place place, StatementKind kind) const;
-    /// From now on, nothing is said at or below `floor`.
+    void sign(const SignedStatement& signed_statement) {
+        records_.at(place_of(signed_statement.statement)).sign(signed_statement);
+    }
+    /// The statement in that view, or null.
+    [[nodiscard]] const SignedStatement* find(Place place, StatementKind kind) const;
+    /// From now on, nothing is signed at or below `floor`.
     void raise_floor(Place floor);
     [[nodiscard]] Place floor() const { return floor_; }
     void close(Place upto) { closed_ = std::max(closed_, upto); }
-    /// The highest place where nothing new may be said.
+    /// The highest place where nothing new may be signed.
     [[nodiscard]] Place closed() const { return std::max(floor_, closed_); }
-    /// Nothing was said there, and nothing will be.
-    [[nodiscard]] bool is_silent(Place at) const { return at <= closed() && !said_.contains(at); }
-    /// The highest place at which this node said anything, or may have.
+    /// Nothing was signed there, and nothing will be.
+    [[nodiscard]] bool is_silent(Place at) const {
+        return at <= closed() && !records_.contains(at);
+    }
+    /// The highest place at which this node signed anything, or may have.
     [[nodiscard]] Place highest() const;
     /// Everything above the floor, by ascending place.
-    [[nodiscard]] const std::map<Place, Said>& all() const { return said_; }
+    [[nodiscard]] const std::map<Place, VoteRecord>& all() const { return records_; }
 
   private:
-    std::map<Place, Said> said_;
+    std::map<Place, VoteRecord> records_;
     Place floor_, closed_;
 };
 

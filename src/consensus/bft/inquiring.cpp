@@ -49,7 +49,7 @@ const Certificate* Core::seen_certificate() const {
     return current_ - 1 == final_view_ && final_certificate_ ? &*final_certificate_ : nullptr;
 }
 
-// After closing its epoch, a member is silent: it does not know what was said in the next.
+// After closing its epoch, a member is silent: it does not know what was signed in the next.
 void Core::on_inquiry(NodeId from, const Inquiry& inquiry) {
     if (!may_participate() || is_closed() || is_mute()) return;
     Answer answer{.number = inquiry.number,

@@ -35,9 +35,9 @@ std::vector<std::string> Core::broken_invariants() const {
             expect(slot.notarized->statement.digest == slot.finalized->statement.digest,
                    "what is final was notarized");
     }
-    for (const auto& [at, said] : gate_.all()) {
-        expect(said.find(StatementKind::skip) == nullptr ||
-                   said.find(StatementKind::finalize) == nullptr,
+    for (const auto& [at, recorded] : gate_.all()) {
+        expect(recorded.find(StatementKind::skip) == nullptr ||
+                   recorded.find(StatementKind::finalize) == nullptr,
                "nothing is skipped and finalized");
         expect(at > gate_.floor(), "below the floor nothing is said");
     }

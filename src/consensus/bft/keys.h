@@ -23,8 +23,10 @@ class Keys {
     /// The answer, with the statement. Null if it is no longer needed.
     std::optional<SignedStatement> take(const consensus::Signed& answer, Instant now);
     /// Keeps a signature until `sign` needs it.
-    void keep(const SignedStatement& said) { ready_.emplace(said.statement, said.signature); }
-    /// Nothing is said up to here any more. Returns the requests that are no longer needed.
+    void keep(const SignedStatement& signed_statement) {
+        ready_.emplace(signed_statement.statement, signed_statement.signature);
+    }
+    /// Nothing is signed up to here any more. Returns the requests that are no longer needed.
     std::vector<consensus::AskId> forget(Place floor);
     /// The device has signed nothing for so long, although it was asked to.
     [[nodiscard]] bool is_stuck(Instant now, Duration patience) const {

@@ -21,8 +21,8 @@ std::optional<Opening> Core::opening() const {
     const auto is_open = [this](View view) {
         // Before it lost its journal, it may have proposed where it is now closed or has skipped.
         return epoch_.leader_of(view) == config_.self && place(view) > gate_.closed() &&
-               gate_.said(place(view), StatementKind::skip) == nullptr &&
-               gate_.said(place(view), StatementKind::propose) == nullptr;
+               gate_.find(place(view), StatementKind::skip) == nullptr &&
+               gate_.find(place(view), StatementKind::propose) == nullptr;
     };
     if (is_open(current_)) {
         // The parent is the highest notarized view with only skipped views above it.
@@ -30,9 +30,9 @@ std::optional<Opening> Core::opening() const {
         while (parent > final_view_ && !slot(parent)->notarized) --parent;
         return Opening{.view = current_, .parent_view = parent, .parent = digest_at(parent)};
     }
-    const SignedStatement* vote = gate_.said(place(current_), StatementKind::notarize);
+    const SignedStatement* vote = gate_.find(place(current_), StatementKind::notarize);
     const bool has_voted = vote != nullptr && is_signed(*vote) &&
-                           gate_.said(place(current_), StatementKind::skip) == nullptr;
+                           gate_.find(place(current_), StatementKind::skip) == nullptr;
     const bool dares = config_.proposes_early && cautious_turns_ == 0;
     if (!has_voted || !dares || !is_open(current_ + 1)) return std::nullopt;
     return Opening{.view = current_ + 1, .parent_view = current_, .parent = vote->statement.digest};
@@ -40,7 +40,7 @@ std::optional<Opening> Core::opening() const {
 
 // A view has one proposal, so an early one cannot be replaced if its parent was not notarized.
 void Core::give_up_lost_turn() {
-    const SignedStatement* own = gate_.said(place(current_), StatementKind::propose);
+    const SignedStatement* own = gate_.find(place(current_), StatementKind::propose);
     const Known* known = own == nullptr ? nullptr : candidates_.find(own->statement.digest);
     if (known == nullptr || has_parent(known->candidate.proposal)) return;
     if (!sign_and_broadcast(StatementKind::skip, current_, Hash32{})) return;
@@ -55,8 +55,8 @@ void Core::lead() {
         asks_.emplace_back(consensus::Cancel{std::exchange(ask_, std::nullopt)->id});
     if (!open) return;
     if (ask_) {
-        if (open->view != current_ || now_ < ask_->waiting_said_at + config_.delta) return;
-        ask_->waiting_said_at = leader_last_seen_ = now_;
+        if (open->view != current_ || now_ < ask_->waiting_sent_at + config_.delta) return;
+        ask_->waiting_sent_at = leader_last_seen_ = now_;
         return broadcast(Waiting{place(current_)});
     }
     const auto height = height_of(open->parent_view, open->parent);
@@ -82,7 +82,7 @@ void Core::lead() {
         HF_SOMETIMES("bft.filler_proposed");
         return propose(*open, make_buffer({}));
     }
-    ask_ = {.id = ++last_ask_, .opening = *open, .waiting_said_at = now_};
+    ask_ = {.id = ++last_ask_, .opening = *open, .waiting_sent_at = now_};
     asks_.emplace_back(consensus::NeedPayload{.ask = ask_->id,
                                               .ancestors = std::move(ancestors),
                                               .bytes_max = config_.payload_bytes_max});
@@ -117,21 +117,24 @@ void Core::propose(const Opening& opening, const Buffer& payload) {
 }
 
 // A proposal, only until its view ends, or a vote.
-void Core::publish(const SignedStatement& said) {
-    record_.said.push_back(said);
-    unsynced_.push_back({.token = {}, .said = said});
+void Core::publish(const SignedStatement& signed_statement) {
+    record_.statements.push_back(signed_statement);
+    unsynced_.push_back({.token = {}, .signed_statement = signed_statement});
     // `advance_view` sends it.
-    if (said.statement.kind == StatementKind::skip && said.statement.view > current_ + 1) return;
-    if (said.statement.kind != StatementKind::propose) return broadcast_after_persist(Vote{said});
+    if (signed_statement.statement.kind == StatementKind::skip &&
+        signed_statement.statement.view > current_ + 1)
+        return;
+    if (signed_statement.statement.kind != StatementKind::propose)
+        return broadcast_after_persist(Vote{signed_statement});
     Candidate candidate = std::move(*proposing_);
-    candidate.signature = said.signature;
+    candidate.signature = signed_statement.signature;
     record_.keep(candidate);
     broadcast_after_persist(Propose{candidate, justification(candidate.proposal.parent_view)});
     Known& known = candidates_.add(candidate);
     known.signature = Trust::good;
     known.validity = Validity::good;
-    slots_[said.statement.view].proposed.push_back(candidate.digest);
-    if (said.statement.view == current_) proposal_at_ = now_;
+    slots_[signed_statement.statement.view].proposed.push_back(candidate.digest);
+    if (signed_statement.statement.view == current_) proposal_at_ = now_;
 }
 
 // As far as this node has them: after a crash, it may have its own proposal, but not all
@@ -161,7 +164,7 @@ void Core::on_propose(NodeId from, const Propose& propose) {
         return;
     std::vector<Hash32>& proposed = slots_[view].proposed;
     if (std::ranges::find(proposed, propose.candidate.digest) != proposed.end()) return;
-    const auto said_by_leader = [&](const Candidate& candidate) {
+    const auto leader_statement = [&](const Candidate& candidate) {
         return SignedStatement{{.kind = StatementKind::propose,
                                 .epoch = epoch_.number,
                                 .view = view,
@@ -170,7 +173,7 @@ void Core::on_propose(NodeId from, const Propose& propose) {
     };
     if (!proposed.empty()) {
         if (const Known* first = candidates_.find(proposed.front()))
-            suspect(from, said_by_leader(first->candidate), said_by_leader(propose.candidate));
+            suspect(from, leader_statement(first->candidate), leader_statement(propose.candidate));
         return;
     }
     proposed.push_back(propose.candidate.digest);
@@ -180,7 +183,8 @@ void Core::on_propose(NodeId from, const Propose& propose) {
     if (known.signature != Trust::unchecked) return;
     known.candidate.signature = propose.candidate.signature;
     known.signature = Trust::checking;
-    verify(ProposalCheck{known.candidate.digest}, {item(from, said_by_leader(propose.candidate))});
+    verify(ProposalCheck{known.candidate.digest},
+           {item(from, leader_statement(propose.candidate))});
 }
 
 void Core::on_waiting(NodeId from, const Waiting& waiting) {

@@ -16,8 +16,8 @@ void fields(auto& codec, Like<Propose> auto& it) {
     codec.list(it.justification, justification_max);
 }
 void fields(auto& codec, Like<Vote> auto& it) {
-    codec(it.said);
-    codec.expect([&] { return is_vote(it.said.statement); });
+    codec(it.signed_statement);
+    codec.expect([&] { return is_vote(it.signed_statement.statement); });
 }
 void fields(auto& codec, Like<Certified> auto& it) {
     codec(it.certificate);

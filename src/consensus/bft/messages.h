@@ -20,7 +20,7 @@ struct Propose {
 };
 /// The sender's own vote.
 struct Vote {
-    SignedStatement said;
+    SignedStatement signed_statement;
 };
 struct Certified {
     Certificate certificate;

@@ -1,7 +1,7 @@
 // A voter that lost its journal, where a quorum needs all: two or three of equal weight. It cannot
-// keep silent until the others are past whatever it may have said, since they need its vote. So it
-// asks all of them what they have notarized. From that follows what it can have said, and it signs
-// nothing that contradicts it:
+// keep silent until the others are past whatever it may have signed, since they need its vote. So
+// it asks all of them what they have notarized. From that follows what it can have signed, and it
+// signs nothing that contradicts it:
 //
 // - It has finalized a view only if the view was notarized. Then all others have notarized the same
 //   there, and their journals know. So it skips every other view up to the last that it can have
@@ -44,10 +44,10 @@ void Core::on_recollect(NodeId from, const Recollect& question) {
                        .floor = is_unanimous ? gate_.floor() : gate_.closed(),
                        .highest_signed = gate_.highest().view,
                        .notarized = {}};
-    for (const auto& [at, said] : gate_.all()) {
+    for (const auto& [at, recorded] : gate_.all()) {
         // A vote that a power cut can still erase has helped no certificate yet. The asker would
         // repeat it, could never skip that view, and might be the only one with that vote.
-        const SignedStatement* one = said.find(StatementKind::notarize);
+        const SignedStatement* one = recorded.find(StatementKind::notarize);
         if (one != nullptr && at > answer.floor && is_durable(*one))
             answer.notarized.emplace_back(at.view, one->statement.digest);
     }

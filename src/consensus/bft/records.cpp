@@ -4,7 +4,7 @@
 namespace holdfast::bft {
 namespace {
 
-constexpr size_t said_max = 1 << 16;
+constexpr size_t statements_max = 1 << 16;
 constexpr size_t candidates_max = 1 << 12;
 constexpr size_t certificates_max = 1 << 16;
 
@@ -27,7 +27,7 @@ size_t size_of(const Certificate& certificate) {
 }
 
 void contents(auto& codec, Like<Record> auto& it) {
-    codec.list(it.said, said_max);
+    codec.list(it.statements, statements_max);
     codec.list(it.candidates, candidates_max);
     codec.list(it.certificates, certificates_max);
 }
@@ -59,12 +59,12 @@ std::vector<Record> split(Record record) {
         part_for(size_of(one)).candidates.push_back(std::move(one));
     for (Certificate& one : record.certificates)
         part_for(size_of(one)).certificates.push_back(std::move(one));
-    Record& last = part_for(record.said.size() * rest_bytes);
+    Record& last = part_for(record.statements.size() * rest_bytes);
     last.incarnation = record.incarnation;
     last.forgetful = record.forgetful;
     last.floor = record.floor;
     last.closed = record.closed;
-    last.said = std::move(record.said);
+    last.statements = std::move(record.statements);
     return parts;
 }
 
@@ -107,12 +107,12 @@ Result<Recalled> recall(const std::vector<consensus::JournalRecord>& records) {
             recalled.incarnation = record->incarnation;
             recalled.forgetful = record->forgetful;
         }
-        for (const SignedStatement& said : record->said) {
+        for (const SignedStatement& signed_statement : record->statements) {
             // A checkpoint repeats the content of earlier records, which may still be here.
-            if (place_of(said.statement) <= recalled.gate.floor()) continue;
-            if (!recalled.gate.allows(said.statement))
+            if (place_of(signed_statement.statement) <= recalled.gate.floor()) continue;
+            if (!recalled.gate.allows(signed_statement.statement))
                 return fail(codec_errc::bad_value, "statements that contradict each other");
-            recalled.gate.record(said);
+            recalled.gate.record(signed_statement);
         }
         if (record->floor) recalled.gate.raise_floor(*record->floor);
         if (record->closed) recalled.gate.close(*record->closed);

@@ -12,11 +12,11 @@ struct Record {
     std::optional<uint64_t> incarnation;
     /// The last journal was lost, and it is not known yet what this node had signed.
     bool forgetful = false;
-    /// Nothing more is said at or below this.
+    /// Nothing more is signed at or below this.
     std::optional<Place> floor;
-    /// Up to here, nothing is said but what this record and those before it hold.
+    /// Up to here, nothing is signed but what this record and those before it hold.
     std::optional<Place> closed;
-    std::vector<SignedStatement> said;
+    std::vector<SignedStatement> statements;
     /// What was proposed or voted for: a quorum's journals keep every payload that may be final.
     std::vector<Candidate> candidates;
     std::vector<Certificate> certificates;
@@ -24,7 +24,8 @@ struct Record {
 
     /// Is there anything that others would not send again?
     [[nodiscard]] bool is_binding() const {
-        return incarnation || floor || !said.empty() || !candidates.empty() || needs_certificates;
+        return incarnation || floor || !statements.empty() || !candidates.empty() ||
+               needs_certificates;
     }
     /// Adds it, unless it is here already.
     void keep(const Candidate& candidate);

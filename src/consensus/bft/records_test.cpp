@@ -30,7 +30,7 @@ TEST(Records, AreSplitBeforeTheyOutgrowTheJournal) {
     record.floor = Place{.epoch = 0, .view = 1};
     for (View view = 1; view <= views; ++view) record.candidates.push_back(full_block(view));
     const Statement skip{.kind = StatementKind::skip, .epoch = 0, .view = 2, .digest = {}};
-    record.said.push_back({skip, {}});
+    record.statements.push_back({skip, {}});
     std::vector<consensus::JournalRecord> journal;
     for (const Record& part : split(record)) {
         journal.push_back({consensus::Token(journal.size() + 1), encode(part)});
@@ -40,7 +40,7 @@ TEST(Records, AreSplitBeforeTheyOutgrowTheJournal) {
     ASSERT_TRUE(whole);
     EXPECT_EQ(whole->candidates.size(), views);
     EXPECT_EQ(whole->gate.floor(), *record.floor);
-    EXPECT_NE(whole->gate.said(place_of(skip), StatementKind::skip), nullptr);
+    EXPECT_NE(whole->gate.find(place_of(skip), StatementKind::skip), nullptr);
 }
 
 // A node that lost its journal may sign again above a floor. Without the floor, it must not.
@@ -80,7 +80,8 @@ TEST(Records, HoldFullBlocksWhileFinalityIsLate) {
         const auto body = decode(*packet.bytes);
         const auto* vote = std::get_if<Vote>(&*body);
         const auto* certified = std::get_if<Certified>(&*body);
-        return (vote != nullptr && vote->said.statement.kind == StatementKind::finalize) ||
+        return (vote != nullptr &&
+                vote->signed_statement.statement.kind == StatementKind::finalize) ||
                (certified != nullptr &&
                 certified->certificate.statement.kind == StatementKind::finalize);
     };
@@ -107,7 +108,7 @@ TEST(Records, HoldFullBlocksWhileFinalityIsLate) {
     for (const consensus::Packet& packet : late) {
         const auto body = decode(*packet.bytes);
         const auto* vote = std::get_if<Vote>(&*body);
-        if (vote != nullptr && vote->said.statement.view == 1)
+        if (vote != nullptr && vote->signed_statement.statement.view == 1)
             cluster.feed(packet.to, consensus::Received{packet.from, packet.bytes});
     }
     for (int rounds = 0; rounds < 4; ++rounds) {

@@ -34,7 +34,7 @@ AllFound read_all(std::span<const consensus::JournalRecords> journals) {
             for (const Certificate& one : record->certificates)
                 if (one.statement.kind != StatementKind::skip)
                     certified.push_back(one.statement.digest);
-            for (const SignedStatement& one : record->said)
+            for (const SignedStatement& one : record->statements)
                 if (is_vote(one.statement) && one.statement.kind != StatementKind::skip)
                     voted.push_back(one.statement.digest);
         }

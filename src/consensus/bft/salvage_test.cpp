@@ -27,7 +27,7 @@ consensus::JournalRecords journal_with_votes(
         Record record;
         record.keep(candidate);
         const View view = candidate.proposal.place.view;
-        record.said.push_back({{.kind = kind, .view = view, .digest = candidate.digest}, {}});
+        record.statements.push_back({{.kind = kind, .view = view, .digest = candidate.digest}, {}});
         journal.push_back({consensus::Token(journal.size() + 1), encode(record)});
     }
     return journal;

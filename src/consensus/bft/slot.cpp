@@ -5,16 +5,18 @@
 
 namespace holdfast::bft {
 
-std::optional<SignedStatement> Slot::add_statement(NodeId signer, const SignedStatement& said,
+std::optional<SignedStatement> Slot::add_statement(NodeId signer,
+                                                   const SignedStatement& signed_statement,
                                                    Trust trust) {
     auto& of_signer = received_[signer];
     std::optional<SignedStatement> contradicted;
     for (const auto& earlier : of_signer)
-        if (earlier && chain::conflict(earlier->said.statement, said.statement))
-            contradicted = earlier->said;
-    auto& place = of_signer.at(static_cast<size_t>(said.statement.kind));
+        if (earlier &&
+            chain::conflict(earlier->signed_statement.statement, signed_statement.statement))
+            contradicted = earlier->signed_statement;
+    auto& place = of_signer.at(static_cast<size_t>(signed_statement.statement.kind));
     if (!place || (trust == Trust::good && place->trust != Trust::good))
-        place = ReceivedStatement{.said = said, .trust = trust};
+        place = ReceivedStatement{.signed_statement = signed_statement, .trust = trust};
     return contradicted;
 }
 
@@ -40,7 +42,7 @@ Slot::Support Slot::support(const Statement& statement, const consensus::Members
         const auto at = received_.find(voter.id);
         if (at == received_.end()) continue;
         const auto& place = at->second.at(static_cast<size_t>(statement.kind));
-        if (!place || place->said.statement != statement) continue;
+        if (!place || place->signed_statement.statement != statement) continue;
         switch (place->trust) {
             case Trust::good:
                 support.good += voter.weight;
@@ -60,8 +62,8 @@ Certificate Slot::certificate(const Statement& statement) const {
     Certificate certificate{.statement = statement, .signatures = {}};
     for (const auto& [signer, by_kind] : received_) {
         const auto& place = by_kind.at(static_cast<size_t>(statement.kind));
-        if (place && place->trust == Trust::good && place->said.statement == statement)
-            certificate.signatures.emplace_back(signer, place->said.signature);
+        if (place && place->trust == Trust::good && place->signed_statement.statement == statement)
+            certificate.signatures.emplace_back(signer, place->signed_statement.signature);
     }
     return certificate;
 }

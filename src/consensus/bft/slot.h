@@ -16,7 +16,7 @@ enum class Trust : uint8_t {
 };
 
 struct ReceivedStatement {
-    SignedStatement said;
+    SignedStatement signed_statement;
     Trust trust = Trust::unchecked;
 };
 
@@ -25,9 +25,10 @@ class Slot {
     /// Records the first statement of a kind. One that is known to be good replaces one that is
     /// not. Returns a statement of the signer that this one contradicts, even if it was just
     /// replaced.
-    std::optional<SignedStatement> add_statement(NodeId signer, const SignedStatement& said,
+    std::optional<SignedStatement> add_statement(NodeId signer,
+                                                 const SignedStatement& signed_statement,
                                                  Trust trust);
-    /// Null if the signer said nothing of the kind.
+    /// Null if the signer has no statement of the kind.
     [[nodiscard]] const ReceivedStatement* find(NodeId signer, StatementKind kind) const;
     /// The signature of what was found is being checked.
     void mark_checking(NodeId signer, StatementKind kind);

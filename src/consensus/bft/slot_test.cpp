@@ -18,7 +18,7 @@ TEST(Slot, GivesWhatWasSaidBeforeEvenIfItHasMadeRoom) {
     const auto lie = slot.add_statement(NodeId(3), second, Trust::good);
     ASSERT_TRUE(lie);
     EXPECT_EQ(*lie, first);
-    EXPECT_EQ(slot.find(NodeId(3), StatementKind::notarize)->said, second);
+    EXPECT_EQ(slot.find(NodeId(3), StatementKind::notarize)->signed_statement, second);
 }
 
 }  // namespace

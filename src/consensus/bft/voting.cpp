@@ -35,7 +35,7 @@ bool Core::advance_view() {
     // After a lost journal, a member skips views far ahead. Such a skip leaves only from the view
     // before on, like any other: the next recovery could not know of it, and might contradict it.
     for (View view = std::max(before + 2, current_); view <= current_ + 1; ++view) {
-        const SignedStatement* skip = gate_.said(place(view), StatementKind::skip);
+        const SignedStatement* skip = gate_.find(place(view), StatementKind::skip);
         if (skip != nullptr && is_durable(*skip)) broadcast(Vote{*skip});
     }
     enter_view();
@@ -81,30 +81,31 @@ bool Core::can_sign_all(const std::vector<Statement>& statements) {
 }
 
 void Core::on_signed(const consensus::Signed& answer) {
-    const auto said = keys_.take(answer, now_);
-    if (!said) return;
+    const auto signed_statement = keys_.take(answer, now_);
+    if (!signed_statement) return;
     changed_ = true;
-    if (forgetful_) return keys_.keep(*said);  // `remember` and `recollect` need several
-    const Statement& statement = said->statement;
-    const auto* own = gate_.said(place_of(statement), statement.kind);
+    if (forgetful_)
+        return keys_.keep(*signed_statement);  // `remember` and `recollect` need several
+    const Statement& statement = signed_statement->statement;
+    const auto* own = gate_.find(place_of(statement), statement.kind);
     if (!may_participate() || is_closed() || own == nullptr || own->statement != statement) return;
     // A proposal for a view that is over is of no use.
     if (statement.kind == StatementKind::propose &&
         (statement.view < current_ || proposing_->digest != statement.digest))
         return;
-    gate_.sign(*said);
-    publish(*said);
+    gate_.sign(*signed_statement);
+    publish(*signed_statement);
 }
 
 // The only way to make a statement: past the gate, into the record, and out when that is durable.
 bool Core::sign_and_broadcast(StatementKind kind, View view, const Hash32& digest) {
     if (!may_participate() || is_closed()) return false;
     const Statement statement{.kind = kind, .epoch = epoch_.number, .view = view, .digest = digest};
-    if (!gate_.allows(statement) || gate_.said(place(view), kind) != nullptr) return false;
+    if (!gate_.allows(statement) || gate_.find(place(view), kind) != nullptr) return false;
     const auto signature = sign(statement);
-    const SignedStatement said{statement, signature.value_or(crypto::NodeSignature{})};
-    gate_.record(said);
-    if (signature) publish(said);
+    const SignedStatement signed_statement{statement, signature.value_or(crypto::NodeSignature{})};
+    gate_.record(signed_statement);
+    if (signature) publish(signed_statement);
     changed_ = true;
     return true;
 }
@@ -123,7 +124,7 @@ void Core::vote() {
 
 // R3. Also allowed after a skip, which excludes only finalizing.
 void Core::notarize(View view) {
-    if (gate_.said(place(view), StatementKind::notarize) != nullptr) return;
+    if (gate_.find(place(view), StatementKind::notarize) != nullptr) return;
     for (const Hash32& digest : slots_.at(view).proposed) {
         Known* here = candidates_.find(digest);
         if (here == nullptr || here->signature != Trust::good) continue;
@@ -224,7 +225,7 @@ void Core::on_checked(const consensus::Checked& checked) {
 // it only up to a limit.
 std::optional<Instant> Core::skip_at() const {
     if (!may_participate() || is_closed()) return std::nullopt;
-    if (gate_.said(place(current_), StatementKind::skip) != nullptr ||
+    if (gate_.find(place(current_), StatementKind::skip) != nullptr ||
         !gate_.allows(skip_in(place(current_))))
         return std::nullopt;
     const NodeId leader = epoch_.leader_of(current_);

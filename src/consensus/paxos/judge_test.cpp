@@ -39,9 +39,9 @@ void Judge::on_accepted(AcceptorId acceptor_id, uint64_t slot, const Ballot& bal
     // A value that a peer sent as chosen may be kept under that peer's ballot.
     const auto chosen = chosen_.find(slot);
     const bool told = chosen != chosen_.end() && ballot >= chosen->second.first;
-    if (ballot < acceptor.said && !told)
+    if (ballot < acceptor.promise_sent && !told)
         problem(fmt::format("node {} accepted in {} after it had promised {}", acceptor.node,
-                            describe(ballot), describe(acceptor.said)));
+                            describe(ballot), describe(acceptor.promise_sent)));
     auto& held = acceptor.accepted[slot];
     if (ballot < held.first) problem("an acceptance went back");
     held = {ballot, value};
@@ -103,7 +103,7 @@ void Judge::on_message(ByteView bytes) {
     if (acceptor.promised < ballot)
         problem(fmt::format("node {} speaks of a ballot that is not on its disk", acceptor.node));
     if (const auto* promise = std::get_if<Promise>(&message->body); promise && promise->granted) {
-        acceptor.said = std::max(acceptor.said, ballot);
+        acceptor.promise_sent = std::max(acceptor.promise_sent, ballot);
         // P-TR, and P2c's other half: a promise reports everything that was accepted.
         for (const auto& [slot, held] : acceptor.accepted) {
             const bool asked = slot >= promise->first.value && slot > promise->start.value;
@@ -117,7 +117,7 @@ void Judge::on_message(ByteView bytes) {
     }
     if (const auto* accepted = std::get_if<Accepted>(&message->body);
         accepted && accepted->granted) {
-        acceptor.said = std::max(acceptor.said, ballot);
+        acceptor.promise_sent = std::max(acceptor.promise_sent, ballot);
         for (uint64_t i = 0; i < accepted->count; ++i) {
             const uint64_t slot = accepted->first.value + i;
             const auto held = acceptor.accepted.find(slot);

@@ -183,7 +183,7 @@ Page executed_page(const Context& context, const chain::Block& block,
     const chain::RecoveredTransaction& recovered = *block.transactions[index];
     const chain::Transaction& it = recovered.transaction;
     const chain::Receipt& receipt = receipts[index];
-    const std::string said = sentence(names, recovered, &receipt);
+    const std::string summary_text = sentence(names, recovered, &receipt);
     const auto again = !receipt.success || context.asked.shows_calls
                            ? replayed(context, names, {height, index}, receipt)
                            : std::nullopt;
@@ -227,12 +227,13 @@ Page executed_page(const Context& context, const chain::Block& block,
                     : "";
     return page_of(
         title_of(names, recovered.hash),
-        fmt::format("{}{}<h1>{}</h1>{}{}",
-                    names.trail({names.block(height),
-                                 names.translate("explorer.transaction.number", {grouped(index)})}),
-                    notice(moved),
-                    receipt.success ? said : names.translate("explorer.was.failed", {said}),
-                    steps_line(steps), columns(wide, proof + block_panel(context, block))),
+        fmt::format(
+            "{}{}<h1>{}</h1>{}{}",
+            names.trail({names.block(height),
+                         names.translate("explorer.transaction.number", {grouped(index)})}),
+            notice(moved),
+            receipt.success ? summary_text : names.translate("explorer.was.failed", {summary_text}),
+            steps_line(steps), columns(wide, proof + block_panel(context, block))),
         !is_settled(context, height));
 }
 

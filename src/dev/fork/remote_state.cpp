@@ -89,16 +89,17 @@ std::string RemoteState::block_tag() const {
 // Nodes say in many ways that they have deleted an old state.
 Error RemoteState::explained(Error error) const {
     if (error.code != errc::refused) return error;
-    const std::string& said = error.detail;
+    const std::string& error_text = error.detail;
     constexpr std::string_view of_holdfast = "state is kept from";
     constexpr std::array others{"missing trie node", "istorical state",    "pruned", "rchive",
                                 "header not found",  "state not available"};
-    const bool is_holdfast = said.contains(of_holdfast);
-    if (!is_holdfast &&
-        std::ranges::none_of(others, [&](const char* phrase) { return said.contains(phrase); }))
+    const bool is_holdfast = error_text.contains(of_holdfast);
+    if (!is_holdfast && std::ranges::none_of(others, [&](const char* phrase) {
+            return error_text.contains(phrase);
+        }))
         return error;
     return {errc::no_old_state,
-            fmt::format("{}. The node no longer has the state of block {}. {}", said,
+            fmt::format("{}. The node no longer has the state of block {}. {}", error_text,
                         point_.header.number,
                         is_holdfast ? "Set store.old_states = true in its config.toml, restart it, "
                                       "and fork a newer block"

@@ -101,8 +101,8 @@ Reason Archive::on_seal(abi::Decoder& in) {
     range.upto = Height(in.number64());
     range.manifest = in.hash();
     in.expect(5 * abi::word_bytes);
-    const ByteView said = in.bytes(chain::member_signature_bytes * chain::members_max);
-    if (!in.done() || said.size() % chain::member_signature_bytes != 0)
+    const ByteView signature_bytes = in.bytes(chain::member_signature_bytes * chain::members_max);
+    if (!in.done() || signature_bytes.size() % chain::member_signature_bytes != 0)
         return "malformed arguments";
     ArchiveCounts counts = read_archive_counts(reading(storage_));
     if (range.number != counts.ranges) return "another range came before";
@@ -113,7 +113,7 @@ Reason Archive::on_seal(abi::Decoder& in) {
     if (range.from != after || range.from == Height{} || range.upto < range.from ||
         range.upto >= storage_.host().block().number)
         return "the range does not follow the one before it";
-    const auto signatures = chain::decode_member_signatures(said);
+    const auto signatures = chain::decode_member_signatures(signature_bytes);
     storage_.meter().charge(contract_gas::signature * signatures.size());
     if (storage_.out_of_gas()) return std::nullopt;  // no expensive check without gas
     const chain::MemberSet members = load_members(storage_.host());

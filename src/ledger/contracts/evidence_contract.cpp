@@ -43,14 +43,14 @@ class Faults {
 };
 
 Reason Faults::verify(const chain::Evidence& evidence) {
-    const chain::Statement& said = evidence.first.statement;
+    const chain::Statement& offence = evidence.first.statement;
     const uint64_t epoch = rules_.epoch_of(storage_.host().block().number);
-    if (said.epoch > epoch) return "the epoch has not begun";
-    if (epoch - said.epoch > rules_.bft.evidence_epochs_max) return "too long ago";
-    if (!storage_.read(guilt_slot(evidence.guilty, said.epoch, said.view)).is_zero())
+    if (offence.epoch > epoch) return "the epoch has not begun";
+    if (epoch - offence.epoch > rules_.bft.evidence_epochs_max) return "too long ago";
+    if (!storage_.read(guilt_slot(evidence.guilty, offence.epoch, offence.view)).is_zero())
         return "proven before";
     const auto key = ValidatorsStore(storage_.host(), storage_.meter())
-                         .voting_key(rules_, evidence.guilty, said.epoch);
+                         .voting_key(rules_, evidence.guilty, offence.epoch);
     if (!key) return "never was a member";
     storage_.meter().charge(2 * contract_gas::signature);
     if (storage_.out_of_gas()) return std::nullopt;  // no expensive check without gas
@@ -81,14 +81,14 @@ Reason Faults::on_accuse(abi::Decoder& in) {
     if (storage_.out_of_gas()) return std::nullopt;
 
     const NodeId id = evidence->guilty;
-    const chain::Statement& said = evidence->first.statement;
+    const chain::Statement& offence = evidence->first.statement;
     const Hash32 count_slot = slot_key(guilt_count_area, id.value, 0);
     const uint64_t guilts = storage_.read(count_slot).low64() + 1;
-    storage_.write(guilt_slot(id, said.epoch, said.view), 1);
+    storage_.write(guilt_slot(id, offence.epoch, offence.view), 1);
     storage_.write(count_slot, guilts);
     storage_.emit(guilty_event, abi::word_of(id.value), abi::word_of(caller_),
-                  abi::Encoder().word(said.epoch).word(said.view).word(guilts).take());
-    punish(id, said.epoch, guilts);
+                  abi::Encoder().word(offence.epoch).word(offence.view).word(guilts).take());
+    punish(id, offence.epoch, guilts);
     return std::nullopt;
 }
 

@@ -64,10 +64,10 @@ Reason take_report(Storage& storage, const Rules& rules, const chain::MemberSet&
     const bool is_silent = before.silent_since != Height{};
     if (report.number != before.reports) return "another report came before";
     if (is_silent == (report.condition == chain::Condition::silent)) return "this is known";
-    const auto said = chain::decode_member_signatures(signatures);
-    storage.meter().charge(contract_gas::signature * said.size());
+    const auto signed_by = chain::decode_member_signatures(signatures);
+    storage.meter().charge(contract_gas::signature * signed_by.size());
     if (storage.out_of_gas()) return std::nullopt;  // no expensive check without gas
-    if (!chain::check_report(report, said, members, rules.genesis,
+    if (!chain::check_report(report, signed_by, members, rules.genesis,
                              chain::quorum_rule_of(rules.engine)))
         return "not the word of a quorum";
 
@@ -82,7 +82,7 @@ Reason take_report(Storage& storage, const Rules& rules, const chain::MemberSet&
                                                       report.about.value, height.value));
     storage.emit(reported_event, abi::word_of(report.about.value),
                  abi::word_of(static_cast<uint64_t>(report.condition)),
-                 abi::Encoder().word(report.number).word(said.size()).take());
+                 abi::Encoder().word(report.number).word(signed_by.size()).take());
     return std::nullopt;
 }
 

@@ -28,12 +28,14 @@ class FaultReportsTest : public ::testing::Test {
         return all;
     }
     /// Whether the ledger accepts the report.
-    bool report(const chain::FaultReport& report, const std::vector<chain::MemberSignature>& said) {
+    bool report(const chain::FaultReport& report,
+                const std::vector<chain::MemberSignature>& signed_by) {
         const uint64_t nonce = chain_.account(account_address(0)).nonce;
-        const auto executed = chain_.execute({make_transaction({.nonce = nonce,
-                                                                .to = validators_address(),
-                                                                .data = encode_report(report, said),
-                                                                .gas_limit = 400'000})});
+        const auto executed =
+            chain_.execute({make_transaction({.nonce = nonce,
+                                              .to = validators_address(),
+                                              .data = encode_report(report, signed_by),
+                                              .gas_limit = 400'000})});
         return executed.receipts.at(0).success;
     }
     std::vector<Fault> faults() {

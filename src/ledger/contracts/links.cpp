@@ -276,10 +276,10 @@ Reason Links::on_prepare(abi::Decoder& in) {
     if (it.record.fate != Fate::unknown) return std::nullopt;
     if (now() >= it.bundle.deadline) return "the deadline has passed";
     if (!knows_sources(it.bundle)) return "a ledger of it is not known here";
-    ForeignFate said;
-    if (const Reason why = read_fate(store_, rules_, it.bundle.coordinator(), it.name, proof, said))
+    ForeignFate peer;
+    if (const Reason why = read_fate(store_, rules_, it.bundle.coordinator(), it.name, proof, peer))
         return why;
-    if (said.fate != Fate::preparing) return "its coordinator does not wait for it";
+    if (peer.fate != Fate::preparing) return "its coordinator does not wait for it";
     if (const Reason why = hold(it)) return why;
     if (it.record.is_late)
         if (const Reason why = accounts_.check_third_party_credits(it.bundle)) return why;
@@ -298,18 +298,18 @@ Reason Links::on_vote(abi::Decoder& in) {
     if (it.record.fate != Fate::preparing) return "it was not begun";
     const uint64_t bit = participant_bit(it.bundle, participant);
     if (bit == 0) return "that ledger has no part in it";
-    ForeignFate said;
-    if (const Reason why = read_fate(store_, rules_, participant, it.name, proof, said)) return why;
-    if (has_failed(said.fate)) {
+    ForeignFate peer;
+    if (const Reason why = read_fate(store_, rules_, participant, it.name, proof, peer)) return why;
+    if (has_failed(peer.fate)) {
         decide(it, Fate::aborted);
         return std::nullopt;
     }
     // If it has committed, this ledger had decided so, in blocks that are lost.
-    const bool has_committed = said.fate == Fate::committed && rules_.set.asks_each_source();
-    if (said.fate != Fate::held && !has_committed) return "that ledger has not prepared it";
+    const bool has_committed = peer.fate == Fate::committed && rules_.set.asks_each_source();
+    if (peer.fate != Fate::held && !has_committed) return "that ledger has not prepared it";
     // That decision can be older than a vote for rules 8. Then the participant has not counted.
     const bool counts =
-        has_committed ? (said.counting & bit) != 0 : said.rules.credits_only_commits();
+        has_committed ? (peer.counting & bit) != 0 : peer.rules.credits_only_commits();
     if (rules_.set.credits_only_commits() && counts) it.record.counting |= bit;
     const uint64_t reporters = it.record.reporters | bit;
     if (reporters + 1 != uint64_t{1} << it.bundle.participants().size()) {
@@ -357,15 +357,15 @@ Reason Links::on_finish(abi::Decoder& in) {
     const bool is_unknown = it.record.fate == Fate::unknown;
     const bool is_late = now() >= it.bundle.deadline;
     if (is_unknown && is_late && may_be_over(it.bundle.deadline)) return std::nullopt;
-    ForeignFate said;
-    if (const Reason why = read_fate(store_, rules_, it.bundle.coordinator(), it.name, proof, said))
+    ForeignFate peer;
+    if (const Reason why = read_fate(store_, rules_, it.bundle.coordinator(), it.name, proof, peer))
         return why;
     if (store_.storage().out_of_gas()) return std::nullopt;
     const bool is_lost =
-        said.fate == Fate::unknown && said.time >= it.bundle.deadline + loss_is_certain_after;
-    if (!is_settled(said.fate) && (is_unknown || !is_lost)) return "it is not decided";
-    if (is_unknown && is_late && said.fate == Fate::aborted) return std::nullopt;
-    if (is_unknown && said.fate == Fate::committed) {
+        peer.fate == Fate::unknown && peer.time >= it.bundle.deadline + loss_is_certain_after;
+    if (!is_settled(peer.fate) && (is_unknown || !is_lost)) return "it is not decided";
+    if (is_unknown && is_late && peer.fate == Fate::aborted) return std::nullopt;
+    if (is_unknown && peer.fate == Fate::committed) {
         // This ledger had held it, or the coordinator could not have committed: those blocks are
         // lost. After the deadline, it takes no more money, even if the owner had agreed.
         const bool takes = std::ranges::any_of(
@@ -376,8 +376,8 @@ Reason Links::on_finish(abi::Decoder& in) {
         log_moves(it);
         it.record.fate = Fate::held;
     }
-    if (rules_.set.counts_link_totals()) it.record.counting = believed(it.bundle, said.counting);
-    decide(it, said.fate == Fate::committed ? Fate::committed : Fate::aborted);
+    if (rules_.set.counts_link_totals()) it.record.counting = believed(it.bundle, peer.counting);
+    decide(it, peer.fate == Fate::committed ? Fate::committed : Fate::aborted);
     return std::nullopt;
 }
 
@@ -396,21 +396,21 @@ Reason Links::on_acknowledge(abi::Decoder& in) {
     if (!is_over && !is_lost) return "it is not decided";
     const uint64_t bit = participant_bit(it.bundle, participant);
     if (bit == 0) return "that ledger has no part in it";
-    ForeignFate said;
-    if (const Reason why = read_fate(store_, rules_, participant, it.name, proof, said)) return why;
-    const bool is_gone = said.fate == Fate::unknown && said.time >= it.bundle.deadline;
-    if (!is_gone && !is_settled(said.fate) && said.fate != Fate::refused)
+    ForeignFate peer;
+    if (const Reason why = read_fate(store_, rules_, participant, it.name, proof, peer)) return why;
+    const bool is_gone = peer.fate == Fate::unknown && peer.time >= it.bundle.deadline;
+    if (!is_gone && !is_settled(peer.fate) && peer.fate != Fate::refused)
         return "that ledger has not finished it";
-    if (is_lost && said.fate != Fate::committed) return "it is not decided";
+    if (is_lost && peer.fate != Fate::committed) return "it is not decided";
     if (is_lost) void_releases(it.bundle);
     if (is_lost) decide(it, Fate::aborted);
-    return record_statement(it, participant, bit, said);
+    return record_statement(it, participant, bit, peer);
 }
 
 // If the coordinator and a participant have ended differently, one of them has lost blocks. Then
 // the participant's end counts: what it paid arrives, and what it never credits returns.
 Reason Links::record_statement(Case& it, const Hash32& participant, uint64_t bit,
-                               const ForeignFate& said) {
+                               const ForeignFate& peer) {
     const bool decides = is_coordinator(it), is_committed = it.record.fate == Fate::committed;
     const bool is_awaited = (it.record.awaited & bit) != 0;
     const bool is_new = decides ? (it.record.reporters & bit) == 0 : is_awaited;
@@ -419,27 +419,27 @@ Reason Links::record_statement(Case& it, const Hash32& participant, uint64_t bit
     next.awaited &= ~bit;
     const bool is_paid_out = decides && is_committed && (it.record.counting & bit) == 0;
     if (is_new && !is_paid_out && rules_.set.asks_each_source()) {
-        if (const Reason why = receive_money(it, participant, said)) return why;
-        if (decides && is_committed && has_failed(said.fate))
+        if (const Reason why = receive_money(it, participant, peer)) return why;
+        if (decides && is_committed && has_failed(peer.fate))
             if (const Reason why = accounts_.take_back(it.bundle, participant)) return why;
         store_.storage().emit(bundle_paid_event, it.name, participant,
-                              abi::Encoder().word(static_cast<uint64_t>(said.fate)).take());
+                              abi::Encoder().word(static_cast<uint64_t>(peer.fate)).take());
     }
-    if (is_awaited && is_committed && said.fate != Fate::committed) next.is_partial = true;
+    if (is_awaited && is_committed && peer.fate != Fate::committed) next.is_partial = true;
     if (is_awaited) tell_consenting(it, next.told());
     put(it, next);
     return std::nullopt;
 }
 
-Reason Links::receive_money(const Case& it, const Hash32& participant, const ForeignFate& said) {
+Reason Links::receive_money(const Case& it, const Hash32& participant, const ForeignFate& peer) {
     const bool is_reserved =
         it.record.fate == Fate::committed && (is_coordinator(it) || !it.record.is_late);
-    if (said.fate != Fate::committed) {
+    if (peer.fate != Fate::committed) {
         if (is_reserved) accounts_.release(it.bundle, participant);
         return std::nullopt;
     }
     // The payer's record shows whether it has counted the money.
-    const uint64_t counting = rules_.set.counts_link_totals() ? said.counting : 0;
+    const uint64_t counting = rules_.set.counts_link_totals() ? peer.counting : 0;
     if (const Reason why = accounts_.receive(it.bundle, participant, is_reserved, counting))
         return why;
     for (const chain::Move& move : it.bundle.moves)

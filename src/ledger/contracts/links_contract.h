@@ -116,8 +116,8 @@ class Links {
     void decide(Case& it, chain::Fate fate);
     /// Records what a participant has done. Its money arrives with this statement, or never will.
     Reason record_statement(Case& it, const Hash32& participant, uint64_t bit,
-                            const ForeignFate& said);
-    Reason receive_money(const Case& it, const Hash32& participant, const ForeignFate& said);
+                            const ForeignFate& peer);
+    Reason receive_money(const Case& it, const Hash32& participant, const ForeignFate& peer);
     /// Whether the coordinator's decision proves where the account belongs now.
     [[nodiscard]] bool proves_new_home(const chain::Bundle& bundle, const chain::Move& move);
     void tell_consenting(const Case& it, chain::Fate fate);

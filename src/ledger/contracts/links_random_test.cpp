@@ -211,9 +211,11 @@ class World {
     }
     /// A new or an old proof from this ledger.
     const chain::StorageProof& proof(LinkedLedger& ledger, const Hash32& bundle) {
-        auto& said = said_[{ledger.id, bundle}];
-        if (said.empty() || random_.chance(2, 3)) said.push_back(ledger.proof(bundle));
-        return random_.chance(3, 4) ? said.back() : said[random_.below(said.size())];
+        auto& past_proofs = past_proofs_[{ledger.id, bundle}];
+        if (past_proofs.empty() || random_.chance(2, 3))
+            past_proofs.push_back(ledger.proof(bundle));
+        return random_.chance(3, 4) ? past_proofs.back()
+                                    : past_proofs[random_.below(past_proofs.size())];
     }
     void act(const Bundle& bundle) {
         const Hash32 name = bundle.name();
@@ -261,7 +263,7 @@ class World {
     /// Bundles that others have not forgotten arrive again at the ledger that lost them.
     bool is_remembering_ = false;
     std::vector<Bundle> begun_;
-    std::map<std::pair<Hash32, Hash32>, std::vector<chain::StorageProof>> said_;
+    std::map<std::pair<Hash32, Hash32>, std::vector<chain::StorageProof>> past_proofs_;
 };
 
 TEST(LinksAtRandom, NothingIsMadeAndNothingIsLost) {

@@ -6,9 +6,9 @@
 namespace holdfast::ledger {
 
 bool was_proven(const Reader& reader, const chain::Evidence& evidence) {
-    const chain::Statement& said = evidence.first.statement;
+    const chain::Statement& offence = evidence.first.statement;
     const auto slot = reader.slot(
-        faults_address(), guilt_slot(evidence.guilty, said.epoch, said.view), reader.head());
+        faults_address(), guilt_slot(evidence.guilty, offence.epoch, offence.view), reader.head());
     return slot && !slot->is_zero();
 }
 

@@ -172,8 +172,8 @@ void PieceKeeper::announce() {
 bool PieceKeeper::is_kept(uint64_t range, NodeId by) const {
     if (placement_ != map_.placement()) return false;
     if (by == context_.config.self) return keeps(range);
-    const auto place = said_.find(by);
-    return place != said_.end() && place->second.placement == placement_ &&
+    const auto place = inventories_.find(by);
+    return place != inventories_.end() && place->second.placement == placement_ &&
            place->second.has(range) && !questions_.is_doubted(range, by);
 }
 
@@ -420,7 +420,7 @@ void PieceKeeper::count_losses() {
         if (range.sealed.number >= known) continue;
         std::vector<NodeId> holders = holders_of(range);
         if (range.keepers.empty())
-            for (const auto& [id, inventory] : said_)
+            for (const auto& [id, inventory] : inventories_)
                 if (is_kept(range.sealed.number, id))
                     holders.insert(holders.end(), range.code.needed, id);
         std::erase_if(holders, [this](NodeId one) { return context_.is_unreachable(one); });

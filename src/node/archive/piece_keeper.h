@@ -33,7 +33,9 @@ class PieceKeeper {
 
     /// Call it again when files or blocks may have been added or deleted.
     void start();
-    void on_kept(NodeId from, Kept& said) { said_.insert_or_assign(from, std::move(said)); }
+    void on_kept(NodeId from, Kept& inventory) {
+        inventories_.insert_or_assign(from, std::move(inventory));
+    }
     void on_request(NodeId from, const PieceRequest& request);
     void on_question(NodeId from, const PieceQuestion& question);
     /// The map is up to date.
@@ -119,7 +121,7 @@ class PieceKeeper {
     size_t reset_ = 0;                  ///< so many ranges since that changed
     bool is_examined_ = false;          ///< all ranges are examined
     std::vector<Own> others_;           ///< files that belong to other members by now
-    std::map<NodeId, Kept> said_;
+    std::map<NodeId, Kept> inventories_;
     Bytes announced_;
     Instant announce_at_;
     Instant repair_began_;

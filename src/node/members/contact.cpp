@@ -43,7 +43,7 @@ void Contact::watch_members() {
                 reported.push_back(member.id);
         }
     detector_.watch(context_.now(), others, reported);
-    std::erase_if(context_.said_at, [&](const auto& entry) {
+    std::erase_if(context_.last_sent_at, [&](const auto& entry) {
         return std::ranges::find(others, entry.first) == others.end();
     });
 }
@@ -51,7 +51,7 @@ void Contact::watch_members() {
 void Contact::on_tick() {
     watch_members();
     if (!watched_epoch_ || context_.now() < detector_.deadline()) return;
-    for (auto& beat : detector_.tick(context_.now(), context_.said_at)) {
+    for (auto& beat : detector_.tick(context_.now(), context_.last_sent_at)) {
         beat.heartbeat.clock_ms = context_.ports.clock.wall_millis();
         context_.send(beat.to, env::Priority::consensus, beat.heartbeat);
     }
@@ -110,9 +110,10 @@ void Contact::on_message(NodeId from, const Message& message) {
         peer(from).note_clock(static_cast<int64_t>(heartbeat->clock_ms) - context_.monotonic_ms());
     }
     if (shows_participation(message)) peer(from).last_seen = context_.now();
-    if (const auto* said = std::get_if<Attestations>(&message); said && !said->attestations.empty())
-        peer(from).height = said->attestations.back().height;
-    if (const auto* said = std::get_if<BlocksReply>(&message)) peer(from).height = said->head;
+    if (const auto* claimed = std::get_if<Attestations>(&message);
+        claimed && !claimed->attestations.empty())
+        peer(from).height = claimed->attestations.back().height;
+    if (const auto* claimed = std::get_if<BlocksReply>(&message)) peer(from).height = claimed->head;
 }
 
 void Contact::Peer::note_clock(int64_t clock_ms) {
@@ -234,15 +235,15 @@ bool Contact::knows_others() const {
 
 // If members may lie, members with a third of the weight must have this block.
 Height Contact::others_at() const {
-    std::vector<std::pair<Height, uint64_t>> said;
+    std::vector<std::pair<Height, uint64_t>> claimed;
     for (const chain::Member& member : context_.members.members)
         if (const auto at = peers_.find(member.id); at != peers_.end())
-            said.emplace_back(at->second.height, member.weight);
-    std::ranges::sort(said, std::greater{});
+            claimed.emplace_back(at->second.height, member.weight);
+    std::ranges::sort(claimed, std::greater{});
     const uint64_t total = context_.members.total_weight();
     const bool may_lie = context_.genesis.quorum_rule() == chain::QuorumRule::two_thirds;
     uint64_t weight = 0;
-    for (const auto& [height, of_one] : said) {
+    for (const auto& [height, of_one] : claimed) {
         weight += of_one;
         if (!may_lie || consensus::holds_an_honest_third(weight, total)) return height;
     }

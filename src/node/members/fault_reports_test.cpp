@@ -15,7 +15,7 @@ class FaultReportsNodeTest : public NodeTest {
         start_all();
         settle();
     }
-    ledger::MemberFaults said_of(uint64_t id) {
+    ledger::MemberFaults recorded_faults(uint64_t id) {
         return ledger::faults_of(ledger::Reader(machine(1).store.snapshot()), NodeId(id));
     }
 };
@@ -25,17 +25,17 @@ TEST_F(FaultReportsNodeTest, WhoIsSilentIsReportedAndWhoIsBack) {
     pass(60s);  // the time before it falls silent does not count
     cut_.insert(3);
     pass(15s);
-    EXPECT_EQ(said_of(3).reports, 0U) << "a restart is not worth a transaction";
+    EXPECT_EQ(recorded_faults(3).reports, 0U) << "a restart is not worth a transaction";
     pass(30s);
-    EXPECT_EQ(said_of(3).reports, 1U);
-    EXPECT_NE(said_of(3).silent_since, Height(0));
+    EXPECT_EQ(recorded_faults(3).reports, 1U);
+    EXPECT_NE(recorded_faults(3).silent_since, Height(0));
     pass(60s);
-    EXPECT_EQ(said_of(3).reports, 1U) << "once";
+    EXPECT_EQ(recorded_faults(3).reports, 1U) << "once";
     cut_.clear();
     pass(60s);
-    EXPECT_EQ(said_of(3).reports, 2U);
-    EXPECT_EQ(said_of(3).silent_since, Height(0));
-    EXPECT_EQ(said_of(1).reports + said_of(2).reports, 0U);
+    EXPECT_EQ(recorded_faults(3).reports, 2U);
+    EXPECT_EQ(recorded_faults(3).silent_since, Height(0));
+    EXPECT_EQ(recorded_faults(1).reports + recorded_faults(2).reports, 0U);
     EXPECT_EQ(machine(1).status().members.members.size(), 3U);
 }
 
@@ -43,7 +43,7 @@ TEST_F(FaultReportsNodeTest, WhoeverStartsTakesTheLedgersWordForIt) {
     begin(chain::newest_rules.number);
     cut_.insert(3);
     pass(60s);
-    ASSERT_NE(said_of(3).silent_since, Height(0));
+    ASSERT_NE(recorded_faults(3).silent_since, Height(0));
     machine(2).crash();
     machine(2).start();
     settle();
@@ -57,7 +57,7 @@ TEST_F(FaultReportsNodeTest, UnderOlderRulesNobodyBothersTheLedger) {
     begin(3);
     cut_.insert(3);
     pass(60s);
-    EXPECT_EQ(said_of(3).reports, 0U);
+    EXPECT_EQ(recorded_faults(3).reports, 0U);
 }
 
 }  // namespace

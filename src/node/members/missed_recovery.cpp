@@ -31,12 +31,12 @@ Status Turns::check(NodeId from, const chain::Continuations& all, size_t next) {
                  : fail(chain::errc::continuation_invalid, "nobody here knows who decided");
     if (approved || is_near || hooks_.can_vote()) return approved;
     // The members may have changed on the way there.
-    if (said_by_.size() >= stories_max) said_by_.clear();
-    auto& said_by = said_by_[all[next].name()];
-    said_by.insert(from);
+    if (reporters_.size() >= stories_max) reporters_.clear();
+    auto& reporters = reporters_[all[next].name()];
+    reporters.insert(from);
     uint64_t weight = 0;
     for (const chain::Member& member : context_.members.members)
-        if (said_by.contains(member.id)) weight += member.weight;
+        if (reporters.contains(member.id)) weight += member.weight;
     if (rule == chain::QuorumRule::majority ||
         consensus::holds_an_honest_third(weight, context_.members.total_weight()))
         return {};

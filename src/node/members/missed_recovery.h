@@ -28,7 +28,7 @@ class Turns {
 
     const Context& context_;
     Hooks hooks_;
-    std::map<Hash32, std::set<NodeId>> said_by_;
+    std::map<Hash32, std::set<NodeId>> reporters_;
     LogGate gate_{60s, 3};
 };
 

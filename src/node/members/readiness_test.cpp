@@ -228,12 +228,12 @@ TEST_F(ReadinessTest, ANodeIsNotBehindABlockThatNoPeerSends) {
         item.bytes = encode_message(*message);
     };
     machine(1).crash();  // it dictates here
-    std::set<std::string> said;
+    std::set<std::string> reasons;
     for (int look = 0; look < 60; ++look) {
         pass(1s);
-        said.insert(machine(2).status().trouble.substr(0, 8));
+        reasons.insert(machine(2).status().trouble.substr(0, 8));
     }
-    EXPECT_EQ(said, (std::set<std::string>{"", "catching", "no block"}));
+    EXPECT_EQ(reasons, (std::set<std::string>{"", "catching", "no block"}));
 }
 
 TEST_F(ReadinessTest, ANodeThatHasJustStartedDoesNotKnowYet) {

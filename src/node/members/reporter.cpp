@@ -32,9 +32,9 @@ uint64_t blocks_left(const Context& context, const chain::Evidence& evidence) {
 void Reporter::on_accuse(ByteView bytes) {
     const auto evidence = chain::decode_evidence(bytes);
     if (!evidence || reports_.size() >= pending_reports_max) return;
-    const chain::Statement& said = evidence->first.statement;
+    const chain::Statement& offence = evidence->first.statement;
     context_.log().warn("node", "member {} contradicts itself in view {} of epoch {}: {}",
-                        evidence->guilty, said.view, said.epoch,
+                        evidence->guilty, offence.view, offence.epoch,
                         context_.config.report_key
                             ? "the ledger will hear of it"
                             : "no report_key is configured, so others must report it");

@@ -84,52 +84,53 @@ bool OldCopies::is_newest(const PeerHistory& history, const JournalBoot& answere
 }
 
 void OldCopies::record_notice(NodeId from, const JournalNotice& notice) {
-    const JournalBoot& said = notice.mine;
-    if (said.incarnation == 0) return;
+    const JournalBoot& reported = notice.mine;
+    if (reported.incarnation == 0) return;
     PeerHistory& history = histories_[from];
     const bool is_new = is_newest(history, notice.yours);
-    if (!is_new && std::ranges::find(history.earlier, said.boot) != history.earlier.end()) return;
+    if (!is_new && std::ranges::find(history.earlier, reported.boot) != history.earlier.end())
+        return;
     auto& all = history.journals;
-    const auto known = std::ranges::find(all, said.incarnation, &JournalBoot::incarnation);
-    if (known != all.end() && known->boot == said.boot && known->last != journal::beyond_any) {
+    const auto known = std::ranges::find(all, reported.incarnation, &JournalBoot::incarnation);
+    if (known != all.end() && known->boot == reported.boot && known->last != journal::beyond_any) {
         history.has_forgotten = false;
-        if (said.last <= known->last) return;
+        if (reported.last <= known->last) return;
         const bool is_first_promise = known->last == known->begun;
-        known->last = said.last;
+        known->last = reported.last;
         history.reminder = *known;
         return keep(from, is_first_promise);
     }
-    history.has_forgotten = known != all.end() && said.begun < known->last;
-    const bool is_of_newest_journal = all.empty() || all.back().incarnation == said.incarnation;
+    history.has_forgotten = known != all.end() && reported.begun < known->last;
+    const bool is_of_newest_journal = all.empty() || all.back().incarnation == reported.incarnation;
     if (history.has_forgotten) {
         history.reminder = *known;
     } else if (is_new || is_of_newest_journal) {
-        accept(from, said);
+        accept(from, reported);
     } else {
         // The message may be late, and must not end the journal in use. If it is not late, the peer
         // repeats this node's answer, and that decides.
-        history.reminder = said;
+        history.reminder = reported;
         if (notice.yours.boot == mine_.boot && notice.yours.last >= now().last) return;
     }
     tell(from);
 }
 
-void OldCopies::accept(NodeId from, const JournalBoot& said) {
+void OldCopies::accept(NodeId from, const JournalBoot& reported) {
     PeerHistory& history = histories_.at(from);
     auto& all = history.journals;
     if (!all.empty()) {
         history.earlier.push_back(all.back().boot);
         if (history.earlier.size() > earlier_max) history.earlier.pop_front();
-        if (all.back().incarnation == said.incarnation)
+        if (all.back().incarnation == reported.incarnation)
             all.pop_back();
         else
             all.back().last = journal::beyond_any;
     }
     if (all.size() == journals_max) all.erase(all.begin());
-    all.push_back(said);
-    std::erase(history.earlier, said.boot);
+    all.push_back(reported);
+    std::erase(history.earlier, reported.boot);
     history.since = now().last;
-    history.reminder = said;
+    history.reminder = reported;
     keep(from, true);
 }
 

@@ -54,7 +54,7 @@ class OldCopies {
     void tell_all();
     void record_notice(NodeId from, const JournalNotice& notice);
     [[nodiscard]] bool is_newest(const PeerHistory& history, const JournalBoot& answered) const;
-    void accept(NodeId from, const JournalBoot& said);
+    void accept(NodeId from, const JournalBoot& reported);
     void keep(NodeId of, bool durably) const;
     void judge(NodeId from, const JournalBoot& remembered);
     void begin_anew();

@@ -10,7 +10,7 @@ using namespace testing;  // NOLINT(google-build-using-namespace)
 class OldCopiesTest : public NodeTest {
   protected:
     enum class Store : uint8_t { kept, forgetful };
-    /// Node 1 starts with the journal that it had before it said anything.
+    /// Node 1 starts with the journal that it had before it sent anything.
     void put_back_the_journal(Store store = Store::kept) {
         const env::MemoryDevice copy = machine(1).device;
         start_all();
@@ -22,17 +22,17 @@ class OldCopiesTest : public NodeTest {
                 {{env::Column::meta, to_bytes(ledger::keys::journal_ending), std::nullopt}});
         machine(1).start();
     }
-    /// Whether a notice shows that it was sent after all that node 2 said before, or may be late.
+    /// Whether a notice shows that it was sent after all that node 2 sent before, or may be late.
     enum class Sent : uint8_t { now, before };
     /// Node 2 hears this of node 1's journal, and may answer what it remembers of it.
-    std::optional<JournalBoot> answer_to(const JournalBoot& said, Sent sent = Sent::now) {
+    std::optional<JournalBoot> answer_to(const JournalBoot& reported, Sent sent = Sent::now) {
         wire_.items.clear();
         JournalBoot received;
         if (sent == Sent::now)
             received = {.incarnation = 1,
                         .boot = 1000 * machine(2).boots + 2,
                         .last = consensus::Token(++answers_ + 1'000'000)};
-        const JournalNotice notice{.mine = said, .yours = received};
+        const JournalNotice notice{.mine = reported, .yours = received};
         machine(2).node->on_message(NodeId(1), encode_message(notice));
         for (const Wire::Item& item : wire_.items) {
             const auto message = decode_message(*item.bytes);
@@ -108,11 +108,11 @@ TEST_F(OldCopiesTest, TheOthersKnowWhereTheStoreIsAsOldAsTheJournal) {
 
 TEST_F(OldCopiesTest, TheJournalIsSpokenOfBeforeTheFirstWordAndBeforeTheFirstPromise) {
     make(2);
-    const Buffer said = make_buffer({1});
+    const Buffer content = make_buffer({1});
     machine(1).restore = [&](const RestoreArguments& arguments) {
-        const consensus::Send outgoing{.to = NodeId(2), .bytes = said};
+        const consensus::Send outgoing{.to = NodeId(2), .bytes = content};
         arguments.effects = {outgoing,
-                             consensus::Persist{.token = consensus::Token(5), .record = said},
+                             consensus::Persist{.token = consensus::Token(5), .record = content},
                              outgoing, outgoing};
         return std::make_unique<ScriptedEngine>([](const auto&, auto&) {});
     };

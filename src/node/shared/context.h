@@ -58,7 +58,7 @@ struct Context {
     std::string trouble = {};  ///< why the node stopped; empty while it runs
 
     // Written by all parts, as they work.
-    mutable std::map<NodeId, Instant> said_at = {};  ///< the last message to each peer
+    mutable std::map<NodeId, Instant> last_sent_at = {};  ///< the last message to each peer
     mutable Counters counters = {};
 
     /// The key that signs as a member of `set`.
@@ -119,7 +119,7 @@ struct Context {
         send(to, priority, encode_message(message));
     }
     void send(NodeId to, env::Priority priority, const Buffer& bytes) const {
-        said_at[to] = now();
+        last_sent_at[to] = now();
         ports.transport.send(to, priority, bytes);
     }
     /// `then` runs on the node's thread, when the present content of the store is on disk.

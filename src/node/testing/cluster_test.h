@@ -49,7 +49,7 @@ class NodeTest : public ::testing::Test {
             busy |= deliver();
         }
     }
-    /// Hands over every message, and what is said to it; false if there was none.
+    /// Hands over every message, and the replies to it; false if there was none.
     bool deliver() {
         const bool is_any = !wire_.items.empty();
         while (!wire_.items.empty()) {

@@ -95,7 +95,7 @@ class Engine final : public consensus::Engine {
     struct Posted {
         uint64_t number = 0;
         Buffer payload;
-        Instant said_at;
+        Instant last_sent_at;
     };
     struct Empty {
         Buffer payload;
@@ -130,7 +130,7 @@ class Engine final : public consensus::Engine {
 
     void post(Instant now, Buffer payload, Effects& out) {
         empty_.reset();
-        posted_ = Posted{.number = ++posts_, .payload = std::move(payload), .said_at = now};
+        posted_ = Posted{.number = ++posts_, .payload = std::move(payload), .last_sent_at = now};
         send_to_shared(Post{.number = posted_->number, .payload = posted_->payload}, out);
     }
 
@@ -226,8 +226,8 @@ class Engine final : public consensus::Engine {
     // --------------------------------------------------------------------------------- time
 
     void on_time(Instant now, Effects& out) {
-        if (posted_ && now >= posted_->said_at + repeat_after) {
-            posted_->said_at = now;
+        if (posted_ && now >= posted_->last_sent_at + repeat_after) {
+            posted_->last_sent_at = now;
             send_to_shared(Post{.number = posted_->number, .payload = posted_->payload}, out);
         }
         if (empty_ && !posted_ && !condition_.wants_no_empty && now >= empty_->due) {
@@ -245,7 +245,7 @@ class Engine final : public consensus::Engine {
     void arm(Effects& out) {
         std::optional<Instant> next;
         const auto consider = [&next](Instant at) { next = next ? std::min(*next, at) : at; };
-        if (posted_) consider(posted_->said_at + repeat_after);
+        if (posted_) consider(posted_->last_sent_at + repeat_after);
         if (empty_ && !condition_.wants_no_empty) consider(empty_->due);
         for (const auto& [id, since] : reads_) consider(since + read_patience);
         if (!next || next == armed_) return;

@@ -42,7 +42,7 @@ struct Reached {
     consensus::ReadId read;
     Bytes mark;  ///< of the last payload that was told
 };
-/// How things are with the host ledger. Said at each change, and again and again.
+/// How things are with the host ledger. Sent at each change, and again and again.
 struct Condition {
     enum class State : uint8_t {
         current,  ///< it answers, and everything that it has ordered was told

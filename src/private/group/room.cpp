@@ -36,7 +36,7 @@ void Room::on_engine(hosted::ToHost message) {
                    },
                    [&](const hosted::Post& it) {
                        if (too_large_ && it.number == too_large_->number) tells_too_large_ = true;
-                       if (it.number <= last_number_) return;  // said again
+                       if (it.number <= last_number_) return;  // sent again
                        last_number_ = it.number;
                        waiting_.push_back({.type = sealing::ContentType::payload,
                                            .content = *it.payload,

@@ -9,9 +9,9 @@
 namespace holdfast::group {
 namespace {
 
-using Said = std::vector<std::string>;
+using Broadcasts = std::vector<std::string>;
 
-bool has(const Said& all, std::string_view label) {
+bool has(const Broadcasts& all, std::string_view label) {
     return std::ranges::find(all, label) != all.end();
 }
 
@@ -52,7 +52,7 @@ TEST(room, a_member_continues_from_its_ledger) {
     group[2].start();
     group[2].submit("b");
     group.run(5);
-    EXPECT_EQ(group[2].transactions(), (Said{"a", "b"}));
+    EXPECT_EQ(group[2].transactions(), (Broadcasts{"a", "b"}));
     EXPECT_EQ(group[1].blocks(), group[2].blocks());
 }
 
@@ -75,9 +75,9 @@ TEST(room, who_has_left_reads_nothing_new) {
     group[1].submit("secret");
     group[3].submit("from outside");
     group.run(20);
-    EXPECT_EQ(group[1].transactions(), (Said{"remove 3", "secret"}));
+    EXPECT_EQ(group[1].transactions(), (Broadcasts{"remove 3", "secret"}));
     EXPECT_EQ(group[2].blocks(), group[1].blocks());
-    EXPECT_EQ(group[3].transactions(), (Said{"remove 3"}));
+    EXPECT_EQ(group[3].transactions(), (Broadcasts{"remove 3"}));
 }
 
 TEST(room, who_joins_reads_everything) {
@@ -92,7 +92,7 @@ TEST(room, who_joins_reads_everything) {
     group.run(8);
     group[4].submit("after");
     group.run(8);
-    EXPECT_EQ(group[4].transactions(), (Said{"before", "add 4", "after"}));
+    EXPECT_EQ(group[4].transactions(), (Broadcasts{"before", "add 4", "after"}));
     EXPECT_EQ(group[1].blocks(), group[4].blocks());
     // It starts again at a time whose key it never received.
     group[4].lose_disk();
@@ -112,7 +112,7 @@ TEST(room, an_auditor_reads_everything_and_writes_nothing) {
     group[4].broadcast("hello");
     group[1].submit("after");
     group.run(8);
-    EXPECT_EQ(group[4].transactions(), (Said{"before", "add 4 as auditor", "after"}));
+    EXPECT_EQ(group[4].transactions(), (Broadcasts{"before", "add 4 as auditor", "after"}));
     EXPECT_EQ(group[4].blocks(), group[1].blocks());
     EXPECT_TRUE(group[1].received.empty());
     group[4].lose_disk();
@@ -122,7 +122,8 @@ TEST(room, an_auditor_reads_everything_and_writes_nothing) {
     group.run(4);
     group[1].submit("secret");
     group.run(8);
-    EXPECT_EQ(group[4].transactions(), (Said{"before", "add 4 as auditor", "after", "remove 4"}));
+    EXPECT_EQ(group[4].transactions(),
+              (Broadcasts{"before", "add 4 as auditor", "after", "remove 4"}));
     EXPECT_TRUE(has(group[2].transactions(), "secret"));
 }
 
@@ -137,7 +138,7 @@ TEST(room, posts_of_strangers_and_copies_do_not_count) {
         group.shared.send(filled_with<Address>(700), nonce++, data);
     group[2].submit("b");
     group.run(5);
-    EXPECT_EQ(group[1].transactions(), (Said{"a", "b"}));
+    EXPECT_EQ(group[1].transactions(), (Broadcasts{"a", "b"}));
     EXPECT_EQ(group[1].blocks().size(), 2);
     EXPECT_EQ(group[2].blocks(), group[1].blocks());
 }
@@ -148,7 +149,7 @@ TEST(room, a_lost_transaction_is_sent_again) {
     group[1].host.lost = 2;
     group[1].submit("a");
     group.run(20);
-    EXPECT_EQ(group[2].transactions(), (Said{"a"}));
+    EXPECT_EQ(group[2].transactions(), (Broadcasts{"a"}));
 }
 
 TEST(room, a_payload_whose_nonce_was_taken_gets_another) {
@@ -159,7 +160,7 @@ TEST(room, a_payload_whose_nonce_was_taken_gets_another) {
     group.run(1);
     group.shared.send(group[1].host.payer(), 0, to_bytes("another use of this account"));
     group.run(20);
-    EXPECT_EQ(group[2].transactions(), (Said{"a"}));
+    EXPECT_EQ(group[2].transactions(), (Broadcasts{"a"}));
     EXPECT_EQ(group[2].blocks().size(), 1);
 }
 
@@ -258,7 +259,7 @@ TEST(room, says_when_its_posts_are_refused) {
     EXPECT_LE(group[1].host.refusals, tries + 3) << "each may cost money";
     group[1].host.refuses = false;
     group.run(10);
-    EXPECT_EQ(group[2].transactions(), Said{"a"});
+    EXPECT_EQ(group[2].transactions(), Broadcasts{"a"});
     EXPECT_EQ(group[1].status().leader, NodeId(1));
 }
 
@@ -271,7 +272,7 @@ TEST(room, gives_up_a_payload_above_the_whole_quota_and_posts_the_others) {
         group[1].submit("a");
         group[1].messages_lost = lost;
         group.run(lost == 0 ? 3 : 10);
-        EXPECT_EQ(group[2].transactions(), Said{"a"});
+        EXPECT_EQ(group[2].transactions(), Broadcasts{"a"});
         EXPECT_EQ(group[1].host.refusals, 1);
         EXPECT_EQ(group[1].status().note, "");
     }
@@ -286,7 +287,7 @@ TEST(room, keeps_a_payload_while_the_quota_allows_no_post) {
     EXPECT_TRUE(group[1].status().note.contains("shared.refused"));
     group[1].host.quota_bytes = SIZE_MAX;
     group.run(10);
-    EXPECT_EQ(group[2].transactions(), Said{"a"});
+    EXPECT_EQ(group[2].transactions(), Broadcasts{"a"});
 }
 
 TEST(room, splits_words_that_exceed_the_whole_quota) {
@@ -308,7 +309,7 @@ TEST(room, a_search_without_an_answer_skips_nothing) {
     group.run(3, {1});
     group[1].host.unanswered = 1;
     group.run(5);
-    EXPECT_EQ(group[1].transactions(), Said{"a"});
+    EXPECT_EQ(group[1].transactions(), Broadcasts{"a"});
 }
 
 // The other members may have left while it was away.
@@ -325,7 +326,7 @@ TEST(room, posts_nothing_while_its_shared_node_is_behind) {
     EXPECT_EQ(group[1].status().leader, std::nullopt);
     group[1].host.behind = 0;
     group.run(5);
-    EXPECT_EQ(group[2].transactions(), (Said{"a", "b"}));
+    EXPECT_EQ(group[2].transactions(), (Broadcasts{"a", "b"}));
 }
 
 TEST(room, stops_if_the_shared_ledger_went_back) {
@@ -349,7 +350,7 @@ TEST(room, reads_again_what_the_shared_ledger_replaced) {
     group.run(3);
     group[1].submit("c");
     group.run(5);
-    EXPECT_EQ(group[1].transactions(), (Said{"a", "b", "c"}));
+    EXPECT_EQ(group[1].transactions(), (Broadcasts{"a", "b", "c"}));
     EXPECT_EQ(group[2].blocks(), group[1].blocks());
 }
 

@@ -8,8 +8,8 @@
 namespace holdfast::group {
 namespace {
 
-/// A node that has started again lacks what was said before.
-constexpr Duration said_for = 600s;
+/// A node that has started again lacks what was sent before.
+constexpr Duration recent_duration = 600s;
 constexpr size_t count_max = 4096;
 constexpr size_t length_bytes = sizeof(uint32_t);
 /// A quarter of a post: a burst of messages must not delay payloads.
@@ -19,11 +19,12 @@ constexpr size_t content_bytes_max = sealing::content_bytes_max / 4;
 
 void Outbox::add(Instant now, Buffer message) {
     if (message->size() + 2 * length_bytes > content_bytes_max) return;
-    for (; !said_at_.empty() && now >= said_at_.front().first + said_for; said_at_.pop_front())
-        said_.erase(said_at_.front().second);
+    for (; !recent_by_age_.empty() && now >= recent_by_age_.front().first + recent_duration;
+         recent_by_age_.pop_front())
+        recent_.erase(recent_by_age_.front().second);
     const Hash32 hash = crypto::sha256(*message);
-    if (!said_.insert(hash).second) return;
-    said_at_.emplace_back(now, hash);
+    if (!recent_.insert(hash).second) return;
+    recent_by_age_.emplace_back(now, hash);
     if (!since_) since_ = now;
     bytes_ += length_bytes + message->size();
     waiting_.push_back(std::move(message));

@@ -34,8 +34,8 @@ class Outbox {
     std::deque<Buffer> waiting_;
     size_t bytes_ = 0;
     std::optional<Instant> since_;
-    std::set<Hash32> said_;
-    std::deque<std::pair<Instant, Hash32>> said_at_;  ///< the same, the oldest first
+    std::set<Hash32> recent_;
+    std::deque<std::pair<Instant, Hash32>> recent_by_age_;  ///< the same, the oldest first
 };
 
 }  // namespace holdfast::group

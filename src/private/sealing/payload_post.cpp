@@ -17,8 +17,8 @@ namespace {
 
 constexpr size_t clear_bytes = 2 + Hash32::size_bytes;
 constexpr size_t text_bytes_min = 1024, text_bytes_max = post_bytes_max - clear_bytes - seal_bytes;
-constexpr size_t said_bytes_min = sizeof(uint64_t) + sizeof(uint8_t) + sizeof(uint32_t);
-static_assert(crypto::NodeSignature::size_bytes + said_bytes_min + content_bytes_max ==
+constexpr size_t inner_bytes_min = sizeof(uint64_t) + sizeof(uint8_t) + sizeof(uint32_t);
+static_assert(crypto::NodeSignature::size_bytes + inner_bytes_min + content_bytes_max ==
               text_bytes_max);
 
 /// Hides the size of the content, and costs 12 % at most, but for short posts. [Nikitin 2019]
@@ -36,9 +36,9 @@ Bytes bound_to(const Hash32& key_post, const PostPlace& place) {
     return out.take();
 }
 
-Bytes payload_message(const Hash32& genesis, ByteView bound, ByteView said) {
+Bytes payload_message(const Hash32& genesis, ByteView bound, ByteView inner) {
     Bytes body = to_bytes(bound);
-    append(body, blake2b_256({said}).view());
+    append(body, blake2b_256({inner}).view());
     return crypto::signing_bytes("private post", genesis, 0, body);
 }
 
@@ -49,7 +49,7 @@ size_t content_bytes_within(size_t post_bytes) {
     const size_t room = std::min(post_bytes - clear_bytes - seal_bytes, text_bytes_max);
     size_t text_bytes = room;
     while (padded(text_bytes) > room) --text_bytes;
-    return text_bytes - crypto::NodeSignature::size_bytes - said_bytes_min;
+    return text_bytes - crypto::NodeSignature::size_bytes - inner_bytes_min;
 }
 
 Result<PayloadDraft> draft_payload_post(const KeyInForce& now, const PostPlace& place,
@@ -57,20 +57,20 @@ Result<PayloadDraft> draft_payload_post(const KeyInForce& now, const PostPlace& 
     if (content.bytes.size() > content_bytes_max)
         return fail(errc::too_large, fmt::format("the content has {} bytes, and {} fit a post",
                                                  content.bytes.size(), content_bytes_max));
-    Writer said;
-    said(content.member, static_cast<uint8_t>(content.type));
-    said.bytes(content.bytes);
+    Writer inner;
+    inner(content.member, static_cast<uint8_t>(content.type));
+    inner.bytes(content.bytes);
     PayloadDraft draft{.message = {},
                        .bound = bound_to(now.record.post, place),
-                       .said = said.take(),
+                       .inner = inner.take(),
                        .key = now.key};
-    draft.message = payload_message(now.record.genesis, draft.bound, draft.said);
+    draft.message = payload_message(now.record.genesis, draft.bound, draft.inner);
     return draft;
 }
 
 Bytes finish_payload_post(const PayloadDraft& draft, const crypto::NodeSignature& signature) {
     Bytes text = to_bytes(signature.view());
-    append(text, draft.said);
+    append(text, draft.inner);
     text.resize(padded(text.size()));
     Bytes post = to_bytes(ByteView(draft.bound).first(clear_bytes));
     append(post, draft.key.seal(draft.bound, text));
@@ -89,15 +89,15 @@ Result<Content> open_payload_post(ByteView post, const KeyInForce& now, const Po
     Reader in(*text);
     const auto signature = in.read<crypto::NodeSignature>();
     const ByteView signed_part = in.rest();
-    Reader said(signed_part);
+    Reader inner(signed_part);
     Content content;
-    content.member = said.ordinal<NodeId>();
-    content.type = static_cast<ContentType>(said.u8());
-    content.bytes = said.bytes_copy(content_bytes_max);
-    const size_t said_bytes = signed_part.size() - said.left();
-    if (in.failed() || said.failed() ||
-        text->size() != padded(crypto::NodeSignature::size_bytes + said_bytes) ||
-        std::ranges::any_of(said.rest(), [](uint8_t byte) { return byte != 0; }))
+    content.member = inner.ordinal<NodeId>();
+    content.type = static_cast<ContentType>(inner.u8());
+    content.bytes = inner.bytes_copy(content_bytes_max);
+    const size_t inner_bytes = signed_part.size() - inner.left();
+    if (in.failed() || inner.failed() ||
+        text->size() != padded(crypto::NodeSignature::size_bytes + inner_bytes) ||
+        std::ranges::any_of(inner.rest(), [](uint8_t byte) { return byte != 0; }))
         return fail(errc::malformed, "the sealed part of the post has a wrong form");
 
     const auto& members = now.record.members;
@@ -105,7 +105,7 @@ Result<Content> open_payload_post(ByteView post, const KeyInForce& now, const Po
     if (member == members.end() || !member->has_vote)
         return fail(errc::not_a_member, fmt::format("{} is not a member", content.member));
     if (!crypto::verify(member->voting_key,
-                        payload_message(now.record.genesis, bound, signed_part.first(said_bytes)),
+                        payload_message(now.record.genesis, bound, signed_part.first(inner_bytes)),
                         signature))
         return fail(errc::bad_signature, "the post is not signed by its member");
     return content;

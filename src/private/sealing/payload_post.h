@@ -36,7 +36,7 @@ struct PostPlace {
 struct PayloadDraft {
     Bytes message;  ///< to sign with the voting key of this private ledger
     Bytes bound;    ///< what the sealed part is bound to: its first bytes are the post's
-    Bytes said;     ///< member, type and content
+    Bytes inner;    ///< member, type and content
     GroupKey key;
 };
 /// Errors: errc::too_large.

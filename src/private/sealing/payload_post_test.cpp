@@ -26,7 +26,7 @@ Bytes payload_post(const Content& content, const KeyInForce& now = new_key(),
     return finish_payload_post(draft.value(), testing::voting_key(signer).sign(draft->message));
 }
 
-Content said_by(uint8_t member, Bytes bytes) {
+Content content_from(uint8_t member, Bytes bytes) {
     return {.member = NodeId(member), .type = ContentType::payload, .bytes = std::move(bytes)};
 }
 
@@ -36,7 +36,7 @@ std::string reading(ByteView post, const KeyInForce& now, const PostPlace& place
     return content ? "counts" : std::string(content.error().code.name);
 }
 
-const Content hello = said_by(2, to_bytes(view_of("hello")));
+const Content hello = content_from(2, to_bytes(view_of("hello")));
 
 TEST(PayloadPost, IsThatOfTheReferenceModel) {
     const Bytes post = payload_post(hello);
@@ -55,13 +55,13 @@ TEST(PayloadPost, HidesItsSize) {
                                          {130'799, 130'876}};
     const KeyInForce now = new_key();
     for (const auto& [content_bytes, padded_bytes] : sizes) {
-        Content content = said_by(2, Bytes(content_bytes, 0x5a));
+        Content content = content_from(2, Bytes(content_bytes, 0x5a));
         content.type = ContentType::messages;
         const Bytes post = payload_post(content, now);
         EXPECT_EQ(post.size(), padded_bytes + 74) << content_bytes;
         EXPECT_EQ(open_payload_post(post, now, here), content) << content_bytes;
     }
-    EXPECT_EQ(draft_payload_post(now, here, said_by(2, Bytes(130'800))).error().code,
+    EXPECT_EQ(draft_payload_post(now, here, content_from(2, Bytes(130'800))).error().code,
               errc::too_large);
 }
 
@@ -91,7 +91,8 @@ TEST(PayloadPost, CountsUnderTheKeyInForceOnly) {
 TEST(PayloadPost, NeedsTheSignatureOfItsMember) {
     const KeyInForce now = new_key();
     EXPECT_EQ(reading(payload_post(hello, now, here, 3), now), "private.bad_signature");
-    EXPECT_EQ(reading(payload_post(said_by(9, {}), now, here, 9), now), "private.not_a_member");
+    EXPECT_EQ(reading(payload_post(content_from(9, {}), now, here, 9), now),
+              "private.not_a_member");
     KeyInForce other_ledger = now;
     other_ledger.record.genesis = Hash32{};
     EXPECT_EQ(reading(payload_post(hello, other_ledger), now), "private.bad_signature");
@@ -102,7 +103,7 @@ Bytes with_text_size(size_t text_bytes, uint8_t last) {
     const KeyInForce now = new_key();
     const auto draft = draft_payload_post(now, here, hello);
     Bytes text = to_bytes(testing::voting_key(2).sign(draft->message).view());
-    append(text, draft->said);
+    append(text, draft->inner);
     text.resize(text_bytes);
     text.back() = last;
     Bytes post = to_bytes(ByteView(draft->bound).first(34));
@@ -140,7 +141,7 @@ TEST(PayloadPost, UsesEachNonceForOneText) {
     for (int i = 0; i < 300; ++i) {
         const PostPlace place{.sender = here.sender, .nonce = random.below(20)};
         const Bytes post =
-            payload_post(said_by(2, {static_cast<uint8_t>(random.below(8))}), now, place);
+            payload_post(content_from(2, {static_cast<uint8_t>(random.below(8))}), now, place);
         const Bytes nonce = to_bytes(ByteView(post).subspan(34, 24));
         EXPECT_EQ(posts.try_emplace(nonce, post).first->second, post);
     }

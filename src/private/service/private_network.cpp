@@ -67,12 +67,12 @@ void PrivateNetwork::send(NodeId to, env::Priority /*priority*/, Buffer message)
     }
     const auto wrapped = node::decode_message(*message);
     const auto* engine = wrapped ? std::get_if<node::EngineMessage>(&*wrapped) : nullptr;
-    auto said =
+    auto outgoing =
         engine == nullptr ? fail(codec_errc::bad_value) : hosted::decode_to_host(engine->bytes);
-    if (!said) return;
+    if (!outgoing) return;
     {
         const MutexLock lock(mutex_);
-        waiting_.from_engine.push_back(std::move(*said));
+        waiting_.from_engine.push_back(std::move(*outgoing));
     }
     wake_.notify_all();
 }

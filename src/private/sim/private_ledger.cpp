@@ -87,9 +87,9 @@ Duration PrivateLedger::patience() const {
 void PrivateLedger::take(Machine& from, NodeId to, const Buffer& message) {
     Boot& boot = rooms_[from.id()];
     if (boot.number != from.boots()) boot = {.number = from.boots(), .thread = start_room(from)};
-    Buffer said = message;
-    if (forger_ == from.id() && to != hosted::host_ledger) send_garbage(from, said);
-    boot.thread->take(to, said);
+    Buffer outgoing = message;
+    if (forger_ == from.id() && to != hosted::host_ledger) send_garbage(from, outgoing);
+    boot.thread->take(to, outgoing);
 }
 
 std::shared_ptr<RoomThread> PrivateLedger::start_room(Machine& machine) {
@@ -123,10 +123,10 @@ SharedView::Setup PrivateLedger::view_of(NodeId member) {
 // It signs another hash than that of its block.
 void PrivateLedger::send_garbage(const Machine& forger, Buffer& encoded_message) const {
     auto message = node::decode_message(*encoded_message);
-    auto* said = message ? std::get_if<node::Attestations>(&*message) : nullptr;
-    if (said == nullptr) return;
+    auto* outgoing = message ? std::get_if<node::Attestations>(&*message) : nullptr;
+    if (outgoing == nullptr) return;
     const ledger::Reader reader = ledger::reader_at_head(forger.store_disk());
-    for (chain::Attestation& one : said->attestations) {
+    for (chain::Attestation& one : outgoing->attestations) {
         const auto members = reader.members(one.height.previous());
         if (!members) continue;
         one.block_hash.bytes[0] ^= 1;

@@ -111,10 +111,10 @@ void InboxReading::take_payload(const group::Post& post) {
     Bytes content = in.bytes_copy(text->size());
     const chain::Member* member = key_->members.find(proposer);
     if (in.failed() || member == nullptr || member->weight == 0) return;
-    const ByteView said =
+    const ByteView inner =
         ByteView(*text).subspan(signature_bytes, text->size() - signature_bytes - in.left());
     Bytes body = all_bound;
-    append(body, sealing::blake2b_256({said}).view());
+    append(body, sealing::blake2b_256({inner}).view());
     if (!is_signed(member->voting_key, "private post", genesis_, body, signature)) return;
     if (type != 0) return;
     constexpr size_t time_bytes = 8;

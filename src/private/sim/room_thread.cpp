@@ -36,8 +36,8 @@ void RoomThread::take(NodeId to, const Buffer& message) {
         return wake(50ms);
     }
     const auto wrapped = node::decode_message(*message);
-    auto said = hosted::decode_to_host(std::get<node::EngineMessage>(wrapped.value()).bytes);
-    from_engine_.push_back(std::move(said.value()));
+    auto outgoing = hosted::decode_to_host(std::get<node::EngineMessage>(wrapped.value()).bytes);
+    from_engine_.push_back(std::move(outgoing.value()));
     wake(10us);
 }
 

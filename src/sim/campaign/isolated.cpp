@@ -246,14 +246,14 @@ class Pool::Child {
         outcome.seed = seed_;
         outcome.verdict = Verdict::crash;
         if (!outcome.violations.empty()) return finished;
-        const std::string said = most_telling_line(stderr_tail());
-        Violation violation{.checker = {}, .what = said, .at = outcome.simulated};
+        const std::string cause = most_telling_line(stderr_tail());
+        Violation violation{.checker = {}, .what = cause, .at = outcome.simulated};
         if (stuck_) {
             violation.checker = "watchdog";
             violation.what = "the run did not end in time and was killed";
         } else if (WIFSIGNALED(status)) {
             violation.checker = signal_name(WTERMSIG(status));
-            if (said.starts_with("CHECK failed")) violation.checker = "CHECK";
+            if (cause.starts_with("CHECK failed")) violation.checker = "CHECK";
         } else {
             violation.checker = fmt::format("exit {}", WEXITSTATUS(status));
         }

@@ -44,7 +44,7 @@ class Accountability final : public Checker {
     void observe_message(NodeId from) {
         const bft::Body* body = bft_->message();
         if (body == nullptr) return;
-        if (const auto* vote = std::get_if<bft::Vote>(body)) note(from, vote->said);
+        if (const auto* vote = std::get_if<bft::Vote>(body)) note(from, vote->signed_statement);
         if (const auto* propose = std::get_if<bft::Propose>(body)) {
             const bft::Candidate& it = propose->candidate;
             note(from, {{.kind = StatementKind::propose,
@@ -57,19 +57,20 @@ class Accountability final : public Checker {
             for (const auto& [signer, signature] : certified->certificate.signatures)
                 note(signer, {certified->certificate.statement, signature});
     }
-    void note(NodeId signer, const SignedStatement& said) {
-        said_[{signer, bft::place_of(said.statement)}].emplace(said.statement, said.signature);
+    void note(NodeId signer, const SignedStatement& signed_statement) {
+        signatures_[{signer, bft::place_of(signed_statement.statement)}].emplace(
+            signed_statement.statement, signed_statement.signature);
     }
     [[nodiscard]] bool is_signed(const chain::Member& member, const Statement& statement,
                                  const crypto::NodeSignature& signature) const;
     [[nodiscard]] std::set<NodeId> guilty(const chain::MemberSet& set);
     void judge(NodeId node, const consensus::Deliver& deliver);
 
-    using Said = std::map<Statement, crypto::NodeSignature>;
+    using Signatures = std::map<Statement, crypto::NodeSignature>;
     std::shared_ptr<BftModel> bft_;
     Hash32 genesis_;
     bool names_;
-    std::map<std::pair<NodeId, bft::Place>, Said> said_;
+    std::map<std::pair<NodeId, bft::Place>, Signatures> signatures_;
     std::map<Height, uint64_t> delivered_;
 };
 
@@ -86,11 +87,11 @@ bool Accountability::is_signed(const chain::Member& member, const Statement& sta
 
 std::set<NodeId> Accountability::guilty(const chain::MemberSet& set) {
     std::set<NodeId> found;
-    for (const auto& [who, said] : said_) {
+    for (const auto& [who, of_signer] : signatures_) {
         const chain::Member* member = set.find(who.first);
         if (member == nullptr || found.contains(who.first)) continue;
-        for (auto one = said.begin(); one != said.end(); ++one)
-            for (auto other = std::next(one); other != said.end(); ++other)
+        for (auto one = of_signer.begin(); one != of_signer.end(); ++one)
+            for (auto other = std::next(one); other != of_signer.end(); ++other)
                 if (contradict(one->first, other->first) &&
                     is_signed(*member, one->first, one->second) &&
                     is_signed(*member, other->first, other->second))

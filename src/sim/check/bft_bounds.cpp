@@ -40,7 +40,7 @@ class BftBounds final : public Checker {
         std::pair<uint64_t, uint64_t> view;
         uint64_t delivered = 0;
         Duration since{};
-        uint64_t said = 0;  ///< since then
+        uint64_t messages_sent = 0;  ///< since then
     };
     void expect(NodeId node, std::string_view what, uint64_t value, uint64_t max) {
         if (value > max)
@@ -74,12 +74,12 @@ void BftBounds::on_effects(NodeId node, const consensus::Engine& engine,
     Boot& boot = boots_[node];
     const uint64_t delivered = value_of("delivered");
     if (view != boot.view || delivered != boot.delivered)
-        boot = {.view = view, .delivered = delivered, .since = stage_.now(), .said = 0};
+        boot = {.view = view, .delivered = delivered, .since = stage_.now(), .messages_sent = 0};
     for (const consensus::Effect& effect : effects)
-        if (std::holds_alternative<consensus::Send>(effect)) ++boot.said;
+        if (std::holds_alternative<consensus::Send>(effect)) ++boot.messages_sent;
     const auto deltas = static_cast<uint64_t>((stage_.now() - boot.since).count()) /
                         std::max<uint64_t>(1, stage_.plan().delta_us);
-    expect(node, "messages sent while it stands still", boot.said,
+    expect(node, "messages sent while it stands still", boot.messages_sent,
            stage_.nodes().size() * (messages_at_once + deltas * messages_in_a_delta));
 }
 

@@ -32,8 +32,8 @@ class Finality final : public Checker {
 
   private:
     void look() {
-        for (const auto& [node, said] : bft_->news()) {
-            const Statement& statement = said.statement;
+        for (const auto& [node, signed_statement] : bft_->news()) {
+            const Statement& statement = signed_statement.statement;
             if (statement.kind != StatementKind::finalize || !is_sound(statement.epoch)) continue;
             if (!bft_->can_be_certified(statement) ||
                 !finals_.emplace(bft::place_of(statement), statement).second)

@@ -25,15 +25,16 @@ class OfStatements : public Checker {
     void on_platter(NodeId /*node*/, consensus::Token /*token*/) override { look(); }
 
   protected:
-    virtual void said(NodeId node, const Statement& statement) = 0;
+    virtual void on_statement(NodeId node, const Statement& statement) = 0;
     std::shared_ptr<BftModel> bft_;
     const Plan& plan_;
 
   private:
     void look() {
-        for (const auto& [node, said_by_it] : bft_->news()) {
-            const chain::MemberSet* set = bft_->set(said_by_it.statement.epoch);
-            if (set != nullptr && bft_->is_sound(*set)) said(node, said_by_it.statement);
+        for (const auto& [node, signed_statement] : bft_->news()) {
+            const chain::MemberSet* set = bft_->set(signed_statement.statement.epoch);
+            if (set != nullptr && bft_->is_sound(*set))
+                on_statement(node, signed_statement.statement);
         }
     }
 };
@@ -44,9 +45,9 @@ class Quorums final : public OfStatements {
     [[nodiscard]] std::string_view name() const override { return "bft-quorums"; }
 
   private:
-    void said(NodeId /*node*/, const Statement& statement) override {
+    void on_statement(NodeId /*node*/, const Statement& statement) override {
         if (statement.kind == StatementKind::propose || !bft_->can_be_certified(statement)) return;
-        for (const Statement& other : bft_->said_at(bft::place_of(statement)))
+        for (const Statement& other : bft_->statements_at(bft::place_of(statement)))
             if (other.kind != StatementKind::propose && contradict(statement, other) &&
                 bft_->can_be_certified(other))
                 violated(fmt::format("there can be certificates of {} and of {}",
@@ -60,7 +61,7 @@ class Notarized final : public OfStatements {
     [[nodiscard]] std::string_view name() const override { return "bft-notarized"; }
 
   private:
-    void said(NodeId node, const Statement& statement) override {
+    void on_statement(NodeId node, const Statement& statement) override {
         if (statement.kind != StatementKind::finalize) return;
         Statement before = statement;
         before.kind = StatementKind::notarize;
@@ -76,7 +77,7 @@ class Parents final : public OfStatements {
     [[nodiscard]] std::string_view name() const override { return "bft-parent"; }
 
   private:
-    void said(NodeId node, const Statement& statement) override {
+    void on_statement(NodeId node, const Statement& statement) override {
         if (statement.kind != StatementKind::propose && statement.kind != StatementKind::notarize)
             return;
         const bft::Proposal* it = bft_->proposal(statement.digest);
@@ -109,7 +110,7 @@ std::string Parents::wrong(NodeId node, const bft::Proposal* it, const Statement
                          .view = it->parent_view,
                          .digest = it->parent};
     const bool is_early = statement.kind == StatementKind::propose &&
-                          vote.view + 1 == statement.view && bft_->has_said(node, vote);
+                          vote.view + 1 == statement.view && bft_->has_signed(node, vote);
     if (!is_early && !bft_->can_be_certified(vote)) return "whose parent no quorum has notarized";
     const bft::Proposal* parent = bft_->proposal(it->parent);
     return parent == nullptr ? "whose parent nobody has proposed"

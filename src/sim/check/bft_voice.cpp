@@ -24,10 +24,10 @@ class NoEquivocation final : public Checker {
 
   private:
     void look() {
-        for (const auto& [node, said] : bft_->news()) {
-            const Statement& statement = said.statement;
-            for (const Statement& other : bft_->said_at(bft::place_of(statement)))
-                if (contradict(statement, other) && bft_->has_said(node, other))
+        for (const auto& [node, signed_statement] : bft_->news()) {
+            const Statement& statement = signed_statement.statement;
+            for (const Statement& other : bft_->statements_at(bft::place_of(statement)))
+                if (contradict(statement, other) && bft_->has_signed(node, other))
                     violated(fmt::format("node {} says {} and has said {}", node,
                                          to_string(statement), to_string(other)));
             const chain::MemberSet* set = bft_->set(statement.epoch);
@@ -50,7 +50,8 @@ class BftPromise final : public Checker {
     void on_send(NodeId from, NodeId to, ByteView /*message*/) override {
         const bft::Body* body = bft_->message();
         if (body == nullptr) return;
-        if (const auto* vote = std::get_if<bft::Vote>(body)) expect(from, to, vote->said.statement);
+        if (const auto* vote = std::get_if<bft::Vote>(body))
+            expect(from, to, vote->signed_statement.statement);
         if (const auto* propose = std::get_if<bft::Propose>(body))
             expect(from, to,
                    {.kind = StatementKind::propose,
@@ -61,7 +62,7 @@ class BftPromise final : public Checker {
 
   private:
     void expect(NodeId from, NodeId to, const Statement& statement) {
-        if (!bft_->has_said(from, statement))
+        if (!bft_->has_signed(from, statement))
             violated(fmt::format("node {} says {} to node {}, which is not on its platter", from,
                                  to_string(statement), to));
     }

@@ -161,13 +161,13 @@ void Certificates::judge(const Claim& claim, const chain::MemberSet& set) {
                              claim.stored ? "keeps" : "sends", claim.height, what));
     };
     if (claim.block != chain_->at(claim.height)->hash) wrong("that names another block");
-    Writer said;
-    said.text("holdfast/attestation/v1");
-    said.fixed(genesis_);
-    said.u64(set.epoch);
-    said.ordinal(claim.height);
-    said.fixed(claim.block);
-    const Bytes message = said.take();
+    Writer signed_bytes;
+    signed_bytes.text("holdfast/attestation/v1");
+    signed_bytes.fixed(genesis_);
+    signed_bytes.u64(set.epoch);
+    signed_bytes.ordinal(claim.height);
+    signed_bytes.fixed(claim.block);
+    const Bytes message = signed_bytes.take();
     uint64_t total = 0, weight = 0;
     std::map<NodeId, const chain::Member*> silent;
     for (const chain::Member& member : set.members) {

@@ -82,12 +82,12 @@ class BftCheckers : public ::testing::Test, public Stage {
     }
     void sign_durably(const std::vector<NodeId>& who, const Statement& statement) {
         for (const NodeId node : who)
-            write(node, {.floor = {}, .said = {signed_by(node, statement)}});
+            write(node, {.floor = {}, .statements = {signed_by(node, statement)}});
     }
     void sign_durably(const std::vector<NodeId>& who, const bft::Candidate& candidate) {
         for (const NodeId node : who)
             write(node, {.floor = {},
-                         .said = {signed_by(
+                         .statements = {signed_by(
                              node, of(notarize, candidate.proposal.place.view, candidate.digest))},
                          .candidates = {candidate}});
     }
@@ -113,12 +113,12 @@ class BftCheckers : public ::testing::Test, public Stage {
         return made;
     }
     [[nodiscard]] consensus::Deliver deliver(const bft::Candidate& it) const {
-        const Statement said = of(notarize, it.proposal.place.view, it.digest);
+        const Statement voted = of(notarize, it.proposal.place.view, it.digest);
         return {.position = it.proposal.height,
                 .payload = it.payload,
                 .origin = {.proposer = one, .epoch = 0, .view = it.proposal.place.view},
                 .mark = encoded(bft::Mark{.proposal = it.proposal,
-                                          .certificate = certificate(said, {one, two, three})})};
+                                          .certificate = certificate(voted, {one, two, three})})};
     }
     void send(NodeId from, const bft::Body& body, bool is_lie = false) {
         const Buffer bytes = bft::encode(body);
@@ -204,16 +204,16 @@ TEST_F(BftCheckers, OneVoiceSeesAStrangerAndAnEpochTooEarly) {
     early.epoch = 1;
     sign_durably({one}, early);
     flags("bft-one-voice");
-    const Statement said = of(skip, 1);
-    write(NodeId(5), {.floor = {}, .said = {signed_by(NodeId(5), said)}});
+    const Statement voted = of(skip, 1);
+    write(NodeId(5), {.floor = {}, .statements = {signed_by(NodeId(5), voted)}});
     flags("bft-one-voice");
 }
 
 TEST_F(BftCheckers, PromiseSeesWhatIsNotOnThePlatter) {
-    const SignedStatement said = signed_by(one, of(skip, 1));
-    write(one, {.floor = {}, .said = {said}}, true);
+    const SignedStatement voted = signed_by(one, of(skip, 1));
+    write(one, {.floor = {}, .statements = {voted}}, true);
     holds();
-    send(one, bft::Vote{said});
+    send(one, bft::Vote{voted});
     flags("bft-promise");
 }
 
@@ -298,17 +298,17 @@ TEST_F(BftCheckers, FinalitySeesAMarkOfAnother) {
 }
 
 TEST_F(BftCheckers, CertificatesAreCountedAgain) {
-    const Statement said = of(skip, 1);
-    sign_durably({one, two, three}, said);
-    send(one, bft::Certified{certificate(said, {one, two, three})});
+    const Statement voted = of(skip, 1);
+    sign_durably({one, two, three}, voted);
+    send(one, bft::Certified{certificate(voted, {one, two, three})});
     holds();
-    send(one, bft::Certified{certificate(said, {one, two})});
+    send(one, bft::Certified{certificate(voted, {one, two})});
     flags("bft-certificate");
-    bft::Certificate forged = certificate(said, {one, two, three});
+    bft::Certificate forged = certificate(voted, {one, two, three});
     forged.signatures[1].second = forged.signatures[0].second;
     send(one, bft::Certified{forged});
     flags("bft-certificate");
-    send(one, bft::Certified{certificate(said, {one, two, four})});
+    send(one, bft::Certified{certificate(voted, {one, two, four})});
     flags("bft-certificate");
 }
 

@@ -48,14 +48,15 @@ void Durability::check(NodeId node, const consensus::Deliver& deliver) {
         return violated(fmt::format("node {} delivers {} without a mark", node, deliver.position));
     const ModelNode& deliverer = raft_->node(node);
     const uint64_t index = mark->index.value;
-    const ModelEntry* said = deliverer.log.at(index);
+    const ModelEntry* delivered_entry = deliverer.log.at(index);
     const auto holds = [&](const ModelNode& other) {
         const auto ledger = in_ledger_.find(other.voter_id.node);
         if (ledger != in_ledger_.end() && ledger->second >= deliver.position) return true;
         if (!other.has(index)) return false;
         const ModelEntry* entry = other.log.at(index);
-        return entry == nullptr || (entry->term == mark->term.value &&
-                                    (said == nullptr || entry->print == said->print));
+        return entry == nullptr ||
+               (entry->term == mark->term.value &&
+                (delivered_entry == nullptr || entry->print == delivered_entry->print));
     };
     // A leader decides by the newest configuration in its log at the start of the step. Other nodes
     // repeat a decision made elsewhere, under one that was in force there at or after this entry.

@@ -96,11 +96,12 @@ class MemberModelTest : public ::testing::TestWithParam<std::string_view>, publi
     }
     [[nodiscard]] chain::Evidence lie(NodeId guilty, uint64_t epoch, uint64_t view) const {
         chain::Evidence made{.guilty = guilty, .first = {}, .second = {}};
-        chain::Statement said{.kind = chain::StatementKind::notarize, .epoch = epoch, .view = view};
+        chain::Statement voted{
+            .kind = chain::StatementKind::notarize, .epoch = epoch, .view = view};
         const crypto::NodeKey key(voting_seed(guilty));
         for (chain::SignedStatement* part : {&made.first, &made.second}) {
-            ++said.digest.bytes[0];
-            *part = {said, key.sign(chain::statement_bytes(chain::genesis_hash(genesis_), said))};
+            ++voted.digest.bytes[0];
+            *part = {voted, key.sign(chain::statement_bytes(chain::genesis_hash(genesis_), voted))};
         }
         return made;
     }

@@ -23,12 +23,12 @@ class ElectionSafety final : public Checker {
         if (step.after.leads) led(node, step.after.term);
     }
     void on_send(NodeId from, NodeId /*to*/, ByteView message) override {
-        const auto said = messages_.read(message);
-        if (!said) return;
+        const auto parsed = messages_.read(message);
+        if (!parsed) return;
         // Only leaders send these.
-        if (std::holds_alternative<raft::Append>(said->body) ||
-            std::holds_alternative<raft::Behind>(said->body))
-            led(from, said->header.term.value);
+        if (std::holds_alternative<raft::Append>(parsed->body) ||
+            std::holds_alternative<raft::Behind>(parsed->body))
+            led(from, parsed->header.term.value);
     }
 
   private:
@@ -98,15 +98,15 @@ class OneVote final : public Checker {
             voted(seen.voter_id, seen.durable_promise.term.value, seen.durable_promise.vote);
     }
     void on_send(NodeId from, NodeId to, ByteView message) override {
-        const auto said = messages_.read(message);
-        if (!said) return;
-        const auto* reply = std::get_if<raft::VoteReply>(&said->body);
+        const auto parsed = messages_.read(message);
+        if (!parsed) return;
+        const auto* reply = std::get_if<raft::VoteReply>(&parsed->body);
         if (reply == nullptr || !reply->granted || reply->ballot != raft::Ballot::vote) return;
-        const raft::SenderId& identity = said->header.identity;
+        const raft::SenderId& identity = parsed->header.identity;
         const VoterId voter_id{from, identity.incarnation, identity.rejoined};
         if (identity.incarnation == 0 && identity.rejoined)
             violated(fmt::format("node {} votes, and nobody may know what it promised", from));
-        voted(voter_id, said->header.term.value, to);
+        voted(voter_id, parsed->header.term.value, to);
     }
 
   private:
@@ -128,20 +128,20 @@ class RaftPromise final : public Checker {
     [[nodiscard]] std::string_view name() const override { return "raft-promise"; }
 
     void on_send(NodeId from, NodeId to, ByteView message) override {
-        const auto said = messages_.read(message);
-        if (!said) return;
+        const auto parsed = messages_.read(message);
+        if (!parsed) return;
         const ModelNode& node = raft_->node(from);
-        const uint64_t term = said->header.term.value;
+        const uint64_t term = parsed->header.term.value;
         const raft::HardState& kept = node.durable_promise;
         if (term > kept.term.value)
             violated(fmt::format("node {} speaks in term {}, with {} on its platter", from, term,
                                  kept.term));
-        const auto* vote = std::get_if<raft::VoteReply>(&said->body);
+        const auto* vote = std::get_if<raft::VoteReply>(&parsed->body);
         if (vote != nullptr && vote->granted && vote->ballot == raft::Ballot::vote &&
             term == kept.term.value && kept.vote != to)
             violated(fmt::format("node {} votes for node {} in term {}, not on its platter", from,
                                  to, term));
-        const auto* reply = std::get_if<raft::AppendReply>(&said->body);
+        const auto* reply = std::get_if<raft::AppendReply>(&parsed->body);
         if (reply != nullptr && reply->accepted && !node.has(reply->index.value) &&
             term == node.hard_state.term.value)
             violated(fmt::format("node {} acknowledges entry {}, not on its platter", from,

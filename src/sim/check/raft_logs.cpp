@@ -151,23 +151,23 @@ class MatchIndex final : public Checker {
         }
     }
     void on_send(NodeId from, NodeId /*to*/, ByteView message) override {
-        const auto said = messages_.read(message);
-        const auto* reply = said ? std::get_if<raft::AppendReply>(&said->body) : nullptr;
+        const auto parsed = messages_.read(message);
+        const auto* reply = parsed ? std::get_if<raft::AppendReply>(&parsed->body) : nullptr;
         if (reply == nullptr || !reply->accepted) return;
-        const raft::SenderId& identity = said->header.identity;
-        Said& most = said_[{from, identity.incarnation, identity.rejoined}];
-        if (most.term != said->header.term.value) most = {.term = said->header.term.value};
+        const raft::SenderId& identity = parsed->header.identity;
+        HighestAck& most = highest_acks_[{from, identity.incarnation, identity.rejoined}];
+        if (most.term != parsed->header.term.value) most = {.term = parsed->header.term.value};
         most.index = std::max(most.index, reply->index.value);
     }
 
   private:
     /// The highest entry that it has acknowledged, in the newest term in which it did.
-    struct Said {
+    struct HighestAck {
         uint64_t term = 0, index = 0;
     };
     void check(NodeId leader, uint64_t term, const VoterId& voter_id, uint64_t match) {
         if (match == 0) return;
-        const Said& most = said_[voter_id];
+        const HighestAck& most = highest_acks_[voter_id];
         // In a later term, it means another leader's log.
         if (most.term < term || (most.term == term && most.index < match))
             violated(
@@ -188,7 +188,7 @@ class MatchIndex final : public Checker {
     }
     std::shared_ptr<const RaftModel> raft_;
     RaftWire messages_;
-    std::map<VoterId, Said> said_;
+    std::map<VoterId, HighestAck> highest_acks_;
 };
 
 }  // namespace

@@ -32,7 +32,7 @@ class Sessions final : public Checker {
     using Way = std::pair<NodeId, NodeId>;
     /// What one session should send, of one priority.
     struct Lane {
-        std::vector<uint64_t> said;
+        std::vector<uint64_t> fingerprints;
         std::vector<uint64_t> bytes;  ///< up to and including each
         bool overfull = false;        ///< its queue may have been full, and messages dropped
         size_t taken = 0;             ///< no later process gets those before it
@@ -40,38 +40,38 @@ class Sessions final : public Checker {
         std::vector<size_t> places;
         bool begun = false;  ///< the receiver was handed something, so the places count
     };
-    struct Said {
+    struct SentStream {
         uint64_t number = 0;  ///< of the session
         std::array<Lane, env::priority_count> lanes;
         uint64_t receiver = 0;  ///< the session that last received from it
         uint64_t receiver_boot = 0;
     };
-    void meet(Said& said, uint64_t receiver, uint64_t boot);
+    void meet(SentStream& stream, uint64_t receiver, uint64_t boot);
     static bool take(Lane& lane, uint64_t print);
 
     std::map<NodeId, uint64_t> boots_;
     std::map<Way, uint64_t> numbers_;  ///< of a node's current session with a peer
-    std::map<Way, std::deque<Said>> said_;
+    std::map<Way, std::deque<SentStream>> streams_;
     std::map<std::pair<uint64_t, NodeId>, uint64_t> ends_;  ///< connection, node -> session
     std::unordered_map<uint8_t, size_t> lane_of_;           ///< kind of message -> priority
 };
 
 void Sessions::on_session(NodeId node, NodeId peer) {
     const uint64_t number = ++numbers_[{node, peer}];
-    auto& all = said_[{node, peer}];
+    auto& all = streams_[{node, peer}];
     all.push_back({.number = number, .lanes = {}, .receiver = 0, .receiver_boot = 0});
     if (all.size() > sessions_max) all.pop_front();
 }
 
 void Sessions::on_queued(NodeId from, NodeId to, env::Priority priority, ByteView message) {
-    auto& all = said_[{from, to}];
+    auto& all = streams_[{from, to}];
     if (all.empty() || message.empty()) return;
     const auto index = static_cast<size_t>(priority);
     const auto kind = lane_of_.try_emplace(message.front(), index).first;
     CHECK(kind->second == index, "sim: who is handed a message can tell its priority");
     Lane& lane = all.back().lanes[index];
     const uint64_t before = lane.bytes.empty() ? 0 : lane.bytes.back();
-    lane.said.push_back(fingerprint(message));
+    lane.fingerprints.push_back(fingerprint(message));
     lane.bytes.push_back(before + message.size() + session::message_cost_bytes);
     // What has arrived may still wait for its acknowledgement and take room. So half of the limit
     // for a peer that is away for long counts as full.
@@ -83,12 +83,12 @@ void Sessions::on_queued(NodeId from, NodeId to, env::Priority priority, ByteVie
 
 // Another session receives now. A new process gets nothing that was handed over before. If the same
 // process only started a new session, messages without an acknowledgement may come again.
-void Sessions::meet(Said& said, uint64_t receiver, uint64_t boot) {
-    if (said.receiver == receiver) return;
-    const bool same_process = said.receiver != 0 && said.receiver_boot == boot;
-    said.receiver = receiver;
-    said.receiver_boot = boot;
-    for (Lane& lane : said.lanes) {
+void Sessions::meet(SentStream& stream, uint64_t receiver, uint64_t boot) {
+    if (stream.receiver == receiver) return;
+    const bool same_process = stream.receiver != 0 && stream.receiver_boot == boot;
+    stream.receiver = receiver;
+    stream.receiver_boot = boot;
+    for (Lane& lane : stream.lanes) {
         if (same_process) lane.taken = 0;
         lane.places.clear();
         lane.begun = false;
@@ -97,14 +97,17 @@ void Sessions::meet(Said& said, uint64_t receiver, uint64_t boot) {
 
 bool Sessions::take(Lane& lane, uint64_t print) {
     std::vector<size_t> next;
-    const auto is_it = [&](size_t at) { return at < lane.said.size() && lane.said[at] == print; };
+    const auto is_it = [&](size_t at) {
+        return at < lane.fingerprints.size() && lane.fingerprints[at] == print;
+    };
     if (lane.begun)
         for (const size_t place : lane.places)
             if (is_it(place)) next.push_back(place + 1);
     // The first ones may be lost with their process; those in the middle only if the queue was
     // full.
     if (!lane.begun || (next.empty() && lane.overfull))
-        for (size_t at = lane.begun ? lane.places.front() : lane.taken; at < lane.said.size(); ++at)
+        for (size_t at = lane.begun ? lane.places.front() : lane.taken;
+             at < lane.fingerprints.size(); ++at)
             if (is_it(at)) next.push_back(at + 1);
     if (next.empty()) return false;
     lane.places = std::move(next);
@@ -118,12 +121,12 @@ void Sessions::on_handed(NodeId node, NodeId from, uint64_t connection, ByteView
     if (message.empty() || sender == ends_.end() || receiver == ends_.end())
         return violated(
             fmt::format("node {} is handed something of node {} that nobody sent", node, from));
-    auto& all = said_[{from, node}];
-    const auto said = std::ranges::find(all, sender->second, &Said::number);
-    if (said == all.end()) return;  // too long ago
-    meet(*said, receiver->second, boots_[node]);
+    auto& all = streams_[{from, node}];
+    const auto stream = std::ranges::find(all, sender->second, &SentStream::number);
+    if (stream == all.end()) return;  // too long ago
+    meet(*stream, receiver->second, boots_[node]);
     const auto kind = lane_of_.find(message.front());
-    if (kind != lane_of_.end() && take(said->lanes[kind->second], fingerprint(message))) return;
+    if (kind != lane_of_.end() && take(stream->lanes[kind->second], fingerprint(message))) return;
     violated(
         fmt::format("node {} is handed message {} of node {} again, out of order or after a "
                     "gap",

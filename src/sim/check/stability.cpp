@@ -37,8 +37,8 @@ class Stability final : public Checker {
         consensus::Token platter, forgotten;
         Height shown;  ///< executed, so visible to clients
         Height held;   ///< shown, and its entry was durable
-        uint64_t said_term = 0;
-        NodeId said_vote;  ///< the candidate with its vote, in that term
+        uint64_t sent_term = 0;
+        NodeId sent_vote;  ///< the candidate with its vote, in that term
         uint64_t term = 0;
     };
     void note_held(NodeId node, Machine& machine);
@@ -103,28 +103,28 @@ void Stability::on_effects(NodeId node, const consensus::Engine& /*engine*/,
     const ModelProbe& now = raft_->step().after;
     if (now.term < machine.term)
         violated(fmt::format("node {} goes from term {} back to {}", node, machine.term, now.term));
-    if (machine.term == 0 && now.term < machine.said_term)
+    if (machine.term == 0 && now.term < machine.sent_term)
         violated(fmt::format("node {} comes back in term {}, and has spoken in {}", node, now.term,
-                             machine.said_term));
-    if (now.term == machine.said_term && machine.said_vote != NodeId{} &&
-        now.vote != machine.said_vote.value)
+                             machine.sent_term));
+    if (now.term == machine.sent_term && machine.sent_vote != NodeId{} &&
+        now.vote != machine.sent_vote.value)
         violated(fmt::format("node {} voted for node {} in term {}, and now has voted for {}", node,
-                             machine.said_vote, now.term, now.vote));
+                             machine.sent_vote, now.term, now.vote));
     machine.term = now.term;
 }
 
 void Stability::on_send(NodeId from, NodeId to, ByteView message) {
-    const auto said = messages_.read(message);
-    if (!said) return;
+    const auto parsed = messages_.read(message);
+    if (!parsed) return;
     Machine& machine = machines_[from];
-    if (said->header.term.value > machine.said_term) {
-        machine.said_term = said->header.term.value;
-        machine.said_vote = {};
+    if (parsed->header.term.value > machine.sent_term) {
+        machine.sent_term = parsed->header.term.value;
+        machine.sent_vote = {};
     }
-    const auto* reply = std::get_if<raft::VoteReply>(&said->body);
+    const auto* reply = std::get_if<raft::VoteReply>(&parsed->body);
     if (reply != nullptr && reply->granted && reply->ballot == raft::Ballot::vote &&
-        said->header.term.value == machine.said_term)
-        machine.said_vote = to;
+        parsed->header.term.value == machine.sent_term)
+        machine.sent_vote = to;
 }
 
 void Stability::on_platter(NodeId node, consensus::Token token) {

@@ -59,7 +59,7 @@ class Bft final : public ProtocolOf<bft::Core> {
         ByteView bytes, const consensus::Engine& /*engine*/) const override {
         const bft::Record record = *bft::decode_record(bytes);
         std::vector<Promise> all;
-        for (const bft::SignedStatement& one : record.said)
+        for (const bft::SignedStatement& one : record.statements)
             for (const auto& [subject, value] : meaning(one.statement))
                 all.push_back({Promise::Kind::vote, one.statement.view, subject,
                                Bytes(value.begin(), value.end()),
@@ -71,7 +71,7 @@ class Bft final : public ProtocolOf<bft::Core> {
         const bft::Body body = *bft::decode(*message.bytes);
         std::vector<Fact> all;
         if (const auto* vote = std::get_if<bft::Vote>(&body)) {
-            all = claims(message.from, vote->said.statement);
+            all = claims(message.from, vote->signed_statement.statement);
             if (bounds_.single_votes || message.to == dishonest_) all.push_back(message);
         } else if (const auto* propose = std::get_if<bft::Propose>(&body)) {
             all = claims(message.from, statement_on(StatementKind::propose, propose->candidate));
@@ -107,7 +107,8 @@ class Bft final : public ProtocolOf<bft::Core> {
         std::vector<Candidate> candidates;
         for (const Fact* one : received) {
             bft::Body body = *bft::decode(*one->bytes);
-            if (const auto* vote = std::get_if<bft::Vote>(&body)) ++voters[vote->said.statement];
+            if (const auto* vote = std::get_if<bft::Vote>(&body))
+                ++voters[vote->signed_statement.statement];
             if (auto* propose = std::get_if<bft::Propose>(&body))
                 candidates.push_back(std::move(propose->candidate));
         }

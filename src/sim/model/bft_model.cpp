@@ -37,13 +37,13 @@ BftModel::BftModel(const Stage& stage)
 // ----------------------------------------------------------------------------------- journals
 
 BftModel::Written BftModel::read(NodeId node, consensus::Token token, ByteView bytes) {
-    Written written{.token = token, .said = {}, .candidates = {}};
+    Written written{.token = token, .statements = {}, .candidates = {}};
     const auto record = bft::decode_record(bytes);
     if (!record) {
         problems_.push_back(fmt::format("node {}: record {} does not decode", node, token));
         return written;
     }
-    written.said = record->said;
+    written.statements = record->statements;
     for (const bft::Candidate& candidate : record->candidates) {
         written.candidates.push_back(candidate.digest);
         proposals_.try_emplace(candidate.digest, candidate.proposal);
@@ -53,10 +53,11 @@ BftModel::Written BftModel::read(NodeId node, consensus::Token token, ByteView b
 
 void BftModel::keep(NodeId node, const Written& written) {
     for (const Hash32& digest : written.candidates) holders_[digest].insert(node);
-    for (const chain::SignedStatement& said : written.said) {
-        const bool is_new =
-            books_[bft::place_of(said.statement)][node].insert(said.statement).second;
-        if (is_new) news_.push_back({node, said});
+    for (const chain::SignedStatement& signed_statement : written.statements) {
+        const bool is_new = books_[bft::place_of(signed_statement.statement)][node]
+                                .insert(signed_statement.statement)
+                                .second;
+        if (is_new) news_.push_back({node, signed_statement});
     }
 }
 
@@ -144,11 +145,11 @@ bool BftModel::is_sound(const chain::MemberSet& set) const {
     return lying * 3 < whole;
 }
 
-bool BftModel::has_said(NodeId node, const Statement& statement) const {
+bool BftModel::has_signed(NodeId node, const Statement& statement) const {
     const auto place = books_.find(bft::place_of(statement));
     if (place == books_.end()) return false;
-    const auto said = place->second.find(node);
-    return said != place->second.end() && said->second.contains(statement);
+    const auto of_node = place->second.find(node);
+    return of_node != place->second.end() && of_node->second.contains(statement);
 }
 
 bool BftModel::can_be_certified(const Statement& statement) {
@@ -157,23 +158,23 @@ bool BftModel::can_be_certified(const Statement& statement) {
     uint64_t part = 0, whole = 0;
     for (const chain::Member& member : members->members) {
         whole += member.weight;
-        if (is_liar(member.id) || has_said(member.id, statement)) part += member.weight;
+        if (is_liar(member.id) || has_signed(member.id, statement)) part += member.weight;
     }
     return is_quorum(part, whole);
 }
 
-std::set<Statement> BftModel::said_at(bft::Place place) const {
+std::set<Statement> BftModel::statements_at(bft::Place place) const {
     std::set<Statement> all;
     const auto at = books_.find(place);
     if (at == books_.end()) return all;
-    for (const auto& [node, said] : at->second) all.insert(said.begin(), said.end());
+    for (const auto& [node, of_signer] : at->second) all.insert(of_signer.begin(), of_signer.end());
     return all;
 }
 
 std::optional<Statement> BftModel::final_from(bft::Place place) {
     for (auto at = books_.lower_bound(place); at != books_.end() && at->first.epoch == place.epoch;
          ++at)
-        for (const Statement& one : said_at(at->first))
+        for (const Statement& one : statements_at(at->first))
             if (one.kind == StatementKind::finalize && can_be_certified(one)) return one;
     return std::nullopt;
 }

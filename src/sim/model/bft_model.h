@@ -28,7 +28,7 @@ class BftModel {
     /// A statement that became durable with its record.
     struct News {
         NodeId node;
-        chain::SignedStatement said;
+        chain::SignedStatement signed_statement;
     };
 
     explicit BftModel(const Stage& stage);
@@ -50,11 +50,11 @@ class BftModel {
     /// Dishonest members have less than a third of the weight.
     [[nodiscard]] bool is_sound(const chain::MemberSet& set) const;
     /// Whether it was ever durable in a journal of this node.
-    [[nodiscard]] bool has_said(NodeId node, const chain::Statement& statement) const;
+    [[nodiscard]] bool has_signed(NodeId node, const chain::Statement& statement) const;
     /// Whether the members that signed it are a quorum, together with all dishonest ones.
     [[nodiscard]] bool can_be_certified(const chain::Statement& statement);
     /// Everything that honest members have signed there.
-    [[nodiscard]] std::set<chain::Statement> said_at(bft::Place place) const;
+    [[nodiscard]] std::set<chain::Statement> statements_at(bft::Place place) const;
     /// The lowest final proposal at or above the place in its epoch: a quorum for it was possible.
     [[nodiscard]] std::optional<chain::Statement> final_from(bft::Place place);
     /// The highest view of the epoch in which an honest member has signed anything.
@@ -72,7 +72,7 @@ class BftModel {
   private:
     struct Written {
         consensus::Token token;
-        std::vector<chain::SignedStatement> said;
+        std::vector<chain::SignedStatement> statements;
         std::vector<Hash32> candidates;
     };
     Written read(NodeId node, consensus::Token token, ByteView bytes);

@@ -38,8 +38,8 @@ void MemberModel::set_weights(Weights weights) {
 }
 
 bool MemberModel::was_proven(const chain::Evidence& evidence) const {
-    const chain::Statement& said = evidence.first.statement;
-    return proven_.contains({evidence.guilty, said.epoch, said.view});
+    const chain::Statement& offence = evidence.first.statement;
+    return proven_.contains({evidence.guilty, offence.epoch, offence.view});
 }
 
 bool MemberModel::is_too_old(const chain::Evidence& evidence, Height height) const {
@@ -101,13 +101,14 @@ MemberModel::Effect MemberModel::apply_report(const Call& call) {
     body.ordinal(about);
     body.u8(static_cast<uint8_t>(condition));
     body.u64(number);
-    const Bytes said = crypto::signing_bytes("fault report", genesis_hash_, 0, body.take());
-    if (!is_quorum(said, call, 4, about)) return {};
+    const Bytes signed_bytes = crypto::signing_bytes("fault report", genesis_hash_, 0, body.take());
+    if (!is_quorum(signed_bytes, call, 4, about)) return {};
     history = {.reports = number + 1, .is_silent = condition == 1, .since_s = call.time_s};
     return {.success = true, .paid = {}};
 }
 
-bool MemberModel::is_quorum(ByteView said, const Call& call, size_t words, NodeId but) const {
+bool MemberModel::is_quorum(ByteView signed_bytes, const Call& call, size_t words,
+                            NodeId but) const {
     Reader in(call.data.subspan(std::min(4 + (words + 1) * 32, call.data.size())));
     std::set<NodeId> signers;
     uint64_t weight = 0, whole = 0;
@@ -115,7 +116,7 @@ bool MemberModel::is_quorum(ByteView said, const Call& call, size_t words, NodeI
         const auto signer = in.ordinal<NodeId>();
         const auto signature = in.fixed<crypto::NodeSignature>();
         if (!weights_.contains(signer) || signer == but || !signers.insert(signer).second ||
-            !crypto::verify(key_in(signer, epoch_of(call.height)), said, signature))
+            !crypto::verify(key_in(signer, epoch_of(call.height)), signed_bytes, signature))
             return false;
         weight += weights_.at(signer);
     }
@@ -129,10 +130,10 @@ MemberModel::Effect MemberModel::seal(const Call& call) {
     Writer body;
     for (const uint64_t one : {number, from, upto}) body.u64(one);
     body.raw(word_at(call.data, 3).to_big_endian());
-    const Bytes said = crypto::signing_bytes("sealed range", genesis_hash_, 0, body.take());
+    const Bytes signed_bytes = crypto::signing_bytes("sealed range", genesis_hash_, 0, body.take());
     const bool follows =
         number == ranges_ && from != 0 && (number == 0 || from == sealed_upto_ + 1);
-    if (!follows || upto < from || upto >= call.height.value || !is_quorum(said, call, 5))
+    if (!follows || upto < from || upto >= call.height.value || !is_quorum(signed_bytes, call, 5))
         return {};
     ++ranges_;
     sealed_upto_ = upto;
@@ -189,10 +190,10 @@ MemberModel::Effect MemberModel::accuse(const Call& call) {
         is_too_old(*evidence, call.height) || was_proven(*evidence) ||
         !ever_members_.contains(evidence->guilty) || !proves(*evidence))
         return {};
-    const chain::Statement& said = evidence->first.statement;
-    proven_.insert({evidence->guilty, said.epoch, said.view});
+    const chain::Statement& offence = evidence->first.statement;
+    proven_.insert({evidence->guilty, offence.epoch, offence.view});
     ++guilts_[evidence->guilty];
-    return punish(evidence->guilty, said.epoch, call);
+    return punish(evidence->guilty, offence.epoch, call);
 }
 
 std::unique_ptr<MemberModel> make_member_model(const chain::Genesis& genesis) {

@@ -94,7 +94,7 @@ class MemberModel {
     Effect accuse(const Call& call);
     /// Whether the signatures that start after so many words of the call are those of a quorum,
     /// without `but`.
-    [[nodiscard]] bool is_quorum(ByteView said, const Call& call, size_t words,
+    [[nodiscard]] bool is_quorum(ByteView signed_bytes, const Call& call, size_t words,
                                  NodeId but = {}) const;
     /// A quorum's report that a member is silent, or back.
     Effect apply_report(const Call& call);

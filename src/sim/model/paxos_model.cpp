@@ -73,10 +73,10 @@ void PaxosModel::accepted(const AcceptorId& acceptor_id, const paxos::Acceptance
     const auto chosen = chosen_.find(slot);
     // If a node is told that a value is chosen, it may store the value with the sender's ballot.
     const bool told = chosen != chosen_.end() && one.ballot >= chosen->second.first;
-    if (one.ballot < acceptor.said && !told)
+    if (one.ballot < acceptor.promise_sent && !told)
         problems.promise.push_back(fmt::format("node {} accepts in ballot {}, and had promised {}",
                                                acceptor_id.first, paxos::describe(one.ballot),
-                                               paxos::describe(acceptor.said)));
+                                               paxos::describe(acceptor.promise_sent)));
     Held& held = acceptor.accepted[slot];
     if (one.ballot < held.ballot)
         problems.promise.push_back(
@@ -149,7 +149,7 @@ void PaxosModel::on_message(NodeId from, ByteView bytes) {
 void PaxosModel::on_promise(NodeId from, Acceptor& acceptor, const paxos::Ballot& ballot,
                             const paxos::Promise& promise) {
     if (!promise.granted) return;
-    acceptor.said = std::max(acceptor.said, ballot);
+    acceptor.promise_sent = std::max(acceptor.promise_sent, ballot);
     if (promise.start >= promise.first) return;
     const uint64_t upto =
         promise.more ? promise.accepted.back().slot.value : std::numeric_limits<uint64_t>::max();
@@ -177,7 +177,7 @@ bool PaxosModel::has(const Acceptor& acceptor, uint64_t slot, const paxos::Ballo
 void PaxosModel::on_accepted(NodeId from, Acceptor& acceptor, const paxos::Ballot& ballot,
                              const paxos::Accepted& answer) {
     if (!answer.granted) return;
-    acceptor.said = std::max(acceptor.said, ballot);
+    acceptor.promise_sent = std::max(acceptor.promise_sent, ballot);
     const auto expect = [&](uint64_t slot) {
         if (!has(acceptor, slot, ballot))
             problems.promise.push_back(fmt::format(

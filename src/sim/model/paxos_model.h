@@ -44,7 +44,7 @@ class PaxosModel {
     struct Acceptor {
         bool rejoined = false;
         paxos::Ballot promised;
-        paxos::Ballot said;  ///< the highest that it promised in a message
+        paxos::Ballot promise_sent;  ///< the highest that it promised in a message
         std::map<uint64_t, Held> accepted;
         uint64_t newest = 0;  ///< durable token
     };

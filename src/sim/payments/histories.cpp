@@ -14,7 +14,7 @@ Histories::Histories(const Setting& setting, const PaymentRules& rules, size_t l
 HistoryId Histories::add(History history) {
     const LedgerState& state = graph_[history.now.state];
     for (size_t bundle = 0; bundle < state.bundles.size(); ++bundle) {
-        history.said |= Statements{1} << state.bundles[bundle].statement;
+        history.published |= Statements{1} << state.bundles[bundle].statement;
         const chain::Fate fate = state.bundles[bundle].part.record.fate;
         if (fate != chain::Fate::unknown) history.now.fates[bundle] = fate;
     }
@@ -70,10 +70,11 @@ void Histories::try_input(HistoryId from, size_t input) {
     node.edges.push_back(edge);
 }
 
-const std::vector<Histories::Edge>& Histories::edges(HistoryId from, const AllStatements& said) {
+const std::vector<Histories::Edge>& Histories::edges(HistoryId from,
+                                                     const AllStatements& published) {
     Node& node = *nodes_[from];
     AllStatements fresh{};
-    for (size_t at = 0; at < ledgers_max; ++at) fresh[at] = said[at] & ~node.tried[at];
+    for (size_t at = 0; at < ledgers_max; ++at) fresh[at] = published[at] & ~node.tried[at];
     if (fresh == AllStatements{}) return node.edges;
     const std::vector<Input>& inputs = graph_.inputs();
     for (size_t i = 0; i < inputs.size(); ++i) {

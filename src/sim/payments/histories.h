@@ -19,8 +19,8 @@ class Histories {
         Statements needs = 0;  ///< of the ledger `source`
         const Counterexample* finding = nullptr;
 
-        [[nodiscard]] bool is_open(const AllStatements& said) const {
-            return (needs & ~said[source]) == 0;
+        [[nodiscard]] bool is_open(const AllStatements& published) const {
+            return (needs & ~published[source]) == 0;
         }
     };
 
@@ -34,7 +34,7 @@ class Histories {
     [[nodiscard]] size_t size() const { return nodes_.size(); }
     LedgerGraph& graph() { return graph_; }
     /// All inputs with an effect that these statements allow, and perhaps some that are not open.
-    const std::vector<Edge>& edges(HistoryId from, const AllStatements& said);
+    const std::vector<Edge>& edges(HistoryId from, const AllStatements& published);
     /// The input that is being executed, for the report of a failed CHECK.
     [[nodiscard]] std::optional<size_t> running() const { return running_; }
 

@@ -17,7 +17,7 @@ struct History {
         auto operator<=>(const Point&) const = default;
     };
     Point now;
-    Statements said = 0;
+    Statements published = 0;
     Backup backup = Backup::none;
     Point saved;  ///< while a backup is `taken`
     auto operator<=>(const History&) const = default;

@@ -39,13 +39,13 @@ std::string describe_step(const Setting& setting, const Input& input) {
     std::string text = fmt::format("a relayer calls {}", to_string(input.act));
     if (names_a_ledger(input.act)) text += fmt::format(" for {}", letter_of(input.named));
     if (!input.source) return text;
-    const Statement said = Statement::with_number(input.statement);
-    text += fmt::format(" with the statement \"{}\" of {}", to_string(said.fate),
+    const Statement published = Statement::with_number(input.statement);
+    text += fmt::format(" with the statement \"{}\" of {}", to_string(published.fate),
                         letter_of(*input.source));
-    if (said.fate != chain::Fate::unknown && !setting.scenario.is_thorough()) return text;
+    if (published.fate != chain::Fate::unknown && !setting.scenario.is_thorough()) return text;
     constexpr std::array<std::string_view, periods> when{
         ", made before the deadline", ", made at the deadline or later", ", made a day later"};
-    return text.append(when.at(static_cast<size_t>(said.period)));
+    return text.append(when.at(static_cast<size_t>(published.period)));
 }
 
 }  // namespace

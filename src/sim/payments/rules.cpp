@@ -85,12 +85,13 @@ Summary PaymentRules::summarize(size_t ledger, const LedgerState& state,
     const Scenario& scenario = setting_.scenario;
     Summary summary;
     for (size_t number = 0; number < statements_max; ++number) {
-        if ((history.said >> number & 1) == 0) continue;
-        const Statement said = Statement::with_number(number);
-        const unsigned bit = 1U << said.bundle;
-        if (has_taken(said.fate)) summary.ever_held |= bit;
-        if (said.fate == Fate::committed) summary.ever_committed |= bit;
-        if (said.fate == Fate::aborted || said.fate == Fate::refused) summary.ever_failed |= bit;
+        if ((history.published >> number & 1) == 0) continue;
+        const Statement published = Statement::with_number(number);
+        const unsigned bit = 1U << published.bundle;
+        if (has_taken(published.fate)) summary.ever_held |= bit;
+        if (published.fate == Fate::committed) summary.ever_committed |= bit;
+        if (published.fate == Fate::aborted || published.fate == Fate::refused)
+            summary.ever_failed |= bit;
     }
     for (size_t i = 0; i < scenario.funds.size(); ++i)
         if (scenario.funds[i].ledger == ledger)

@@ -56,10 +56,10 @@ Search::AllSeen Search::look_at(const State& state) const {
     return seen;
 }
 
-AllStatements Search::said_in(const AllSeen& seen) const {
-    AllStatements said{};
-    for (size_t at = 0; at < count_; ++at) said[at] = seen[at].history->said;
-    return said;
+AllStatements Search::statements_in(const AllSeen& seen) const {
+    AllStatements published{};
+    for (size_t at = 0; at < count_; ++at) published[at] = seen[at].history->published;
+    return published;
 }
 
 const std::vector<Search::Step>& Search::honest_steps(const AllSeen& seen, size_t bundle) {
@@ -108,12 +108,12 @@ Finding Search::check_relayers(const AllSeen& seen) {
 Finding Search::visit(const State& state) {
     const AllSeen seen = look_at(state);
     if (Finding finding = rules_.check_state(std::span(seen).first(count_))) return finding;
-    const AllStatements said = said_in(seen);
+    const AllStatements published = statements_in(seen);
     for (size_t at = 0; at < count_; ++at) {
         committed_ |= seen[at].summary->ever_committed;
         State next = state;
-        for (const Histories::Edge& edge : ledgers_[at]->edges(state[at], said)) {
-            if (!edge.is_open(said)) continue;
+        for (const Histories::Edge& edge : ledgers_[at]->edges(state[at], published)) {
+            if (!edge.is_open(published)) continue;
             if (edge.finding != nullptr) {
                 Finding finding = *edge.finding;
                 finding->schedule = {describe(at, state[at], edge)};
@@ -150,10 +150,11 @@ std::vector<std::string> Search::schedule() {
         const State before = unpack(states_[parents_[place]]), after = unpack(states_[place]);
         const auto at =
             static_cast<size_t>(std::ranges::mismatch(before, after).in1 - before.begin());
-        const AllStatements said = said_in(look_at(before));
+        const AllStatements published = statements_in(look_at(before));
         const auto edge = std::ranges::find_if(
-            ledgers_[at]->edges(before[at], said),
-            [&](const Histories::Edge& one) { return one.to == after[at] && one.is_open(said); });
+            ledgers_[at]->edges(before[at], published), [&](const Histories::Edge& one) {
+                return one.to == after[at] && one.is_open(published);
+            });
         lines.push_back(describe(at, before[at], *edge));
     }
     for (size_t bundle = setting_.bundles.size(); bundle-- > 0;)

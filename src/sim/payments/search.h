@@ -30,7 +30,7 @@ class Search {
     };
 
     [[nodiscard]] AllSeen look_at(const State& state) const;
-    [[nodiscard]] AllStatements said_in(const AllSeen& seen) const;
+    [[nodiscard]] AllStatements statements_in(const AllSeen& seen) const;
     Finding visit(const State& state);
     Finding check_relayers(const AllSeen& seen);
     const std::vector<Step>& honest_steps(const AllSeen& seen, size_t bundle);

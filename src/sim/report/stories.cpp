@@ -36,11 +36,11 @@ void Stories::observe_message(const Stage& stage, NodeId from, NodeId to, ByteVi
                    fmt::format(R"("member":{},"to":{},"height":{},"hash":{})", from, to,
                                told.proposal.height, json_hash(told.digest)));
     } else if (const auto* vote = std::get_if<bft::Vote>(&*body)) {
-        const chain::Statement& said = vote->said.statement;
-        const auto round = rounds_.find(bft::place_of(said));
-        if (round == rounds_.end() || said.kind == chain::StatementKind::finalize) return;
+        const chain::Statement& voted = vote->signed_statement.statement;
+        const auto round = rounds_.find(bft::place_of(voted));
+        if (round == rounds_.end() || voted.kind == chain::StatementKind::finalize) return;
         round->second.note(stage.now(), "vote",
-                           fmt::format(R"("member":{},"hash":{})", from, story_of(said)));
+                           fmt::format(R"("member":{},"hash":{})", from, story_of(voted)));
     } else if (const auto* certified = std::get_if<bft::Certified>(&*body)) {
         if (!plan.lies(from)) decide(stage.now(), certified->certificate);
     }

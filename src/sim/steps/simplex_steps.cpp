@@ -51,13 +51,13 @@ class SimplexObserver final : public Checker {
         if (!records.empty()) on_platter(node, records.back().token);
         Journal& journal = journals_[node];
         for (const Written& erased : journal.unsynced)
-            for (const Statement& it : erased.said) journal.said.erase(it);
+            for (const Statement& it : erased.statements) journal.statements.erase(it);
         journal.unsynced.clear();
         add(fmt::format("restart({}, {})", node, base.applied));
     }
     void on_end(NodeId node, Death /*why*/) override { add(fmt::format("crash({})", node)); }
     void on_journal_lost(NodeId node) override {
-        journals_[node] = {.said = {}, .unsynced = {}, .is_lost = true};
+        journals_[node] = {.statements = {}, .unsynced = {}, .is_lost = true};
         add(fmt::format("loseJournal({})", node));
     }
     void on_input(NodeId node, const consensus::Input& input) override {
@@ -80,12 +80,12 @@ class SimplexObserver final : public Checker {
   private:
     struct Written {
         consensus::Token token;
-        std::vector<Statement> said;  ///< not the ones that the journal already has
+        std::vector<Statement> statements;  ///< not the ones that the journal already has
         std::optional<bft::Place> rejoins_above;
         bool is_added = false;
     };
     struct Journal {
-        std::set<Statement> said;
+        std::set<Statement> statements;
         std::deque<Written> unsynced;
         bool is_lost = false;  ///< until a record that ends the silence is on disk
     };
@@ -156,9 +156,10 @@ void SimplexObserver::write(NodeId node, const consensus::Persist& persist) {
     for (const bft::Candidate& it : record->candidates)
         proposals_.try_emplace(it.proposal.digest(), it.proposal);
     Journal& journal = journals_[node];
-    Written written{.token = persist.token, .said = {}, .rejoins_above = {}};
-    for (const chain::SignedStatement& it : record->said)
-        if (journal.said.insert(it.statement).second) written.said.push_back(it.statement);
+    Written written{.token = persist.token, .statements = {}, .rejoins_above = {}};
+    for (const chain::SignedStatement& it : record->statements)
+        if (journal.statements.insert(it.statement).second)
+            written.statements.push_back(it.statement);
     if (journal.is_lost && record->floor && !record->forgetful)
         written.rejoins_above = std::max(*record->floor, record->closed.value_or(bft::Place{}));
     journal.unsynced.push_back(std::move(written));
@@ -170,7 +171,7 @@ void SimplexObserver::add_statements(NodeId node) {
     for (Written& record : journals_[node].unsynced) {
         if (record.rejoins_above) return;
         if (std::exchange(record.is_added, true)) continue;
-        for (const Statement& it : record.said) sign(node, it);
+        for (const Statement& it : record.statements) sign(node, it);
     }
 }
 
@@ -180,7 +181,7 @@ void SimplexObserver::rejoin(NodeId node, Written& record) {
     if (std::exchange(journals_[node].is_lost, false)) {
         const Statement early = bft::skip_in({.epoch = last.epoch, .view = last.view + 1});
         std::vector<std::string> again;
-        std::erase_if(record.said, [&](const Statement& it) {
+        std::erase_if(record.statements, [&](const Statement& it) {
             if (bft::place_of(it) > last && it != early) return false;
             again.push_back(text_of(it));
             return true;
@@ -195,7 +196,7 @@ void SimplexObserver::on_platter(NodeId node, consensus::Token token) {
     size_t count = 0;
     for (; !unsynced.empty() && unsynced.front().token <= token; unsynced.pop_front()) {
         if (unsynced.front().rejoins_above) rejoin(node, unsynced.front());
-        count += unsynced.front().said.size();
+        count += unsynced.front().statements.size();
     }
     if (count > 0) add(fmt::format("sync({}, {})", node, count));
 }
@@ -225,7 +226,7 @@ void SimplexObserver::on_send(NodeId from, NodeId /*to*/, ByteView message) {
     model_.on_send(message);
     const bft::Body* body = model_.message();
     if (body == nullptr) return;
-    if (const auto* it = std::get_if<bft::Vote>(body)) send(from, it->said.statement);
+    if (const auto* it = std::get_if<bft::Vote>(body)) send(from, it->signed_statement.statement);
     if (const auto* it = std::get_if<bft::Certified>(body)) send(from, it->certificate);
     if (const auto* it = std::get_if<bft::Answer>(body); it != nullptr && it->certificate)
         send(from, *it->certificate);

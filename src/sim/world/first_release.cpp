@@ -28,13 +28,13 @@ bool reads(const chain::MemberChange& change) {
 bool first_release_reads(ByteView message, chain::EngineKind engine) {
     const auto decoded = node::decode_message(message);
     if (!decoded || decoded->index() >= node_kinds) return false;
-    if (const auto* said = std::get_if<node::EngineMessage>(&*decoded)) {
+    if (const auto* of_engine = std::get_if<node::EngineMessage>(&*decoded)) {
         if (engine == chain::EngineKind::bft) {
-            const auto body = bft::decode(said->bytes);
+            const auto body = bft::decode(of_engine->bytes);
             return body && body->index() < bft_kinds;
         }
         if (engine != chain::EngineKind::raft) return true;
-        const auto raft_message = raft::decode(said->bytes);
+        const auto raft_message = raft::decode(of_engine->bytes);
         return raft_message && raft_message->body.index() < raft_kinds;
     }
     if (const auto* reply = std::get_if<node::BlocksReply>(&*decoded))

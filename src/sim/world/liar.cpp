@@ -52,7 +52,8 @@ std::vector<Buffer> Liar::instead_of(NodeId to, const Buffer& message) {
     }
     auto body = bft::decode(ByteView(*message).subspan(1));
     if (!body) return {message};
-    if (const auto* vote = std::get_if<bft::Vote>(&*body)) said_.insert(vote->said.statement);
+    if (const auto* vote = std::get_if<bft::Vote>(&*body))
+        own_votes_.insert(vote->signed_statement.statement);
     if (random_.chance(drops_, 100)) return {};
     if (!old_.empty() && random_.chance(repeats_, 100))
         out.push_back(old_[random_.below(old_.size())]);
@@ -176,7 +177,7 @@ void Liar::forge(node::BlocksReply& reply) {
 }
 
 bool Liar::betrays(const bft::Certificate& certificate) const {
-    return !said_.contains(certificate.statement) &&
+    return !own_votes_.contains(certificate.statement) &&
            std::ranges::any_of(certificate.signatures,
                                [this](const auto& it) { return it.first == self_; });
 }
@@ -320,7 +321,7 @@ Hash32 Liar::some_digest(const Statement& beside) {
 }
 
 void Liar::tell_vote(const bft::Vote& vote, std::vector<Buffer>& out) {
-    const Statement& statement = vote.said.statement;
+    const Statement& statement = vote.signed_statement.statement;
     const Hash32 other = some_digest(statement);
     if (!random_.chance(withholds_, 100)) out.push_back(message(vote));
     if (!random_.chance(contradicts_, 100)) return;

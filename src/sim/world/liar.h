@@ -67,7 +67,7 @@ class Liar {
     std::deque<bft::Proposal> proposals_;  ///< that it received
     std::deque<bft::Mark> notarized_;      ///< of those, with their certificates
     std::deque<Buffer> old_;               ///< messages that it sent
-    std::set<chain::Statement> said_;
+    std::set<chain::Statement> own_votes_;
     std::deque<Hash32> seen_digests_;  ///< digests that it may vote for
     struct ForgedHandover {
         chain::Header offered;

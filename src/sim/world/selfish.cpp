@@ -36,14 +36,14 @@ void Selfish::stands_on(Height height, bool is_own) {
 }
 
 bool Selfish::may_send(NodeId to, const Buffer& message) {
-    const auto said = engine_message(*message);
-    if (!said) return !hides_ || !brings_blocks(*message);
-    if (const auto* announce = std::get_if<pow::Announce>(&*said)) {
+    const auto parsed = engine_message(*message);
+    if (!parsed) return !hides_ || !brings_blocks(*message);
+    if (const auto* announce = std::get_if<pow::Announce>(&*parsed)) {
         stands_on(announce->tip.height, announce->tip.miner == self_);
         if (hides_) held_[to] = message;
         return !hides_;
     }
-    const auto* headers = std::get_if<pow::Headers>(&*said);
+    const auto* headers = std::get_if<pow::Headers>(&*parsed);
     return !hides_ || headers == nullptr || headers->headers.empty() ||
            headers->headers.back().height <= open_;
 }

@@ -38,7 +38,7 @@ class Judge {
         std::map<uint64_t, std::pair<Ballot, Bytes>> accepted;
         uint64_t start = 0;
         uint64_t read_upto = 0;  ///< token
-        Ballot said;             ///< the highest that it promised in a message
+        Ballot promise_sent;     ///< the highest that it promised in a message
     };
 
     static Bytes bytes_of(const Value& value) { return encoded(value); }
