@@ -32,7 +32,7 @@ class LogGate {
     /// For something with a state, which `changed` or not. Call it regularly as well, so that the
     /// last line shows the final state. Null: write no line. Otherwise the number of changes since
     /// the last line.
-    std::optional<uint64_t> tell(Instant now, bool changed) {
+    std::optional<uint64_t> admit(Instant now, bool changed) {
         if (changed) {
             const auto silent = pass(now);
             return silent ? std::optional(*silent + 1) : std::nullopt;

@@ -23,19 +23,19 @@ TEST(LogGate, LetsOneLineThroughAndCountsTheRest) {
 
 TEST(LogGate, WhatFlapsIsToldInTheEndAsItIs) {
     LogGate gate(Duration{10}, 2);
-    EXPECT_FALSE(gate.tell(at(99), false)) << "nothing has changed yet";
-    EXPECT_EQ(gate.tell(at(100), true), 1U);
-    EXPECT_EQ(gate.tell(at(101), true), 1U) << "what goes and comes back has two lines";
-    EXPECT_FALSE(gate.tell(at(102), true));
-    EXPECT_FALSE(gate.tell(at(103), true));
-    EXPECT_FALSE(gate.tell(at(104), false));
-    EXPECT_EQ(gate.tell(at(110), false), 2U) << "the last change has had no line yet";
-    EXPECT_FALSE(gate.tell(at(111), true)) << "whatever flaps on has one line an interval";
-    EXPECT_FALSE(gate.tell(at(112), true));
-    EXPECT_EQ(gate.tell(at(120), true), 3U);
-    EXPECT_FALSE(gate.tell(at(500), false)) << "all is told";
-    EXPECT_EQ(gate.tell(at(501), true), 1U);
-    EXPECT_EQ(gate.tell(at(502), true), 1U) << "it was quiet for long";
+    EXPECT_FALSE(gate.admit(at(99), false)) << "nothing has changed yet";
+    EXPECT_EQ(gate.admit(at(100), true), 1U);
+    EXPECT_EQ(gate.admit(at(101), true), 1U) << "what goes and comes back has two lines";
+    EXPECT_FALSE(gate.admit(at(102), true));
+    EXPECT_FALSE(gate.admit(at(103), true));
+    EXPECT_FALSE(gate.admit(at(104), false));
+    EXPECT_EQ(gate.admit(at(110), false), 2U) << "the last change has had no line yet";
+    EXPECT_FALSE(gate.admit(at(111), true)) << "whatever flaps on has one line an interval";
+    EXPECT_FALSE(gate.admit(at(112), true));
+    EXPECT_EQ(gate.admit(at(120), true), 3U);
+    EXPECT_FALSE(gate.admit(at(500), false)) << "all is told";
+    EXPECT_EQ(gate.admit(at(501), true), 1U);
+    EXPECT_EQ(gate.admit(at(502), true), 1U) << "it was quiet for long";
 }
 
 TEST(Time, IsWrittenForPeople) {

@@ -41,7 +41,7 @@ bool GenesisRemarks::in_range(std::string_view object, std::initializer_list<Ran
 }
 
 void GenesisRemarks::warn(std::string_view place, std::string_view why) {
-    if (warnings_.size() < told_max)
+    if (warnings_.size() < reported_max)
         warnings_.push_back(fmt::format("{}: {}", place, why));
     else
         ++hidden_warnings_;
@@ -63,7 +63,7 @@ bool GenesisRemarks::is_wrong(std::string_view place) const {
 void GenesisRemarks::take(GenesisRemarks&& others) {
     for (const Problem& one : others.problems_) refuse(one.code, one.place, one.why);
     for (std::string& one : others.warnings_) {
-        if (warnings_.size() < told_max)
+        if (warnings_.size() < reported_max)
             warnings_.push_back(std::move(one));
         else
             ++hidden_warnings_;
@@ -77,7 +77,7 @@ std::optional<Error> GenesisRemarks::error() const {
     if (problems_.size() == 1)
         return Error{.code = first.code, .detail = fmt::format("{}: {}", first.place, first.why)};
     std::string text = "several things are wrong:\n";
-    for (size_t i = 0; i < std::min(problems_.size(), told_max); ++i)
+    for (size_t i = 0; i < std::min(problems_.size(), reported_max); ++i)
         text += fmt::format("  {}: {}\n", problems_[i].place, problems_[i].why);
     if (is_full()) text += "  and more\n";
     return Error{.code = first.code, .detail = std::move(text)};

@@ -26,7 +26,7 @@ struct Range {
 
 class GenesisRemarks {
   public:
-    static constexpr size_t told_max = 10;
+    static constexpr size_t reported_max = 10;
 
     explicit GenesisRemarks(LedgerAge age = LedgerAge::runs) : age_(age) {}
 
@@ -43,12 +43,12 @@ class GenesisRemarks {
     /// Whether there is an error in this place, inside it, or in a place around it.
     [[nodiscard]] bool is_wrong(std::string_view place) const;
     /// No further error would be reported.
-    [[nodiscard]] bool is_full() const { return problems_.size() > told_max; }
+    [[nodiscard]] bool is_full() const { return problems_.size() > reported_max; }
     void take(GenesisRemarks&& others);
 
     /// With the code of the first error. Null if there is none.
     [[nodiscard]] std::optional<Error> error() const;
-    /// "place: why", at most told_max, and then the number of the others.
+    /// "place: why", at most reported_max, and then the number of the others.
     [[nodiscard]] std::vector<std::string> warnings() const;
 
     /// If set, gets every field that the reader knows, so that a document can be compared with it.

@@ -131,14 +131,14 @@ TEST_P(RandomTrie, InMemoryGivesTheSame) {
     for (int round = 0; round < 150; ++round) {
         const Changes changes = random_changes(random, crowded, items);
         const TrieUpdate wanted = update_trie(store.source(), list(changes));
-        TrieChanges told = list(changes);
-        for (TrieChange& change : told) {
+        TrieChanges hinted = list(changes);
+        for (TrieChange& change : hinted) {
             const auto at = items.find(to_bytes(change.key.view()));
             if (at != items.end()) change.before = at->second;
         }
         apply(items, changes);
         for (Trie* trie : {&forgets, &remembers}) {
-            const TrieUpdate update = trie->update(told);
+            const TrieUpdate update = trie->update(hinted);
             ASSERT_EQ(update.root, wanted.root) << "round " << round;
             ASSERT_EQ(update.nodes, wanted.nodes) << "round " << round;
         }
@@ -278,11 +278,11 @@ TEST_P(SmallParts, LoseTheRecordsThatTheyHad) {
     Trie trie(store.source(), 20'000);
     for (int round = 0; round < 60; ++round) {
         const Changes changes = crowding_changes(random, round / 20 == 1);
-        TrieChanges told = list(changes);
-        for (TrieChange& change : told)
+        TrieChanges hinted = list(changes);
+        for (TrieChange& change : hinted)
             if (const auto at = store.items.find(change.key); at != store.items.end())
                 change.before = at->second;
-        store.apply(changes, trie.update(told));
+        store.apply(changes, trie.update(hinted));
         ASSERT_EQ(store.root(), update_trie(store.source(), {}).root) << "round " << round;
     }
     EXPECT_LT(store.nodes.size(), before / 4);
@@ -332,13 +332,13 @@ TEST(Trie, ALeafWhoseItemIsToldIsNotRead) {
     for (uint8_t i = 0; i < 200; ++i) many[crypto::keccak256(Bytes{i})] = Bytes(40, 7);
     store.apply(update_trie(store.source(), list(many)));
     const Hash32 key = crypto::keccak256(Bytes{1});
-    const auto change_told = [&](const std::optional<Bytes>& before) {
+    const auto change_with_hint = [&](const std::optional<Bytes>& before) {
         store.read.clear();
         return update_trie(store.source(), {{key, Bytes(40, 8), before}});
     };
-    const TrieUpdate wanted = change_told(std::nullopt);
+    const TrieUpdate wanted = change_with_hint(std::nullopt);
     const size_t reads = store.read.size();
-    const TrieUpdate update = change_told(Bytes(40, 7));
+    const TrieUpdate update = change_with_hint(Bytes(40, 7));
     EXPECT_EQ(store.read.size(), reads - 1);
     EXPECT_EQ(update.root, wanted.root);
     EXPECT_EQ(update.nodes, wanted.nodes);

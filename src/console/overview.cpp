@@ -116,8 +116,9 @@ size_t needed_back(const chain::MemberSet& members, chain::EngineKind engine,
 std::string url_of(const MemberView& member, const std::optional<HostAndPort>& typed,
                    const std::optional<HostAndPort>& own) {
     if (member.vitals) {
-        const auto told = host_of_url(member.vitals->api);
-        const bool is_reached = told && (!told->is_loopback() || (typed && typed->is_loopback()));
+        const auto advertised = host_of_url(member.vitals->api);
+        const bool is_reached =
+            advertised && (!advertised->is_loopback() || (typed && typed->is_loopback()));
         return is_reached ? member.vitals->api : "";
     }
     const auto there = host_and_port(member.endpoint);
@@ -244,10 +245,10 @@ std::vector<OtherNode> other_nodes(const Overview& overview, std::string_view ap
         std::string url = url_of(member, typed, own);
         // A policy cannot name an IPv6 address.
         if (url.empty() || url.contains('[')) continue;
-        const auto told = host_of_url(url), named = host_and_port(member.endpoint);
+        const auto advertised = host_of_url(url), named = host_and_port(member.endpoint);
         const bool is_own_host =
-            !told ||
-            (named && (told->host == named->host || (told->is_loopback() && named->is_loopback())));
+            !advertised || (named && (advertised->host == named->host ||
+                                      (advertised->is_loopback() && named->is_loopback())));
         places.push_back({.id = member.id, .api = std::move(url), .is_own_host = is_own_host});
     }
     return places;

@@ -1,4 +1,4 @@
-// Starting over, on another network or on none, and what is told about that network.
+// Starting over, on another network or on none, and what is reported about that network.
 #include <boost/json.hpp>
 
 #include "api/wire/params_scalar.h"

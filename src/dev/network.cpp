@@ -24,7 +24,7 @@ Result<std::unique_ptr<Network>> Network::start(env::StateStore& store,
         {.on_block =
              [network = network.get()](const auto& executed) {
                  network->mutex_.assume_held();
-                 network->tell_of(*executed);
+                 network->report_block(*executed);
                  for (const auto& listener : network->listeners_) listener(executed);
              },
          .on_rolled_back =
@@ -57,12 +57,12 @@ Network::~Network() {
 void Network::mine_at_intervals() {
     UniqueLock lock(mutex_);
     while (!is_stopping_) {
-        const auto is_told = [this]() REQUIRES(mutex_) {
+        const auto is_woken = [this]() REQUIRES(mutex_) {
             return is_stopping_ || std::exchange(is_changed_, false);
         };
         if (interval_ == Duration{})
-            wake_.wait(lock.native(), is_told);
-        else if (!wake_.wait_for(lock.native(), interval_, is_told) && chain_->mine() == nullptr)
+            wake_.wait(lock.native(), is_woken);
+        else if (!wake_.wait_for(lock.native(), interval_, is_woken) && chain_->mine() == nullptr)
             fmt::print(stderr, "No block: {}\n", describe(*fork::take_failure()));
     }
 }
@@ -72,13 +72,13 @@ Duration Network::interval() const {
     return interval_;
 }
 
-void Network::tell_of(const ledger::Executed& executed) {
+void Network::report_block(const ledger::Executed& executed) {
     log_blocks_.add(executed.block.header);
     if (!executed.block.transactions.empty()) report_.block(chain_->reader(), genesis_, executed);
 }
 
 // A wallet that remembers the nonces of an earlier run otherwise waits without a message.
-void Network::tell_of_gap(const chain::RecoveredTransaction& transaction) {
+void Network::report_gap(const chain::RecoveredTransaction& transaction) {
     const uint64_t next = chain_->pool().next_nonce(transaction.sender);
     if (next > transaction.transaction.nonce) return;
     report_.notice(fmt::format(
@@ -111,7 +111,7 @@ Result<std::shared_ptr<const ledger::Executed>> Network::send(
                     fmt::format("{} of {}", cap.to_decimal(), base_fee.to_decimal()));
     if (auto added = chain_->add(transaction, admit); !added) return std::unexpected(added.error());
     if (!mines_at_once) return nullptr;
-    tell_of_gap(*transaction);
+    report_gap(*transaction);
     if (chain_->pool().ready() == 0) return nullptr;
     auto executed = chain_->mine();
     if (executed == nullptr) {

@@ -71,8 +71,8 @@ class Network final : public api::Backend {
   private:
     Network(const chain::Genesis& genesis, Report::Write write);
     void mine_at_intervals();
-    void tell_of(const ledger::Executed& executed) REQUIRES(mutex_);
-    void tell_of_gap(const chain::RecoveredTransaction& transaction) REQUIRES(mutex_);
+    void report_block(const ledger::Executed& executed) REQUIRES(mutex_);
+    void report_gap(const chain::RecoveredTransaction& transaction) REQUIRES(mutex_);
 
     chain::Genesis genesis_;
     Hash32 genesis_hash_;

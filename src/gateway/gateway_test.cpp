@@ -44,7 +44,7 @@ class FakePart {
         EXPECT_TRUE(started);
         server_ = std::move(*started);
     }
-    void tell(const std::string& method, std::string text) {
+    void set_result(const std::string& method, std::string text) {
         const std::scoped_lock lock(mutex_);
         texts_[method] = std::move(text);
     }
@@ -85,12 +85,13 @@ class GatewayToTwo : public ::testing::Test {
         other_hash.bytes.fill(7);
         for (const auto& [part, number, hash] :
              {std::tuple{&own, 0, own_hash}, std::tuple{&other, 1, other_hash}}) {
-            part->tell("holdfast_parts",
-                       fmt::format(R"({{"ledger":"{}","parts":[{{"ledger":"{}","part":"0x0"}},)"
-                                   R"({{"ledger":"{}","part":"0x1"}}]}})",
-                                   hex(hash), hex(own_hash), hex(other_hash)));
-            part->tell("eth_getCode", R"("0x")");
-            part->tell("eth_blockNumber", number == 0 ? R"("0x5")" : R"("0x9")");
+            part->set_result(
+                "holdfast_parts",
+                fmt::format(R"({{"ledger":"{}","parts":[{{"ledger":"{}","part":"0x0"}},)"
+                            R"({{"ledger":"{}","part":"0x1"}}]}})",
+                            hex(hash), hex(own_hash), hex(other_hash)));
+            part->set_result("eth_getCode", R"("0x")");
+            part->set_result("eth_blockNumber", number == 0 ? R"("0x5")" : R"("0x9")");
         }
         set_home(own_hash);
         auto started = Gateway::start(
@@ -105,12 +106,13 @@ class GatewayToTwo : public ::testing::Test {
     void set_home(const Hash32& home, uint64_t sent = 0) {
         for (const auto& [part, number, hash] :
              {std::tuple{&own, 0U, own_hash}, std::tuple{&other, 1U, other_hash}}) {
-            part->tell("eth_getBalance", fmt::format(R"("{:#x}")", 3 + number));
-            part->tell("holdfast_home",
-                       fmt::format(R"({{"ledger":"{}","home":"{}","isHere":{},"isChosen":false,)"
-                                   R"("balance":"{:#x}","nonce":"{:#x}"}})",
-                                   hex(hash), hex(home), home == hash, 3 + number,
-                                   (uint64_t{number} << 40) + (home == hash ? sent : 0)));
+            part->set_result("eth_getBalance", fmt::format(R"("{:#x}")", 3 + number));
+            part->set_result(
+                "holdfast_home",
+                fmt::format(R"({{"ledger":"{}","home":"{}","isHere":{},"isChosen":false,)"
+                            R"("balance":"{:#x}","nonce":"{:#x}"}})",
+                            hex(hash), hex(home), home == hash, 3 + number,
+                            (uint64_t{number} << 40) + (home == hash ? sent : 0)));
         }
     }
     /// The result as JSON text, or "error CODE: MESSAGE".
@@ -171,7 +173,7 @@ TEST_F(GatewayByHttps, AddsUpWhatLiesOnAll) {
 }
 
 TEST_F(GatewayToTwo, AsksTheHomeOfAnAccountForItsNonce) {
-    other.tell("eth_getTransactionCount", R"("0x10000000003")");
+    other.set_result("eth_getTransactionCount", R"("0x10000000003")");
     set_home(other_hash);
     EXPECT_EQ(ask("eth_getTransactionCount", someone + R"(,"pending")"), R"("0x10000000003")");
     const json::value home = json::parse(ask("holdfast_home", someone));
@@ -181,8 +183,8 @@ TEST_F(GatewayToTwo, AsksTheHomeOfAnAccountForItsNonce) {
 
 TEST_F(GatewayToTwo, BringsATransactionWhereItWasSignedFor) {
     set_home(own_hash);
-    own.tell("eth_sendRawTransaction", R"("0x01")");
-    other.tell("eth_sendRawTransaction", R"("0x02")");
+    own.set_result("eth_sendRawTransaction", R"("0x01")");
+    other.set_result("eth_sendRawTransaction", R"("0x02")");
     EXPECT_EQ(ask("eth_sendRawTransaction", payment(4, payee)), R"("0x01")");
     const std::string far = payment((uint64_t{1} << 40) + 4, payee);
     EXPECT_EQ(ask("eth_sendRawTransaction", far), R"("0x02")");
@@ -190,8 +192,8 @@ TEST_F(GatewayToTwo, BringsATransactionWhereItWasSignedFor) {
 
 TEST_F(GatewayToTwo, CallsAContractWhereItIsAndLetsNobodyPayItFromElsewhere) {
     set_home(own_hash);
-    other.tell("eth_getCode", R"("0x6001")");
-    other.tell("eth_call", "error execution reverted: no");
+    other.set_result("eth_getCode", R"("0x6001")");
+    other.set_result("eth_call", "error execution reverted: no");
     const std::string call = fmt::format(R"({{"from":{},"to":{}}})", someone, someone);
     EXPECT_EQ(ask("eth_call", call + R"(,"latest")"), "error 3: execution reverted: no");
     const std::string estimated = ask("eth_estimateGas", call);
@@ -207,14 +209,14 @@ TEST_F(GatewayToTwo, CallsAContractWhereItIsAndLetsNobodyPayItFromElsewhere) {
 TEST_F(GatewayToTwo, FindsATransactionWhoeverHasIt) {
     const std::string hash = fmt::format(R"("{}")", hex(other_hash));
     EXPECT_EQ(ask("eth_getTransactionReceipt", hash), "null");
-    other.tell("holdfast_transactionFate", R"({"status":"pending"})");
-    other.tell("eth_getTransactionReceipt", R"({"status":"0x1"})");
+    other.set_result("holdfast_transactionFate", R"({"status":"pending"})");
+    other.set_result("eth_getTransactionReceipt", R"({"status":"0x1"})");
     EXPECT_EQ(ask("eth_getTransactionReceipt", hash), R"({"status":"0x1"})");
 }
 
 TEST_F(GatewayToTwo, MergesLogsAndAsksEachAsFarAsItIs) {
-    own.tell("eth_getLogs", R"([{"blockTimestamp":"0x2"}])");
-    other.tell("eth_getLogs", R"([{"blockTimestamp":"0x1"}])");
+    own.set_result("eth_getLogs", R"([{"blockTimestamp":"0x2"}])");
+    other.set_result("eth_getLogs", R"([{"blockTimestamp":"0x1"}])");
     EXPECT_EQ(ask("eth_getLogs", R"({"fromBlock":"0x1","toBlock":"0x9"})"),
               R"([{"blockTimestamp":"0x1"},{"blockTimestamp":"0x2"}])");
     EXPECT_EQ(ask("eth_getLogs", R"({"fromBlock":"0x6","toBlock":"0x9"})"),
@@ -223,18 +225,18 @@ TEST_F(GatewayToTwo, MergesLogsAndAsksEachAsFarAsItIs) {
 
 TEST_F(GatewayToTwo, HasRemovedAFilterIfOneLedgerHas) {
     for (FakePart* part : {&own, &other}) {
-        part->tell("eth_newFilter", R"("0x1")");
-        part->tell("eth_uninstallFilter", "false");
+        part->set_result("eth_newFilter", R"("0x1")");
+        part->set_result("eth_uninstallFilter", "false");
     }
     const std::string filter = ask("eth_newFilter", "{}");
     EXPECT_EQ(ask("eth_uninstallFilter", filter), "false") << "the nodes have forgotten it";
-    other.tell("eth_uninstallFilter", "true");
+    other.set_result("eth_uninstallFilter", "true");
     EXPECT_EQ(ask("eth_uninstallFilter", filter), "true");
 }
 
 TEST_F(GatewayToTwo, GoesOnWithoutOneThatDoesNotAnswer) {
     set_home(own_hash, 1);
-    own.tell("eth_sendRawTransaction", R"("0x01")");
+    own.set_result("eth_sendRawTransaction", R"("0x01")");
     EXPECT_EQ(ask("eth_getBalance", someone), R"("0x7")");
     other.stop();
     EXPECT_EQ(ask("eth_getBalance", someone), R"("0x3")") << "what was on its way is missing";
@@ -267,15 +269,15 @@ TEST(GatewayToReaders, WantsAPassOfThemAndHasOneForItsNode) {
     const auto pass =
         api::sign_pass(backend.genesis_hash(), UINT32_MAX, led::secret_key(led::administrator));
     const std::string with_pass = "/?pass=" + api::to_token(*pass);
-    const std::string told = http.request("POST", with_pass, call).body;
-    EXPECT_TRUE(told.contains("result")) << told;
+    const std::string returned = http.request("POST", with_pass, call).body;
+    EXPECT_TRUE(returned.contains("result")) << returned;
 
     // The node answers the gateway in full. Without a pass, a client gets four fields of a receipt.
     const auto sent =
         led::make_transaction({.from = 1, .to = led::plain_address(1), .tip = {}, .cap = {}});
     backend.submit(sent, [](const Status& status) { EXPECT_TRUE(status); });
     backend.mine();
-    const auto told_of_receipt = [&](const std::string& target) {
+    const auto receipt_field_count = [&](const std::string& target) {
         const std::string body = fmt::format(
             R"({{"jsonrpc":"2.0","id":1,"method":"eth_sendRawTransactionSync","params":["{}"]}})",
             to_hex0x(sent->raw));
@@ -283,8 +285,8 @@ TEST(GatewayToReaders, WantsAPassOfThemAndHasOneForItsNode) {
         EXPECT_TRUE(answer.contains("result")) << answer;
         return boost::json::parse(answer).at("result").as_object().size();
     };
-    EXPECT_EQ(told_of_receipt("/"), 4U);
-    EXPECT_GT(told_of_receipt(with_pass), 4U);
+    EXPECT_EQ(receipt_field_count("/"), 4U);
+    EXPECT_GT(receipt_field_count(with_pass), 4U);
 }
 
 }  // namespace

@@ -96,9 +96,9 @@ void GatewayLedgers::update_watched(Watched& watched, const Answers& answers) {
     if (&watched == all_.front().get() && answers.front()) take_parts(value_in(answers.front()));
 }
 
-void GatewayLedgers::take_parts(const json::value& told) {
+void GatewayLedgers::take_parts(const json::value& returned) {
     std::vector<Part> parts;
-    const json::object* object = told.if_object();
+    const json::object* object = returned.if_object();
     const json::value* list = object == nullptr ? nullptr : object->if_contains("parts");
     if (list != nullptr && list->is_array())
         for (const json::value& one : list->get_array())

@@ -51,7 +51,7 @@ class GatewayLedgers {
     boost::asio::awaitable<void> watch(Watched& watched);
     boost::asio::awaitable<api::Answer> ask_for_parts(Watched& watched);
     void update_watched(Watched& watched, const Answers& answers);
-    void take_parts(const boost::json::value& told);
+    void take_parts(const boost::json::value& returned);
     [[nodiscard]] Watched* node_of(const Hash32& ledger) const;
 
     Hash32 own_ledger_;

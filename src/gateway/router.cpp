@@ -34,19 +34,19 @@ std::optional<Sight> sight_in(const Hash32& ledger, const Answers& answers) {
     const api::Answer &home = answers[0], &code = answers[1];
     if (!home || !code) return std::nullopt;
     boost::system::error_code error;
-    const json::value told = json::parse(*home, error);
+    const json::value returned = json::parse(*home, error);
     const auto is = [&](const char* name) {
-        const json::object* object = told.if_object();
+        const json::object* object = returned.if_object();
         const json::value* value = object == nullptr ? nullptr : object->if_contains(name);
         return value != nullptr && value->is_bool() && value->get_bool();
     };
-    const auto at_home = fixed_from_hex<Hash32>(rpc_client::string_at(told, "/home"));
-    const auto belongs = fixed_from_hex<Hash32>(rpc_client::string_at(told, "/belongs"));
-    const auto balance = U256::parse(rpc_client::string_at(told, "/balance"));
-    const auto nonce = U256::parse(rpc_client::string_at(told, "/nonce"));
+    const auto at_home = fixed_from_hex<Hash32>(rpc_client::string_at(returned, "/home"));
+    const auto belongs = fixed_from_hex<Hash32>(rpc_client::string_at(returned, "/belongs"));
+    const auto balance = U256::parse(rpc_client::string_at(returned, "/balance"));
+    const auto nonce = U256::parse(rpc_client::string_at(returned, "/nonce"));
     if (!at_home || !balance || !nonce) return std::nullopt;
     // Older nodes do not report it: there, an account that sent nothing has its part's first nonce.
-    const bool has_sent_field = told.as_object().contains("hasSent");
+    const bool has_sent_field = returned.as_object().contains("hasSent");
     const uint64_t part_nonces = uint64_t{1} << chain::Parameters::part_shift;
     return Sight{.ledger = ledger,
                  .home = *at_home,
@@ -156,14 +156,14 @@ void GatewayRouter::start(api::Service& service, const api::Call& call, const Ro
 
 boost::asio::awaitable<api::Answer> GatewayRouter::answer(Asked asked) {
     co_await ledgers_.known();
-    Answer told;
+    Answer returned;
     if (ledgers_.parts().size() == 1 && !asked.row->is_always_here)
-        told = co_await forward(asked, ledgers_.own());
+        returned = co_await forward(asked, ledgers_.own());
     else
-        told = co_await (this->*asked.row->route)(asked);
+        returned = co_await (this->*asked.row->route)(asked);
     // A client that may not read can still send. The gateway may read, and got the whole receipt.
-    if (told && asked.call.caller().refusal) told = api::outcome_json(*told);
-    co_return told;
+    if (returned && asked.call.caller().refusal) returned = api::outcome_json(*returned);
+    co_return returned;
 }
 
 // ------------------------------------------------------------------------------- how it asks
@@ -190,13 +190,13 @@ Question GatewayRouter::question_of(const Asked& asked) const {
     const api::Params& params = asked.call.params();
     const size_t place = asked.row->place;
     const json::value* block = place == 0 ? nullptr : params.at(place);
-    const bool was_told = block != nullptr && params.block(place) &&
-                          params.block(place)->kind == api::BlockRef::Kind::number &&
-                          block_of(asked) == Block::newest;
+    const bool was_published = block != nullptr && params.block(place) &&
+                               params.block(place)->kind == api::BlockRef::Kind::number &&
+                               block_of(asked) == Block::newest;
     api::JsonOut out;
     out.array();
     for (size_t i = 0; i < params.size(); ++i) {
-        if (was_told && i == place)
+        if (was_published && i == place)
             out.text("latest");
         else
             out.raw(params.at(i) == nullptr ? "null" : json::serialize(*params.at(i)));
@@ -322,7 +322,7 @@ boost::asio::awaitable<api::Answer> GatewayRouter::block_number(Asked asked) {
         if (number) numbers.push_back(*number);
     }
     if (numbers.empty()) co_return std::unexpected(ledgers_.silence_of(ledgers_.own()));
-    co_return api::json_quantity(newest_.tell(numbers, Clock::now()));
+    co_return api::json_quantity(newest_.publish(numbers, Clock::now()));
 }
 
 // If a ledger does not answer, only money in flight from there is missing. But if it is the

@@ -159,7 +159,7 @@ json::array merge_logs(std::vector<json::array> logs) {
     return all;
 }
 
-uint64_t NewestNumbers::tell(std::span<const uint64_t> numbers, Clock::time_point now) {
+uint64_t NewestNumbers::publish(std::span<const uint64_t> numbers, Clock::time_point now) {
     while (told_.size() > 1 && told_.front().until <= now) told_.pop_front();
     uint64_t newest = told_.empty() ? 0 : told_.back().number;
     for (const uint64_t number : numbers) newest = std::max(newest, number);
@@ -170,8 +170,8 @@ uint64_t NewestNumbers::tell(std::span<const uint64_t> numbers, Clock::time_poin
 }
 
 bool NewestNumbers::means_latest(uint64_t number, Clock::time_point now) const {
-    const auto first =
-        std::ranges::find_if(told_, [&](const Told& told) { return told.until > now; });
+    const auto first = std::ranges::find_if(
+        told_, [&](const BundleDetail& returned) { return returned.until > now; });
     return first != told_.end() && number >= first->number;
 }
 

@@ -80,16 +80,16 @@ class NewestNumbers {
     static constexpr std::chrono::seconds memory{60};
 
     /// The highest of `numbers` and of earlier results, so that it never decreases.
-    uint64_t tell(std::span<const uint64_t> numbers, Clock::time_point now);
+    uint64_t publish(std::span<const uint64_t> numbers, Clock::time_point now);
     /// Whether the number was returned as the newest a moment ago, or is newer.
     [[nodiscard]] bool means_latest(uint64_t number, Clock::time_point now) const;
 
   private:
-    struct Told {
+    struct BundleDetail {
         uint64_t number;
         Clock::time_point until;  ///< `memory` after the next number; for the newest: no limit
     };
-    std::deque<Told> told_;  ///< ascending
+    std::deque<BundleDetail> told_;  ///< ascending
 };
 
 }  // namespace holdfast::gateway

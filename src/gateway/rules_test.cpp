@@ -177,11 +177,11 @@ TEST(GatewayNumbers, NeverGoBackAndMeanLatestForAWhile) {
     NewestNumbers newest;
     const NewestNumbers::Clock::time_point start{};
     EXPECT_FALSE(newest.means_latest(10, start)) << "no number was returned yet";
-    EXPECT_EQ(newest.tell(std::array{uint64_t{3}, uint64_t{10}}, start), 10U);
-    EXPECT_EQ(newest.tell(std::array{uint64_t{4}}, start), 10U);
+    EXPECT_EQ(newest.publish(std::array{uint64_t{3}, uint64_t{10}}, start), 10U);
+    EXPECT_EQ(newest.publish(std::array{uint64_t{4}}, start), 10U);
     EXPECT_TRUE(newest.means_latest(10, start + 1h)) << "it is still the newest that was told";
     EXPECT_FALSE(newest.means_latest(9, start));
-    EXPECT_EQ(newest.tell(std::array{uint64_t{20}}, start + 1h), 20U);
+    EXPECT_EQ(newest.publish(std::array{uint64_t{20}}, start + 1h), 20U);
     EXPECT_TRUE(newest.means_latest(10, start + 1h + 30s));
     EXPECT_FALSE(newest.means_latest(10, start + 1h + 60s));
     EXPECT_TRUE(newest.means_latest(20, start + 3h));

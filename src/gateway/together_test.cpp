@@ -23,21 +23,21 @@ asio::awaitable<int> breaks() {
 /// What the caller gets: the sum of all results, or the message of the error.
 std::string sum_of(std::vector<asio::awaitable<int>> steps) {
     asio::io_context io;
-    std::string told;
-    asio::co_spawn(
-        io, together<int>(io, std::move(steps)),
-        [&told](const std::exception_ptr& broken, const std::vector<std::optional<int>>& answers) {
-            try {
-                if (broken) std::rethrow_exception(broken);
-                int sum = 0;
-                for (const auto& one : answers) sum += one.value_or(0);
-                told = std::to_string(sum);
-            } catch (const std::exception& error) {
-                told = error.what();
-            }
-        });
+    std::string returned;
+    asio::co_spawn(io, together<int>(io, std::move(steps)),
+                   [&returned](const std::exception_ptr& broken,
+                               const std::vector<std::optional<int>>& answers) {
+                       try {
+                           if (broken) std::rethrow_exception(broken);
+                           int sum = 0;
+                           for (const auto& one : answers) sum += one.value_or(0);
+                           returned = std::to_string(sum);
+                       } catch (const std::exception& error) {
+                           returned = error.what();
+                       }
+                   });
     io.run();
-    return told;
+    return returned;
 }
 
 TEST(Together, AStepThatBreaksIsHeardOfByTheCallerAlone) {

@@ -42,9 +42,9 @@ TEST_F(ContractsRunTest, LeaveStorageLogsAndReceipts) {
                           .topics = {},
                           .data = to_bytes(Hash32{U256(2).to_big_endian()}.view())}));
     EXPECT_EQ(slot(contract, 0), U256(2));
-    const auto told =
+    const auto reported =
         simulate(chain.reader(), chain.genesis(), chain.ledger().head(), {.to = contract});
-    EXPECT_EQ(U256::from_big_endian(told->output), U256(3));
+    EXPECT_EQ(U256::from_big_endian(reported->output), U256(3));
     // The state before the block is unchanged.
     EXPECT_EQ(chain.reader().slot(contract, {}, chain.ledger().head().previous()).value(), U256{});
     chain.certify_all();
@@ -94,12 +94,13 @@ TEST_F(ContractsRunTest, AnswerForPastBlocksToWhoeverAsks) {
 
 // The state keeps each hash in a slot that every 8,191st block shares.
 TEST_F(ContractsRunTest, SeeNoOtherBlocksHashInACallWithAnotherNumber) {
-    const Address teller =
+    const Address probe_contract =
         deploy(assemble({0, calldataload, blockhash, 0, mstore, 32, 0, return_output}));
     for (int i = 0; i < 5; ++i) chain.execute({});
     const Height head = chain.ledger().head();
     const auto hash_at = [&](const TestChain& node, uint64_t block, uint64_t asked) {
-        Call call{.to = teller, .data = to_bytes(Hash32{U256(asked).to_big_endian()}.view())};
+        Call call{.to = probe_contract,
+                  .data = to_bytes(Hash32{U256(asked).to_big_endian()}.view())};
         call.block.number = block;
         return Hash32::from(simulate(node.reader(), node.genesis(), head, call)->output);
     };

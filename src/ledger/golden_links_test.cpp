@@ -122,7 +122,7 @@ class FixedLedgers {
     }
     /// What account 2 has received so far.
     [[nodiscard]] U256 paid() { return second_.balance(account_address(2)); }
-    std::string tell() {
+    std::string hashes_text() {
         std::string text;
         for (TestChain* chain : {&first_.chain, &second_.chain, &mined_.chain})
             text += describe_block(chain->ledger().head_block());
@@ -154,7 +154,7 @@ class FixedLedgers {
 std::string story(FixedLedgers& ledgers) {
     std::string text;
     const auto then = [&](std::string_view what) {
-        text += fmt::format("{}\n{}", what, ledgers.tell());
+        text += fmt::format("{}\n{}", what, ledgers.hashes_text());
     };
     then("known to each other");
     ledgers.pay(1);
@@ -183,7 +183,7 @@ TEST(Golden, LinkedLedgersUnderRules6HaveTheirHashes) {
     FixedLedgers ledgers({6});
     std::string text = story(ledgers);
     const auto then = [&](std::string_view what) {
-        text += fmt::format("{}\n{}", what, ledgers.tell());
+        text += fmt::format("{}\n{}", what, ledgers.hashes_text());
     };
     ledgers.spread(2, 1, 0);
     EXPECT_TRUE(ledgers.send_from_first(traveller));

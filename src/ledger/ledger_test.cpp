@@ -136,15 +136,16 @@ TEST(Simulate, AnswersWithoutChangingAnything) {
               errc::unknown_height);
     // The simulated cost of a call is the real one.
     const Bytes add = encode_add_member(make_member(4));
-    const auto told = run({.from = account_address(1), .to = validators_address(), .data = add});
-    ASSERT_TRUE(told && told->success);
-    EXPECT_EQ(told->logs.size(), 1u);
+    const auto reported =
+        run({.from = account_address(1), .to = validators_address(), .data = add});
+    ASSERT_TRUE(reported && reported->success);
+    EXPECT_EQ(reported->logs.size(), 1u);
     const Executed executed = chain.execute({make_transaction(
-        {.from = 1, .to = validators_address(), .data = add, .gas_limit = told->gas_used})});
+        {.from = 1, .to = validators_address(), .data = add, .gas_limit = reported->gas_used})});
     ASSERT_EQ(executed.receipts.size(), 1u);
     EXPECT_TRUE(executed.receipts[0].success);
-    EXPECT_EQ(executed.block.header.gas_used, told->gas_used);
-    EXPECT_EQ(executed.receipts[0].logs, told->logs);
+    EXPECT_EQ(executed.block.header.gas_used, reported->gas_used);
+    EXPECT_EQ(executed.receipts[0].logs, reported->logs);
 }
 
 }  // namespace

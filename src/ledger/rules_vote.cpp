@@ -40,13 +40,13 @@ chain::RuleSet rules_of_work(Height newest, chain::RuleSet now, const Reader& re
 }
 
 /// For a block that came as a snapshot. Without a record, it had no vote.
-chain::RuleSet told_after(Height height, const Reader& reader) {
+chain::RuleSet recorded_after(Height height, const Reader& reader) {
     const auto record = reader.view().get(env::Column::meta, view_of(keys::rules_after));
     if (!record) return {};
     holdfast::Reader in(*record);
-    const Height told(in.u64());
+    const Height recorded(in.u64());
     const chain::RuleSet rules{.number = in.u64()};
-    return in.finish() && told == height ? rules : chain::RuleSet{};
+    return in.finish() && recorded == height ? rules : chain::RuleSet{};
 }
 
 }  // namespace
@@ -150,7 +150,8 @@ chain::RuleSet rules_after(Height height, const Reader& reader, const chain::Gen
     // Blocks under the first rules do not name the next ones: only their votes show them.
     const auto block = reader.block(height);
     const auto members = reader.members(height.previous());
-    if (genesis.traits().has_operators && (!block || !members)) return told_after(height, reader);
+    if (genesis.traits().has_operators && (!block || !members))
+        return recorded_after(height, reader);
     return rules_after(
         block.value_or(chain::Block{.header = *header, .hash = {}, .transactions = {}}), {},
         members.value_or(chain::MemberSet{}), reader, genesis);

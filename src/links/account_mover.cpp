@@ -172,14 +172,14 @@ Status AccountMover::drop_disputed(LinkedLedger& ledger, Side& side, std::vector
     for (const auto& [name, accounts] : by_home) {
         LinkedLedger& home = *ledgers_.find(name);
         const auto there = TRY(home.accounts(accounts));
-        bool is_told = false;
+        bool is_reported = false;
         for (size_t i = 0; i < accounts.size(); ++i) {
             std::optional<Instant>& since = side.misplaced.at(accounts[i]).disputed_since;
             if (there[i].home != ledger.ledger())
                 since.reset();
             else if (!since && !TRY(home.has_code(accounts[i])))  // a contract stays anyway
                 since = now_;
-            if (!since || now_ < *since + dispute_patience || std::exchange(is_told, true))
+            if (!since || now_ < *since + dispute_patience || std::exchange(is_reported, true))
                 continue;
             round_.problems.push_back(
                 {fmt::format("{} and {}", ledger.name(), home.name()),

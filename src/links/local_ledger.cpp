@@ -82,7 +82,8 @@ Result<std::map<Hash32, chain::Bundle>> LocalLedger::open_bundles(
     const auto reader = TRY(read());
     std::map<Hash32, chain::Bundle> found;
     for (uint64_t place = 0;;) {
-        const auto names = ledger::open_bundles(reader, place, names_at_once, ledger::Told::names);
+        const auto names =
+            ledger::open_bundles(reader, place, names_at_once, ledger::BundleDetail::names);
         if (names.empty()) return found;
         for (size_t i = 0; i < names.size(); ++i) {
             if (found.contains(names[i].name) || is_known(names[i].name)) continue;

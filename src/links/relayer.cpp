@@ -52,7 +52,7 @@ Relayer::Round Relayer::relay(Instant now) {
     reports_.clear();
     followed_.clear();
     views_.clear();
-    told_.clear();
+    updated_pairs_.clear();
     calls_.clear();
     for (const Hash32& back : ledgers_.connect(now, round_.problems)) {
         // Some may have waited for this ledger, and it may have others.
@@ -292,7 +292,7 @@ void Relayer::introduce_sources(const chain::Bundle& bundle, LinkedLedger& at) {
     for (size_t i = 0; i < all.size(); ++i) {
         LinkedLedger* source = (sources >> i & 1) == 0 ? nullptr : ledgers_.find(all[i]);
         if (source == nullptr || followed(at, all[i]) != nullptr ||
-            !told_.emplace(at.ledger(), all[i]).second)
+            !updated_pairs_.emplace(at.ledger(), all[i]).second)
             continue;
         if (const auto genesis = source->encoded_genesis())
             calls_[at.ledger()].push_back({.step = {}, .data = ledger::encode_admit(*genesis, {})});
@@ -305,7 +305,7 @@ bool Relayer::is_followed(LinkedLedger& at, LinkedLedger& of, const Hash32& memb
     const Followed* known = followed(at, of.ledger());
     if (known != nullptr && known->link.members == members) return true;
     // The steps that wait for it are taken in a later round.
-    if (!told_.emplace(at.ledger(), of.ledger()).second) return false;
+    if (!updated_pairs_.emplace(at.ledger(), of.ledger()).second) return false;
     if (known == nullptr)
         report_unknown(at, of);
     else
@@ -348,7 +348,7 @@ void Relayer::follow_all() {
         for (LinkedLedger* at : ledgers_.all()) {
             const Followed* known = at == of ? nullptr : followed(*at, of->ledger());
             if (known != nullptr && known->link.members != members->hash() &&
-                told_.emplace(at->ledger(), of->ledger()).second)
+                updated_pairs_.emplace(at->ledger(), of->ledger()).second)
                 send_member_step(*at, *of, known->link);
         }
     }

@@ -104,7 +104,7 @@ class Relayer {
     std::map<Hash32, std::map<Hash32, Report>> reports_;     ///< by ledger and bundle
     std::map<Hash32, std::map<Hash32, Followed>> followed_;  ///< by ledger
     std::map<Pair, WorkRelayer::View> views_;
-    std::set<Pair> told_;
+    std::set<Pair> updated_pairs_;
     std::map<Hash32, std::vector<Call>> calls_;  ///< by ledger
 };
 

@@ -290,7 +290,7 @@ void Link::report_link(bool up) {
         logged_up_ = up;
         return;
     }
-    if (const auto changes = log_gate_.tell(Shared::now(), changed)) {
+    if (const auto changes = log_gate_.admit(Shared::now(), changed)) {
         logged_up_ = up;
         const std::string more = suppressed_text(*changes - 1);
         if (up)

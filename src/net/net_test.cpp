@@ -243,13 +243,13 @@ TEST(Network, the_log_ends_with_how_a_link_is) {
     const auto logged_last = [&](std::string_view news) {
         return a.last_line_with("connected").starts_with(news);
     };
-    for (bool is_told = true; is_told;) {
+    for (bool is_logged = true; is_logged;) {
         b.stop();
         ASSERT_TRUE(a.wait([&] { return !a.linked(b); }));
         b.config.identity.incarnation += 1000;
         b.start({a.as_peer()});
         ASSERT_TRUE(a.wait([&] {
-            is_told = logged_last("peer 2 connected");
+            is_logged = logged_last("peer 2 connected");
             return a.linked(b);
         }));
     }

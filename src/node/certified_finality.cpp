@@ -100,7 +100,7 @@ void CertifiedFinality::on_executed(PipelineItem& item) {
         members_ahead_ = {.boundary = height, .members = engine_members(executed.members)};
     if (executed.members_changed) {
         change_members(executed.members);
-        tell_if_outside();
+        log_if_outside();
     }
     parts_.peers.on_executed(executed);
     parts_.intake.on_executed(executed);
@@ -121,7 +121,7 @@ void CertifiedFinality::on_executed(PipelineItem& item) {
     parts_.proposer.poke();
 }
 
-void CertifiedFinality::tell_if_outside() const {
+void CertifiedFinality::log_if_outside() const {
     if (!context_.is_member())
         context_.log().warn(
             "node", "this node is no member: it follows for as long as its peers let it in");
@@ -155,7 +155,7 @@ void CertifiedFinality::on_jumped(const chain::Header& header, const chain::Memb
     move_head(header, chain::header_hash(header));
     if (members != context_.members) {
         change_members(members);
-        tell_if_outside();
+        log_if_outside();
     }
     change_rules(header.number.next(),
                  ledger::rules_after(header.number, context_.reader(), context_.genesis));

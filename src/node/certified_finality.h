@@ -35,7 +35,7 @@ class CertifiedFinality final : public Finality {
     void on_jumped(const chain::Header& header, const chain::MemberSet& members);
     void on_caught_up();
     [[nodiscard]] Height head_for_engine() const;
-    void tell_if_outside() const;
+    void log_if_outside() const;
     void ask_when_quiet();
     [[nodiscard]] Duration patience() const;
 

@@ -62,9 +62,9 @@ class Finality {
     void on_forget(const consensus::Forget& effect);
 
     virtual void on_executed(PipelineItem& item) = 0;
-    /// Tells all that use them: the engine, the pool, the application.
+    /// Notifies all that use them: the engine, the pool, the application.
     void announce_parameters();
-    /// Tells the engine alone, with time-outs that fit the network.
+    /// Notifies the engine alone, with time-outs that fit the network.
     void tune_engine();
 
     /// So much waits for execution that the node proposes nothing for now.

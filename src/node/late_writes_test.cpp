@@ -34,7 +34,7 @@ class HostUnderLoad final : public EngineClient {
         while (lanes_.run_half()) {
         }
         EXPECT_TRUE(sends_.empty() && deliveries_.empty());
-        EXPECT_EQ(told_durable_, last_token_);
+        EXPECT_EQ(reported_durable_, last_token_);
         EXPECT_EQ(reads_completed_, reads_asked_);
         EXPECT_FALSE(host_.holds_orders());
     }
@@ -78,7 +78,7 @@ class HostUnderLoad final : public EngineClient {
         }
         if (const auto* durable = std::get_if<consensus::Durable>(&input)) {
             EXPECT_LE(durable->token, on_disk());
-            EXPECT_GT(durable->token, std::exchange(told_durable_, durable->token));
+            EXPECT_GT(durable->token, std::exchange(reported_durable_, durable->token));
         }
         Waiting next;
         for (uint64_t count = is_quiet_ ? 0 : random_.below(5); count > 0; --count) {
@@ -108,7 +108,7 @@ class HostUnderLoad final : public EngineClient {
     EngineHost host_{journal_, lanes_, clock_, *this};
     std::map<uint64_t, Waiting> sends_;
     std::deque<Token> deliveries_;
-    Token last_token_, told_durable_, synced_;
+    Token last_token_, reported_durable_, synced_;
     consensus::ReadId reads_asked_, reads_completed_;
     uint64_t last_send_ = 0, scanned_at_ = 0;
     Height position_;

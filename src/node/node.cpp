@@ -208,7 +208,7 @@ void Node::dispatch(NodeId from, Message& message) {
                    [&](SnapshotRequest&) { sync_server_.on_snapshot_request(from); },
                    [&](ChunkRequest& it) { sync_server_.on_chunk_request(from, it); },
                    [&](HistoryRequest& it) { sync_server_.on_history_request(from, it); },
-                   [&](RulesKnown& it) { known_rules_.on_told(from, it); },
+                   [&](RulesKnown& it) { known_rules_.on_announced(from, it); },
                    [&](JournalNotice& it) { old_copies_.on_message(from, it); },
                    [&](Echo& it) { distances_.on_echo(from, it); },
                    [](health::Heartbeat&) {},  // for readiness alone

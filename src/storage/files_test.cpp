@@ -39,13 +39,13 @@ TEST(FolderLock, EndsWithAKilledProcess) {
     const pid_t child = ::fork();
     if (child == 0) {
         const auto lock = FolderLock::take(folder.path());
-        const char told = lock ? 'y' : 'n';
-        if (::write(ready[1], &told, 1) != 1) ::_exit(1);
+        const char reported = lock ? 'y' : 'n';
+        if (::write(ready[1], &reported, 1) != 1) ::_exit(1);
         for (;;) ::pause();
     }
-    char told = 0;
-    ASSERT_EQ(::read(ready[0], &told, 1), 1);
-    EXPECT_EQ(told, 'y');
+    char reported = 0;
+    ASSERT_EQ(::read(ready[0], &reported, 1), 1);
+    EXPECT_EQ(reported, 'y');
     EXPECT_EQ(FolderLock::take(folder.path()).error().code, errc::in_use);
     ::kill(child, SIGKILL);
     ::waitpid(child, nullptr, 0);

@@ -194,7 +194,7 @@ TEST(RocksStore, ReadOnlyLooksWhileTheOwnerIsAway) {
 }
 
 /// Each batch writes its number under the same keys in two columns, so half a batch would show.
-void write_until_killed(env::StateStore& store, int told) {
+void write_until_killed(env::StateStore& store, int progress_fd) {
     constexpr uint64_t keys = 20;
     for (uint64_t number = 1;; ++number) {
         Batch batch;
@@ -204,7 +204,7 @@ void write_until_killed(env::StateStore& store, int told) {
         }
         batch.push_back({Column::meta, text("number"), height_key(number)});
         store.write(batch);
-        if (::write(told, &number, sizeof number) != sizeof number) ::_exit(1);
+        if (::write(progress_fd, &number, sizeof number) != sizeof number) ::_exit(1);
         if (number % 50 == 0) store.flush();
     }
 }
@@ -212,19 +212,20 @@ void write_until_killed(env::StateStore& store, int told) {
 /// The child of the test below, as its own program: RocksDB's threads do not survive a fork.
 TEST(RocksStoreChild, DISABLED_WritesUntilKilled) {
     const char* state = std::getenv("HOLDFAST_TEST_STATE");
-    const char* told = std::getenv("HOLDFAST_TEST_TOLD");
-    ASSERT_TRUE(state != nullptr && told != nullptr) << "only for KillInTheMiddle";
+    const char* progress_fd = std::getenv("HOLDFAST_TEST_TOLD");
+    ASSERT_TRUE(state != nullptr && progress_fd != nullptr) << "only for KillInTheMiddle";
     const auto store = open_rocks_store(state, small());
     ASSERT_TRUE(store);
-    write_until_killed(**store, std::stoi(told));
+    write_until_killed(**store, std::stoi(progress_fd));
 }
 
-pid_t start_child(const fs::path& state, int told) {
+pid_t start_child(const fs::path& state, int progress_fd) {
     const auto state_variable = "HOLDFAST_TEST_STATE=" + state.native();
-    const auto told_variable = "HOLDFAST_TEST_TOLD=" + std::to_string(told);
+    const auto progress_variable = "HOLDFAST_TEST_TOLD=" + std::to_string(progress_fd);
     std::array<const char*, 4> arguments{"storage_test", "--gtest_also_run_disabled_tests",
                                          "--gtest_filter=RocksStoreChild.*", nullptr};
-    std::array<const char*, 3> environment{state_variable.c_str(), told_variable.c_str(), nullptr};
+    std::array<const char*, 3> environment{state_variable.c_str(), progress_variable.c_str(),
+                                           nullptr};
     const pid_t child = ::fork();
     if (child == 0) {
         ::execve("/proc/self/exe", const_cast<char**>(arguments.data()),
@@ -238,19 +239,19 @@ TEST(RocksStore, KillInTheMiddleLeavesWholeBatchesAndAllThatReturned) {
     const TemporaryFolder folder;
     for (uint64_t round = 1; round <= 6; ++round) {
         fs::remove_all(folder.path() / "state");
-        int told[2];
-        ASSERT_EQ(::pipe(told), 0);
-        const pid_t child = start_child(folder.path() / "state", told[1]);
-        ::close(told[1]);
+        int progress_fd[2];
+        ASSERT_EQ(::pipe(progress_fd), 0);
+        const pid_t child = start_child(folder.path() / "state", progress_fd[1]);
+        ::close(progress_fd[1]);
         uint64_t returned = 0;
         // Enough for the small buffers to be flushed to tables a few times.
         while (returned < round * 70)
-            ASSERT_EQ(::read(told[0], &returned, sizeof returned), ssize_t{sizeof returned});
+            ASSERT_EQ(::read(progress_fd[0], &returned, sizeof returned), ssize_t{sizeof returned});
         ::kill(child, SIGKILL);
         ::waitpid(child, nullptr, 0);
-        for (uint64_t more = 0; ::read(told[0], &more, sizeof more) == ssize_t{sizeof more};)
+        for (uint64_t more = 0; ::read(progress_fd[0], &more, sizeof more) == ssize_t{sizeof more};)
             returned = more;
-        ::close(told[0]);
+        ::close(progress_fd[0]);
 
         const auto store = store_in(folder);
         const auto number = store->get(Column::meta, view_of("number"));

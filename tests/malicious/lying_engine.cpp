@@ -53,7 +53,7 @@ void LyingEngine::step(Instant now, consensus::Input input, consensus::Effects& 
         const auto* send = std::get_if<consensus::Send>(&effect);
         // Lies go where the truth would: behind the same records, so that they outlive a crash too.
         if (send != nullptr && !peers_.empty())
-            tell(send->to, send->bytes, out);
+            rewrite(send->to, send->bytes, out);
         else
             out.push_back(std::move(effect));
     }
@@ -100,7 +100,7 @@ NodeId LyingEngine::deaf_in(bft::View view) const {
     return peers_[view / silence_period % peers_.size()];
 }
 
-void LyingEngine::tell(NodeId to, const Buffer& message, consensus::Effects& out) {
+void LyingEngine::rewrite(NodeId to, const Buffer& message, consensus::Effects& out) {
     const auto body = bft::decode(*message);
     CHECK(body, "what an engine sends can be read");
     if (const auto view = view_of(*body)) view_ = *view;

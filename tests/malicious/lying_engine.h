@@ -28,7 +28,7 @@ class LyingEngine final : public consensus::Engine {
     [[nodiscard]] Buffer without_lies(Buffer message) const;
     [[nodiscard]] bool betrays(const bft::Certificate& certificate) const;
 
-    void tell(NodeId to, const Buffer& message, consensus::Effects& out);
+    void rewrite(NodeId to, const Buffer& message, consensus::Effects& out);
     [[nodiscard]] bool withholds(NodeId to, const bft::Body& body) const;
     /// Something else under the same place, signed as well; null if there is nothing to contradict.
     Buffer other_propose(const bft::Propose& propose);

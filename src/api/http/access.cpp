@@ -135,11 +135,11 @@ bool token_allowed(std::string_view authorization, std::string_view token) {
 
 std::vector<std::string> unmatchable_entries(const std::vector<std::string>& hosts,
                                              const std::vector<std::string>& origins) {
-    std::vector<std::string> told;
+    std::vector<std::string> warnings;
     for (const std::string& entry : hosts) {
         const std::string_view name = listed_name(entry);
         if (entry != "*" && (name.empty() || !std::ranges::all_of(name, can_be_name)))
-            told.push_back(
+            warnings.push_back(
                 fmt::format("api.hosts_allowed: no request can match \"{}\"; write one name, as "
                             "\"node1.example\", or \"*\" for any",
                             entry));
@@ -150,12 +150,12 @@ std::vector<std::string> unmatchable_entries(const std::vector<std::string>& hos
         const bool is_page = !origin.scheme.empty() && !origin.authority.empty() &&
                              !origin.authority.contains('/') && !origin.authority.contains('*');
         if (entry != "*" && entry != "null" && !is_page)
-            told.push_back(
+            warnings.push_back(
                 fmt::format("api.origins_allowed: no page can match \"{}\"; write scheme and host, "
                             "as \"https://app.example\", or \"*\" for any",
                             entry));
     }
-    return told;
+    return warnings;
 }
 
 }  // namespace holdfast::api

@@ -56,11 +56,11 @@ class TlsPipe : public std::enable_shared_from_this<TlsPipe> {
     struct Write {
         std::string bytes;
         size_t plain_bytes;
-        Done told;
+        Done on_sent;
     };
     using Writes = std::deque<Write>;
 
-    void send(size_t plain_bytes, Done told);
+    void send(size_t plain_bytes, Done on_sent);
     void write_next(const std::shared_ptr<Writes>& writes);
     void fail_handshake(Done done);
 
@@ -155,18 +155,18 @@ void TlsPipe::write(std::string_view plain, Done done) {
 }
 
 /// Sends all that TLS has ready.
-void TlsPipe::send(size_t plain_bytes, Done told) {
+void TlsPipe::send(size_t plain_bytes, Done on_sent) {
     BIO* out = SSL_get_wbio(ssl.get());
     char* data = nullptr;
     const long size = BIO_get_mem_data(out, &data);
-    if (size <= 0 && !told) return;
+    if (size <= 0 && !on_sent) return;
     Write write{.bytes = std::string(data, static_cast<size_t>(std::max(size, 0L))),
                 .plain_bytes = plain_bytes,
-                .told = std::move(told)};
+                .on_sent = std::move(on_sent)};
     static_cast<void>(BIO_reset(out));
     if (const auto writes = writes_.lock()) {
         // The other side asks again and again for new keys, and does not read the answers.
-        if (!write.told && writes->size() >= answers_max) return tcp.close();
+        if (!write.on_sent && writes->size() >= answers_max) return tcp.close();
         return writes->push_back(std::move(write));
     }
     const auto writes = std::make_shared<Writes>();
@@ -184,7 +184,8 @@ void TlsPipe::write_next(const std::shared_ptr<Writes>& writes) {
                               self->writes_.reset();
                           else
                               self->write_next(writes);
-                          if (written.told) written.told(error, error ? 0 : written.plain_bytes);
+                          if (written.on_sent)
+                              written.on_sent(error, error ? 0 : written.plain_bytes);
                       });
 }
 

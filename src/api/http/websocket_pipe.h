@@ -74,7 +74,7 @@ class WebsocketPipe {
     void async_write_some(const Buffers& buffers, Handler&& handler) {
         Write write{.buffers = {boost::asio::buffer_sequence_begin(buffers),
                                 boost::asio::buffer_sequence_end(buffers)},
-                    .told = std::forward<Handler>(handler)};
+                    .on_sent = std::forward<Handler>(handler)};
         if (const auto writes = writes_.lock()) return writes->push_back(std::move(write));
         const auto writes = std::make_shared<Writes>();
         writes->push_back(std::move(write));
@@ -86,7 +86,7 @@ class WebsocketPipe {
     static constexpr size_t ahead_bytes_max = size_t{16} * 1024;
     struct Write {
         std::vector<boost::asio::const_buffer> buffers;
-        std::move_only_function<void(Error, size_t)> told;
+        std::move_only_function<void(Error, size_t)> on_sent;
     };
     using Writes = std::deque<Write>;
 
@@ -100,13 +100,13 @@ class WebsocketPipe {
     void write_next(const std::shared_ptr<Writes>& writes) {
         boost::asio::async_write(next_, writes->front().buffers,
                                  [this, writes](Error error, size_t size) {
-                                     auto told = std::move(writes->front().told);
+                                     auto on_sent = std::move(writes->front().on_sent);
                                      writes->pop_front();
                                      if (writes->empty())
                                          writes_.reset();
                                      else
                                          write_next(writes);
-                                     told(error, size);
+                                     on_sent(error, size);
                                  });
     }
 

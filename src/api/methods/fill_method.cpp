@@ -144,7 +144,7 @@ void fill_transaction(Service& service, const Call& call) {
             if (!next) return call.reply(rpc_fail(next.error()));
             fill.transaction.nonce = fill.nonce.value_or(*next);
             self->read(
-                [self, call, fill](const ledger::Reader& reader) -> Service::Tell {
+                [self, call, fill](const ledger::Reader& reader) -> Service::Completion {
                     if (call.is_over()) return [] {};
                     return
                         [call, answer = filled(*self, call, reader, fill)] { call.reply(answer); };

@@ -108,9 +108,9 @@ Answer open_bundles(Service&, const Call& call, const ledger::Reader& reader) {
     if (!from) return std::unexpected(from.error());
     const auto is_brief = call.params().boolean(1, false);
     if (!is_brief) return std::unexpected(is_brief.error());
-    const auto open =
-        *is_brief ? ledger::open_bundles(reader, *from, names_shown_max, ledger::Told::names)
-                  : ledger::open_bundles(reader, *from, bundles_shown_max);
+    const auto open = *is_brief ? ledger::open_bundles(reader, *from, names_shown_max,
+                                                       ledger::BundleDetail::names)
+                                : ledger::open_bundles(reader, *from, bundles_shown_max);
     JsonOut out;
     out.array();
     for (const ledger::OpenBundle& one : open) {

@@ -221,7 +221,7 @@ std::string peers_json(const std::vector<PeerStatus>& peers) {
 
 void switch_mining(Service& service, std::optional<bool> on,
                    const std::function<void(Result<std::string>)>& done) {
-    const auto tell = [weak = service.weak_from_this(), done](const Status& switched) {
+    const auto on_switched = [weak = service.weak_from_this(), done](const Status& switched) {
         if (!switched) return done(std::unexpected(switched.error()));
         const auto self = weak.lock();
         if (self == nullptr) return;
@@ -234,8 +234,8 @@ void switch_mining(Service& service, std::optional<bool> on,
             done(work_json(*status.work));
         });
     };
-    if (on) return service.backend().set_mining(*on, tell);
-    tell({});
+    if (on) return service.backend().set_mining(*on, on_switched);
+    on_switched({});
 }
 
 namespace method {

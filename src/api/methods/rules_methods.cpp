@@ -13,13 +13,13 @@ void rules(Service& service, const Call& call) {
         out.key("known").number(status.newest_rules.number);
         out.key("members").array();
         for (const chain::Member& member : status.members.members) {
-            const auto told = std::ranges::find(status.peers_know, member.id,
-                                                &std::pair<NodeId, chain::RuleSet>::first);
+            const auto reported = std::ranges::find(status.peers_know, member.id,
+                                                    &std::pair<NodeId, chain::RuleSet>::first);
             out.object().key("id").number(member.id.value).key("known");
             if (member.id == status.self)
                 out.number(status.newest_rules.number);
-            else if (told != status.peers_know.end())
-                out.number(told->second.number);
+            else if (reported != status.peers_know.end())
+                out.number(reported->second.number);
             else
                 out.null();
             out.end_object();

@@ -55,16 +55,16 @@ void Hub::stop_waiting(const Hash32& hash, uint64_t number) {
     count_block_listeners();
 }
 
-void Hub::tell(const Hash32& hash, const Answer& answer) {
+void Hub::notify_waiters(const Hash32& hash, const Answer& answer) {
     auto [first, last] = waiters_.equal_range(hash);
-    std::vector<ReceiptWaiter> told;
+    std::vector<ReceiptWaiter> notified;
     for (auto it = first; it != last; ++it) {
         deadlines_.erase(it->second.deadline);
-        told.push_back(std::move(it->second.tell));
+        notified.push_back(std::move(it->second.on_receipt));
     }
     waiters_.erase(first, last);
     count_block_listeners();
-    for (const ReceiptWaiter& waiter : told) waiter(answer);
+    for (const ReceiptWaiter& waiter : notified) waiter(answer);
 }
 
 Answer Hub::subscribe(Subject subject, const std::shared_ptr<Subscriber>& subscriber) {
@@ -201,21 +201,21 @@ void Hub::push_receipts(const std::string& id, const Subscription& subscription,
 
 void Hub::on_block(const BlockPtr& executed) {
     if (!waiters_.empty()) {
-        size_t log_index = 0, told = 0;
+        size_t log_index = 0, notified = 0;
         for (size_t i = 0; i < executed->receipts.size(); ++i) {
             const Hash32& hash = executed->block.transactions[i]->hash;
             if (waiters_.contains(hash)) {
-                ++told;
+                ++notified;
                 JsonOut out(1536);
                 write_receipt(out, *executed, i, log_index);
-                tell(hash, out.take());
+                notify_waiters(hash, out.take());
             }
             log_index += executed->receipts[i].logs.size();
         }
-        if (told > 0) awaited_in_block_ = told;
+        if (notified > 0) awaited_in_block_ = notified;
         for (const ledger::LeftOut& left_out : executed->left_out)
             if (!left_out.may_fit_later)
-                tell(left_out.transaction->hash, rpc_fail(left_out.reason));
+                notify_waiters(left_out.transaction->hash, rpc_fail(left_out.reason));
     }
 
     std::string head, receipts;
@@ -298,7 +298,7 @@ void Hub::expire_waiters(Instant now) {
         const auto [first, last] = waiters_.equal_range(hash);
         for (auto it = first; it != last; ++it) {
             if (it->second.deadline != deadlines_.begin()) continue;
-            const ReceiptWaiter waiter = std::move(it->second.tell);
+            const ReceiptWaiter waiter = std::move(it->second.on_receipt);
             waiters_.erase(it);
             count_block_listeners();
             deadlines_.erase(deadlines_.begin());

@@ -112,7 +112,7 @@ class Hub {
   private:
     struct Waiter {
         uint64_t number;
-        ReceiptWaiter tell;
+        ReceiptWaiter on_receipt;
         std::multimap<Instant, Hash32>::iterator deadline;
     };
     struct Subscription {
@@ -124,7 +124,7 @@ class Hub {
     };
     using Waiters = std::unordered_multimap<Hash32, Waiter>;
 
-    void tell(const Hash32& hash, const Answer& answer);
+    void notify_waiters(const Hash32& hash, const Answer& answer);
     void push(const std::string& id, const Subscription& subscription, std::string_view result);
     void push_logs(const std::string& id, const Subscription& subscription,
                    const chain::Block& block, const std::vector<chain::Receipt>& receipts,

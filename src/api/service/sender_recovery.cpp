@@ -68,7 +68,7 @@ void SenderRecovery::work() {
     raw.reserve(items.size());
     for (const Item& item : items) raw.emplace_back(item.raw);
     auto recovered = chain::recover_transactions(raw, rules_());
-    tell_([&] {
+    run_batch_([&] {
         for (size_t i = 0; i < items.size(); ++i) {
             if (recovered[i])
                 items[i].done(

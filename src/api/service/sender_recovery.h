@@ -27,16 +27,16 @@ class SenderRecovery : public std::enable_shared_from_this<SenderRecovery> {
         Done done;
     };
     /// Runs the function that reports the results of one batch.
-    using Tell = std::function<void(const std::function<void()>&)>;
+    using BatchRunner = std::function<void(const std::function<void()>&)>;
 
     SenderRecovery(
         std::weak_ptr<Loop> loop, std::function<chain::TxRules()> rules,
         size_t at_once_max = recovery_batch_max(),
-        Tell tell = [](const std::function<void()>& all) { all(); })
+        BatchRunner run_batch = [](const std::function<void()>& all) { all(); })
         : loop_(std::move(loop)),
           rules_(std::move(rules)),
           batch_size_max_(at_once_max),
-          tell_(std::move(tell)) {}
+          run_batch_(std::move(run_batch)) {}
 
     /// Calls `done` on a worker, with the result of chain::recover_transaction; or at once with
     /// errc::overloaded, if worker_queue_max wait.
@@ -55,7 +55,7 @@ class SenderRecovery : public std::enable_shared_from_this<SenderRecovery> {
     std::weak_ptr<Loop> loop_;
     std::function<chain::TxRules()> rules_;
     size_t batch_size_max_;
-    Tell tell_;
+    BatchRunner run_batch_;
     mutable Mutex mutex_;  // never held during work or callbacks
     std::deque<Item> waiting_ GUARDED_BY(mutex_);
     // While items wait, a worker is called or all are busy. Each checks again at its end.

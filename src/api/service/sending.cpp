@@ -43,11 +43,11 @@ RpcError to_sync_error(const Error& error, const Hash32& hash) {
 /// and both end with the server.
 class Waiting : public std::enable_shared_from_this<Waiting> {
   public:
-    Waiting(Service& service, Instant deadline, std::function<void(const Awaited&)> told)
+    Waiting(Service& service, Instant deadline, std::function<void(const Awaited&)> on_outcome)
         : service_(service.weak_from_this()),
           deadline_(deadline),
           gap_until_(std::min(deadline, service.now() + gap_patience)),
-          told_(std::move(told)) {}
+          on_outcome_(std::move(on_outcome)) {}
 
     void start(Service& service, Bytes raw) {
         if (service.hub().waiters() >= receipt_waiters_max)
@@ -85,7 +85,7 @@ class Waiting : public std::enable_shared_from_this<Waiting> {
         if (finished_) return;
         waiter_ = service.hub().wait_for_receipt(
             transaction_->hash, deadline_,
-            [self = shared_from_this()](Answer answer) { self->on_told(std::move(answer)); });
+            [self = shared_from_this()](Answer answer) { self->on_notified(std::move(answer)); });
         if (!waiter_) return finish(rpc_fail(Error{errc::overloaded, "receipts awaited"}));
         // It may have been executed before this waiter was added.
         if (const auto placed = service.blocks().recent_transaction(transaction_->hash)) {
@@ -95,7 +95,7 @@ class Waiting : public std::enable_shared_from_this<Waiting> {
         schedule_drop_check(service);
     }
 
-    void on_told(Answer answer) {
+    void on_notified(Answer answer) {
         // If time is up before the gap has closed, the transaction was never in the pool.
         if (!answer && gap_ && !admitted_)
             answer = std::unexpected(to_sync_error(*gap_, transaction_->hash));
@@ -193,16 +193,16 @@ class Waiting : public std::enable_shared_from_this<Waiting> {
 
     void finish(Answer answer) {
         if (finished_.exchange(true)) return;
-        told_({.hash = transaction_ == nullptr ? Hash32{} : transaction_->hash,
-               .receipt = std::move(answer),
-               .admitted = admitted_});
-        told_ = nullptr;
+        on_outcome_({.hash = transaction_ == nullptr ? Hash32{} : transaction_->hash,
+                     .receipt = std::move(answer),
+                     .admitted = admitted_});
+        on_outcome_ = nullptr;
     }
 
     std::weak_ptr<Service> service_;
     Instant deadline_, gap_until_;
     Duration gap_pause_ = gap_pause, drop_pause_ = drop_pause;
-    std::function<void(const Awaited&)> told_;
+    std::function<void(const Awaited&)> on_outcome_;
     ledger::TransactionPtr transaction_;
     std::optional<uint64_t> waiter_;  // this and the next: only on the loop's thread
     std::optional<Error> gap_;
@@ -228,8 +228,9 @@ void send(Service& service, Bytes raw, const std::function<void(const Result<Has
 }
 
 void send_and_wait(Service& service, Bytes raw, Instant deadline,
-                   std::function<void(const Awaited&)> told) {
-    std::make_shared<Waiting>(service, deadline, std::move(told))->start(service, std::move(raw));
+                   std::function<void(const Awaited&)> on_outcome) {
+    std::make_shared<Waiting>(service, deadline, std::move(on_outcome))
+        ->start(service, std::move(raw));
 }
 
 std::string outcome_json(const PlacedTransaction& placed) {
@@ -246,8 +247,9 @@ std::string outcome_json(const std::string& receipt) {
     const boost::json::value whole = boost::json::parse(receipt, error);
     if (error || !whole.is_object()) return receipt;
     boost::json::object outcome;
-    for (const char* told : {"transactionHash", "blockHash", "blockNumber", "status"})
-        if (const auto* value = whole.get_object().if_contains(told)) outcome[told] = *value;
+    for (const char* field_name : {"transactionHash", "blockHash", "blockNumber", "status"})
+        if (const auto* value = whole.get_object().if_contains(field_name))
+            outcome[field_name] = *value;
     return boost::json::serialize(outcome);
 }
 
@@ -270,7 +272,7 @@ void look_up(Service& service, const Hash32& hash, const Found& found,
             });
     };
     service.read(
-        [self, hash, found, look_into_pool](const ledger::Reader& reader) -> Service::Tell {
+        [self, hash, found, look_into_pool](const ledger::Reader& reader) -> Service::Completion {
             const auto placed = self->blocks().load_transaction(reader, hash);
             if (!placed) return look_into_pool;
             return [found, placed] { found(placed, {}); };

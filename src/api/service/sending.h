@@ -25,10 +25,10 @@ struct Awaited {
     Answer receipt;         ///< or an error of EIP-7966 or the pool
     bool admitted = false;  ///< it entered the pool, and is still there after a timeout
 };
-/// The same, but `told` comes with the receipt, or at `deadline`. A transaction that cannot be
-/// executed next is refused and not kept.
+/// The same, but `on_outcome` comes with the receipt, or at `deadline`. A transaction that cannot
+/// be executed next is refused and not kept.
 void send_and_wait(Service& service, Bytes raw, Instant deadline,
-                   std::function<void(const Awaited&)> told);
+                   std::function<void(const Awaited&)> on_outcome);
 
 /// What a client without the right to read gets about its transaction: the block, and whether it
 /// succeeded. A receipt has logs, and a contract can log all that it reads.

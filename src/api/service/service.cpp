@@ -150,9 +150,9 @@ void Service::read_briefly(Reading work, const Refuse& refuse) {
 
 void Service::read_once(const Reading& work, const Refuse& refuse, size_t fetched) {
     const auto view = std::make_shared<WithOldBlocks>(backend_.reader(), old_blocks_);
-    const Tell tell = work(ledger::Reader(view));
+    const Completion completion = work(ledger::Reader(view));
     if (const auto failure = backend_.take_read_failure()) return refuse(*failure);
-    if (!view->missing()) return tell();
+    if (!view->missing()) return completion();
     if (fetched == OldBlocks::ranges_max)
         return refuse({errc::too_old, fmt::format("more than {} ranges of the archive: ask for "
                                                   "fewer blocks",

@@ -1,5 +1,5 @@
 // For tests: a call of each method and route, and the data that it shows to a reader. The
-// $placeholders are those of TellingLedger.
+// $placeholders are those of PopulatedLedger.
 #pragma once
 
 #include <array>
@@ -8,9 +8,9 @@
 namespace holdfast::api::testing {
 
 struct Door {
-    std::string_view name;  ///< a method, or a route as in "GET /v1/chain"
-    std::string_view ask;   ///< its parameters; for a route: target, blank, body
-    std::string_view told;  ///< only in the response to a reader
+    std::string_view name;           ///< a method, or a route as in "GET /v1/chain"
+    std::string_view ask;            ///< its parameters; for a route: target, blank, body
+    std::string_view reader_marker;  ///< only in the response to a reader
 };
 
 inline constexpr auto doors = std::to_array<Door>({

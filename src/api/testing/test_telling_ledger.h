@@ -15,7 +15,7 @@
 
 namespace holdfast::api::testing {
 
-class TellingLedger : public ServerTest {
+class PopulatedLedger : public ServerTest {
   protected:
     /// In slot 0 of two contracts. One logs it, pays this amount to an account, reads the slot with
     /// this number, and returns it. The other reverts with it.
@@ -23,13 +23,13 @@ class TellingLedger : public ServerTest {
     static constexpr uint64_t riches = 0xba1a2ce5ec2e7, nonce = 0x20ce5, base_fee = 0x5feefee50;
     static constexpr uint64_t payer = led::administrator;
 
-    TellingLedger() : ServerTest(make_telling_genesis()) {}
+    PopulatedLedger() : ServerTest(make_populated_genesis()) {}
     void SetUp() override {
         start({});
         backend.mines_at_once = true;
         backend.mine();  // creates the native contracts
         call_contracts();
-        tell_of_others();
+        add_link_and_report();
         change_members();
         // An earlier nonce is missing, so it stays in the pool.
         backend.submit(led::make_transaction({.from = led::stranger, .nonce = 3, .to = payee}), {});
@@ -71,13 +71,13 @@ class TellingLedger : public ServerTest {
         {"nonce", quantity(nonce)},
         {"fee", fmt::format("{:x}", base_fee)},
         {"rich", hex(rich)},
-        {"teller", hex(teller)},
+        {"teller", hex(probe_contract)},
         {"refuser", hex(refuser)},
         {"payer", hex(led::account_address(payer))},
         {"waiting", hex(led::account_address(led::stranger))}};
 
   private:
-    static chain::Genesis make_telling_genesis() {
+    static chain::Genesis make_populated_genesis() {
         using enum evm::Opcode;
         chain::Genesis genesis = led::genesis_with_rights(ledger::reader_role);
         genesis.fees.base_fee_initial = U256(base_fee);
@@ -85,7 +85,7 @@ class TellingLedger : public ServerTest {
         const std::map<Hash32, Hash32> storage{{Hash32{}, Hash32{U256(kept).to_big_endian()}}};
         const auto log1 = static_cast<evm::Opcode>(static_cast<int>(log0) + 1);
         genesis.alloc[rich] = {.balance = U256(riches), .nonce = nonce, .code = {}, .storage = {}};
-        genesis.alloc[teller] = {
+        genesis.alloc[probe_contract] = {
             .balance = led::ether,
             .nonce = 1,
             .code = led::assemble(
@@ -115,7 +115,7 @@ class TellingLedger : public ServerTest {
                                       .gas_limit = 4'000'000});
     }
     void call_contracts() {
-        const auto called = run(payer, teller, from_hex(placeholders["data"]).value());
+        const auto called = run(payer, probe_contract, from_hex(placeholders["data"]).value());
         const Height height = backend.reader().head();
         placeholders["tx"] = hex(called->hash);
         placeholders["block"] = quantity(height.value);
@@ -127,7 +127,7 @@ class TellingLedger : public ServerTest {
             hex(chain::contract_address(making->sender, making->transaction.nonce));
     }
     /// Adds a second ledger, to which all accounts now belong, and a report of a silent member.
-    void tell_of_others() {
+    void add_link_and_report() {
         chain::Genesis second = led::free_genesis();
         second.parameters.part = 1;
         const Hash32 here = backend.genesis_hash(), there = chain::genesis_hash(second);
@@ -174,7 +174,7 @@ class TellingLedger : public ServerTest {
         for (Height height(1); height <= backend.reader().head(); ++height) backend.certify(height);
     }
     std::string sign_call() {
-        const auto call = make(payer, teller, {});
+        const auto call = make(payer, probe_contract, {});
         placeholders["sent"] = hex(call->hash);
         return to_hex0x(call->raw);
     }
@@ -184,13 +184,13 @@ class TellingLedger : public ServerTest {
         const HttpAnswer made =
             reader.request("POST", "/?pass=" + pass(),
                            R"({"jsonrpc":"2.0","id":1,"method":"eth_newFilter","params":[{}]})");
-        run(payer, teller, {});
+        run(payer, probe_contract, {});
         return json::parse(made.body).at("result").as_string().c_str();
     }
 
     static inline const Address rich = led::plain_address(0x11c4),
                                 payee = led::plain_address(0x9a7ee),
-                                teller = led::plain_address(0x7e11e4),
+                                probe_contract = led::plain_address(0x7e11e4),
                                 refuser = led::plain_address(0x4ef05e4);
 };
 

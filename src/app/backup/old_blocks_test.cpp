@@ -87,12 +87,13 @@ TEST_F(OldBlocks, AreInTheBackup) {
     EXPECT_TRUE(asked.empty()) << "nothing was lacking";
     chain.ledger().prune(Height(10));
     auto from = origin();
-    uint64_t told = 0;
-    const auto made = write_backup(folder / "backup", from, [&](uint64_t done) { told = done; });
+    uint64_t reported = 0;
+    const auto made =
+        write_backup(folder / "backup", from, [&](uint64_t done) { reported = done; });
     ASSERT_TRUE(made) << describe(made.error());
     EXPECT_EQ(asked, (std::vector{Height(6), Height(1)}));
     EXPECT_EQ(from.note, "");
-    EXPECT_LE(told, from.store_bytes);
+    EXPECT_LE(reported, from.store_bytes);
     EXPECT_EQ(blocks_in(folder / "backup"), blocks_in(folder / "whole"));
     const auto store =
         storage::open_rocks_store(folder / "backup/data/store", {.read_only = true}).value();

@@ -38,8 +38,8 @@ std::string nearest(std::string_view typed, const std::vector<std::string>& word
     return best == words.end() || mistakes(typed, *best) > bearable ? "" : *best;
 }
 
-std::string told(std::string_view kind, std::string_view typed, std::string_view command,
-                 const std::vector<std::string>& words) {
+std::string unknown_name_text(std::string_view kind, std::string_view typed,
+                              std::string_view command, const std::vector<std::string>& words) {
     const std::string meant = nearest(typed, words);
     return fmt::format("{} has no {} \"{}\".{} To list all: {} --help\n", command, kind, typed,
                        meant.empty() ? "" : fmt::format(" Did you mean {}?", meant), command);
@@ -61,7 +61,7 @@ std::string unknown_argument(const CLI::App& app, int argc, const char* const* a
             std::vector<std::string> names;
             for (const CLI::Option* option : options)
                 std::ranges::move(shown_names(*option), std::back_inserter(names));
-            return told("option", "--" + name, command, names);
+            return unknown_name_text("option", "--" + name, command, names);
         }
         const auto below = at->get_subcommands([](const CLI::App*) { return true; });
         if (below.empty() || typed.starts_with('-')) continue;
@@ -75,7 +75,7 @@ std::string unknown_argument(const CLI::App& app, int argc, const char* const* a
         std::vector<std::string> names;
         names.reserve(below.size());
         for (const CLI::App* one : below) names.push_back(one->get_name());
-        return told("command", typed, command, names);
+        return unknown_name_text("command", typed, command, names);
     }
     return at->get_require_subcommand_min() > 0 ? at->help() : std::string();
 }

@@ -7,7 +7,7 @@
 namespace holdfast::app {
 namespace {
 
-std::string told_of(std::vector<const char*> command_line) {
+std::string suggestion_for(std::vector<const char*> command_line) {
     CLI::App app("", "holdfast");
     app.require_subcommand(1);
     app.add_subcommand("status")->add_option("--cluster");
@@ -19,32 +19,32 @@ std::string told_of(std::vector<const char*> command_line) {
 
 TEST(Suggestion, NamesTheNearestCommand) {
     EXPECT_EQ(
-        told_of({"statsu"}),
+        suggestion_for({"statsu"}),
         "holdfast has no command \"statsu\". Did you mean status? To list all: holdfast --help\n");
-    EXPECT_NE(told_of({"stake", "unbnod", "--value", "1"}).find("Did you mean unbond?"),
+    EXPECT_NE(suggestion_for({"stake", "unbnod", "--value", "1"}).find("Did you mean unbond?"),
               std::string::npos);
-    EXPECT_EQ(told_of({"frobnicate"}),
+    EXPECT_EQ(suggestion_for({"frobnicate"}),
               "holdfast has no command \"frobnicate\". To list all: holdfast --help\n");
 }
 
 TEST(Suggestion, NamesTheNearestOption) {
-    EXPECT_NE(told_of({"status", "--clutser=x"}).find("Did you mean --cluster?"),
+    EXPECT_NE(suggestion_for({"status", "--clutser=x"}).find("Did you mean --cluster?"),
               std::string::npos);
 }
 
 TEST(Suggestion, SaysNothingOfWordsThatAreKnown) {
-    EXPECT_EQ(told_of({"status", "--cluster", "folder"}), "");
-    EXPECT_EQ(told_of({"stake", "unbond", "--value=all"}), "");
+    EXPECT_EQ(suggestion_for({"status", "--cluster", "folder"}), "");
+    EXPECT_EQ(suggestion_for({"stake", "unbond", "--value=all"}), "");
 }
 
 TEST(Suggestion, KnowsFormerNamesAndDoesNotOfferThem) {
-    EXPECT_EQ(told_of({"carry", "--word"}), "");
-    EXPECT_FALSE(told_of({"cary"}).contains("Did you mean"));
-    EXPECT_FALSE(told_of({"relay", "--wrod"}).contains("Did you mean"));
+    EXPECT_EQ(suggestion_for({"carry", "--word"}), "");
+    EXPECT_FALSE(suggestion_for({"cary"}).contains("Did you mean"));
+    EXPECT_FALSE(suggestion_for({"relay", "--wrod"}).contains("Did you mean"));
 }
 
 TEST(Suggestion, ListsCommandsToWhoeverNamesNone) {
-    EXPECT_NE(told_of({}).find("stake"), std::string::npos);
+    EXPECT_NE(suggestion_for({}).find("stake"), std::string::npos);
 }
 
 }  // namespace

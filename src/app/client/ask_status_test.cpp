@@ -10,7 +10,7 @@
 namespace holdfast::app {
 namespace {
 
-Result<boost::json::value> status_told_as(const std::string& json) {
+Result<boost::json::value> status_from_json(const std::string& json) {
     api::OwnMethods methods;
     methods.by_name["holdfast_status"] = {
         .name = "holdfast_status",
@@ -23,8 +23,9 @@ Result<boost::json::value> status_told_as(const std::string& json) {
 }
 
 TEST(AskStatus, RefusesTheBlankStatusOfAnOverloadedNode) {
-    EXPECT_TRUE(status_told_as(R"({"engine":"raft","trouble":"no quorum"})"));
-    const auto blank = status_told_as(R"({"engine":"","trouble":"node.overloaded","missing":[]})");
+    EXPECT_TRUE(status_from_json(R"({"engine":"raft","trouble":"no quorum"})"));
+    const auto blank =
+        status_from_json(R"({"engine":"","trouble":"node.overloaded","missing":[]})");
     ASSERT_FALSE(blank);
     EXPECT_TRUE(blank.error().detail.starts_with("node.overloaded")) << describe(blank.error());
 }

@@ -47,8 +47,9 @@ TEST(Refusals, EachReasonOfAContractHasARepair) {
 }
 
 TEST(Refusals, AreToldInWords) {
-    const std::string told = explain({.code = errc::rpc_refused, .detail = "no such member"});
-    EXPECT_EQ(told,
+    const std::string explanation =
+        explain({.code = errc::rpc_refused, .detail = "no such member"});
+    EXPECT_EQ(explanation,
               "refused: no such member (rpc.refused). Repair: `holdfast member list` shows all "
               "members");
 }

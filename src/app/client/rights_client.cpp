@@ -16,16 +16,16 @@ Result<RightsSettings> ask_rights(RpcClient& client) {
                                 "roles need rules {}",
                                 client.url(), ledger::first_rules_with_rights.number));
     ledger::abi::Decoder in(answer);
-    RightsSettings told;
-    told.rules.demanded = in.number64();
-    told.rules.quota.gas = in.number64();
-    told.rules.quota.period_s = in.number64();
-    told.rules.quota.hashes_per_gas = in.number64();
-    told.administrators = in.number64();
-    told.listed = in.number64();
-    told.decision = in.number64();
+    RightsSettings in_force;
+    in_force.rules.demanded = in.number64();
+    in_force.rules.quota.gas = in.number64();
+    in_force.rules.quota.period_s = in.number64();
+    in_force.rules.quota.hashes_per_gas = in.number64();
+    in_force.administrators = in.number64();
+    in_force.listed = in.number64();
+    in_force.decision = in.number64();
     if (!in.done()) return fail(errc::rpc_malformed, client.url());
-    return told;
+    return in_force;
 }
 
 Result<std::vector<RightsHolder>> ask_holders(RpcClient& client, uint64_t listed) {
@@ -50,8 +50,8 @@ Result<std::vector<RightsHolder>> ask_holders(RpcClient& client, uint64_t listed
 
 Result<chain::AccessListEntry> make_stamp(RpcClient& client, const ledger::Stamped& what,
                                           uint64_t gas_limit) {
-    const auto told = TRY(ask_rights(client));
-    const ledger::Quota& quota = told.rules.quota;
+    const auto in_force = TRY(ask_rights(client));
+    const ledger::Quota& quota = in_force.rules.quota;
     if (quota.gas == 0 || quota.hashes_per_gas == 0)
         return fail(errc::rights_argument, "this ledger has no quotas, or does not accept stamps");
     constexpr uint64_t tries = 1 << 20;

@@ -67,7 +67,7 @@ class BlockFile {
 };
 
 Status add_all(ethereum::Import& import, const std::string& path) {
-    constexpr uint64_t told_each = 10'000;
+    constexpr uint64_t progress_interval = 10'000;
     BlockFile file(path);
     while (true) {
         const auto block = file.next();
@@ -77,7 +77,7 @@ Status add_all(ethereum::Import& import, const std::string& path) {
         if (block->empty()) return {};
         const Height before = import.head();
         if (auto ok = import.add(*block); !ok) return ok;
-        if (import.head() != before && import.head().value % told_each == 0)
+        if (import.head() != before && import.head().value % progress_interval == 0)
             fmt::print(stderr, "holdfast: block {}\n", import.head());
     }
 }

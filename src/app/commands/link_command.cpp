@@ -186,8 +186,8 @@ Result<ExitCode> show(const LinkArguments& options) {
     LedgerNames names;
     for (const auto& node : nodes) {
         names.emplace(node->ledger(), node->name());
-        const auto told = TRY(node->reports({name}));
-        parts.emplace(node->ledger(), told.front().part);
+        const auto reported = TRY(node->reports({name}));
+        parts.emplace(node->ledger(), reported.front().part);
     }
     if (options.json)
         print_json(bundle_json(bundle, parts, names));
@@ -206,24 +206,24 @@ Result<ExitCode> carry(const LinkArguments& options) {
     links::AccountMover mover(moved, random_number());
     std::signal(SIGINT, [](int) { is_interrupted = 1; });
     std::signal(SIGTERM, [](int) { is_interrupted = 1; });
-    std::set<std::string> told;
+    std::set<std::string> reported;
     while (is_interrupted == 0) {
         const links::AccountMover::Round moves = mover.move(time_now());
         const links::Relayer::Round round = relayer.relay(time_now());
-        for (const std::string& problem : new_problems(told, moves, round))
+        for (const std::string& problem : new_problems(reported, moves, round))
             fmt::print(stderr, "holdfast: {}\n", problem);
         if (moves.moved > 0) fmt::print("moving {} accounts to their home ledgers\n", moves.moved);
         if (round.sent > 0)
             fmt::print("relayed {} steps; {} bundles are open\n", round.sent, round.open);
         std::fflush(stdout);
-        if (options.once) return told.empty() ? ExitCode::ok : ExitCode::failed;
+        if (options.once) return reported.empty() ? ExitCode::ok : ExitCode::failed;
         std::this_thread::sleep_for(links::relay_interval);
     }
     return ExitCode::ok;
 }
 
 /// Sends a call about a bundle to each ledger where the key's account pays in it.
-Result<ExitCode> tell(
+Result<ExitCode> send_as_payer(
     const LinkArguments& options,
     const std::function<std::optional<Bytes>(const chain::Bundle&, bool decides)>& call_for) {
     const auto key = TRY(read_account_key(options.key));
@@ -251,13 +251,13 @@ Result<ExitCode> tell(
 }
 
 Result<ExitCode> agree(const LinkArguments& options) {
-    return tell(options, [](const chain::Bundle& bundle, bool decides) {
+    return send_as_payer(options, [](const chain::Bundle& bundle, bool decides) {
         return decides ? std::nullopt : std::optional(ledger::encode_agree(bundle.name()));
     });
 }
 
 Result<ExitCode> cancel(const LinkArguments& options) {
-    return tell(options, [](const chain::Bundle& bundle, bool decides) {
+    return send_as_payer(options, [](const chain::Bundle& bundle, bool decides) {
         return std::optional(decides ? ledger::encode_cancel(bundle)
                                      : ledger::encode_refuse(bundle));
     });

@@ -155,7 +155,7 @@ ExitCode run_node(const std::string& config_file, const EngineMaker& maker) {
             return false;
         }
         logger.info("app", "signal {}: the node is stopping", signal);
-        tell_service_manager("STOPPING=1");
+        notify_service_manager("STOPPING=1");
         running.stop();
         return true;
     };
@@ -169,7 +169,7 @@ ExitCode run_node(const std::string& config_file, const EngineMaker& maker) {
                     is_private ? "" : " and listens for peers at " + shown.listen.peers);
         const bool goes_on = running.set(node->get());
         if (is_first) signals.start(on_signal);
-        tell_service_manager("READY=1");
+        notify_service_manager("READY=1");
         if (!goes_on) (*node)->stop();
         const auto reason = (*node)->run();
         const auto turn = (*node)->turn();

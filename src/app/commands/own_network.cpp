@@ -18,7 +18,7 @@
 namespace holdfast::app {
 namespace {
 
-bool tell_kernel(const char* file, const std::string& text) {
+bool write_kernel_file(const char* file, const std::string& text) {
     return static_cast<bool>(std::ofstream(file) << text << std::flush);
 }
 
@@ -30,9 +30,9 @@ bool unshare_as_user() {
     const int was_dumpable = ::prctl(PR_GET_DUMPABLE);
     ::prctl(PR_SET_DUMPABLE, 1);
     const bool is_done = ::unshare(CLONE_NEWUSER | CLONE_NEWNET) == 0 &&
-                         tell_kernel("/proc/self/uid_map", fmt::format("{0} {0} 1", user)) &&
-                         tell_kernel("/proc/self/setgroups", "deny") &&
-                         tell_kernel("/proc/self/gid_map", fmt::format("{0} {0} 1", group));
+                         write_kernel_file("/proc/self/uid_map", fmt::format("{0} {0} 1", user)) &&
+                         write_kernel_file("/proc/self/setgroups", "deny") &&
+                         write_kernel_file("/proc/self/gid_map", fmt::format("{0} {0} 1", group));
     ::prctl(PR_SET_DUMPABLE, was_dumpable);
     return is_done;
 }

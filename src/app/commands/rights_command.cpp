@@ -39,28 +39,28 @@ std::string quota_text(const ledger::Quota& quota) {
             : fmt::format("or more with a stamp of {} hashes for each gas", quota.hashes_per_gas));
 }
 
-json::object rules_json(const RightsSettings& told) {
+json::object rules_json(const RightsSettings& in_force) {
     json::array demanded;
-    for (const std::string& name : names_of(told.rules.demanded)) demanded.emplace_back(name);
+    for (const std::string& name : names_of(in_force.rules.demanded)) demanded.emplace_back(name);
     return {{"demanded", std::move(demanded)},
-            {"gas", told.rules.quota.gas},
-            {"periodSeconds", told.rules.quota.period_s},
-            {"hashesPerGas", told.rules.quota.hashes_per_gas},
-            {"administrators", told.administrators},
-            {"decision", told.decision}};
+            {"gas", in_force.rules.quota.gas},
+            {"periodSeconds", in_force.rules.quota.period_s},
+            {"hashesPerGas", in_force.rules.quota.hashes_per_gas},
+            {"administrators", in_force.administrators},
+            {"decision", in_force.decision}};
 }
 
 Result<ExitCode> list(const RightsArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
-    const auto told = TRY(ask_rights(*client));
-    const auto holders = TRY(ask_holders(*client, told.listed));
+    const auto in_force = TRY(ask_rights(*client));
+    const auto holders = TRY(ask_holders(*client, in_force.listed));
     if (!options.json) {
         const std::string demanded =
-            fmt::format("{}", fmt::join(names_of(told.rules.demanded), ", "));
+            fmt::format("{}", fmt::join(names_of(in_force.rules.demanded), ", "));
         fmt::print(
             "demanded roles: {}\n"
             "{}\n",
-            demanded.empty() ? "none" : demanded, quota_text(told.rules.quota));
+            demanded.empty() ? "none" : demanded, quota_text(in_force.rules.quota));
     }
     json::array all;
     for (const RightsHolder& one : holders) {
@@ -76,7 +76,7 @@ Result<ExitCode> list(const RightsArguments& options) {
                                    {"gas", one.own_gas}});
     }
     if (!options.json) return ExitCode::ok;
-    json::object out = rules_json(told);
+    json::object out = rules_json(in_force);
     out["holders"] = std::move(all);
     return print_json(out);
 }
@@ -87,7 +87,7 @@ Result<ExitCode> send(const RightsArguments& options, const std::string& typed_k
     const auto key = TRY(read_account_key(typed_key));
     const auto client = connect_to(endpoints_of(options.connection));
     client->read_as(key);
-    const auto told = TRY(ask_rights(*client));
+    const auto in_force = TRY(ask_rights(*client));
     const auto done = TRY(execute(
         *client, key,
         {.to = ledger::rights_address(), .value = {}, .data = call, .wait_ms = options.wait_ms}));
@@ -95,7 +95,7 @@ Result<ExitCode> send(const RightsArguments& options, const std::string& typed_k
         print_json(done.to_json());
     else
         fmt::print("done, in block {}\n", done.height());
-    if (afterwards != nullptr) afterwards(told);
+    if (afterwards != nullptr) afterwards(in_force);
     return ExitCode::ok;
 }
 
@@ -117,12 +117,12 @@ Result<ExitCode> demand(const RightsArguments& options) {
 }
 
 /// If gas is free, new accounts cost nothing, and each has its own quota.
-void warn_of_new_accounts(const RightsSettings& told) {
-    if ((told.rules.demanded & ledger::sender_role) == 0)
+void warn_of_new_accounts(const RightsSettings& in_force) {
+    if ((in_force.rules.demanded & ledger::sender_role) == 0)
         fmt::print(stderr,
                    "new accounts cost nothing, and each has this quota. To stop that, let only "
                    "accounts with a role send: holdfast rights demand {}\n",
-                   fmt::join(names_of(told.rules.demanded | ledger::sender_role), " "));
+                   fmt::join(names_of(in_force.rules.demanded | ledger::sender_role), " "));
 }
 
 Result<ExitCode> limit(const RightsArguments& options) {
@@ -137,9 +137,9 @@ Result<ExitCode> limit(const RightsArguments& options) {
 Result<ExitCode> appoint(const RightsArguments& options) {
     const auto account = TRY(crypto::typed_address(options.account));
     const auto client = connect_to(endpoints_of(options.connection));
-    const auto told = TRY(ask_rights(*client));
+    const auto in_force = TRY(ask_rights(*client));
     const auto id = TRY(ask_ledger_id(*client));
-    const std::string text = ledger::appointment_text(id, told.decision + 1, account);
+    const std::string text = ledger::appointment_text(id, in_force.decision + 1, account);
     const auto collected =
         TRY(collect_approvals(text, options.approvals, options.keys, errc::rights_argument));
     if (options.prints_approval) {
@@ -148,7 +148,7 @@ Result<ExitCode> appoint(const RightsArguments& options) {
     }
     TRY(check_enough(*client, text, collected.approvals));
     return send(options, options.keys.front(),
-                ledger::encode_appoint(told.decision + 1, account, collected.approvals));
+                ledger::encode_appoint(in_force.decision + 1, account, collected.approvals));
 }
 
 Result<ExitCode> stamp(const RightsArguments& options) {

@@ -52,7 +52,7 @@ class PaymentPlot final : public Plot {
         TRY(call_links(*other, carrier_, ledger::encode_admit(first, {})));
         observer_ = std::jthread([this] {
             for (auto pause = payment_pause * 0; log_.wait_turn(pause); pause = payment_pause)
-                for (const size_t ledger : {size_t{0}, size_t{1}}) tell_balances(ledger);
+                for (const size_t ledger : {size_t{0}, size_t{1}}) report_balances(ledger);
         });
         return {};
     }
@@ -104,10 +104,10 @@ class PaymentPlot final : public Plot {
         TRY(call_links(deciding, alice_, ledger::encode_begin(bundle)));
         is_begun_ = true;
         const auto begun = TRY(proven(deciding, bundle.name(), chain::Fate::preparing));
-        tell_state("sent", 0);
+        report_state("sent", 0);
         TRY(call_links(other, carrier_, ledger::encode_prepare(bundle, begun.statement)));
         TRY(proven(other, bundle.name(), chain::Fate::held));
-        tell_state("held", 1);
+        report_state("held", 1);
         return {};
     }
 
@@ -123,26 +123,26 @@ class PaymentPlot final : public Plot {
             relayer.relay(time_now());
             const chain::Fate fate = relayer.fate_at(bundle.moves.back().from_ledger);
             if (!ledger::is_over(fate)) continue;
-            return tell_state(fate == chain::Fate::committed ? "paid" : "returned", 1);
+            return report_state(fate == chain::Fate::committed ? "paid" : "returned", 1);
         }
     }
 
     /// The balances come first, so that a page shows them with the state.
-    void tell_state(std::string_view state, size_t ledger) {
-        tell_balances(0);
-        tell_balances(1);
+    void report_state(std::string_view state, size_t ledger) {
+        report_balances(0);
+        report_balances(1);
         log_.add({{"type", "fact"}, {"name", "payment"}, {"state", state}, {"ledger", ledger}},
                  "payment");
     }
 
-    void tell_balances(size_t ledger) {
-        const MutexLock lock(telling_);
+    void report_balances(size_t ledger) {
+        const MutexLock lock(report_mutex_);
         for (const ClusterNode& node : nodes_.at(ledger))
-            if (tell_balances_at(ledger, node)) return;
+            if (report_balances_at(ledger, node)) return;
     }
 
     /// The links contract has what is held, and only one account on each ledger pays.
-    Status tell_balances_at(size_t ledger, const ClusterNode& node) REQUIRES(telling_) {
+    Status report_balances_at(size_t ledger, const ClusterNode& node) REQUIRES(report_mutex_) {
         RpcClient client(node.api, payment_timeout_ms);
         const uint64_t height = TRY(ask_number(client, "eth_blockNumber"));
         if (height < heights_.at(ledger)) return fail(errc::lab_failed, "this member is behind");
@@ -172,9 +172,9 @@ class PaymentPlot final : public Plot {
     crypto::AccountKey alice_{lab_key("alice")}, bob_{lab_key("bob")};
     crypto::AccountKey carrier_{development_accounts().back().key};
     bool is_begun_ = false;
-    Mutex telling_;  ///< also guards the order of the events
+    Mutex report_mutex_;  ///< also guards the order of the events
     std::array<uint64_t, 2> heights_
-        GUARDED_BY(telling_){};  ///< of the balances that were told last
+        GUARDED_BY(report_mutex_){};  ///< of the balances that were reported last
     std::jthread observer_, relayer_;
 };
 

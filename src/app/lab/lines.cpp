@@ -23,8 +23,8 @@ Status Lines::add_detour(const Way& way) {
 
 Status Lines::set(const std::vector<Way>& ways, LineState state, const std::set<uint64_t>& awake) {
     const auto before = detours_;
-    const auto tell_all = [this] {
-        for (const ClusterNode& node : cluster_.nodes()) tell(node.id);
+    const auto send_all_detours = [this] {
+        for (const ClusterNode& node : cluster_.nodes()) send_detours(node.id);
     };
     std::vector<Way> moved;
     for (const auto& [from, to] : ways) {
@@ -33,7 +33,7 @@ Status Lines::set(const std::vector<Way>& ways, LineState state, const std::set<
         TRY(add_detour({from, to}));
         if (awake.contains(from) && awake.contains(to)) moved.emplace_back(from, to);
     }
-    if (detours_ != before) tell_all();
+    if (detours_ != before) send_all_detours();
     wait_until_carried(moved);
     for (const Way& way : ways) {
         if (state == (states_.contains(way) ? states_.at(way) : LineState::open)) continue;
@@ -48,7 +48,7 @@ Status Lines::set(const std::vector<Way>& ways, LineState state, const std::set<
         const auto& [from, to] = detour.first;
         return !states_.contains({from, to}) && !states_.contains({to, from});
     };
-    if (std::erase_if(detours_, is_whole) != 0) tell_all();
+    if (std::erase_if(detours_, is_whole) != 0) send_all_detours();
     return {};
 }
 
@@ -59,14 +59,15 @@ void Lines::wait_until_carried(const std::vector<Way>& ways) const {
             std::this_thread::sleep_for(reconnect_poll);
 }
 
-void Lines::tell(uint64_t member) {
+void Lines::send_detours(uint64_t member) {
     const Process* process = cluster_.process(member);
     if (process == nullptr) return;
     net::Detours detours;
     for (const auto& [way, port] : detours_)
         if (way.first == member) detours[NodeId(way.second)] = port;
-    // Only a member that is paused for hundreds of changes misses one. It is told when it resumes.
-    static_cast<void>(process->tell(net::detours_line(detours)));
+    // Only a member that is paused for hundreds of changes misses one. It gets the detours when it
+    // resumes.
+    static_cast<void>(process->write_input(net::detours_line(detours)));
 }
 
 }  // namespace holdfast::app

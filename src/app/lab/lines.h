@@ -21,8 +21,8 @@ class Lines {
     Status set(const std::vector<Way>& ways, LineState state, const std::set<uint64_t>& awake);
     /// The directions whose state has changed since the last call.
     std::map<Way, LineState> take_changes() { return std::exchange(changes_, {}); }
-    /// Tells a member its detours. Call it after each start.
-    void tell(uint64_t member);
+    /// Sends a member its detours. Call it after each start.
+    void send_detours(uint64_t member);
 
   private:
     Status add_detour(const Way& way);

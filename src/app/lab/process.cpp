@@ -131,7 +131,7 @@ Process::~Process() {
     if (input_ >= 0) close(input_);
 }
 
-bool Process::tell(std::string_view text) const {
+bool Process::write_input(std::string_view text) const {
     return input_ >= 0 && send(input_, text.data(), text.size(), MSG_DONTWAIT | MSG_NOSIGNAL) ==
                               static_cast<ssize_t>(text.size());
 }

@@ -18,7 +18,7 @@ inline constexpr Errc cannot_start{"process.cannot_start"};
 
 struct ProcessOptions {
     std::vector<std::string> environment = {};  ///< "NAME=VALUE", in addition to the parent's
-    bool has_input = false;                     ///< `tell` writes to its standard input
+    bool has_input = false;                     ///< `write_input` writes to its standard input
     bool is_disposable = false;  ///< it is killed when the parent ends, and not asked to stop
 };
 
@@ -44,7 +44,7 @@ class Process {
     std::optional<int> ended();
     void send_signal(int signal) const;
     /// Never blocks. False if the child has no input, or does not read it.
-    [[nodiscard]] bool tell(std::string_view text) const;
+    [[nodiscard]] bool write_input(std::string_view text) const;
     /// False if it had to be killed after `patience_ms`.
     bool stop(uint64_t patience_ms);
     void kill();

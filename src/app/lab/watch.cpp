@@ -125,14 +125,14 @@ void Watch::take_status(uint64_t id, const boost::json::value& status, size_t qu
     Member& member = members_.at(id);
     const std::string role = text_at(status, "/agreement/role");
     if (std::exchange(member.quarantines, quarantines) < quarantines) {
-        member.is_damaged = member.is_damage_told = true;
+        member.is_damaged = member.is_damage_reported = true;
         add({{"type", "fact"}, {"name", "damaged"}, {"member", id}});
     }
     if (text_at(status, "/state") == "stopped") return put_state(id, MemberState::down, "ended");
     const bool votes = role != "abstaining";
     put_state(id, votes ? MemberState::up : MemberState::repairing);
     if (votes) member.is_damaged = false;
-    if (votes && std::exchange(member.is_damage_told, false))
+    if (votes && std::exchange(member.is_damage_reported, false))
         add({{"type", "fact"}, {"name", "repaired"}, {"member", id}});
     take_leader(id, role == "leader", number_at(status, "/agreement/view"));
     take_facts(id, status);

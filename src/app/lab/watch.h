@@ -40,7 +40,7 @@ class Watch {
     struct Member : Known {
         uint64_t generation = 0;  ///< grows with each `set`
         size_t quarantines = 0;   ///< damaged journals that it has set aside
-        bool is_damage_told = false;
+        bool is_damage_reported = false;
         std::optional<uint64_t> taken_back;
     };
     void follow(const ClusterNode& node);
@@ -63,7 +63,7 @@ class Watch {
     mutable Mutex mutex_;
     std::map<uint64_t, Member> members_ GUARDED_BY(mutex_);
     uint64_t leader_ GUARDED_BY(mutex_) = 0, leader_view_ GUARDED_BY(mutex_) = 0;
-    std::set<std::string> hashes_ GUARDED_BY(mutex_);  ///< of the newest blocks that were told
+    std::set<std::string> hashes_ GUARDED_BY(mutex_);  ///< of the newest blocks that were reported
     std::deque<std::string> hash_order_ GUARDED_BY(mutex_);
     uint64_t highest_ GUARDED_BY(mutex_) = 0;
 

@@ -145,7 +145,7 @@ Status World::fault(const LabCommand& command) {
     if (is_slow || command.kind == FaultKind::cut || command.kind == FaultKind::oneway) {
         TRY(set_lines(ledger, command, is_slow ? LineState::slow : LineState::cut));
         ledger.watch->add(event_of("fault", command));
-        tell_lines(ledger);
+        report_lines(ledger);
         return {};
     }
     ledger.watch->add(event_of("fault", command));
@@ -174,7 +174,7 @@ Status World::set_lines(Ledger& ledger, const LabCommand& command, LineState sta
     return ledger.lines ? ledger.lines->set(ways, state, awake) : Status{};
 }
 
-void World::tell_lines(Ledger& ledger) {
+void World::report_lines(Ledger& ledger) {
     if (!ledger.lines) return;
     constexpr std::array<std::string_view, 3> names{"open", "slow", "cut"};
     for (const auto& [way, state] : ledger.lines->take_changes())
@@ -197,7 +197,7 @@ void World::kill(Ledger& ledger, Member& member, std::string_view why) {
 Status World::start(Ledger& ledger, Member& member) {
     TRY(member.cluster->start(member.node.id));
     member.is_killed = false;
-    if (ledger.lines) ledger.lines->tell(member.node.id);
+    if (ledger.lines) ledger.lines->send_detours(member.node.id);
     ledger.watch->set(member.node.id, MemberState::starting);
     return {};
 }
@@ -215,7 +215,7 @@ Status World::revive(Ledger& ledger, Member& member, bool may_discard) {
     if (member.resumer && process != nullptr) {
         process->send_signal(SIGCONT);
         member.resumer.reset();
-        if (ledger.lines) ledger.lines->tell(member.node.id);
+        if (ledger.lines) ledger.lines->send_detours(member.node.id);
         ledger.watch->set(member.node.id, MemberState::up);
         return {};
     }
@@ -235,7 +235,7 @@ Status World::heal(const LabCommand& command) {
     if (command.member != 0) {
         named.watch->add(event_of("heal", command));
         TRY(set_lines(named, command, LineState::open));
-        tell_lines(named);
+        report_lines(named);
         return command.peer == 0 ? revive(named, named.members.at(command.member), true) : Status{};
     }
     log_->add(event_of("heal", command));
@@ -247,7 +247,7 @@ Status World::heal(const LabCommand& command) {
         });
         for (auto& [id, member] : ledger.members)
             TRY(set_lines(ledger, {.member = id}, LineState::open));
-        tell_lines(ledger);
+        report_lines(ledger);
         for (auto& [id, member] : ledger.members) TRY(revive(ledger, member, may_discard));
     }
     return {};

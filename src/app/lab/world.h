@@ -57,7 +57,7 @@ class World {
     Result<Ledger*> ledger_of(const LabCommand& command);
     static Status check(Ledger& ledger, const LabCommand& command);
     static Status set_lines(Ledger& ledger, const LabCommand& command, LineState state);
-    static void tell_lines(Ledger& ledger);
+    static void report_lines(Ledger& ledger);
     static void kill(Ledger& ledger, Member& member, std::string_view why);
     static Status start(Ledger& ledger, Member& member);
     static Status corrupt(Ledger& ledger, Member& member);

@@ -179,7 +179,7 @@ void LinkService::compare_totals() {
 
 void LinkService::work() {
     Duration pause = links::relay_interval;
-    std::set<std::string> told;
+    std::set<std::string> reported;
     UniqueLock lock(shared_->mutex);
     const auto is_ending = [this]() REQUIRES(shared_->mutex) { return shared_->is_ending; };
     while (!shared_->wake.wait_for(lock.native(), pause, is_ending)) {
@@ -190,7 +190,7 @@ void LinkService::work() {
         if (shared_->is_ending) return;
         lock.unlock();
         const links::Relayer::Round round = relayer_.relay(time_now());
-        for (const std::string& problem : new_problems(told, moves, round))
+        for (const std::string& problem : new_problems(reported, moves, round))
             logger_.warn("links", "{}", problem);
         if (time_now() >= compare_at_) compare_totals();
         pause = round.open + moves.misplaced == 0 ? std::min(2 * pause, longest_pause(moves))

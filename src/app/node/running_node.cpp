@@ -333,10 +333,10 @@ void RunningNode::report_phase() {
     if (!has_service_manager() || clock_.now() < report_phase_at_) return;
     report_phase_at_ = clock_.now() + 1s;
     const node::NodeStatus status = node_->status();
-    if (told_ == status.phase) return;
-    told_ = status.phase;
-    tell_service_manager(fmt::format("STATUS={}{}{}", to_string(status.phase),
-                                     status.trouble.empty() ? "" : ": ", status.trouble));
+    if (notified_phase_ == status.phase) return;
+    notified_phase_ = status.phase;
+    notify_service_manager(fmt::format("STATUS={}{}{}", to_string(status.phase),
+                                       status.trouble.empty() ? "" : ": ", status.trouble));
 }
 
 void RunningNode::report_load() {
@@ -344,7 +344,7 @@ void RunningNode::report_load() {
     look_at_load_ = clock_.now() + 1s;
     const auto sheds = core_->sheds();
     const bool changed = std::exchange(is_shedding_, !sheds.empty()) != is_shedding_;
-    if (!load_gate_.tell(clock_.now(), changed)) return;
+    if (!load_gate_.admit(clock_.now(), changed)) return;
     if (is_shedding_)
         logger_.warn("app", "overloaded: this node refuses {}", fmt::join(sheds, ", "));
     else

@@ -116,7 +116,7 @@ class RunningNode {
     Instant look_at_load_;
     bool is_shedding_ = false;
     Instant report_phase_at_;
-    std::optional<node::Phase> told_;
+    std::optional<node::Phase> notified_phase_;
 
     std::shared_ptr<api::Chronicle> chronicle_;
     std::unique_ptr<Monitor> monitor_;

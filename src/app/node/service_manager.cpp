@@ -15,7 +15,7 @@ bool has_service_manager() {
     return is_there;
 }
 
-void tell_service_manager(std::string_view state) {
+void notify_service_manager(std::string_view state) {
     const char* variable = std::getenv("NOTIFY_SOCKET");
     const std::string_view name = variable == nullptr ? "" : variable;
     sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};

@@ -8,6 +8,6 @@ namespace holdfast::app {
 /// Whether a service manager expects reports.
 bool has_service_manager();
 /// "READY=1", "STOPPING=1": to the socket in NOTIFY_SOCKET. Without one, it does nothing.
-void tell_service_manager(std::string_view state);
+void notify_service_manager(std::string_view state);
 
 }  // namespace holdfast::app

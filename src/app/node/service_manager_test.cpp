@@ -25,16 +25,16 @@ TEST(ServiceManager, HearsWhatItsNodeSays) {
     ASSERT_EQ(::bind(socket, reinterpret_cast<const sockaddr*>(&address), sizeof address), 0);
 
     ASSERT_EQ(::setenv("NOTIFY_SOCKET", name.c_str(), 1), 0);
-    tell_service_manager("READY=1");
+    notify_service_manager("READY=1");
     std::array<char, 64> received{};
     const ssize_t length = ::recv(socket, received.data(), received.size(), 0);
     EXPECT_EQ(std::string_view(received.data()), "READY=1");
     EXPECT_EQ(length, 7);
     ::close(socket);
 
-    tell_service_manager("READY=1");  // it is gone: nothing happens
+    notify_service_manager("READY=1");  // it is gone: nothing happens
     ASSERT_EQ(::unsetenv("NOTIFY_SOCKET"), 0);
-    tell_service_manager("READY=1");
+    notify_service_manager("READY=1");
 }
 
 }  // namespace

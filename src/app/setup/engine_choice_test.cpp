@@ -80,8 +80,8 @@ TEST(EngineChoice, TheNumbersAreNearThoseMeasured) {
         const size_t at = measured.find(row);
         ASSERT_NE(at, std::string::npos) << row;
         const double last = number(measured.substr(at + row.size(), 10));
-        const double told = number(std::string(one.transfers_per_second));
-        EXPECT_LT(std::max(last / told, told / last), 2)
+        const double reported = number(std::string(one.transfers_per_second));
+        EXPECT_LT(std::max(last / reported, reported / last), 2)
             << "correct it in engine_choice.cpp and docs/concepts/engines.md: " << row << last;
     }
 }

@@ -21,17 +21,17 @@ constexpr unsigned times_asked_max = 3;
 /// Can nothing have been notarized in the view before the questions were asked? Else an honest
 /// member would have reported a vote for it.
 bool is_untouched(const Round& round, const Epoch& epoch, Place at) {
-    consensus::Weight told = 0, most = 0;
+    consensus::Weight responded = 0, most = 0;
     std::map<Hash32, consensus::Weight> voted;
     for (const auto& [from, one] : round.recollections) {
         const consensus::Voter* voter = epoch.voter(from);
         // Up to its floor, it reports nothing.
         if (voter == nullptr || one.floor.epoch != at.epoch || one.floor >= at) continue;
-        told += voter->weight;
+        responded += voter->weight;
         for (const auto& [view, digest] : one.notarized)
             if (view == at.view) most = std::max(most, voted[digest] += voter->weight);
     }
-    return epoch.can_exclude(told - most);
+    return epoch.can_exclude(responded - most);
 }
 
 }  // namespace
@@ -170,7 +170,7 @@ void Core::expire_reads() {
 void Core::remember() {
     if (!forgetful_ || !round_ || epoch_.voter(config_.self) == nullptr) return;
     consensus::Weight weight = 0;
-    bool is_all_told = true;
+    bool is_all_reported = true;
     Place highest = gate_.highest();
     for (const auto& [from, answer] : round_->answers) {
         // No honest member has signed far beyond what is certified.
@@ -182,10 +182,10 @@ void Core::remember() {
             continue;
         weight += epoch_.voter(from)->weight;
         highest = std::max(highest, answer.highest_signed);
-        is_all_told = is_all_told && round_->recollections.contains(from);
+        is_all_reported = is_all_reported && round_->recollections.contains(from);
     }
     if (!consensus::more_than_two_thirds(weight, epoch_.whole)) return;
-    if (!is_all_told && round_->times_asked < times_asked_max) return;
+    if (!is_all_reported && round_->times_asked < times_asked_max) return;
     HF_SOMETIMES("bft.remembered");
     const View last = (highest.epoch == epoch_.number ? highest.view : 0) + 1;
     std::vector<View> untouched;

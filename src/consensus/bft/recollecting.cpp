@@ -21,9 +21,9 @@ namespace holdfast::bft {
 namespace {
 
 /// Null if one of them has notarized nothing there, or something else.
-std::optional<Hash32> notarized_by_all(const std::map<NodeId, Recollected>& told, View view) {
+std::optional<Hash32> notarized_by_all(const std::map<NodeId, Recollected>& reported, View view) {
     std::optional<Hash32> common;
-    for (const auto& [from, one] : told) {
+    for (const auto& [from, one] : reported) {
         const auto at = std::ranges::lower_bound(one.notarized, view, {},
                                                  [](const auto& entry) { return entry.first; });
         if (at == one.notarized.end() || at->first != view) return std::nullopt;
@@ -86,10 +86,10 @@ void Core::recollect() {
     }
     Place floor = gate_.floor();
     View last = 0;
-    for (const auto& [from, told] : round_->recollections) {
-        floor = std::max(floor, told.floor);
+    for (const auto& [from, reported] : round_->recollections) {
+        floor = std::max(floor, reported.floor);
         // It can be one view ahead of them, and may have skipped or led the next one early.
-        last = std::max(last, told.highest_signed + 2);
+        last = std::max(last, reported.highest_signed + 2);
     }
     std::map<View, Hash32> notarized;
     std::vector<Statement> own;

@@ -1,6 +1,6 @@
-// What an engine asks of its host, and what it ignores of what the host tells. One rule decides the
-// order: no message leaves before the hard state is on disk, that is, every promise that a crash
-// must not erase. [Raft Fig. 2] [PMS §2.5]
+// What an engine asks of its host, and what it ignores of what the host reports. One rule decides
+// the order: no message leaves before the hard state is on disk, that is, every promise that a
+// crash must not erase. [Raft Fig. 2] [PMS §2.5]
 #pragma once
 
 #include "consensus/crash_faults/this_node.h"

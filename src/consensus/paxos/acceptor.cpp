@@ -85,9 +85,9 @@ bool Core::follow(NodeId from, const Header& header) {
 // Phase 2b, for many slots at once and in any order. [PMS §2.2] [PMMC §2.2]
 void Core::on_accept(NodeId from, const Header& header, const Accept& accept) {
     if (!follow(from, header)) return;
-    if (told_ballot_ != header.ballot) told_chosen_ = Slot{};
-    told_ballot_ = header.ballot;
-    told_chosen_ = std::max(told_chosen_, accept.chosen);
+    if (announced_ballot_ != header.ballot) announced_chosen_ = Slot{};
+    announced_ballot_ = header.ballot;
+    announced_chosen_ = std::max(announced_chosen_, accept.chosen);
     bool stored = true;
     Slot slot = accept.first;
     for (const Value& value : accept.values) {
@@ -152,9 +152,9 @@ void Core::on_behind(NodeId from, const Header& header, const Behind& behind) {
 // The leader announced up to where everything is chosen. A value accepted in its own ballot is the
 // chosen one, but an older value in such a slot may not be. [PMS §2.3]
 void Core::learn() {
-    while (!self_.leads() && slots_.chosen() < told_chosen_) {
+    while (!self_.leads() && slots_.chosen() < announced_chosen_) {
         const Slots::Cell* cell = slots_.find(slots_.chosen().next());
-        if (cell == nullptr || cell->ballot != told_ballot_) break;
+        if (cell == nullptr || cell->ballot != announced_ballot_) break;
         choose();
     }
     deliver();
@@ -209,7 +209,7 @@ void Core::on_decided(const Decided& decided) {
 }
 
 // Write down new voters at once: when this node is next asked what it knows, the old voters may be
-// gone, and only they could tell it again.
+// gone, and only they could send it again.
 void Core::choose() {
     const Slot before = slots_.schedule().at(slots_.chosen().next()).from;
     slots_.choose();

@@ -143,8 +143,8 @@ class Core final : public consensus::Engine {
     HardState hard_state_;
 
     // acceptor and learner
-    Ballot told_ballot_;  ///< of the leader that announced...
-    Slot told_chosen_;    ///< ...that everything up to here is chosen
+    Ballot announced_ballot_;  ///< of the leader that announced...
+    Slot announced_chosen_;    ///< ...that everything up to here is chosen
     Slot delivered_;
     uint64_t round_seen_ = 0;  ///< the highest in any message so far
     std::vector<Seat> polled_;

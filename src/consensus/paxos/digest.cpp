@@ -12,8 +12,8 @@ Core::Core(const Core& other)
       self_(other.self_),
       slots_(other.slots_),
       hard_state_(other.hard_state_),
-      told_ballot_(other.told_ballot_),
-      told_chosen_(other.told_chosen_),
+      announced_ballot_(other.announced_ballot_),
+      announced_chosen_(other.announced_chosen_),
       delivered_(other.delivered_),
       round_seen_(other.round_seen_),
       polled_(other.polled_),
@@ -45,8 +45,9 @@ void Core::digest(consensus::Digest& digest) const {
     out(hard_state_.ballot, delivered_, round_seen_, slots_.start(), slots_.chosen(),
         slots_.last());
     // An announcement matters only while it is ahead of what this node knows.
-    out(told_chosen_ > slots_.chosen() ? std::optional(std::pair(told_ballot_, told_chosen_))
-                                       : std::nullopt);
+    out(announced_chosen_ > slots_.chosen()
+            ? std::optional(std::pair(announced_ballot_, announced_chosen_))
+            : std::nullopt);
     for (Slot slot = slots_.start().slot.next(); slot <= slots_.last(); ++slot) {
         const Slots::Cell* cell = slots_.find(slot);
         out(cell != nullptr);

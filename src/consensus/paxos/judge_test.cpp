@@ -38,8 +38,8 @@ void Judge::on_accepted(AcceptorId acceptor_id, uint64_t slot, const Ballot& bal
     Acceptor& acceptor = acceptors_.at(acceptor_id);
     // A value that a peer sent as chosen may be kept under that peer's ballot.
     const auto chosen = chosen_.find(slot);
-    const bool told = chosen != chosen_.end() && ballot >= chosen->second.first;
-    if (ballot < acceptor.promise_sent && !told)
+    const bool is_learned = chosen != chosen_.end() && ballot >= chosen->second.first;
+    if (ballot < acceptor.promise_sent && !is_learned)
         problem(fmt::format("node {} accepted in {} after it had promised {}", acceptor.node,
                             describe(ballot), describe(acceptor.promise_sent)));
     auto& held = acceptor.accepted[slot];
@@ -109,8 +109,9 @@ void Judge::on_message(ByteView bytes) {
             const bool asked = slot >= promise->first.value && slot > promise->start.value;
             const bool in_part = !promise->more || slot <= promise->accepted.back().slot.value;
             if (!asked || !in_part || promise->start >= promise->first) continue;
-            const auto told = std::ranges::find(promise->accepted, Slot(slot), &Acceptance::slot);
-            if (told == promise->accepted.end() || told->ballot < held.first)
+            const auto reported =
+                std::ranges::find(promise->accepted, Slot(slot), &Acceptance::slot);
+            if (reported == promise->accepted.end() || reported->ballot < held.first)
                 problem(fmt::format("node {} keeps back what it accepted in slot {}", acceptor.node,
                                     slot));
         }

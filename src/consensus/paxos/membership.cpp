@@ -36,7 +36,7 @@ void Core::drive_membership() {
         propose(own_value(Kind::filler, make_buffer({})));
     if (!recovered_.empty() || slots_.chosen().next() < governed) return;
     if (changed_at_ != Slot{}) {
-        // In force: tell the removed peers, but only for a limited time.
+        // In force: notify the removed peers, but only for a limited time.
         refresh_peers();
         changed_at_ = Slot{};
     }

@@ -41,7 +41,7 @@ Block* Core::goal() {
 // The tip of the heaviest chain of headers.
 Block* Core::best_header() {
     const auto may_be = [&](const Block& one) { return is_passable(one); };
-    return tree_.heaviest(work_to_exceed(), may_be, &Block::told);
+    return tree_.heaviest(work_to_exceed(), may_be, &Block::header_order);
 }
 
 // On the way from one chain to a heavier one: for now, on less work than before.

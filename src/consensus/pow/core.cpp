@@ -193,7 +193,7 @@ consensus::EngineStatus Core::status() const {
     const auto may_be = [](const Block& one) {
         return !one.parted && one.validity != Validity::bad;
     };
-    const Block* heaviest = tree_.heaviest(delivered_->work, may_be, &Block::told);
+    const Block* heaviest = tree_.heaviest(delivered_->work, may_be, &Block::header_order);
     status.last = heaviest == nullptr ? delivered_->height() : heaviest->height();
     status.note = note();
     return status;
@@ -202,7 +202,7 @@ consensus::EngineStatus Core::status() const {
 // The worst problem comes first.
 std::string Core::note() const {
     const auto is_parted = [](const Block& one) { return one.parted; };
-    if (tree_.heaviest(delivered_->work, is_parted, &Block::told) != nullptr)
+    if (tree_.heaviest(delivered_->work, is_parted, &Block::header_order) != nullptr)
         return "more work goes on below what is final here: ask others, or `holdfast init --rejoin "
                "--discard`";
     if (!miner_note_.empty()) return miner_note_;

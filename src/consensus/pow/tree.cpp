@@ -54,7 +54,7 @@ Tree::Addition Tree::add(const Header& header, const Block* kept) {
     block.hash = hash;
     block.work = *work;
     block.parent = parent;
-    block.told = ++told_;
+    block.header_order = ++headers_seen_;
     // Below the final block there is only one chain, and this is another.
     block.parted = parent->parted || parent->height() < final_->height();
     parent->children.push_back(&block);

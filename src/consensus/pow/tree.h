@@ -25,11 +25,11 @@ struct Block {
     Block* parent = nullptr;
     std::vector<Block*> children;
 
-    uint64_t told = 0;       ///< order in which headers arrived
-    Buffer payload;          ///< null: not here
-    consensus::Token token;  ///< of its record, the newest; 0: none
-    uint64_t seen = 0;       ///< order in which bodies became durable here; 0: not yet
-    bool whole = false;      ///< its body is durable here, and those of all ancestors
+    uint64_t header_order = 0;  ///< order in which headers arrived
+    Buffer payload;             ///< null: not here
+    consensus::Token token;     ///< of its record, the newest; 0: none
+    uint64_t seen = 0;          ///< order in which bodies became durable here; 0: not yet
+    bool whole = false;         ///< its body is durable here, and those of all ancestors
     Validity validity = Validity::unknown;
     bool parted = false;  ///< forks off below the final block: never followed
     /// Until then, the block is passed over: its time is ahead, or no peer sends its body.
@@ -97,7 +97,7 @@ class Tree {
   private:
     struct Heavier {
         bool operator()(const Block* a, const Block* b) const {
-            return a->work != b->work ? a->work > b->work : a->told < b->told;
+            return a->work != b->work ? a->work > b->work : a->header_order < b->header_order;
         }
     };
     void part(Block& block, const U256& work);
@@ -112,7 +112,7 @@ class Tree {
     std::vector<WallMillis> times_;      ///< of up to ten blocks before the root
     Block* root_ = nullptr;
     Block* final_ = nullptr;
-    uint64_t told_ = 0;
+    uint64_t headers_seen_ = 0;
     uint64_t seen_ = 0;
 };
 

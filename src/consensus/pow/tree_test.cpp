@@ -144,11 +144,11 @@ TEST(Tree, WhatLeavesBelowFinalIsParted) {
     for (size_t height = 5; height <= 12; ++height) tree.add(heavy.header(height));
     const U256 work = tree.find(main.hash(10))->work;
     const auto is_parted = [](const Block& one) { return one.parted; };
-    EXPECT_EQ(tree.heaviest({}, is_parted, &Block::told), nullptr);
+    EXPECT_EQ(tree.heaviest({}, is_parted, &Block::header_order), nullptr);
     tree.make_final(*tree.find(main.hash(6)), work);
     EXPECT_EQ(tree.find(light.hash(5)), nullptr) << "of no interest any more";
     ASSERT_NE(tree.find(heavy.hash(12)), nullptr) << "more work than ours: that must be told";
-    EXPECT_EQ(tree.heaviest(work, is_parted, &Block::told), tree.find(heavy.hash(12)));
+    EXPECT_EQ(tree.heaviest(work, is_parted, &Block::header_order), tree.find(heavy.hash(12)));
     EXPECT_TRUE(tree.add(heavy.header(13)).block->parted);
     EXPECT_TRUE(tree.add(light.header(4)).block->parted) << "it comes again";
     EXPECT_FALSE(tree.find(main.hash(6))->parted || tree.find(main.hash(10))->parted);

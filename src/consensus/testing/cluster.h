@@ -115,7 +115,7 @@ class Cluster {
     void answer(NodeId id, size_t count = SIZE_MAX);
     /// Lets the node's timer expire, if it has one: time advances to it.
     void ring(NodeId id);
-    /// Writes the oldest `count` waiting records to the disk, and tells the engine.
+    /// Writes the oldest `count` waiting records to the disk, and notifies the engine.
     void sync(NodeId id, size_t count = SIZE_MAX);
     /// Makes the ledger's blocks survive a crash.
     void flush(NodeId id);
@@ -124,7 +124,7 @@ class Cluster {
     void restart(NodeId id);
     /// The journal is gone, and the ledger too if `with_store`; the node must be down.
     void lose_disk(NodeId id, bool with_store);
-    /// The host's answer to CatchUp: copies `from`'s blocks and tells the engine.
+    /// The host's answer to CatchUp: copies `from`'s blocks and notifies the engine.
     void copy_blocks(NodeId from, NodeId to);
     /// Answers the node's miner with a nonce that seals the header, or with a wrong one.
     void seal(NodeId id, bool rightly);

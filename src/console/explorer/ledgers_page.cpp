@@ -44,7 +44,7 @@ std::string bundles_panel(const Context& context, const Names& names) {
     const uint64_t first = std::min(context.asked.from.value_or(0), count - 1);
     std::string lines, links;
     for (const ledger::OpenBundle& open :
-         ledger::open_bundles(context.reader, first, bundles_shown, ledger::Told::names)) {
+         ledger::open_bundles(context.reader, first, bundles_shown, ledger::BundleDetail::names)) {
         const auto bundle = bundle_of(context, open);
         lines += row_of(
             names.translate("explorer.block.number", {names.block(open.record.since)}),

@@ -126,12 +126,12 @@ void Links::decide(Case& it, Fate fate) {
                           .awaited = rules_.set.asks_each_source()
                                          ? sources_of(it.bundle, here_, is_committed, counting)
                                          : 0};
-    tell_consenting(it, next.told());
+    notify_consenting(it, next.visible_state());
     if (it.record.fate == Fate::unknown) log_moves(it);
     put(it, next);
 }
 
-void Links::tell_consenting(const Case& it, Fate fate) {
+void Links::notify_consenting(const Case& it, Fate fate) {
     for (const chain::Move& move : it.bundle.moves) {
         if (move.from_ledger != here_) continue;
         const Consent consent = store_.consent(it.name, move.from);
@@ -143,10 +143,10 @@ void Links::tell_consenting(const Case& it, Fate fate) {
         });
         const bool waits = rules_.set.ends_consents() && has_failed(fate) &&
                            is_own_code(store_.host().code(move.from));
-        const bool is_told = (asks || waits) && consent == Consent::given;
-        if (is_told && fate == Fate::held) continue;  // another ledger has not paid yet
+        const bool is_notified = (asks || waits) && consent == Consent::given;
+        if (is_notified && fate == Fate::held) continue;  // another ledger has not paid yet
         store_.put_consent(it.name, move.from,
-                           is_told ? static_cast<Consent>(fate) : Consent::none);
+                           is_notified ? static_cast<Consent>(fate) : Consent::none);
     }
 }
 
@@ -205,7 +205,7 @@ Reason Links::on_claim(abi::Decoder& in) {
 // A consent that outlives the bundle's end was for no move of it.
 Reason Links::retract(const Hash32& bundle) {
     if (store_.consent(bundle, caller_) != Consent::given) return std::nullopt;
-    const Fate fate = store_.fate(bundle).told();
+    const Fate fate = store_.fate(bundle).visible_state();
     if (fate == Fate::preparing || fate == Fate::held) return "too late";
     store_.put_consent(bundle, caller_, Consent::refused);
     return std::nullopt;
@@ -426,7 +426,7 @@ Reason Links::record_statement(Case& it, const Hash32& participant, uint64_t bit
                               abi::Encoder().word(static_cast<uint64_t>(peer.fate)).take());
     }
     if (is_awaited && is_committed && peer.fate != Fate::committed) next.is_partial = true;
-    if (is_awaited) tell_consenting(it, next.told());
+    if (is_awaited) notify_consenting(it, next.visible_state());
     put(it, next);
     return std::nullopt;
 }

@@ -120,7 +120,7 @@ class Links {
     Reason receive_money(const Case& it, const Hash32& participant, const ForeignFate& peer);
     /// Whether the coordinator's decision proves where the account belongs now.
     [[nodiscard]] bool proves_new_home(const chain::Bundle& bundle, const chain::Move& move);
-    void tell_consenting(const Case& it, chain::Fate fate);
+    void notify_consenting(const Case& it, chain::Fate fate);
     void put(Case& it, FateRecord next);
     void log_moves(const Case& it);
     /// Whether this ledger knows all ledgers whose statements it will need.

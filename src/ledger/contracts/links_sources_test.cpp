@@ -74,7 +74,7 @@ struct Three {
     std::string finish(LinkedLedger& at, const Bundle& bundle, LinkedLedger& decides) {
         return at.call(relayer, encode_finish(bundle, decides.proof(bundle.name())));
     }
-    std::string tell(LinkedLedger& at, LinkedLedger& source, const Bundle& bundle) {
+    std::string relay_from(LinkedLedger& at, LinkedLedger& source, const Bundle& bundle) {
         return at.call(relayer, encode_acknowledge(source.id, bundle, source.proof(bundle.name())));
     }
     /// Takes all remaining steps, like a relayer.
@@ -121,7 +121,7 @@ TEST(LinkSources, MoneyArrivesWhenItsOwnLedgerHasPaid) {
     EXPECT_EQ(three.finish(three.shop, bundle, three.judge), "");
     EXPECT_EQ(three.shop.fate(bundle.name()), Fate::committed);
     EXPECT_EQ(three.at_shop(), U256{}) << "the bank has taken nothing yet";
-    EXPECT_EQ(three.tell(three.shop, three.bank, bundle), "that ledger has not finished it");
+    EXPECT_EQ(three.relay_from(three.shop, three.bank, bundle), "that ledger has not finished it");
     EXPECT_EQ(three.finish(three.bank, bundle, three.judge), "");
     const chain::StorageProof paid = three.bank.proof(bundle.name());
     for (int times = 0; times < 2; ++times) {
@@ -215,7 +215,7 @@ TEST(LinkSources, AJudgeThatSaysTwoThingsMovesNoMoneyOfOthers) {
         EXPECT_EQ(three.finish(three.bank, bundle, bank_pays ? three.judge : other_face), "");
         EXPECT_EQ(three.finish(three.shop, bundle, bank_pays ? other_face : three.judge), "");
         EXPECT_EQ(three.at_shop(), U256{});
-        EXPECT_EQ(three.tell(three.shop, three.bank, bundle), "");
+        EXPECT_EQ(three.relay_from(three.shop, three.bank, bundle), "");
         EXPECT_EQ(three.at_shop(), bank_pays ? ether : U256{});
         three.expect_all_backed();
     }
@@ -273,7 +273,7 @@ TEST(LinkSources, AConsentIsForWhatWasReallyPaid) {
             EXPECT_EQ(three.judge.call(ann, encode_cancel(bundle)), "");
         }
         EXPECT_EQ(three.finish(three.bank, bundle, three.judge), "");
-        EXPECT_EQ(three.tell(three.shop, three.bank, bundle), "");
+        EXPECT_EQ(three.relay_from(three.shop, three.bank, bundle), "");
         const Fate end = is_paid ? Fate::committed : Fate::aborted;
         EXPECT_EQ(fate_of(), U256(static_cast<uint64_t>(end)));
         EXPECT_EQ(claim(), end);

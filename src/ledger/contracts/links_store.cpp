@@ -102,7 +102,7 @@ U256 encode_fate(const FateRecord& record) {
                 (record.is_kept ? kept_bit : 0) | (record.is_late ? late_bit : 0) |
                 record.counting << places_bits};
 }
-chain::Fate FateRecord::told() const {
+chain::Fate FateRecord::visible_state() const {
     if (is_partial) return chain::Fate::aborted;
     return fate == chain::Fate::committed && awaited != 0 ? chain::Fate::held : fate;
 }

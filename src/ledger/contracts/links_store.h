@@ -66,7 +66,7 @@ struct FateRecord {
     bool operator==(const FateRecord&) const = default;
 
     /// The answer to contracts here: committed only once all ledgers have paid.
-    [[nodiscard]] chain::Fate told() const;
+    [[nodiscard]] chain::Fate visible_state() const;
 };
 FateRecord decode_fate(const U256& slot);
 U256 encode_fate(const FateRecord& record);

@@ -25,7 +25,7 @@ Reason Links::on_send(abi::Decoder& in) {
 Reason Links::on_fate_of(abi::Decoder& in) {
     const Hash32 bundle = in.hash();
     if (!in.done()) return malformed;
-    output = abi::Encoder().word(static_cast<uint64_t>(store_.fate(bundle).told())).take();
+    output = abi::Encoder().word(static_cast<uint64_t>(store_.fate(bundle).visible_state())).take();
     return std::nullopt;
 }
 

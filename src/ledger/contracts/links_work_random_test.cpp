@@ -197,23 +197,23 @@ class MinedWorld {
         for (const Side& at : sides_) {
             std::map<Hash32, BundlePart> parts;
             std::map<Hash32, chain::StorageProof> proofs;
-            for (const Side& told : sides_) {
-                parts[told.id] = told.part(name);
-                if (told.id == at.id) continue;
-                if (told.id != mined_.id) {
-                    proofs[told.id] = (told.id == bank_.id ? bank_ : shop_).proof(name);
+            for (const Side& informed : sides_) {
+                parts[informed.id] = informed.part(name);
+                if (informed.id == at.id) continue;
+                if (informed.id != mined_.id) {
+                    proofs[informed.id] = (informed.id == bank_.id ? bank_ : shop_).proof(name);
                     continue;
                 }
-                parts.erase(told.id);
+                parts.erase(informed.id);
                 const Trail known = trail(at);
                 const Height final = known.milestones[known.final].height;
                 const Reader reader = mined_.chain.reader();
                 if (final == Height{} || final.previous() < reader.oldest_state()) continue;
-                proofs[told.id] = pow_link_proof(reader, name, final.previous()).value();
+                proofs[informed.id] = pow_link_proof(reader, name, final.previous()).value();
                 const U256 fate =
                     reader.slot(links_address(), fate_slot(name), final.previous()).value();
-                parts[told.id] = {.record = decode_fate(fate),
-                                  .time = proofs[told.id].block.header.timestamp};
+                parts[informed.id] = {.record = decode_fate(fate),
+                                      .time = proofs[informed.id].block.header.timestamp};
             }
             for (const LinkStep& step : next_steps(bundle, parts)) {
                 if (step.at != at.id || (is_lazy && random_.chance(1, 2))) continue;

@@ -35,7 +35,7 @@ std::optional<uint64_t> room_of_word(uint64_t word) {
     return word == 0 ? std::nullopt : std::optional(word - 1);
 }
 
-void tell(Storage& storage, const Address& caller, const MemberNote& note) {
+void emit_note(Storage& storage, const Address& caller, const MemberNote& note) {
     storage.emit(noted_event, abi::word_of(note.id.value), abi::word_of(caller),
                  abi::Encoder()
                      .hash(word_of_zone(note.zone))
@@ -131,14 +131,14 @@ Reason take_zone(Storage& storage, const Address& caller, NodeId id, const Hash3
     const auto name = zone_of_word(zone);
     if (!name) return "the zone's name has to be visible ASCII without blanks";
     storage.write(zone_slot(id), number_of_bytes(zone.view()));
-    tell(storage, caller, note_of(storage, id));
+    emit_note(storage, caller, note_of(storage, id));
     return std::nullopt;
 }
 
 Reason take_room(Storage& storage, const Address& caller, NodeId id, uint64_t gigabytes) {
     if (gigabytes > room_gb_max) return "more room than there is anywhere";
     storage.write(room_slot(id), U256(gigabytes + 1));
-    tell(storage, caller, note_of(storage, id));
+    emit_note(storage, caller, note_of(storage, id));
     return std::nullopt;
 }
 
@@ -157,7 +157,7 @@ Reason take_absence(Storage& storage, const Address& caller, NodeId id, uint64_t
         note.away_until = until;
     }
     storage.write(away_slot(id), U256(0, 0, note.away_since, note.away_until));
-    tell(storage, caller, note);
+    emit_note(storage, caller, note);
     return std::nullopt;
 }
 

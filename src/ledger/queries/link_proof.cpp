@@ -130,7 +130,7 @@ std::vector<chain::Bundle> decided_bundles(const Reader& reader, Height height) 
 }
 
 std::vector<OpenBundle> open_bundles(const Reader& reader, uint64_t from, size_t count_max,
-                                     Told told) {
+                                     BundleDetail detail) {
     const ReadSlot read = links_slots(reader);
     BegunBundles begun(reader);
     std::vector<OpenBundle> found;
@@ -139,7 +139,7 @@ std::vector<OpenBundle> open_bundles(const Reader& reader, uint64_t from, size_t
         const Hash32 name{read(open_slot(place)).to_big_endian()};
         const FateRecord record = decode_fate(read(fate_slot(name)));
         found.push_back({.name = name, .record = record, .bundle = {}});
-        if (told == Told::moves) found.back().bundle = begun.find(name, record.since);
+        if (detail == BundleDetail::moves) found.back().bundle = begun.find(name, record.since);
     }
     return found;
 }

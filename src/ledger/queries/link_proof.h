@@ -44,9 +44,9 @@ struct OpenBundle {
     FateRecord record;
     std::optional<chain::Bundle> bundle;  ///< null: this node never had its block
 };
-enum class Told : uint8_t { names, moves };
+enum class BundleDetail : uint8_t { names, moves };
 /// At most `count_max`, starting at `from`. Moves are read from their blocks, which costs more.
 std::vector<OpenBundle> open_bundles(const Reader& reader, uint64_t from, size_t count_max,
-                                     Told told = Told::moves);
+                                     BundleDetail detail = BundleDetail::moves);
 
 }  // namespace holdfast::ledger

@@ -61,8 +61,9 @@ class AllStates : public ::testing::Test {
             for (const auto& place : places) {
                 const auto& [column, key] = place;
                 const auto was = then[height].find(place);
-                const auto told = value_after(reader.view(), column, key, height, reader.head());
-                ASSERT_EQ(told,
+                const auto recorded =
+                    value_after(reader.view(), column, key, height, reader.head());
+                ASSERT_EQ(recorded,
                           was == then[height].end() ? std::nullopt : std::optional(was->second))
                     << "after block " << height.value;
             }

@@ -287,7 +287,7 @@ void UndoRecorder::finish(Height height, env::Batch& batch) {
 }
 
 Height first_undo_height(env::StateStore& store, Height head) {
-    if (const auto told = meta_number(store, keys::undo_from)) return Height(*told);
+    if (const auto recorded = meta_number(store, keys::undo_from)) return Height(*recorded);
     const Height first = head.next();
     store.erase_range(env::Column::undo, {}, keys::of_height(first));
     store.write({{env::Column::meta, to_bytes(keys::undo_from), encode_number(first.value)}});

@@ -40,7 +40,7 @@ void EarlierBlocks::look() {
     const Height lowest = context_.reader().lowest_block();
     if (lowest <= archived().next()) {
         is_lacking_ = false;
-        if (std::exchange(is_told_, false))
+        if (std::exchange(is_logged_, false))
             context_.log().info("archive", "blocks from {} on are here", lowest);
         return;
     }
@@ -48,7 +48,7 @@ void EarlierBlocks::look() {
     if (is_fetching_()) return;
     const NodeId source = next_source();
     if (source == NodeId{}) return;
-    if (!std::exchange(is_told_, true))
+    if (!std::exchange(is_logged_, true))
         context_.log().info("archive", "blocks {} to {} are fetched from peers", archived().next(),
                             lowest.previous());
     source_ = source;

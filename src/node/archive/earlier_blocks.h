@@ -48,7 +48,7 @@ class EarlierBlocks {
     const ArchiveMap& map_;
     IsFetching is_fetching_;
     bool is_lacking_ = false;      ///< as far as is known
-    bool is_told_ = false;         ///< it was logged
+    bool is_logged_ = false;       ///< it was logged
     bool is_busy_ = false;         ///< a lane checks the answer
     std::optional<Height> asked_;  ///< for blocks up to there...
     NodeId source_;                ///< ...this one, who has sent `bytes_` of them

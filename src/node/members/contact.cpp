@@ -65,9 +65,9 @@ void Contact::on_tick() {
         connectivity_.unreachable = std::move(unreachable);
         look();
     }
-    if (silent == told_silent_) return;
-    told_silent_ = std::move(silent);
-    silent_(told_silent_);
+    if (silent == reported_silent_) return;
+    reported_silent_ = std::move(silent);
+    silent_(reported_silent_);
 }
 
 std::optional<Instant> Contact::deadline() const {
@@ -155,7 +155,7 @@ void Contact::look() {
             const bool is_lost = one.lost_at && !is_reachable(member.id);
             one.since_ms = is_lost ? one.lost_ms : context_.ports.clock.wall_millis();
         }
-        if (const auto changes = one.gate.tell(now, changed)) tell(member.id, one, *changes);
+        if (const auto changes = one.gate.admit(now, changed)) log_change(member.id, one, *changes);
     }
     std::erase_if(peers_, [this](const auto& entry) {
         return context_.members.find(entry.first) == nullptr &&
@@ -163,7 +163,7 @@ void Contact::look() {
     });
 }
 
-void Contact::tell(NodeId id, const Peer& peer, uint64_t changes) const {
+void Contact::log_change(NodeId id, const Peer& peer, uint64_t changes) const {
     const std::string text = count_text() + changes_text(changes);
     if (peer.is_here) return context_.log().info("node", "member {} is in touch: {}", id, text);
     // All members close the connection to a node that lost its seat: there is nothing to repair.

@@ -66,7 +66,7 @@ class Contact {
     [[nodiscard]] bool is_reachable(NodeId id) const;
     [[nodiscard]] bool is_silent(const Peer& peer) const;
     [[nodiscard]] bool is_here(NodeId id) const;
-    void tell(NodeId id, const Peer& peer, uint64_t changes) const;
+    void log_change(NodeId id, const Peer& peer, uint64_t changes) const;
 
     void watch_members();
     void compare_clocks();
@@ -76,7 +76,7 @@ class Contact {
     Silent silent_;
     health::Detector detector_;
     std::optional<uint64_t> watched_epoch_;  ///< of the members that it watches
-    std::vector<NodeId> told_silent_;
+    std::vector<NodeId> reported_silent_;
     std::optional<std::vector<NodeId>> reachable_;  ///< by ascending id
     bool had_company_ = false;
     Instant progress_at_;

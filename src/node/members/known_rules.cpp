@@ -16,15 +16,15 @@ void KnownRules::on_tick() {
     next_ = context_.now() + interval;
     context_.broadcast(env::Priority::bulk, RulesKnown{context_.config.newest_rules});
     const bool is_hosted = context_.genesis.traits().is_private;
-    std::erase_if(told_, [&](const auto& one) {
+    std::erase_if(announced_, [&](const auto& one) {
         return one.second.at + (is_hosted ? hosted_silent_after : silent_after) < context_.now();
     });
 }
 
 std::vector<std::pair<NodeId, chain::RuleSet>> KnownRules::all() const {
     std::vector<std::pair<NodeId, chain::RuleSet>> result;
-    result.reserve(told_.size());
-    for (const auto& [id, told] : told_) result.emplace_back(id, told.newest);
+    result.reserve(announced_.size());
+    for (const auto& [id, announced] : announced_) result.emplace_back(id, announced.newest);
     return result;
 }
 

@@ -12,22 +12,22 @@ class KnownRules {
   public:
     explicit KnownRules(const Context& context) : context_(context) {}
 
-    void on_told(NodeId from, const RulesKnown& told) {
-        told_[from] = {told.newest, context_.now()};
+    void on_announced(NodeId from, const RulesKnown& announced) {
+        announced_[from] = {announced.newest, context_.now()};
     }
-    /// Tells the peers, now and then.
+    /// Notifies the peers, now and then.
     void on_tick();
     [[nodiscard]] std::optional<Instant> deadline() const { return next_; }
     /// By peers that have spoken of late, by ascending id.
     [[nodiscard]] std::vector<std::pair<NodeId, chain::RuleSet>> all() const;
 
   private:
-    struct Told {
+    struct Announcement {
         chain::RuleSet newest;
         Instant at;
     };
     const Context& context_;
-    std::map<NodeId, Told> told_;
+    std::map<NodeId, Announcement> announced_;
     Instant next_;
 };
 

@@ -53,7 +53,7 @@ void Turns::warn(NodeId from, const chain::Continuation& next, const Error& why)
         from, next.height, describe(why));
 }
 
-void Turns::on_told(NodeId from, ByteView continuations) {
+void Turns::on_announced(NodeId from, ByteView continuations) {
     if (context_.stopped() || !context_.traits.members_vote) return;
     auto all = chain::decode_continuations(continuations);
     if (!all) {

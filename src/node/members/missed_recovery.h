@@ -19,7 +19,7 @@ class Turns {
     Turns(const Context& context, Hooks hooks) : context_(context), hooks_(std::move(hooks)) {}
 
     /// A peer greeted with another instance, and sent these: chain::encode_continuations.
-    void on_told(NodeId from, ByteView continuations);
+    void on_announced(NodeId from, ByteView continuations);
 
   private:
     /// Whether the operators' approval of `all[next]` is valid here. Those before it are.

@@ -22,7 +22,7 @@ void Peers::start() {
     outsiders_.followers = ledger::followers(reader, context_.genesis);
     outsiders_.barred = ledger::why_barred(reader, context_.genesis, context_.config.self);
     former_members_stay_ = true;  // if there are any
-    tell();
+    publish_peers();
 }
 
 void Peers::on_executed(const ledger::Executed& executed) {
@@ -34,14 +34,14 @@ void Peers::on_members_changed() {
     former_members_stay_ = true;
     HF_SOMETIMES("node.former_members_stay");
     former_keys_until_ = context_.now() + former_keys_stay;
-    tell();
+    publish_peers();
 }
 
 void Peers::on_tick() {
     part_from_former_members();
     if (!former_keys_until_ || context_.now() < *former_keys_until_) return;
     former_keys_until_.reset();
-    tell();
+    publish_peers();
 }
 
 // A node learns from its peers that the ledger names other keys for it. If they refused its former
@@ -58,7 +58,7 @@ PeerSet Peers::with_former_keys(PeerSet peers) const {
 }
 
 // Former members have blocks too, and perhaps no other peer does.
-void Peers::tell() {
+void Peers::publish_peers() {
     const PeerSet peers = former_keys_until_ ? with_former_keys(all()) : all();
     for (const chain::Member& peer : peers.members.members)
         transport_keys_.insert_or_assign(peer.id, peer.transport_key);
@@ -98,7 +98,7 @@ void Peers::part_from_former_members() {
     const auto is_member = [this](NodeId id) { return context_.members.find(id) != nullptr; };
     if (!std::ranges::all_of(counted_(), is_member)) return;
     former_members_stay_ = false;
-    tell();
+    publish_peers();
 }
 
 // Off the node's thread: there may be many candidates.
@@ -127,7 +127,7 @@ void Peers::look_for_followers() {
             if (found->followers == outsiders_.followers) return;
             outsiders_.followers = std::move(found->followers);
             HF_SOMETIMES("bft.followers_changed");
-            tell();
+            publish_peers();
         });
 }
 

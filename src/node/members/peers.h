@@ -30,7 +30,7 @@ class Peers {
     [[nodiscard]] static bool any_peer_may_send(const Message& message);
 
   private:
-    void tell();
+    void publish_peers();
     /// Null: the ledger does not name this node.
     [[nodiscard]] const chain::Member* named_self() const;
     void part_from_former_members();

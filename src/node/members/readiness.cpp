@@ -123,22 +123,22 @@ bool Readiness::is_elected() const {
 void Readiness::look_at_leader(NodeId leader) {
     if (!is_elected()) return;
     if (leader != NodeId{}) led_ = moment();
-    const bool changed = leader != NodeId{} && leader != leader_told_;
-    if (changed) leader_told_ = leader;
-    const auto changes = leader_gate_.tell(context_.now(), changed);
+    const bool changed = leader != NodeId{} && leader != leader_logged_;
+    if (changed) leader_logged_ = leader;
+    const auto changes = leader_gate_.admit(context_.now(), changed);
     if (!changes) return;
     if (*changes > 1)
         context_.log().warn("node", "node {} leads{}: look at the network and the disks",
-                            leader_told_, changes_text(*changes));
+                            leader_logged_, changes_text(*changes));
     else
-        context_.log().info("node", "node {} leads", leader_told_);
+        context_.log().info("node", "node {} leads", leader_logged_);
 }
 
 // Blocks have their proposer's time, and members refuse those that are too far ahead.
 void Readiness::look_at_clock() {
     const int64_t ahead = context_.clock_ahead_ms();
     const bool is_off = context_.is_clock_off();
-    const auto changes = clock_gate_.tell(context_.now(), is_off != is_clock_off_);
+    const auto changes = clock_gate_.admit(context_.now(), is_off != is_clock_off_);
     is_clock_off_ = is_off;
     if (changes && is_off)
         context_.log().warn("node",
@@ -165,7 +165,7 @@ std::string Readiness::time_ahead_text() const {
 
 void Readiness::look_at_ledger_time() {
     const std::string text = time_ahead_text();
-    const auto changes = time_gate_.tell(context_.now(), text.empty() == is_time_ahead_);
+    const auto changes = time_gate_.admit(context_.now(), text.empty() == is_time_ahead_);
     is_time_ahead_ = !text.empty();
     if (changes && is_time_ahead_)
         context_.log().warn("node", "{}{}", text, changes_text(*changes));
@@ -177,7 +177,7 @@ void Readiness::look_at_verdict() {
     const Verdict verdict = judge();
     const bool changed = verdict.obstacle != seen_;
     seen_ = verdict.obstacle;
-    const auto changes = gate_.tell(context_.now(), changed);
+    const auto changes = gate_.admit(context_.now(), changed);
     if (!changes) return;
     const std::string more = changes_text(*changes);
     if (verdict.obstacle == Obstacle::none)

@@ -99,7 +99,7 @@ class Readiness {
     bool is_given_up_ = false;               ///< by a recovery
     std::optional<uint64_t> outside_epoch_;  ///< of the members that were searched for it
 
-    NodeId leader_told_;
+    NodeId leader_logged_;
     LogGate leader_gate_, gate_, clock_gate_, time_gate_;
     bool is_time_ahead_ = false;
     bool is_clock_off_ = false;

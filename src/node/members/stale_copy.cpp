@@ -8,7 +8,7 @@
 namespace holdfast::node {
 namespace {
 
-constexpr Duration tell_every = 5s;
+constexpr Duration journal_announce_interval = 5s;
 constexpr size_t earlier_max = 8, journals_max = 8;
 
 }  // namespace
@@ -49,20 +49,20 @@ journal::Ending OldCopies::journal_ending() const {
 // first promise. Then the report is repeated before that promise, since a later boot must not start
 // without it.
 void OldCopies::before_engine_send() {
-    if (has_told_promises_ || is_idle()) return;
-    has_told_promises_ = hooks_.synced() != consensus::Token{};
-    if (greeted_ && !has_told_promises_) return;
+    if (has_announced_promises_ || is_idle()) return;
+    has_announced_promises_ = hooks_.synced() != consensus::Token{};
+    if (greeted_ && !has_announced_promises_) return;
     greeted_ = true;
-    tell_all();
+    announce_to_all();
 }
 
-void OldCopies::tell_all() {
-    next_ = context_.now() + tell_every;
+void OldCopies::announce_to_all() {
+    next_ = context_.now() + journal_announce_interval;
     for (const chain::Member& member : context_.members.members)
-        if (member.id != context_.config.self) tell(member.id);
+        if (member.id != context_.config.self) announce_to(member.id);
 }
 
-void OldCopies::tell(NodeId to) {
+void OldCopies::announce_to(NodeId to) {
     const auto history = histories_.find(to);
     context_.send(to, env::Priority::consensus,
                   JournalNotice{.mine = now(),
@@ -112,7 +112,7 @@ void OldCopies::record_notice(NodeId from, const JournalNotice& notice) {
         history.reminder = reported;
         if (notice.yours.boot == mine_.boot && notice.yours.last >= now().last) return;
     }
-    tell(from);
+    announce_to(from);
 }
 
 void OldCopies::accept(NodeId from, const JournalBoot& reported) {
@@ -195,7 +195,7 @@ void OldCopies::on_tick() {
         is_noted_ = true;
         context_.once_flushed([] {});
     }
-    if (greeted_ && context_.now() >= next_) tell_all();
+    if (greeted_ && context_.now() >= next_) announce_to_all();
 }
 
 }  // namespace holdfast::node

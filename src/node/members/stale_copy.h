@@ -50,8 +50,8 @@ class OldCopies {
 
     [[nodiscard]] bool is_idle() const { return mine_.incarnation == 0 || is_ending_; }
     [[nodiscard]] JournalBoot now() const;
-    void tell(NodeId to);
-    void tell_all();
+    void announce_to(NodeId to);
+    void announce_to_all();
     void record_notice(NodeId from, const JournalNotice& notice);
     [[nodiscard]] bool is_newest(const PeerHistory& history, const JournalBoot& answered) const;
     void accept(NodeId from, const JournalBoot& reported);
@@ -65,7 +65,7 @@ class OldCopies {
     std::map<NodeId, PeerHistory> histories_;
     std::set<NodeId> contradicted_by_;  ///< members that know more than this journal has
     Instant next_;
-    bool greeted_ = false, has_told_promises_ = false;
+    bool greeted_ = false, has_announced_promises_ = false;
     bool is_noted_ = false;   ///< the store has a note of this boot
     bool is_ending_ = false;  ///< the node is about to restart without this journal
 };

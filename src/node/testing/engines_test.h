@@ -41,7 +41,7 @@ class DictatorEngine final : public consensus::Engine {
             members_changed_ = *changed;
         if (auto* synced = std::get_if<consensus::Synced>(&input))
             if (synced->position >= next_) next_ = synced->position.next();
-        if (auto* told = std::get_if<consensus::Silent>(&input)) silent = told->members;
+        if (auto* reported = std::get_if<consensus::Silent>(&input)) silent = reported->members;
         if (std::holds_alternative<consensus::Durable>(input) && self_.value == 1) ask(out);
     }
     [[nodiscard]] consensus::EngineStatus status() const override { return {.role = "dictator"}; }

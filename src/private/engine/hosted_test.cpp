@@ -19,9 +19,9 @@ class Member {
     }
     void pay() { answer(make_buffer(Bytes(150))); }
     void want_no_empty(bool is_so) {
-        const FromHost told = Condition{
+        const FromHost reported = Condition{
             .state = Condition::State::current, .mark = mark_, .note = {}, .wants_no_empty = is_so};
-        step(consensus::Received{.from = host_ledger, .bytes = encode(told)});
+        step(consensus::Received{.from = host_ledger, .bytes = encode(reported)});
     }
     /// The seconds in which it had a block.
     std::vector<int> run(int seconds) {

@@ -24,7 +24,7 @@ struct Post {
     uint64_t number = 0;
     Buffer payload;
 };
-/// Answer when everything that the host ledger has ordered by now was told.
+/// Answer when everything that the host ledger has ordered by now was reported.
 struct Ask {
     consensus::ReadId read;
 };
@@ -40,17 +40,17 @@ struct Ordered {
 /// The answer to Ask.
 struct Reached {
     consensus::ReadId read;
-    Bytes mark;  ///< of the last payload that was told
+    Bytes mark;  ///< of the last payload that was reported
 };
 /// How things are with the host ledger. Sent at each change, and again and again.
 struct Condition {
     enum class State : uint8_t {
-        current,  ///< it answers, and everything that it has ordered was told
-        behind,   ///< it answers, and there is more to tell
+        current,  ///< it answers, and everything that it has ordered was reported
+        behind,   ///< it answers, and there is more to report
         silent,   ///< it does not answer, or not for this node
     };
     State state = State::silent;
-    Bytes mark;        ///< of the last payload that was told
+    Bytes mark;        ///< of the last payload that was reported
     std::string note;  ///< unless current: what is wrong, and what to do
     /// Operators approve a restart after the newest block, and an empty one would void that.
     bool wants_no_empty = false;

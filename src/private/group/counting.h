@@ -33,7 +33,7 @@ class Counting {
         Bytes bytes;
         Mark mark;
     };
-    /// What a member tells the others.
+    /// What a member sends to the others.
     struct Messages {
         NodeId from;
         Bytes bytes;

@@ -12,7 +12,7 @@
 namespace holdfast::group {
 namespace {
 
-/// Private blocks that are told but not executed.
+/// Private blocks that are reported but not executed.
 constexpr uint64_t ahead_max = 64;
 /// A node without a key waits for another member to make one.
 constexpr Duration search_again_after = 5s;

@@ -16,7 +16,7 @@ namespace {
 using State = hosted::Condition::State;
 
 constexpr Duration idle_pause = 50ms, busy_pause = 2ms, error_pause = 200ms;
-constexpr Duration tell_every = 1s;
+constexpr Duration report_interval = 1s;
 
 }  // namespace
 
@@ -35,7 +35,7 @@ void Room::on_engine(hosted::ToHost message) {
                        is_all_read_ = false;
                    },
                    [&](const hosted::Post& it) {
-                       if (too_large_ && it.number == too_large_->number) tells_too_large_ = true;
+                       if (too_large_ && it.number == too_large_->number) reports_too_large_ = true;
                        if (it.number <= last_number_) return;  // sent again
                        last_number_ = it.number;
                        waiting_.push_back({.type = sealing::ContentType::payload,
@@ -56,12 +56,12 @@ Room::Round Room::work(Instant now, uint64_t clock_s) {
     if (done && is_all_read_)
         for (const consensus::ReadId read : std::exchange(reads_, {}))
             round.to_engine.emplace_back(hosted::Reached{.read = read, .mark = mark_});
-    if (is_all_read_ && counting_.key()->record.post != told_key_) {
+    if (is_all_read_ && counting_.key()->record.post != reported_key_) {
         round.key = counting_.key()->record;
-        told_key_ = round.key->post;
+        reported_key_ = round.key->post;
     }
-    if (std::exchange(tells_too_large_, false)) round.to_engine.emplace_back(*too_large_);
-    tell_condition(now, done, round);
+    if (std::exchange(reports_too_large_, false)) round.to_engine.emplace_back(*too_large_);
+    report_condition(now, done, round);
     round.pause = done ? pause(now) : error_pause;
     return round;
 }
@@ -95,7 +95,7 @@ Status Room::go_on(Instant now, uint64_t clock_s, Round& round) {
     return is_all_read_ && !round.stop ? write(now) : Status{};
 }
 
-void Room::tell_condition(Instant now, const Status& done, Round& round) {
+void Room::report_condition(Instant now, const Status& done, Round& round) {
     hosted::Condition condition{.state = State::current, .mark = mark_, .note = {}};
     if (!done) {
         const Error& why = done.error();
@@ -112,11 +112,11 @@ void Room::tell_condition(Instant now, const Status& done, Round& round) {
     }
     condition.wants_no_empty = setup_.awaits_operator ||
                                (setup_.approvals && setup_.approvals->are_open(counting_.height()));
-    const bool is_news = condition.state != told_.state || condition.note != told_.note ||
-                         condition.wants_no_empty != told_.wants_no_empty;
-    if (!is_news && told_at_ && now < *told_at_ + tell_every) return;
-    told_at_ = now;
-    told_ = condition;
+    const bool is_news = condition.state != reported_.state || condition.note != reported_.note ||
+                         condition.wants_no_empty != reported_.wants_no_empty;
+    if (!is_news && reported_at_ && now < *reported_at_ + report_interval) return;
+    reported_at_ = now;
+    reported_ = condition;
     round.to_engine.emplace_back(std::move(condition));
 }
 

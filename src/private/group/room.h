@@ -78,7 +78,7 @@ class Room {
 
     [[nodiscard]] Duration pause(Instant now) const;
     Status go_on(Instant now, uint64_t clock_s, Round& round);
-    void tell_condition(Instant now, const Status& done, Round& round);
+    void report_condition(Instant now, const Status& done, Round& round);
 
     // reading.cpp
     Status find_place(Instant now);
@@ -152,7 +152,7 @@ class Room {
     std::deque<Item> waiting_;                   ///< to be posted: a payload, messages, or both
     uint64_t last_number_ = 0;                   ///< of hosted::Post
     std::optional<hosted::TooLarge> too_large_;  ///< the last payload that was given up
-    bool tells_too_large_ = false;
+    bool reports_too_large_ = false;
     std::optional<Sent> sent_;
     struct Refused {
         Error why;
@@ -160,9 +160,9 @@ class Room {
     };
     std::optional<Refused> refused_;
     std::optional<Instant> key_differs_since_;
-    Hash32 told_key_;
-    hosted::Condition told_;
-    std::optional<Instant> told_at_;
+    Hash32 reported_key_;
+    hosted::Condition reported_;
+    std::optional<Instant> reported_at_;
 };
 
 }  // namespace holdfast::group

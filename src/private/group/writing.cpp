@@ -152,7 +152,7 @@ bool Room::give_up_if_too_large(size_t post_bytes) {
     refused_.reset();
     if (item.type == sealing::ContentType::payload) {
         too_large_ = {.number = item.number, .bytes_max = bytes_max};
-        tells_too_large_ = true;
+        reports_too_large_ = true;
         return true;
     }
     for (Bytes& part : Outbox::split(item.content, bytes_max))

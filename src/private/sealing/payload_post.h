@@ -1,5 +1,5 @@
-// What members of a private ledger post: a payload, or what their nodes tell each other. Sealed by
-// the group key, signed inside by a member, and valid in one transaction only.
+// What members of a private ledger post: a payload, or what their nodes send to each other. Sealed
+// by the group key, signed inside by a member, and valid in one transaction only.
 #pragma once
 
 #include "base/result.h"

@@ -94,7 +94,7 @@ void PrivateNetwork::work() {
         group::Room::Round round = room_.work(now, clock_s());
         for (const hosted::FromHost& message : round.to_engine) {
             if (const auto* condition = std::get_if<hosted::Condition>(&message))
-                tell_problem(*condition);
+                log_problem(*condition);
             const Buffer bytes = hosted::encode(message);
             setup_.node.received(hosted::host_ledger,
                                  node::encode_message(node::EngineMessage{*bytes}));
@@ -102,7 +102,7 @@ void PrivateNetwork::work() {
         for (auto& [from, message] : round.messages) setup_.node.received(from, std::move(message));
         for (const Error& warning : round.warnings)
             logger_.warn("private", "{}", describe(warning));
-        if (round.key) tell_key(*round.key);
+        if (round.key) log_key(*round.key);
         if (round.restarts) {
             logger_.info("private", "the operators have approved a restart after block {}",
                          round.restarts->back().height);
@@ -148,7 +148,7 @@ void PrivateNetwork::pass_approval() {
 }
 
 // So that members can compare it by telephone.
-void PrivateNetwork::tell_key(const sealing::KeyRecord& key) {
+void PrivateNetwork::log_key(const sealing::KeyRecord& key) {
     constexpr size_t shown_digits = 16;
     std::vector<uint64_t> members;
     for (const sealing::GroupMember& member : key.members) members.push_back(member.id.value);
@@ -156,11 +156,11 @@ void PrivateNetwork::tell_key(const sealing::KeyRecord& key) {
                  to_hex(key.post.view()).substr(0, shown_digits), fmt::join(members, ", "));
 }
 
-void PrivateNetwork::tell_problem(const hosted::Condition& condition) {
+void PrivateNetwork::log_problem(const hosted::Condition& condition) {
     const std::string problem =
         condition.state == hosted::Condition::State::silent ? condition.note : "";
-    if (problem == told_) return;
-    told_ = problem;
+    if (problem == logged_problem_) return;
+    logged_problem_ = problem;
     if (problem.empty())
         logger_.info("private", "the shared ledger takes and shows posts again");
     else

@@ -51,14 +51,14 @@ class PrivateNetwork final : public net::Network {
     void work();
     void offer_plan(Instant now);
     void pass_approval();
-    void tell_problem(const hosted::Condition& condition);
-    void tell_key(const sealing::KeyRecord& key);
+    void log_problem(const hosted::Condition& condition);
+    void log_key(const sealing::KeyRecord& key);
 
     Setup setup_;
     std::shared_ptr<const group::Approvals> approvals_;
     group::Room room_;
     Logger logger_;
-    std::string told_;                         ///< the last problem in the log
+    std::string logged_problem_;               ///< the last problem in the log
     std::optional<chain::Continuation> plan_;  ///< in the file
     Instant plan_again_at_;
 

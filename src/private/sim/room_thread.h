@@ -20,7 +20,7 @@ class RoomThread : public std::enable_shared_from_this<RoomThread> {
     void take(NodeId to, const Buffer& message);
     [[nodiscard]] group::Room& room() { return room_; }
 
-    /// The room wants the node to stop. Empty: the node is told.
+    /// The room wants the node to stop. Empty: the node is notified.
     std::function<void(const Error&)> on_stop;
     std::function<void(const chain::Continuations&)> on_restart;
 

@@ -127,7 +127,7 @@ std::string signal_name(int signal) {
 }
 
 /// The most informative line: a sanitizer's summary, or else the last one.
-std::string most_telling_line(std::string_view text) {
+std::string most_relevant_line(std::string_view text) {
     std::string_view found;
     while (!text.empty()) {
         const size_t end = text.find('\n');
@@ -246,7 +246,7 @@ class Pool::Child {
         outcome.seed = seed_;
         outcome.verdict = Verdict::crash;
         if (!outcome.violations.empty()) return finished;
-        const std::string cause = most_telling_line(stderr_tail());
+        const std::string cause = most_relevant_line(stderr_tail());
         Violation violation{.checker = {}, .what = cause, .at = outcome.simulated};
         if (stuck_) {
             violation.checker = "watchdog";

@@ -14,12 +14,12 @@ class BftRecords final : public Checker {
                   const std::vector<consensus::JournalRecord>& records,
                   consensus::JournalHealth /*health*/, uint64_t /*incarnation*/) override {
         bft_->on_start(node, records);
-        tell();
+        report_problems();
     }
     void on_effects(NodeId node, const consensus::Engine& /*engine*/,
                     std::span<const consensus::Effect> effects) override {
         bft_->on_effects(node, effects);
-        tell();
+        report_problems();
     }
     void on_platter(NodeId node, consensus::Token token) override { bft_->on_platter(node, token); }
     void on_send(NodeId /*from*/, NodeId /*to*/, ByteView message) override {
@@ -33,7 +33,7 @@ class BftRecords final : public Checker {
     }
 
   private:
-    void tell() {
+    void report_problems() {
         for (std::string& problem : bft_->take_problems()) violated(std::move(problem));
     }
     std::shared_ptr<BftModel> bft_;

@@ -53,24 +53,24 @@ class BftCheckers : public ::testing::Test, public Stage {
     [[nodiscard]] NodeView view(NodeId node) const override { return {.id = node, .up = true}; }
 
     template <class F>
-    void tell(F what) {
+    void notify(F what) {
         for (const auto& checker : checkers_) what(*checker);
     }
     void start(NodeId node, const std::vector<consensus::JournalRecord>& records) {
-        tell([&](Checker& it) {
+        notify([&](Checker& it) {
             it.on_start(node, {.applied = {}, .mark = {}, .members = {}}, records,
                         consensus::JournalHealth::intact, 100 + node.value);
         });
     }
     void effects(NodeId node, const std::vector<consensus::Effect>& what) {
-        tell([&](Checker& it) { it.on_effects(node, engines_[node], what); });
+        notify([&](Checker& it) { it.on_effects(node, engines_[node], what); });
     }
     void write(NodeId node, const bft::Record& record, bool is_torn = false) {
         const Token token = ++tokens_[node];
         const Buffer bytes = bft::encode(record);
         journals_[node].push_back({token, bytes});
         effects(node, {consensus::Persist{token, bytes}});
-        if (!is_torn) tell([&](Checker& it) { it.on_platter(node, token); });
+        if (!is_torn) notify([&](Checker& it) { it.on_platter(node, token); });
     }
     [[nodiscard]] SignedStatement signed_by(NodeId node, const Statement& statement) const {
         return {statement,
@@ -124,7 +124,7 @@ class BftCheckers : public ::testing::Test, public Stage {
         const Buffer bytes = bft::encode(body);
         if (!is_lie) effects(from, {consensus::Send{two, bytes}});
         const Buffer message = node::encode_message(node::EngineMessage{*bytes});
-        tell([&](Checker& it) {
+        notify([&](Checker& it) {
             if (is_lie)
                 it.on_lie(from, two, *message);
             else
@@ -144,7 +144,7 @@ class BftCheckers : public ::testing::Test, public Stage {
     std::set<std::string> findings() {
         std::set<std::string> names;
         finding_texts_.clear();
-        tell([&](Checker& it) {
+        notify([&](Checker& it) {
             for (const std::string& what : it.take_findings()) {
                 names.emplace(it.name());
                 finding_texts_.push_back(std::string(it.name()) + ": " + what);
@@ -396,9 +396,9 @@ TEST_F(BftCheckers, BoundsSeeALoudStandstill) {
 }
 
 TEST_F(BftCheckers, BoundsSeeATimerWithoutACap) {
-    tell([](Checker& it) { it.on_timer(one, 60s); });
+    notify([](Checker& it) { it.on_timer(one, 60s); });
     holds();
-    tell([](Checker& it) { it.on_timer(one, 600s); });
+    notify([](Checker& it) { it.on_timer(one, 600s); });
     flags("bft-bounds");
 }
 
@@ -406,7 +406,7 @@ TEST_F(BftCheckers, ReadSeesAnOldPlace) {
     const bft::Candidate a = candidate(1, "a");
     make_final(a);
     effects(one, {deliver(a)});
-    tell([](Checker& it) { it.on_input(two, consensus::Read{consensus::ReadId(1)}); });
+    notify([](Checker& it) { it.on_input(two, consensus::Read{consensus::ReadId(1)}); });
     effects(two, {consensus::ReadAt{consensus::ReadId(1), Height(0)}});
     flags("bft-read");
 }

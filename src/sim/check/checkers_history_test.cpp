@@ -31,14 +31,14 @@ History::History() {
 void History::start(NodeId node, std::vector<consensus::JournalRecord> records) {
     consensus::Base base{.applied = {}, .mark = {}, .members = {}};
     for (const NodeId id : nodes()) base.members.voters.push_back({.id = id, .voting_key = {}});
-    tell([&](Checker& it) {
+    notify([&](Checker& it) {
         it.on_start(node, base, records, consensus::JournalHealth::intact,
                     incarnation_base + node.value);
     });
 }
 
 void History::effects(NodeId node, const std::vector<consensus::Effect>& effects) {
-    tell([&](Checker& it) { it.on_effects(node, engines[node], effects); });
+    notify([&](Checker& it) { it.on_effects(node, engines[node], effects); });
 }
 
 void History::persist(NodeId node, const raft::Record& record, bool torn) {
@@ -46,7 +46,7 @@ void History::persist(NodeId node, const raft::Record& record, bool torn) {
     const Buffer bytes = raft::encode(record);
     if (!torn) journals[node].push_back({token, bytes});
     effects(node, {consensus::Persist{token, bytes}});
-    if (!torn) tell([&](Checker& it) { it.on_platter(node, token); });
+    if (!torn) notify([&](Checker& it) { it.on_platter(node, token); });
 }
 
 void History::promise(NodeId node, uint64_t term, uint64_t vote) {
@@ -73,7 +73,7 @@ void History::on_send(NodeId from, NodeId to, const raft::Body& body, uint64_t t
     const Buffer inner = raft::encode(
         {.term = raft::Term(term), .identity = {incarnation_base + from.value, false}}, body);
     const Buffer message = node::encode_message(node::EngineMessage{*inner});
-    tell([&](Checker& it) { it.on_send(from, to, *message); });
+    notify([&](Checker& it) { it.on_send(from, to, *message); });
 }
 
 void History::send(NodeId from, NodeId to, const raft::Body& body) {
@@ -106,11 +106,11 @@ ledger::Executed History::execute(NodeId node, std::vector<ledger::TransactionPt
 }
 
 void History::block(NodeId node, const ledger::Executed& executed) {
-    tell([&](Checker& it) { it.on_block(node, executed); });
+    notify([&](Checker& it) { it.on_block(node, executed); });
 }
 
 void History::made(const ledger::TransactionPtr& transaction) {
-    tell([&](Checker& it) { it.on_made(transaction->hash); });
+    notify([&](Checker& it) { it.on_made(transaction->hash); });
 }
 
 raft::Entry History::entry(uint64_t term, raft::EntryKind kind, uint64_t position,

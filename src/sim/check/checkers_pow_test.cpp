@@ -60,24 +60,24 @@ class PowCheckers : public ::testing::Test {
         payload.payload_hash.bytes[0] = static_cast<uint8_t>(miner.value);
         payload.transactions = {paid};
         const ledger::Executed executed = ledger.execute(payload);
-        tell([&](Checker& it) { it.on_made(paid->hash); });
-        tell([&](Checker& it) { it.on_block(node, executed); });
+        notify([&](Checker& it) { it.on_made(paid->hash); });
+        notify([&](Checker& it) { it.on_block(node, executed); });
     }
     void roll_back(NodeId node, uint64_t above, const std::function<void()>& meanwhile = {}) {
         const auto taken = stage_.ledgers.at(node)->roll_back(Height(above));
         ASSERT_TRUE(taken);
         if (meanwhile) meanwhile();
-        tell([&](Checker& it) { it.on_rolled_back(node, *taken); });
+        notify([&](Checker& it) { it.on_rolled_back(node, *taken); });
     }
     void settle(NodeId node, uint64_t upto) {
         ledger::put_final(*stage_.stores.at(node), Height(upto));
     }
     template <class F>
-    void tell(F what) {
+    void notify(F what) {
         for (const auto& checker : checkers_) what(*checker);
     }
     void end() {
-        tell([](Checker& it) { it.at_end(); });
+        notify([](Checker& it) { it.at_end(); });
     }
     std::set<std::string> findings() {
         std::set<std::string> names;
@@ -110,7 +110,7 @@ class PowCheckers : public ::testing::Test {
         return made;
     }
     void effects(const std::vector<consensus::Effect>& effects) {
-        tell([&](Checker& it) { it.on_effects(one, engine_, effects); });
+        notify([&](Checker& it) { it.on_effects(one, engine_, effects); });
     }
     static consensus::Deliver deliver(const pow::Mark& mark) {
         return {.position = mark.header.height,

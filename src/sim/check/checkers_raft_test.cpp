@@ -146,7 +146,7 @@ TEST_F(RaftCheckers, ConfigSeesAJumpAndAStolenElection) {
 }
 
 TEST_F(RaftCheckers, ReadIndexSeesAnOldPlace) {
-    h.tell([](Checker& it) { it.on_input(two, consensus::Read{consensus::ReadId(1)}); });
+    h.notify([](Checker& it) { it.on_input(two, consensus::Read{consensus::ReadId(1)}); });
     h.effects(two, {consensus::ReadAt{consensus::ReadId(1), Height(0)}});
     flags("raft-read-index");
 }

@@ -15,14 +15,14 @@ using testing::two;
 class Checkers : public testing::CheckerTest {
   protected:
     void end() {
-        h.tell([](Checker& it) { it.at_end(); });
+        h.notify([](Checker& it) { it.at_end(); });
     }
 };
 
 TEST_F(Checkers, SayNothingOfAGoodHistory) {
     holds();
     // Node 2 restarts with its journal; node 3 catches up; a client gets its answer, and reads.
-    h.tell([](Checker& it) { it.on_end(two, Death::killed); });
+    h.notify([](Checker& it) { it.on_end(two, Death::killed); });
     h.start(two, h.journals[two]);
     h.effects(two, {});
     h.write(three, 1,
@@ -34,7 +34,7 @@ TEST_F(Checkers, SayNothingOfAGoodHistory) {
     h.block(three, h.execute(three, {transfer(0, 0, 0)}));
     const Call write{.id = 1, .account = 0, .transaction = transfer(0, 0, 0)->hash};
     const Call read{.id = 2, .kind = OperationKind::read, .account = 7, .transaction = {}};
-    h.tell([&](Checker& it) {
+    h.notify([&](Checker& it) {
         it.on_call(write);
         it.on_answer(write, {.height = Height(1), .balance = {}});
         it.on_input(one, consensus::Read{consensus::ReadId(1)});
@@ -42,7 +42,7 @@ TEST_F(Checkers, SayNothingOfAGoodHistory) {
     });
     h.effects(one, {consensus::ReadAt{consensus::ReadId(1), Height(1)}});
     const U256 tip = *U256::parse("1000000000000000000000") + U256(21'000);
-    h.tell([&](Checker& it) { it.on_answer(read, {.height = Height(1), .balance = tip}); });
+    h.notify([&](Checker& it) { it.on_answer(read, {.height = Height(1), .balance = tip}); });
     end();
     holds();
 }
@@ -84,17 +84,17 @@ TEST_F(Checkers, ValiditySeesWhatNobodyMade) {
 }
 
 TEST_F(Checkers, ValiditySeesMoreTakenInThanThereIs) {
-    h.tell([](Checker& it) { it.on_admitted(one, *transfer(0, 1, 0, bids_max)); });
+    h.notify([](Checker& it) { it.on_admitted(one, *transfer(0, 1, 0, bids_max)); });
     holds();
     // All accounts together could pay the last shape, so the checker does not report it.
     for (uint64_t shape = 0; shape + 1 < excess_shapes; ++shape) {
-        h.tell([&](Checker& it) { it.on_admitted(one, *excess(0, 1, shape)); });
+        h.notify([&](Checker& it) { it.on_admitted(one, *excess(0, 1, shape)); });
         flags("validity");
     }
 }
 
 TEST_F(Checkers, StabilitySeesAForgetfulNode) {
-    h.tell([](Checker& it) { it.on_end(two, Death::power_lost); });
+    h.notify([](Checker& it) { it.on_end(two, Death::power_lost); });
     auto records = h.journals[two];
     records.pop_back();
     h.start(two, records);
@@ -102,7 +102,7 @@ TEST_F(Checkers, StabilitySeesAForgetfulNode) {
 }
 
 TEST_F(Checkers, StabilityExcusesALostJournal) {
-    h.tell([](Checker& it) {
+    h.notify([](Checker& it) {
         it.on_end(two, Death::power_lost);
         it.on_journal_lost(two);
     });
@@ -141,24 +141,24 @@ TEST_F(Checkers, StateEqualitySeesAnotherMark) {
 
 TEST_F(Checkers, AckedSeesAWriteThatIsNowhere) {
     const Call call{.id = 1, .transaction = transfer(3, 0, 0)->hash};
-    h.tell([&](Checker& it) { it.on_answer(call, {.height = Height(1), .balance = {}}); });
+    h.notify([&](Checker& it) { it.on_answer(call, {.height = Height(1), .balance = {}}); });
     flags("acked");
 }
 
 TEST_F(Checkers, AckedSeesANodeWithoutIt) {
     const Call call{.id = 1, .transaction = transfer(0, 0, 0)->hash};
-    h.tell([&](Checker& it) { it.on_answer(call, {.height = Height(1), .balance = {}}); });
+    h.notify([&](Checker& it) { it.on_answer(call, {.height = Height(1), .balance = {}}); });
     h.stores[two]->write({{env::Column::hashes, to_bytes(call.transaction.view()), std::nullopt}});
     end();
     flags("acked");
 }
 
 TEST_F(Checkers, ReleaseOrderSeesRecordsThatAKillLeftInMemory) {
-    h.tell([](Checker& it) { it.on_end(two, Death::killed); });
+    h.notify([](Checker& it) { it.on_end(two, Death::killed); });
     h.start(two, h.journals[two]);
     h.effects(two, {});
     holds();
-    h.tell([](Checker& it) { it.on_unsynced_start(two); });
+    h.notify([](Checker& it) { it.on_unsynced_start(two); });
     flags("release-order");
 }
 
@@ -170,10 +170,10 @@ TEST_F(Checkers, ReleaseOrderSeesAHastyMessage) {
     const consensus::Token token(++h.tokens[three]);
     h.effects(three, {consensus::Persist{token, raft::encode(record)}, consensus::Send{one, inner},
                       consensus::Send{one, inner}});
-    h.tell([&](Checker& it) { it.on_platter(two, token); });
+    h.notify([&](Checker& it) { it.on_platter(two, token); });
     h.on_send(three, one, reply, 0);
     flags("release-order");
-    h.tell([&](Checker& it) { it.on_platter(three, token); });
+    h.notify([&](Checker& it) { it.on_platter(three, token); });
     h.on_send(three, one, reply, 0);
     holds();
     h.on_send(three, one, reply, 0);
@@ -201,19 +201,19 @@ TEST_F(Checkers, LinearizabilitySeesAStaleRead) {
     const Call first{.id = 1, .kind = OperationKind::read, .account = 3, .transaction = {}};
     const Call second{.id = 2, .kind = OperationKind::read, .account = 3, .transaction = {}};
     const U256 rich = *U256::parse("1000000000000000000000");
-    h.tell([&](Checker& it) {
+    h.notify([&](Checker& it) {
         it.on_call(first);
         it.on_answer(first, {.height = Height(1), .balance = rich});
         it.on_call(second);
     });
     holds();
-    h.tell([&](Checker& it) { it.on_answer(second, {.height = Height(0), .balance = rich}); });
+    h.notify([&](Checker& it) { it.on_answer(second, {.height = Height(0), .balance = rich}); });
     flags("linearizability");
 }
 
 TEST_F(Checkers, LinearizabilitySeesAWrongBalance) {
     const Call call{.id = 1, .kind = OperationKind::read, .account = 3, .transaction = {}};
-    h.tell([&](Checker& it) {
+    h.notify([&](Checker& it) {
         it.on_call(call);
         it.on_answer(call, {.height = Height(1), .balance = U256(5)});
     });

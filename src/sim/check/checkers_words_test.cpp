@@ -32,11 +32,11 @@ class CertificateChecker : public testing::CheckerTest {
     }
     void keeps(NodeId node, const chain::Certificate& certificate) {
         ledger::put_certificate(*h.stores[node], certificate);
-        h.tell([&](Checker& it) { it.on_end(node, Death::killed); });
+        h.notify([&](Checker& it) { it.on_end(node, Death::killed); });
     }
     void sends(const node::Message& message) {
         const Buffer bytes = node::encode_message(message);
-        h.tell([&](Checker& it) { it.on_send(one, two, *bytes); });
+        h.notify([&](Checker& it) { it.on_send(one, two, *bytes); });
     }
     Hash32 attested_;
     uint64_t epoch_ = 0;
@@ -86,7 +86,7 @@ TEST_F(CertificateChecker, SeesAnotherBlock) {
 TEST_F(CertificateChecker, SeesWhatIsNoCertificate) {
     h.stores[one]->write(
         {{env::Column::certificates, ledger::keys::of_height(Height(1)), Bytes{1, 2, 3}}});
-    h.tell([](Checker& it) { it.at_end(); });
+    h.notify([](Checker& it) { it.at_end(); });
     flags("certificate");
 }
 
@@ -109,28 +109,28 @@ class SessionChecker : public testing::CheckerTest {
         connect(1);
     }
     void begins(NodeId node, NodeId peer) {
-        h.tell([&](Checker& it) { it.on_session(node, peer); });
+        h.notify([&](Checker& it) { it.on_session(node, peer); });
     }
     void connect(uint64_t connection) {
         connection_ = connection;
-        h.tell([&](Checker& it) {
+        h.notify([&](Checker& it) {
             it.on_connected(one, two, connection);
             it.on_connected(two, one, connection);
         });
     }
     /// Node 2 restarts.
     void reborn() {
-        h.tell([](Checker& it) { it.on_end(two, Death::killed); });
+        h.notify([](Checker& it) { it.on_end(two, Death::killed); });
         begins(two, one);
     }
     /// From node 1 to node 2. Kinds differ by their first byte, as messages do.
     void send_message(const std::string& what, env::Priority priority = env::Priority::consensus) {
         const Bytes message = to_bytes("k" + what);
-        h.tell([&](Checker& it) { it.on_queued(one, two, priority, message); });
+        h.notify([&](Checker& it) { it.on_queued(one, two, priority, message); });
     }
     void receive(const std::string& what) {
         const Bytes message = to_bytes("k" + what);
-        h.tell([&](Checker& it) { it.on_handed(two, one, connection_, message); });
+        h.notify([&](Checker& it) { it.on_handed(two, one, connection_, message); });
     }
     uint64_t connection_ = 0;
 };
@@ -211,7 +211,7 @@ TEST_F(SessionChecker, TellsALateConnectionFromTheNextSession) {
     send_message("b");
     receive("a");
     // Node 1 restarts while its message is still in flight.
-    h.tell([](Checker& it) { it.on_end(one, Death::power_lost); });
+    h.notify([](Checker& it) { it.on_end(one, Death::power_lost); });
     begins(one, two);
     send_message("c");
     receive("b");

@@ -22,8 +22,8 @@ class Contact final : public Checker {
         silent_.erase(node);
     }
     void on_input(NodeId node, const consensus::Input& input) override {
-        if (const auto* told = std::get_if<consensus::Silent>(&input))
-            silent_[node] = told->members;
+        if (const auto* reported = std::get_if<consensus::Silent>(&input))
+            silent_[node] = reported->members;
     }
     [[nodiscard]] std::string waits_for() const override;
 

@@ -86,7 +86,7 @@ class MemberModelTest : public ::testing::TestWithParam<std::string_view>, publi
                                  .mark = {},
                                  .transactions = std::move(transactions)});
     }
-    std::vector<std::string> tell(const ledger::Executed& executed) {
+    std::vector<std::string> notify(const ledger::Executed& executed) {
         models_.chain->take(executed, nullptr);
         checker_->on_block(NodeId(1), executed);
         return checker_->take_findings();
@@ -190,7 +190,7 @@ TEST_P(MemberModelTest, AgreesWithTheLedger) {
         for (uint64_t n = random_.below(6); n > 0; --n) calls.push_back(some_call());
         const ledger::Executed executed = execute(std::move(calls));
         ASSERT_TRUE(executed.left_out.empty());
-        ASSERT_THAT(tell(executed), ::testing::IsEmpty()) << i;
+        ASSERT_THAT(notify(executed), ::testing::IsEmpty()) << i;
         for (const auto& receipt : executed.receipts) ++(receipt.success ? done : refused);
         changes += executed.members_changed ? 1U : 0U;
     }
@@ -205,10 +205,10 @@ TEST_P(MemberModelTest, AgreesWithTheLedger) {
 
 TEST_P(MemberModelTest, AnotherCommitteeIsNoticed) {
     for (uint64_t i = 1; i < epoch_blocks; ++i)
-        ASSERT_THAT(tell(execute({})), ::testing::IsEmpty());
+        ASSERT_THAT(notify(execute({})), ::testing::IsEmpty());
     ledger::Executed executed = execute({});
     executed.members.members.back().weight += 1;
-    EXPECT_THAT(tell(executed), ::testing::SizeIs(1));
+    EXPECT_THAT(notify(executed), ::testing::SizeIs(1));
 }
 
 TEST_P(MemberModelTest, AnotherOutcomeIsNoticed) {
@@ -216,15 +216,17 @@ TEST_P(MemberModelTest, AnotherOutcomeIsNoticed) {
         execute({sign(reporter_number(NodeId(1)), accusation(lie(NodeId(4), 0, 1)))});
     ASSERT_TRUE(executed.receipts[0].success);
     executed.receipts[0].success = false;
-    EXPECT_THAT(tell(executed), ::testing::Not(::testing::IsEmpty()));
+    EXPECT_THAT(notify(executed), ::testing::Not(::testing::IsEmpty()));
 }
 
 // This takes a stolen key: the statements are signed, but the node is not a dishonest one.
 TEST_P(MemberModelTest, SomebodyHonestIsPunished) {
-    EXPECT_THAT(tell(execute({sign(reporter_number(NodeId(1)), accusation(lie(NodeId(4), 0, 1)))})),
-                ::testing::IsEmpty());
-    EXPECT_THAT(tell(execute({sign(reporter_number(NodeId(1)), accusation(lie(NodeId(2), 0, 1)))})),
-                ::testing::ElementsAre(::testing::HasSubstr("node 2, who is honest")));
+    EXPECT_THAT(
+        notify(execute({sign(reporter_number(NodeId(1)), accusation(lie(NodeId(4), 0, 1)))})),
+        ::testing::IsEmpty());
+    EXPECT_THAT(
+        notify(execute({sign(reporter_number(NodeId(1)), accusation(lie(NodeId(2), 0, 1)))})),
+        ::testing::ElementsAre(::testing::HasSubstr("node 2, who is honest")));
 }
 
 TEST_P(MemberModelTest, TheRunWaitsUntilTheLedgerKnows) {
@@ -239,7 +241,7 @@ TEST_P(MemberModelTest, TheRunWaitsUntilTheLedgerKnows) {
     EXPECT_EQ(checker_->waits_for(), "") << "it has nothing to report with";
     checker_->on_effects(NodeId(1), engine, effects);
     EXPECT_THAT(checker_->waits_for(), ::testing::HasSubstr("node 4 lies"));
-    tell(execute({sign(reporter_number(NodeId(1)), accusation(evidence))}));
+    notify(execute({sign(reporter_number(NodeId(1)), accusation(evidence))}));
     EXPECT_EQ(checker_->waits_for(), "");
 }
 

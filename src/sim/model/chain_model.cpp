@@ -261,8 +261,8 @@ const MemberModel::Weights* Interpreter::computed(Height height) const {
 // A block names the rules of the next one. If it does not, the next one's own header counts.
 uint64_t Interpreter::rules_of(Height height) const {
     if (height == Height(1)) return first_rules_;
-    const uint64_t told = chain_->at(height.previous())->next_rules;
-    return told == 1 ? chain_->at(height)->next_rules : told;
+    const uint64_t reported = chain_->at(height.previous())->next_rules;
+    return reported == 1 ? chain_->at(height)->next_rules : reported;
 }
 
 // All calls of plans and reports have enough gas, so only the rules can refuse them.

@@ -72,8 +72,8 @@ void PaxosModel::accepted(const AcceptorId& acceptor_id, const paxos::Acceptance
         values_.emplace(print, Payload{fingerprint(*one.value.data), one.value.origin});
     const auto chosen = chosen_.find(slot);
     // If a node is told that a value is chosen, it may store the value with the sender's ballot.
-    const bool told = chosen != chosen_.end() && one.ballot >= chosen->second.first;
-    if (one.ballot < acceptor.promise_sent && !told)
+    const bool is_learned = chosen != chosen_.end() && one.ballot >= chosen->second.first;
+    if (one.ballot < acceptor.promise_sent && !is_learned)
         problems.promise.push_back(fmt::format("node {} accepts in ballot {}, and had promised {}",
                                                acceptor_id.first, paxos::describe(one.ballot),
                                                paxos::describe(acceptor.promise_sent)));
@@ -86,7 +86,7 @@ void PaxosModel::accepted(const AcceptorId& acceptor_id, const paxos::Acceptance
     if (proposed_.try_emplace({slot, one.ballot}, print).first->second != print)
         problems.chosen.push_back(
             fmt::format("ballot {} has two values in slot {}", paxos::describe(one.ballot), slot));
-    if (told && chosen->second.second != print)
+    if (is_learned && chosen->second.second != print)
         problems.chosen.push_back(
             fmt::format("slot {} is chosen in ballot {}, and ballot {} has another value", slot,
                         paxos::describe(chosen->second.first), paxos::describe(one.ballot)));
@@ -157,12 +157,12 @@ void PaxosModel::on_promise(NodeId from, Acceptor& acceptor, const paxos::Ballot
          held != acceptor.accepted.end() && held->first <= upto; ++held) {
         // A promise is sent late. Values that were accepted in its ballot, or only reported as
         // chosen, may be newer than it.
-        if (held->second.ballot >= ballot || held->second.told) continue;
+        if (held->second.ballot >= ballot || held->second.is_learned) continue;
         const paxos::Slot slot(held->first);
-        const auto told =
+        const auto reported =
             std::ranges::lower_bound(promise.accepted, slot, {}, &paxos::Acceptance::slot);
-        if (told == promise.accepted.end() || told->slot != slot ||
-            told->ballot < held->second.ballot)
+        if (reported == promise.accepted.end() || reported->slot != slot ||
+            reported->ballot < held->second.ballot)
             problems.promise.push_back(
                 fmt::format("node {} keeps back what it accepted in slot {}", from, held->first));
     }

@@ -39,7 +39,7 @@ class PaxosModel {
     using Print = uint64_t;  ///< hash of a value, with everything in it
     struct Held {
         paxos::Ballot ballot;
-        bool told = false;  ///< known as chosen, from a ballot below the promised one
+        bool is_learned = false;  ///< known as chosen, from a ballot below the promised one
     };
     struct Acceptor {
         bool rejoined = false;

@@ -102,7 +102,7 @@ Summary PaymentRules::summarize(size_t ledger, const LedgerState& state,
         for (size_t i = 0; i < payments.size(); ++i) {
             summary.gains[payments[i].funds] += small(here.received[i]);
             if (payments[i].amount == 0 && scenario.funds[payments[i].funds].ledger == ledger &&
-                here.part.record.told() == Fate::committed)
+                here.part.record.visible_state() == Fate::committed)
                 summary.released |= 1U << bundle;
         }
     }
@@ -198,7 +198,7 @@ Finding PaymentRules::check_idle(std::span<const Seen> all, size_t bundle) const
     if (has_restarted(all)) return std::nullopt;
     for (size_t at = 0; at < all.size(); ++at) {
         const ledger::FateRecord& record = all[at].state->bundles[bundle].part.record;
-        if (record.fate == Fate::preparing || record.told() == Fate::held)
+        if (record.fate == Fate::preparing || record.visible_state() == Fate::held)
             return stuck(end_rule, fmt::format("bundle {} waits on {} before its deadline, and "
                                                "relayers find no step for it",
                                                bundle + 1, letter_of(at)));

@@ -28,13 +28,14 @@ void Stories::observe_message(const Stage& stage, NodeId from, NodeId to, ByteVi
     const Plan& plan = stage.plan();
     if (const auto* propose = std::get_if<bft::Propose>(&*body)) {
         if (!plan.lies(from) || plan.lies(to)) return;
-        const bft::Candidate& told = propose->candidate;
-        Round& round = rounds_[told.proposal.place];
+        const bft::Candidate& proposed_candidate = propose->candidate;
+        Round& round = rounds_[proposed_candidate.proposal.place];
         if (round.is_decided) return;
-        round.stories.insert(told.digest);
-        round.note(stage.now(), "story",
-                   fmt::format(R"("member":{},"to":{},"height":{},"hash":{})", from, to,
-                               told.proposal.height, json_hash(told.digest)));
+        round.stories.insert(proposed_candidate.digest);
+        round.note(
+            stage.now(), "story",
+            fmt::format(R"("member":{},"to":{},"height":{},"hash":{})", from, to,
+                        proposed_candidate.proposal.height, json_hash(proposed_candidate.digest)));
     } else if (const auto* vote = std::get_if<bft::Vote>(&*body)) {
         const chain::Statement& voted = vote->signed_statement.statement;
         const auto round = rounds_.find(bft::place_of(voted));

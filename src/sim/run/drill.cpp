@@ -70,7 +70,7 @@ class Drill final : public Stage {
         if (outcome_.violation.empty()) outcome_.violation = std::move(what);
     }
     template <class... Args>
-    void tell(fmt::format_string<Args...> format, Args&&... args) {
+    void log_step(fmt::format_string<Args...> format, Args&&... args) {
         outcome_.story += fmt::format(format, std::forward<Args>(args)...) + "; ";
     }
     void note(NodeId node, const ledger::Executed& executed);
@@ -193,7 +193,7 @@ std::optional<node::Recovery> Drill::plan_way_back(std::vector<NodeId>& consulte
     const auto how = salvage(ledger::newest_instance(store, around_.genesis_hash));
     auto made = node::plan_recovery(store, genesis_, how, journals, lost);
     if (!made && made.error().code == consensus::errc::salvage_gap && is_everybody) {
-        tell("a block is nowhere any more");
+        log_step("a block is nowhere any more");
         is_loss_accepted_ = true;
         made = node::plan_recovery(store, genesis_, how, journals, lost, consensus::Gap::accept);
         const Height last = made ? made->newest().height : Height{};
@@ -232,7 +232,7 @@ void Drill::come_back(NodeId id) {
 void Drill::restore_old_backup(NodeId id) {
     if (machine(id).up()) machine(id).die(Death::killed);
     machine(id).lose_journal(true);
-    tell("node {} comes back from an old backup", id);
+    log_step("node {} comes back from an old backup", id);
 }
 
 void Drill::shuffle(std::vector<NodeId>& nodes) {
@@ -305,7 +305,7 @@ void Drill::lose_a_quorum() {
         if (!is_sudden && dice_.chance(1, 2)) play(std::chrono::milliseconds(dice_.below(150)));
         machine(id).die(dice_.chance(1, 2) ? Death::killed : Death::power_lost);
     }
-    tell("of {} members {} are gone, {} away", order.size(), lost.size(), left - asked);
+    log_step("of {} members {} are gone, {} away", order.size(), lost.size(), left - asked);
     play(std::chrono::milliseconds(dice_.between(1, 4000)));
 
     std::vector<NodeId> consulted(remaining.begin(),
@@ -349,7 +349,7 @@ void Drill::lose_a_quorum() {
     for (const NodeId id : lost)
         if (!is_loss_accepted_ && unaware + 1 < quorum && dice_.chance(1, 2)) {
             ++unaware;
-            tell("node {} comes back though it was given up", id);
+            log_step("node {} comes back though it was given up", id);
             come_back(id);
         } else {
             lost_.push_back(id);

@@ -29,7 +29,7 @@ void Run::help_stuck_nodes() {
         const Height head = machine.node()->head();
         const auto [before, is_first] = seen_at_.try_emplace(id, head);
         const bool stands = !is_first && std::exchange(before->second, head) == head;
-        if (stands && !has_a_source(machine)) tell_members(machine);
+        if (stands && !has_a_source(machine)) configure_members(machine);
     }
     schedule_.at(schedule_.now() + now_and_then, 0, [this] { help_stuck_nodes(); });
 }
@@ -45,7 +45,7 @@ bool Run::has_a_source(const Machine& machine) const {
 }
 
 // The list is that of the most advanced node that would accept it, and contains that node.
-void Run::tell_members(Machine& machine) {
+void Run::configure_members(Machine& machine) {
     const Machine* source = nullptr;
     for (const NodeId id : core_) {
         const Machine& other = *machines_.at(id);

@@ -75,7 +75,7 @@ PartClients::PartClients(std::vector<Cluster*> parts, Schedule& schedule, Linked
 
 void PartClients::start() {
     every(3s, &PartClients::decide);
-    every(300ms, &PartClients::tell_decision);
+    every(300ms, &PartClients::submit_decision);
     every(150ms, &PartClients::pay);
     every(300ms, &PartClients::pay_again);
     every(2s, &PartClients::make_contract);
@@ -107,7 +107,7 @@ void PartClients::decide() {
     decided_ = std::move(next);
 }
 
-void PartClients::tell_decision() {
+void PartClients::submit_decision() {
     if (decided_.number == 0) return;
     for (Cluster* part : parts_) {
         const auto reader = part->ask();

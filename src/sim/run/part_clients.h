@@ -28,7 +28,7 @@ class PartClients {
   private:
     void every(Duration mean, void (PartClients::*action)());
     void decide();
-    void tell_decision();
+    void submit_decision();
     void pay();
     void pay_again();
     void make_contract();

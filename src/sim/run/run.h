@@ -89,7 +89,7 @@ class Run final : public Stage {
     // operators.cpp
     void help_stuck_nodes();
     [[nodiscard]] bool has_a_source(const Machine& machine) const;
-    void tell_members(Machine& machine);
+    void configure_members(Machine& machine);
 
     // ambushes.cpp
     void begin(const Fault& planned);

@@ -13,7 +13,7 @@ using chain::StatementKind;
 
 namespace {
 
-constexpr size_t told_max = 64;
+constexpr size_t replayable_max = 64;
 
 /// An index of something recent: half of the time one of the newest, which are not decided yet.
 size_t some_recent(size_t count, Random& random) {
@@ -57,9 +57,9 @@ std::vector<Buffer> Liar::instead_of(NodeId to, const Buffer& message) {
     if (random_.chance(drops_, 100)) return {};
     if (!old_.empty() && random_.chance(repeats_, 100))
         out.push_back(old_[random_.below(old_.size())]);
-    tell(std::move(*body), to, out);
+    rewrite(std::move(*body), to, out);
     old_.push_back(message);
-    if (old_.size() > told_max) old_.pop_front();
+    if (old_.size() > replayable_max) old_.pop_front();
     return out;
 }
 
@@ -190,7 +190,7 @@ void Liar::remember(const bft::Certificate& certificate) {
     });
     if (at == proposals_.end()) return;
     notarized_.push_back({.proposal = *at, .certificate = certificate});
-    if (notarized_.size() > told_max) notarized_.pop_front();
+    if (notarized_.size() > replayable_max) notarized_.pop_front();
 }
 
 Buffer Liar::on_incoming(Buffer message) {
@@ -203,7 +203,7 @@ Buffer Liar::on_incoming(Buffer message) {
     }
     if (auto* propose = std::get_if<bft::Propose>(&*body)) {
         proposals_.push_back(propose->candidate.proposal);
-        if (proposals_.size() > told_max) proposals_.pop_front();
+        if (proposals_.size() > replayable_max) proposals_.pop_front();
         std::erase_if(propose->justification,
                       [this](const bft::Certificate& it) { return betrays(it); });
     }
@@ -216,12 +216,12 @@ Buffer Liar::on_incoming(Buffer message) {
     return this->message(*body);
 }
 
-void Liar::tell(bft::Body body, NodeId to, std::vector<Buffer>& out) {
+void Liar::rewrite(bft::Body body, NodeId to, std::vector<Buffer>& out) {
     const bool exaggerates = random_.chance(exaggerates_, 100);
     std::visit(
         Overload{
-            [&](bft::Propose& it) { tell_propose(std::move(it), to, out); },
-            [&](bft::Vote& it) { tell_vote(it, out); },
+            [&](bft::Propose& it) { forge_proposal(std::move(it), to, out); },
+            [&](bft::Vote& it) { forge_vote(it, out); },
             [&](bft::Certified& it) {
                 if (!random_.chance(withholds_, 100)) out.push_back(message(it));
             },
@@ -266,7 +266,7 @@ const bft::Proposal* Liar::some_older(bft::Place place, Random& random) const {
 
 // Another payload, or a proposal that does not follow its parent. All get the same one, which may
 // reach a quorum, or each gets another one.
-void Liar::tell_propose(bft::Propose propose, NodeId to, std::vector<Buffer>& out) {
+void Liar::forge_proposal(bft::Propose propose, NodeId to, std::vector<Buffer>& out) {
     if (random_.chance(withholds_, 100)) propose.justification.clear();
     bft::Candidate& candidate = propose.candidate;
     const bool is_own =
@@ -312,7 +312,7 @@ void Liar::tell_propose(bft::Propose propose, NodeId to, std::vector<Buffer>& ou
 
 Hash32 Liar::some_digest(const Statement& beside) {
     if (!beside.digest.is_zero()) seen_digests_.push_back(beside.digest);
-    if (seen_digests_.size() > told_max) seen_digests_.pop_front();
+    if (seen_digests_.size() > replayable_max) seen_digests_.pop_front();
     if (!seen_digests_.empty() && random_.chance(3, 4))
         return seen_digests_[some_recent(seen_digests_.size(), random_)];
     Hash32 made = beside.digest;
@@ -320,18 +320,18 @@ Hash32 Liar::some_digest(const Statement& beside) {
     return made;
 }
 
-void Liar::tell_vote(const bft::Vote& vote, std::vector<Buffer>& out) {
+void Liar::forge_vote(const bft::Vote& vote, std::vector<Buffer>& out) {
     const Statement& statement = vote.signed_statement.statement;
     const Hash32 other = some_digest(statement);
     if (!random_.chance(withholds_, 100)) out.push_back(message(vote));
     if (!random_.chance(contradicts_, 100)) return;
     constexpr std::array kinds{StatementKind::notarize, StatementKind::skip,
                                StatementKind::finalize};
-    for (uint64_t told = 0; told <= more_lies_; ++told) {
+    for (uint64_t lie_number = 0; lie_number <= more_lies_; ++lie_number) {
         Statement lie = statement;
         lie.kind = kinds.at(random_.below(kinds.size()));
         lie.digest = other;
-        lie.digest.bytes[1] ^= static_cast<uint8_t>(told);
+        lie.digest.bytes[1] ^= static_cast<uint8_t>(lie_number);
         if (lie.kind == StatementKind::skip) lie.digest = {};
         if (random_.chance(1, 8)) lie.view += random_.between(1, 3);
         out.push_back(message(bft::Vote{sign_statement(lie)}));

@@ -43,9 +43,9 @@ class Liar {
     void add_versions(NodeId to, const Buffer& message, std::vector<Buffer>& out);
     void attest_another(chain::Attestation& attestation, uint64_t version) const;
     void attest_alone(chain::CertifiedHeader& block, uint64_t epoch) const;
-    void tell(bft::Body body, NodeId to, std::vector<Buffer>& out);
-    void tell_propose(bft::Propose propose, NodeId to, std::vector<Buffer>& out);
-    void tell_vote(const bft::Vote& vote, std::vector<Buffer>& out);
+    void rewrite(bft::Body body, NodeId to, std::vector<Buffer>& out);
+    void forge_proposal(bft::Propose propose, NodeId to, std::vector<Buffer>& out);
+    void forge_vote(const bft::Vote& vote, std::vector<Buffer>& out);
     [[nodiscard]] bool betrays(const bft::Certificate& certificate) const;
     [[nodiscard]] Buffer message(const bft::Body& body) const;
     [[nodiscard]] chain::SignedStatement sign_statement(const chain::Statement& statement) const;

@@ -246,8 +246,8 @@ void Network::transmit(ConnectionId id, Connection& connection, NodeId from, con
     at(when, to, [this, id, from, to, part] {
         receive(id, from, to, part);
         if (connections_.erase(id) == 0) return;
-        tell_broken(id, to, from);
-        tell_broken(id, from, to);
+        notify_broken(id, to, from);
+        notify_broken(id, from, to);
     });
 }
 
@@ -262,7 +262,7 @@ void Network::receive(ConnectionId id, NodeId from, NodeId to, const Buffer& byt
         // A machine that has restarted does not know the connection, and reports that.
         if (!sockets_.at(to)->listening()) return;
         connections_.erase(found);
-        return tell_broken(id, from, to);
+        return notify_broken(id, from, to);
     }
     sockets_.at(to)->on_bytes(from, id, bytes);
     if (connections_.contains(id)) sockets_.at(from)->on_room(to, id);
@@ -273,7 +273,7 @@ void Network::close(ConnectionId id, NodeId by) {
     if (found == connections_.end()) return;
     const NodeId other = by == found->second.dialer ? found->second.acceptor : found->second.dialer;
     connections_.erase(found);
-    tell_broken(id, other, by);
+    notify_broken(id, other, by);
 }
 
 void Network::drop_connections(NodeId of, bool silently) {
@@ -288,7 +288,7 @@ void Network::drop_connections(NodeId of, bool silently) {
 }
 
 // News of the end travels like anything else. If it is lost, the session notices the silence.
-void Network::tell_broken(ConnectionId id, NodeId to, NodeId about) {
+void Network::notify_broken(ConnectionId id, NodeId to, NodeId about) {
     const Condition link = condition(about, to);
     if (link.blocked) return;
     Random dice = random(about, to);

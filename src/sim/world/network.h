@@ -96,7 +96,7 @@ class Network {
     void transmit(ConnectionId id, Connection& connection, NodeId from, const Buffer& bytes);
     void receive(ConnectionId id, NodeId from, NodeId to, const Buffer& bytes);
     void accept(NodeId from, NodeId to);
-    void tell_broken(ConnectionId id, NodeId to, NodeId about);
+    void notify_broken(ConnectionId id, NodeId to, NodeId about);
     void let_go();
 
     const Plan& plan_;

@@ -152,7 +152,7 @@ Logger Process::logger() {
 
 void Process::idle() {
     if (!node_) return;
-    if (around_.plan.is_pow()) tell_neighbours();
+    if (around_.plan.is_pow()) report_neighbours();
     node_->on_idle();
     look_at_leader();
 }
@@ -338,9 +338,9 @@ void Process::on_stopped(const Error& reason) {
 
 void Process::set_peers(const node::PeerSet& peers) {
     std::map<NodeId, bool> wanted;  // and whether this node dials it
-    const chain::MemberSet& told = machine_.bootstrap_;
-    if (peers.members.epoch < told.epoch) {
-        for (const chain::Member& it : told.members) wanted[it.id] = true;
+    const chain::MemberSet& configured = machine_.bootstrap_;
+    if (peers.members.epoch < configured.epoch) {
+        for (const chain::Member& it : configured.members) wanted[it.id] = true;
     } else {
         for (const chain::Member& it : peers.followers) wanted[it.id] = false;
         for (const chain::Member& it : peers.members.members) wanted[it.id] = true;
@@ -372,7 +372,7 @@ void Process::set_peers(const node::PeerSet& peers) {
 }
 
 /// Without connections, a node cannot tell which peers are there, so all count.
-void Process::tell_neighbours() {
+void Process::report_neighbours() {
     std::vector<NodeId> reachable;
     for (const auto& [peer, link] : links_)
         if (link.connection || !around_.plan.streams) reachable.push_back(peer);

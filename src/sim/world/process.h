@@ -69,7 +69,7 @@ class Process final : public env::Transport, public env::Lanes, public node::Eve
     [[nodiscard]] bool is_known_to_program(ByteView message) const;
     void dispatch(NodeId to, env::Priority priority, Buffer message);
     void lost(NodeId peer, Link& link);
-    void tell_neighbours();
+    void report_neighbours();
     void count_alarm();
     // Moments for ambushes.
     void look_at_leader();

@@ -18,7 +18,7 @@ std::string question(std::string_view method, std::string_view params) {
 }
 
 /// Hex may have capital letters.
-bool tells(std::string answer, std::string marker) {
+bool reveals(std::string answer, std::string marker) {
     for (std::string* text : {&answer, &marker})
         for (char& c : *text) c = static_cast<char>(std::tolower(c));
     return answer.contains(marker);
@@ -56,10 +56,10 @@ class Visitor {
     WebSocket websocket_;
 };
 
-class Doors : public TellingLedger {
+class Doors : public PopulatedLedger {
   protected:
     void SetUp() override {
-        TellingLedger::SetUp();
+        PopulatedLedger::SetUp();
         reader.emplace(server->port(), pass());
         stranger.emplace(server->port(), "");
         const std::string id =
@@ -80,7 +80,7 @@ class Doors : public TellingLedger {
     void expect_nothing_in(const std::string& answer, std::string_view name) {
         EXPECT_FALSE(answer.empty()) << name;
         for (const char* marker : planted)
-            EXPECT_FALSE(tells(answer, fill(marker)))
+            EXPECT_FALSE(reveals(answer, fill(marker)))
                 << name << " tells " << marker << ": " << answer;
     }
     std::optional<Visitor> reader, stranger;
@@ -88,20 +88,22 @@ class Doors : public TellingLedger {
 
 TEST_F(Doors, TellReadersOnly) {
     for (const Door& door : doors) {
-        const std::string told = ask(*reader, door.name, door.ask);
-        EXPECT_TRUE(tells(told, fill(door.told))) << door.name << ": " << told.substr(0, 2000);
-        const std::string untold = ask(*stranger, door.name, door.ask);
-        EXPECT_FALSE(tells(untold, fill(door.told))) << door.name << ": " << untold;
-        expect_nothing_in(untold, door.name);
+        const std::string to_reader = ask(*reader, door.name, door.ask);
+        EXPECT_TRUE(reveals(to_reader, fill(door.reader_marker)))
+            << door.name << ": " << to_reader.substr(0, 2000);
+        const std::string to_stranger = ask(*stranger, door.name, door.ask);
+        EXPECT_FALSE(reveals(to_stranger, fill(door.reader_marker)))
+            << door.name << ": " << to_stranger;
+        expect_nothing_in(to_stranger, door.name);
     }
 }
 
 TEST_F(Doors, ThatAreOpenTellNothing) {
     for (const OpenDoor& door : open_doors) {
         EXPECT_FALSE(door.why.empty()) << door.name;
-        const std::string told = ask(*reader, door.name, door.ask);
-        EXPECT_TRUE(door.name.contains(' ') || told.contains(R"("result":)")) << told;
-        expect_nothing_in(told, door.name);
+        const std::string to_reader = ask(*reader, door.name, door.ask);
+        EXPECT_TRUE(door.name.contains(' ') || to_reader.contains(R"("result":)")) << to_reader;
+        expect_nothing_in(to_reader, door.name);
         expect_nothing_in(ask(*stranger, door.name, door.ask), door.name);
     }
 }
@@ -131,13 +133,13 @@ TEST_F(Doors, SendNoticesToReadersOnly) {
     const auto received_by = [&](Visitor& visitor, const Door& door) {
         visitor.over_websocket(question("eth_subscribe", fill(door.ask)));
         const std::string receipt = ask(*reader, "eth_sendRawTransactionSync", R"(["$signed"])");
-        EXPECT_TRUE(tells(receipt, fill("$kept"))) << receipt;
+        EXPECT_TRUE(reveals(receipt, fill("$kept"))) << receipt;
         return visitor.over_websocket(question("eth_chainId", "[]")).notices;
     };
     for (const Door& door : subscriptions) {
         Visitor subscriber(server->port(), pass());
-        const std::string told = received_by(subscriber, door);
-        EXPECT_TRUE(tells(told, fill(door.told))) << door.name << ": " << told;
+        const std::string to_reader = received_by(subscriber, door);
+        EXPECT_TRUE(reveals(to_reader, fill(door.reader_marker))) << door.name << ": " << to_reader;
         EXPECT_EQ(received_by(*stranger, door), "") << door.name;
     }
 }
@@ -185,10 +187,12 @@ TEST(DoorsWhereWorkDecides, TellReadersOnly) {
     Visitor reader((*server)->port(), to_token(*pass)), stranger((*server)->port(), "");
     for (const Door& door : mined_doors) {
         const std::string body = question(door.name, door.ask);
-        const std::string told = reader.over_http("POST", "/", body);
-        EXPECT_TRUE(tells(told, std::string(door.told))) << door.name << ": " << told;
-        const std::string untold = stranger.over_http("POST", "/", body);
-        EXPECT_FALSE(tells(untold, std::string(door.told))) << door.name << ": " << untold;
+        const std::string to_reader = reader.over_http("POST", "/", body);
+        EXPECT_TRUE(reveals(to_reader, std::string(door.reader_marker)))
+            << door.name << ": " << to_reader;
+        const std::string to_stranger = stranger.over_http("POST", "/", body);
+        EXPECT_FALSE(reveals(to_stranger, std::string(door.reader_marker)))
+            << door.name << ": " << to_stranger;
     }
 }
 
@@ -214,10 +218,10 @@ TEST(DoorsTable, HasAllThatAreServed) {
             served.insert(fmt::format("{} {}", route.method, route.path));
     expect_same(listed, served);
 
-    std::set<std::string> subscribed, told;
+    std::set<std::string> subscribed, all_topics;
     for (const Door& door : subscriptions) subscribed.emplace(door.name);
-    for (const NamedTopic& topic : topics()) told.emplace(topic.name);
-    expect_same(subscribed, told);
+    for (const NamedTopic& topic : topics()) all_topics.emplace(topic.name);
+    expect_same(subscribed, all_topics);
 }
 
 }  // namespace

@@ -176,17 +176,17 @@ TEST_F(Ws, logs_of_blocks_rolled_back_are_told_as_removed) {
     client.rpc("eth_subscribe", R"(["logs",{}])");
     const std::string blocks(result("eth_newBlockFilter").as_string());
     backend.mine();
-    const auto told = block_with_log(3);
-    backend.announce(told);
+    const auto notified = block_with_log(3);
+    backend.announce(notified);
     EXPECT_EQ(client.receive_json().at("params").at("result").at("removed"), false);
     EXPECT_EQ(result("eth_getFilterChanges", param(blocks)).as_array().size(), 1U);
-    const std::string in_block = param(hex(told->block.transactions[0]->hash));
+    const std::string in_block = param(hex(notified->block.transactions[0]->hash));
     EXPECT_TRUE(result("eth_getTransactionReceipt", in_block).is_object());
-    chain::Block first = told->block;
+    chain::Block first = notified->block;
     first.header.number = Height(1);
     first.header.logs_bloom = {};
     backend.roll_back(std::make_shared<const ledger::RolledBack>(ledger::RolledBack{
-        .blocks = {first, told->block}, .receipts = {told->receipts, told->receipts}}));
+        .blocks = {first, notified->block}, .receipts = {notified->receipts, notified->receipts}}));
     const json::value removed = client.receive_json().at("params").at("result");
     EXPECT_EQ(removed.at("removed"), true);
     EXPECT_EQ(removed.at("blockNumber"), "0x2");
@@ -322,17 +322,18 @@ TEST(HubTest, filters_expire_and_waiters_time_out_in_their_own_time) {
     Filter filter;
     filter.used = start;
     const std::string id(json::parse(hub.add_filter(filter, nullptr).value()).as_string());
-    std::vector<int> told;
+    std::vector<int> notified;
     const Hash32 hash = crypto::sha256({});
     for (const int which : {2, 1})
-        EXPECT_TRUE(hub.wait_for_receipt(hash, start + which * 1s, [&told, which](const Answer& a) {
-            EXPECT_EQ(a.error().code, rpc_code::sync_timeout);
-            told.push_back(which);
-        }));
+        EXPECT_TRUE(
+            hub.wait_for_receipt(hash, start + which * 1s, [&notified, which](const Answer& a) {
+                EXPECT_EQ(a.error().code, rpc_code::sync_timeout);
+                notified.push_back(which);
+            }));
     hub.tick(start + 1s);
-    EXPECT_EQ(told, std::vector<int>{1});
+    EXPECT_EQ(notified, std::vector<int>{1});
     hub.tick(start + 2s);
-    EXPECT_EQ(told, (std::vector<int>{1, 2}));
+    EXPECT_EQ(notified, (std::vector<int>{1, 2}));
     EXPECT_EQ(hub.waiters(), 0U);
     hub.tick(start + filter_idle_max);
     EXPECT_NE(hub.filter(id, start), nullptr);

@@ -42,8 +42,9 @@ TEST_F(Contracts, AreCalledOnAStateAsOneWishesIt) {
     EXPECT_EQ(call(R"({"stateDiff":)" + slot + "}"), json::value(word(42)));
     EXPECT_EQ(call(R"({"state":)" + slot + "}"), json::value(word(42)));
     EXPECT_EQ(call(R"({"state":{}})"), json::value(word(1)));
-    const std::string tells_time = to_hex0x(assemble({timestamp, 0, mstore, 32, 0, return_output}));
-    EXPECT_EQ(call(fmt::format(R"({{"code":"{}"}})", tells_time), R"({"time":"0x7"})"),
+    const std::string returns_time =
+        to_hex0x(assemble({timestamp, 0, mstore, 32, 0, return_output}));
+    EXPECT_EQ(call(fmt::format(R"({{"code":"{}"}})", returns_time), R"({"time":"0x7"})"),
               json::value(word(7)));
     const std::string broken = fmt::format(R"({{"code":"{}"}})", to_hex0x(assemble({jump})));
     EXPECT_EQ(error("eth_call",
@@ -143,10 +144,10 @@ TEST_F(Contracts, ShowWhoCalledWhom) {
 }
 
 TEST_F(Contracts, RunByRulesThatAreTold) {
-    const auto told = result("eth_config").at("current");
-    EXPECT_EQ(told.at("precompiles").at("P256VERIFY"),
+    const auto reported = result("eth_config").at("current");
+    EXPECT_EQ(reported.at("precompiles").at("P256VERIFY"),
               "0x0000000000000000000000000000000000000100");
-    EXPECT_EQ(told.at("precompiles").as_object().size(), 18U);
+    EXPECT_EQ(reported.at("precompiles").as_object().size(), 18U);
 }
 
 }  // namespace

@@ -17,7 +17,7 @@ class Estimates : public ServerTest {
         chain::Genesis genesis = led::genesis_with_contracts();
         genesis.fees.base_fee_initial = U256(base_fee);
         genesis.fees.base_fee_fixed = true;
-        genesis.alloc[teller()] = {
+        genesis.alloc[probe_contract()] = {
             .balance = {},
             .nonce = 1,
             .code = led::assemble({basefee, 0, mstore, gasprice, 32, mstore, 64, 0, return_output}),
@@ -43,7 +43,7 @@ class Estimates : public ServerTest {
     /// Keeps the time of the newest call.
     static Address diary() { return led::plain_address(0xd1a); }
     /// Returns the base fee and the gas price.
-    static Address teller() { return led::plain_address(0x7e11e5); }
+    static Address probe_contract() { return led::plain_address(0x7e11e5); }
 
     json::value estimate_payment(const std::string& more) {
         return result("eth_estimateGas",
@@ -52,9 +52,10 @@ class Estimates : public ServerTest {
     }
     /// "BASEFEE GASPRICE", as the code of a call sees them.
     std::string prices_with(const std::string& fees, const std::string& more = "") {
-        const json::value told = result(
-            "eth_call", fmt::format(R"([{{"to":"{}"{}}},"latest"{}])", hex(teller()), fees, more));
-        const Bytes words = from_hex(told.as_string().c_str()).value();
+        const json::value reported = result(
+            "eth_call",
+            fmt::format(R"([{{"to":"{}"{}}},"latest"{}])", hex(probe_contract()), fees, more));
+        const Bytes words = from_hex(reported.as_string().c_str()).value();
         return fmt::format("{} {}", U256::from_big_endian(ByteView(words).first(32))->to_decimal(),
                            U256::from_big_endian(ByteView(words).last(32))->to_decimal());
     }
@@ -66,12 +67,12 @@ TEST_F(Estimates, CountTheListsOfAPayment) {
     const std::string word = hex(Hash32{});
     EXPECT_EQ(
         estimate_payment(fmt::format(R"(,"accessList":[{{"address":"{}","storageKeys":["{}"]}}])",
-                                     hex(teller()), word)),
+                                     hex(probe_contract()), word)),
         "0x62d4");
     const std::string signed_by_someone = fmt::format(
         R"(,"authorizationList":[{{"chainId":"0x0","address":"{}","nonce":"0x0","yParity":"0x0",)"
         R"("r":"0x1","s":"0x1"}}])",
-        hex(teller()));
+        hex(probe_contract()));
     EXPECT_EQ(estimate_payment(signed_by_someone), "0xb3b0");
 }
 
@@ -101,7 +102,7 @@ TEST_F(Estimates, AreRefusedAsSendingWouldBe) {
 }
 
 TEST_F(Estimates, NameTheOptionsThatTheyCannotFollow) {
-    const std::string call = fmt::format(R"({{"to":"{}"}})", hex(teller()));
+    const std::string call = fmt::format(R"({{"to":"{}"}})", hex(probe_contract()));
     const auto simulated = [this](std::string_view overrides) {
         return error(
             "eth_simulateV1",
@@ -146,7 +147,7 @@ TEST_F(Estimates, HoldWhoeverProposesTheBlock) {
         const auto params = fmt::format(R"([{},"latest",{{}},{{{}}}])", call, block);
         return std::stoull(result("eth_estimateGas", params).as_string().c_str(), nullptr, 16);
     };
-    EXPECT_EQ(gas(""), gas(hex(teller())));
+    EXPECT_EQ(gas(""), gas(hex(probe_contract())));
     EXPECT_EQ(gas(""), gas(proposer) + 2'500);
     const json::value list = result("eth_createAccessList", fmt::format("[{}]", call));
     EXPECT_EQ(list.at("accessList").at(0).at("address").as_string(), proposer);

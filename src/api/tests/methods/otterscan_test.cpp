@@ -120,15 +120,15 @@ TEST_F(Otterscan, FindsTransactionsByWhoHadToDoWithThem) {
     const auto search = [&](const char* method, int block, int size) {
         const json::value found =
             result(method, fmt::format(R"(["{}",{},{}])", hex(payee), block, size));
-        std::string told;
+        std::string reported;
         for (const json::value& transaction : found.at("txs").as_array())
-            told += std::to_string(
+            reported += std::to_string(
                 std::ranges::find(sent, std::string(transaction.at("hash").as_string())) -
                 sent.begin());
-        EXPECT_EQ(found.at("receipts").as_array().size(), told.size());
-        if (found.at("firstPage").as_bool()) told += " first";
-        if (found.at("lastPage").as_bool()) told += " last";
-        return told;
+        EXPECT_EQ(found.at("receipts").as_array().size(), reported.size());
+        if (found.at("firstPage").as_bool()) reported += " first";
+        if (found.at("lastPage").as_bool()) reported += " last";
+        return reported;
     };
     // Block 1 has the first, block 3 the second and so on.
     EXPECT_EQ(search("ots_searchTransactionsBefore", 0, 3), "321 first");

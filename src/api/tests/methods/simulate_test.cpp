@@ -122,19 +122,19 @@ TEST_F(SimulatedBlocks, RefuseTheHighestNonceAsThePoolDoes) {
 }
 
 TEST_F(SimulatedBlocks, KnowTheHashesOfTheBlocksBefore) {
-    const std::string teller = hex(led::plain_address(1));
+    const std::string probe_contract = hex(led::plain_address(1));
     // Returns the hash of the block whose number is the call's data.
     const std::string code =
         to_hex0x(led::assemble({0, evm::Opcode::calldataload, evm::Opcode::blockhash, 0,
                                 evm::Opcode::mstore, 32, 0, evm::Opcode::return_output}));
     const auto of = [&](uint64_t height) {
-        return fmt::format(R"({{"to":"{}","data":"{}"}})", teller,
+        return fmt::format(R"({{"to":"{}","data":"{}"}})", probe_contract,
                            hex(Hash32{U256(height).to_big_endian()}));
     };
     const json::value blocks =
         simulate(fmt::format(R"({{"blockStateCalls":[{{"stateOverrides":{{"{}":{{"code":"{}"}}}},)"
                              R"("calls":[{}]}},{{"calls":[{}]}}]}})",
-                             teller, code, of(54), of(55)))
+                             probe_contract, code, of(54), of(55)))
             .at("result");
     EXPECT_EQ(blocks.at(0).at("calls").at(0).at("returnData"), blocks.at(0).at("parentHash"));
     EXPECT_EQ(blocks.at(0).at("parentHash"),

@@ -37,7 +37,7 @@ class ReadersOnly : public ServerTest {
         return fmt::format("Authorization: Bearer {}\r\n", token);
     }
     /// The result, or the name of the error.
-    static std::string told(const json::value& answer) {
+    static std::string result_or_error(const json::value& answer) {
         const json::value* result = answer.as_object().if_contains("result");
         return result == nullptr ? answer.at("error").at("data").at("code").as_string().c_str()
                                  : json::serialize(*result);
@@ -45,7 +45,7 @@ class ReadersOnly : public ServerTest {
     std::string ask(std::string_view headers, std::string_view target = "/") {
         const HttpAnswer answer = http->request("POST", target, balance_call, headers);
         EXPECT_EQ(answer.status, 200) << "clients retry others";
-        return told(json::parse(answer.body));
+        return result_or_error(json::parse(answer.body));
     }
     static constexpr std::string_view balance_call =
         R"({"jsonrpc":"2.0","id":1,"method":"eth_getBalance",)"
@@ -68,7 +68,8 @@ TEST_F(ReadersOnly, are_known_by_their_pass) {
     const std::string why = error("eth_blockNumber");
     EXPECT_TRUE(why.contains("who show a pass: none was shown; `holdfast pass` makes one")) << why;
     Socket operators(server->operator_port());
-    EXPECT_EQ(told(json::parse(operators.request("POST", "/", balance_call).body)), R"("0x0")");
+    EXPECT_EQ(result_or_error(json::parse(operators.request("POST", "/", balance_call).body)),
+              R"("0x0")");
 }
 
 TEST_F(ReadersOnly, show_passes_as_people_paste_them) {
@@ -105,14 +106,14 @@ TEST_F(ReadersOnly, need_a_pass_for_this_ledger_that_has_not_run_out) {
 
 TEST_F(ReadersOnly, lose_the_role_in_a_block_that_a_snapshot_skips) {
     Readers readers(backend, "");
-    const auto tell_head = [&] {
+    const auto announce_head = [&] {
         readers.on_block(backend.reader().header(backend.reader().head()).value());
     };
-    tell_head();
+    announce_head();
     EXPECT_FALSE(readers.refuse(token(reader)));
     decide(ledger::encode_revoke(led::account_address(reader), ledger::reader_role));
     backend.mine();
-    tell_head();
+    announce_head();
     EXPECT_EQ(readers.refuse(token(reader)).value_or(Error{}).code, ledger::errc::role_missing);
 }
 
@@ -137,8 +138,8 @@ TEST_F(ReadersOnly, are_not_asked_for_where_nothing_is_told) {
     const json::value batch = json::parse(
         post(fmt::format(R"([{},{{"jsonrpc":"2.0","id":2,"method":"net_version"}}])", balance_call))
             .body);
-    EXPECT_EQ(told(batch.at(0)), needed);
-    EXPECT_EQ(told(batch.at(1)), R"("4242")");
+    EXPECT_EQ(result_or_error(batch.at(0)), needed);
+    EXPECT_EQ(result_or_error(batch.at(1)), R"("4242")");
 }
 
 // A contract can log all that it reads.
@@ -151,9 +152,9 @@ TEST_F(ReadersOnly, are_told_more_of_what_they_send) {
     EXPECT_EQ(outcome.at("status"), "0x1");
     EXPECT_EQ(outcome.as_object().size(), 4U) << json::serialize(outcome);
     const std::string body = fmt::format(R"({{"raw":"{}","wait":true}})", sent(2));
-    const HttpAnswer told = http->request("POST", "/v1/transactions", body);
-    EXPECT_EQ(told.status, 200) << told.body;
-    EXPECT_EQ(json::parse(told.body).as_object().size(), 2U) << told.body;
+    const HttpAnswer reported = http->request("POST", "/v1/transactions", body);
+    EXPECT_EQ(reported.status, 200) << reported.body;
+    EXPECT_EQ(json::parse(reported.body).as_object().size(), 2U) << reported.body;
     const HttpAnswer whole = http->request("POST", "/v1/transactions", body, bearer(token(reader)));
     EXPECT_TRUE(json::parse(whole.body).as_object().contains("receipt")) << whole.body;
 }
@@ -180,7 +181,8 @@ TEST_F(ReadersOnly, hear_no_more_once_they_are_none) {
     /// Returns the number of notifications after the change, and the reason of the close.
     const auto received_after = [&](const std::string& pass, const std::function<void()>& change) {
         WebSocket client(server->port(), "", "/?pass=" + pass);
-        EXPECT_TRUE(told(client.rpc("eth_subscribe", R"(["newHeads"])")).starts_with(R"("0x)"));
+        EXPECT_TRUE(
+            result_or_error(client.rpc("eth_subscribe", R"(["newHeads"])")).starts_with(R"("0x)"));
         backend.mine();
         EXPECT_TRUE(client.receive().contains("eth_subscription"));
         change();
@@ -202,9 +204,9 @@ TEST_F(ReadersOnly, hear_no_more_once_they_are_none) {
 
 TEST_F(ReadersOnly, are_asked_for_within_a_websocket) {
     WebSocket client(server->port());
-    EXPECT_EQ(told(client.rpc("eth_subscribe", R"(["newHeads"])")), needed);
-    EXPECT_EQ(told(client.rpc("eth_blockNumber", "[]")), needed);
-    EXPECT_EQ(told(client.rpc("eth_chainId", "[]")), R"("0x1092")");
+    EXPECT_EQ(result_or_error(client.rpc("eth_subscribe", R"(["newHeads"])")), needed);
+    EXPECT_EQ(result_or_error(client.rpc("eth_blockNumber", "[]")), needed);
+    EXPECT_EQ(result_or_error(client.rpc("eth_chainId", "[]")), R"("0x1092")");
 }
 
 TEST_F(ReadersOnly, may_be_the_process_itself) {

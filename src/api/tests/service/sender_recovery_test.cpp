@@ -42,7 +42,7 @@ class Senders : public ::testing::Test {
     }
     void send(Bytes raw) {
         senders->recover(raw, [this, raw](const Result<ledger::TransactionPtr>& recovered) {
-            told.push_back(raw);
+            reported.push_back(raw);
             const auto alone = chain::recover_transaction(raw, rules);
             ASSERT_EQ(recovered.has_value(), alone.has_value());
             if (!alone) {
@@ -55,35 +55,35 @@ class Senders : public ::testing::Test {
         });
     }
     /// Runs the next job, and returns how many results it reports.
-    size_t told_by_next() {
-        const size_t before = told.size();
+    size_t reported_by_next() {
+        const size_t before = reported.size();
         workers->work_once();
-        return told.size() - before;
+        return reported.size() - before;
     }
 
     chain::TxRules rules = led::make_genesis().tx_rules();
     std::shared_ptr<CalledWorkers> workers = std::make_shared<CalledWorkers>();
     std::shared_ptr<SenderRecovery> senders =
         std::make_shared<SenderRecovery>(workers, [this] { return rules; }, 64);
-    std::vector<Bytes> told;
+    std::vector<Bytes> reported;
 };
 
 TEST_F(Senders, AListCallsOneWorkerForEachBatch) {
     for (const size_t count : {size_t{64}, size_t{65}}) {
         std::vector<SenderRecovery::Item> items(
-            count, {.raw = {}, .done = [this](const auto&) { told.emplace_back(); }});
+            count, {.raw = {}, .done = [this](const auto&) { reported.emplace_back(); }});
         senders->recover(std::move(items));
         ASSERT_EQ(workers->jobs.size(), count - 63);
-        EXPECT_EQ(told_by_next(), 64U);
+        EXPECT_EQ(reported_by_next(), 64U);
     }
-    EXPECT_EQ(told_by_next(), 1U);
+    EXPECT_EQ(reported_by_next(), 1U);
 }
 
 TEST_F(Senders, ALoneOneGoesAtOnce) {
     for (uint64_t nonce = 0; nonce < 3; ++nonce) {
         send(transfer(nonce));
         ASSERT_EQ(workers->jobs.size(), 1U);
-        EXPECT_EQ(told_by_next(), 1U);
+        EXPECT_EQ(reported_by_next(), 1U);
         EXPECT_TRUE(workers->jobs.empty());
     }
 }
@@ -92,8 +92,8 @@ TEST_F(Senders, TwoGoToTwoWorkers) {
     send(transfer(0));
     send(transfer(1));
     ASSERT_EQ(workers->jobs.size(), 2U);
-    EXPECT_EQ(told_by_next(), 1U);
-    EXPECT_EQ(told_by_next(), 1U);
+    EXPECT_EQ(reported_by_next(), 1U);
+    EXPECT_EQ(reported_by_next(), 1U);
 }
 
 TEST_F(Senders, WhatWaitsGoesTogetherAndEachIsToldInOrderWhatItWouldBeAlone) {
@@ -105,9 +105,9 @@ TEST_F(Senders, WhatWaitsGoesTogetherAndEachIsToldInOrderWhatItWouldBeAlone) {
     sent[9].back() ^= 1;
     for (const Bytes& raw : sent) send(raw);
     EXPECT_EQ(workers->jobs.size(), recovering_max);
-    EXPECT_EQ(told_by_next(), sent.size());
-    EXPECT_EQ(told, sent);
-    EXPECT_EQ(told_by_next(), 0U);
+    EXPECT_EQ(reported_by_next(), sent.size());
+    EXPECT_EQ(reported, sent);
+    EXPECT_EQ(reported_by_next(), 0U);
     EXPECT_TRUE(workers->jobs.empty());
 }
 
@@ -115,13 +115,13 @@ TEST_F(Senders, AListIsToldInOneGo) {
     std::vector<size_t> lists;
     senders = std::make_shared<SenderRecovery>(
         workers, [this] { return rules; }, 64,
-        [&](const auto& tell_all) {
-            const size_t before = told.size();
-            tell_all();
-            lists.push_back(told.size() - before);
+        [&](const auto& report_all) {
+            const size_t before = reported.size();
+            report_all();
+            lists.push_back(reported.size() - before);
         });
     for (uint64_t nonce = 0; nonce < 12; ++nonce) send(transfer(nonce));
-    EXPECT_EQ(told_by_next(), 12U);
+    EXPECT_EQ(reported_by_next(), 12U);
     EXPECT_EQ(lists, (std::vector<size_t>{12}));
 }
 
@@ -130,7 +130,7 @@ TEST_F(Senders, AWorkerTakesSoManyAtMostAndAnotherJobTheRest) {
     EXPECT_EQ(senders->waiting(), 193U);
     std::vector<size_t> lists;
     while (!workers->jobs.empty()) {
-        lists.push_back(told_by_next());
+        lists.push_back(reported_by_next());
         EXPECT_LE(workers->jobs.size(), recovering_max);
     }
     EXPECT_EQ(lists, (std::vector<size_t>{64, 64, 64, 1}));
@@ -140,7 +140,7 @@ TEST_F(Senders, AWorkerTakesSoManyAtMostAndAnotherJobTheRest) {
 TEST_F(Senders, WithoutGainByTheListEachGoesAlone) {
     senders = std::make_shared<SenderRecovery>(workers, [this] { return rules; }, 1);
     for (uint64_t nonce = 0; nonce < 5; ++nonce) send(transfer(nonce));
-    for (size_t i = 0; i < 5; ++i) EXPECT_EQ(told_by_next(), 1U);
+    for (size_t i = 0; i < 5; ++i) EXPECT_EQ(reported_by_next(), 1U);
     EXPECT_TRUE(workers->jobs.empty());
 }
 

@@ -56,7 +56,7 @@ class History final : public Stage {
     [[nodiscard]] std::vector<NodeId> core() const override { return healed; }
 
     template <class F>
-    void tell(F what) {
+    void notify(F what) {
         for (const auto& checker : checkers) what(*checker);
     }
     void start(NodeId node, std::vector<consensus::JournalRecord> records = {});
