@@ -41,12 +41,12 @@ void parse_storage(GenesisFields& account, GenesisAccount& out) {
 }  // namespace
 
 void AllocBuilder::add(const JsonField& field) {
-    if (remarks_.is_full()) return;
+    if (diagnostics_.is_full()) return;
     const std::string place = "alloc." + field.name;
     const auto address = fixed_from_hex<Address>(field.name);
-    if (!address) return remarks_.refuse(errc::genesis_malformed, place, "is not an address");
-    check_address(remarks_, place, field.name);
-    GenesisFields fields(remarks_, field.value, place);
+    if (!address) return diagnostics_.refuse(errc::genesis_malformed, place, "is not an address");
+    check_address(diagnostics_, place, field.name);
+    GenesisFields fields(diagnostics_, field.value, place);
     GenesisAccount account;
     fields.number("balance", account.balance);
     fields.number("nonce", account.nonce);
@@ -59,7 +59,7 @@ void AllocBuilder::add(const JsonField& field) {
         refuse_duplicate(*address);
 }
 
-std::map<Address, GenesisAccount> AllocBuilder::finish(GenesisRemarks& remarks) {
+std::map<Address, GenesisAccount> AllocBuilder::finish(GenesisDiagnostics& diagnostics) {
     std::ranges::sort(plain_, {}, &Plain::address);
     auto at = alloc_.begin();
     for (const Plain& one : plain_) {
@@ -68,14 +68,14 @@ std::map<Address, GenesisAccount> AllocBuilder::finish(GenesisRemarks& remarks) 
         if (alloc_.size() == before) refuse_duplicate(one.address);
         ++at;
     }
-    remarks.take(std::move(remarks_));
+    diagnostics.take(std::move(diagnostics_));
     return std::move(alloc_);
 }
 
 void AllocBuilder::refuse_duplicate(const Address& address) {
     has_duplicate_ = true;
-    remarks_.refuse(errc::genesis_invalid, "alloc." + to_hex0x(address.view()),
-                    "is the same account as another");
+    diagnostics_.refuse(errc::genesis_invalid, "alloc." + to_hex0x(address.view()),
+                        "is the same account as another");
 }
 
 }  // namespace holdfast::chain

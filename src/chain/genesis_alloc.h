@@ -11,11 +11,11 @@ namespace holdfast::chain {
 /// map of a million would take longer than everything else.
 class AllocBuilder {
   public:
-    explicit AllocBuilder(const GenesisRemarks& remarks) : remarks_(remarks) {}
+    explicit AllocBuilder(const GenesisDiagnostics& diagnostics) : diagnostics_(diagnostics) {}
 
     void add(const JsonField& field);
-    /// Returns all accounts, and adds the remarks about them.
-    std::map<Address, GenesisAccount> finish(GenesisRemarks& remarks);
+    /// Returns all accounts, and adds the diagnostics about them.
+    std::map<Address, GenesisAccount> finish(GenesisDiagnostics& diagnostics);
     [[nodiscard]] bool has_duplicate() const { return has_duplicate_; }
 
   private:
@@ -26,7 +26,7 @@ class AllocBuilder {
     };
     void refuse_duplicate(const Address& address);
 
-    GenesisRemarks remarks_;
+    GenesisDiagnostics diagnostics_;
     std::vector<Plain> plain_;
     std::map<Address, GenesisAccount> alloc_;
     bool has_duplicate_ = false;

@@ -8,22 +8,22 @@ namespace holdfast::chain {
 namespace {
 
 /// The initial stakes. The weights of the members are in range.
-void check_founding_stakes(const Genesis& genesis, GenesisRemarks& remarks) {
+void check_founding_stakes(const Genesis& genesis, GenesisDiagnostics& diagnostics) {
     const BftParameters& bft = genesis.bft;
     if (genesis.members.members.size() > bft.committee_max)
-        remarks.invalid("holdfast.bft.committeeMax", "is below the number of members");
+        diagnostics.invalid("holdfast.bft.committeeMax", "is below the number of members");
     for (const Member& member : genesis.members.members) {
         const std::string who = fmt::format("holdfast.members, id {}", member.id);
         if (bft.policy == Policy::dpos && member.weight != 1)
-            remarks.invalid(who, "by dpos every weight is 1");
+            diagnostics.invalid(who, "by dpos every weight is 1");
         if (U256(member.weight) * bft.stake_per_weight < bft.stake_min)
-            remarks.invalid(who, "weight times stakePerWeight is below stakeMin");
+            diagnostics.invalid(who, "weight times stakePerWeight is below stakeMin");
     }
     const auto supply = genesis.supply();
     const auto whole = supply ? checked_add(*supply, genesis.founding_stake()) : std::nullopt;
     if (!whole || whole->bit_length() > stake_bits_max)
-        remarks.invalid("holdfast.bft.stakePerWeight",
-                        "balances and stakes together are too large to be shared");
+        diagnostics.invalid("holdfast.bft.stakePerWeight",
+                            "balances and stakes together are too large to be shared");
 }
 
 }  // namespace
@@ -41,23 +41,23 @@ U256 Genesis::founding_stake() const {
     return has_stakes() ? U256(members.total_weight()) * bft.stake_per_weight : U256{};
 }
 
-void check_bft(const Genesis& genesis, GenesisRemarks& remarks) {
+void check_bft(const Genesis& genesis, GenesisDiagnostics& diagnostics) {
     const BftParameters& bft = genesis.bft;
     if (genesis.engine != EngineKind::bft) {
         if (bft != BftParameters{})
-            remarks.invalid("holdfast.bft.policy", "counts only if the engine is bft");
+            diagnostics.invalid("holdfast.bft.policy", "counts only if the engine is bft");
         return;
     }
-    RangeCheck in_range{remarks, "holdfast.bft."};
+    RangeCheck in_range{diagnostics, "holdfast.bft."};
     visit_bft(bft, in_range);
     if (!genesis.has_stakes()) return;
     visit_stakes(bft, in_range);
     // Stake must not be paid out while its owner can still be accused.
     if (bft.unbonding_epochs <= bft.evidence_epochs_max)
-        remarks.invalid("holdfast.bft.unbondingEpochs", "is not above evidenceEpochsMax");
-    if (!remarks.is_wrong("holdfast.bft") && !remarks.is_wrong("holdfast.members") &&
-        !remarks.is_wrong("alloc"))
-        check_founding_stakes(genesis, remarks);
+        diagnostics.invalid("holdfast.bft.unbondingEpochs", "is not above evidenceEpochsMax");
+    if (!diagnostics.is_wrong("holdfast.bft") && !diagnostics.is_wrong("holdfast.members") &&
+        !diagnostics.is_wrong("alloc"))
+        check_founding_stakes(genesis, diagnostics);
 }
 
 void encode(Writer& out, const BftParameters& bft) {

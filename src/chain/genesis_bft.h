@@ -6,7 +6,7 @@
 
 namespace holdfast::chain {
 
-void check_bft(const Genesis& genesis, GenesisRemarks& remarks);
+void check_bft(const Genesis& genesis, GenesisDiagnostics& diagnostics);
 /// Contains only what counts under the policy.
 void encode(Writer& out, const BftParameters& bft);
 void skip_bft(Reader& in);

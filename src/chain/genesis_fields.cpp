@@ -23,11 +23,11 @@ std::string plain(std::string_view name) {
 
 }  // namespace
 
-GenesisFields::GenesisFields(GenesisRemarks& remarks, const Json& json, std::string path)
-    : remarks_(remarks), json_(json), path_(std::move(path)) {
+GenesisFields::GenesisFields(GenesisDiagnostics& diagnostics, const Json& json, std::string path)
+    : diagnostics_(diagnostics), json_(json), path_(std::move(path)) {
     if (json.kind != Json::Kind::object)
-        remarks_.refuse(errc::genesis_malformed, path_.empty() ? "the file" : path_,
-                        wanted("an object", json));
+        diagnostics_.refuse(errc::genesis_malformed, path_.empty() ? "the file" : path_,
+                            wanted("an object", json));
 }
 
 const Json* GenesisFields::take(std::string_view name) {
@@ -50,7 +50,7 @@ void GenesisFields::require(std::initializer_list<std::string_view> names) {
 }
 
 void GenesisFields::refuse(std::string_view name, std::string_view why, Errc code) {
-    remarks_.refuse(code, path_of(name), why);
+    diagnostics_.refuse(code, path_of(name), why);
 }
 
 void GenesisFields::refuse(std::string_view name, std::string_view why) {
@@ -58,7 +58,7 @@ void GenesisFields::refuse(std::string_view name, std::string_view why) {
 }
 
 void GenesisFields::warn(std::string_view name, std::string_view why) {
-    remarks_.warn(path_of(name), why);
+    diagnostics_.warn(path_of(name), why);
 }
 
 void GenesisFields::number(std::string_view name, U256& out) {
@@ -102,7 +102,7 @@ void GenesisFields::bytes(std::string_view name, Bytes& out) {
 void GenesisFields::address(std::string_view name, Address& out) {
     fixed(name, out);
     if (const Json* json = json_.find(name); json != nullptr && json->kind == Json::Kind::string)
-        check_address(remarks_, path_of(name), json->text);
+        check_address(diagnostics_, path_of(name), json->text);
 }
 
 void GenesisFields::ignore(std::initializer_list<std::string_view> names) {
@@ -132,8 +132,8 @@ void GenesisFields::finish() {
                    : fmt::format("is not a field of a genesis, but {} is", *meant),
                errc::genesis_unknown_field);
     }
-    if (remarks_.known_fields != nullptr)
-        for (const std::string_view name : asked_) remarks_.known_fields->insert(path_of(name));
+    if (diagnostics_.known_fields != nullptr)
+        for (const std::string_view name : asked_) diagnostics_.known_fields->insert(path_of(name));
 }
 
 std::string GenesisFields::path_of(std::string_view name) const {
@@ -150,11 +150,12 @@ std::string GenesisFields::quoted(std::string_view text) {
     return fmt::format("\"{}{}\"", text.substr(0, shown_max), text.size() > shown_max ? "..." : "");
 }
 
-void check_address(GenesisRemarks& remarks, std::string_view place, std::string_view text) {
+void check_address(GenesisDiagnostics& diagnostics, std::string_view place, std::string_view text) {
     if (!crypto::has_wrong_checksum(text)) return;
-    remarks.refuse_before_start(place,
-                                "its checksum is wrong, so one of its digits is mistyped; if none "
-                                "is, write it in small letters");
+    diagnostics.refuse_before_start(
+        place,
+        "its checksum is wrong, so one of its digits is mistyped; if none "
+        "is, write it in small letters");
 }
 
 }  // namespace holdfast::chain

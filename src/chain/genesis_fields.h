@@ -16,7 +16,7 @@ namespace holdfast::chain {
 class GenesisFields {
   public:
     /// `path` is the object's place in the file; empty for the outermost one.
-    GenesisFields(GenesisRemarks& remarks, const Json& json, std::string path);
+    GenesisFields(GenesisDiagnostics& diagnostics, const Json& json, std::string path);
 
     /// Null if the field is absent or, as some tools write it, null.
     const Json* take(std::string_view name);
@@ -59,13 +59,13 @@ class GenesisFields {
     void warn_of_null(std::string_view name, std::string_view instead);
     static std::string quoted(std::string_view text);
 
-    GenesisRemarks& remarks_;
+    GenesisDiagnostics& diagnostics_;
     const Json& json_;
     std::string path_;
     std::set<std::string_view> asked_;
 };
 
 /// Checks the checksum in the case of the letters, if there is one. `place` is for the message.
-void check_address(GenesisRemarks& remarks, std::string_view place, std::string_view text);
+void check_address(GenesisDiagnostics& diagnostics, std::string_view place, std::string_view text);
 
 }  // namespace holdfast::chain

@@ -85,18 +85,18 @@ void visit_pow(Of&& pow, Visitor&& each) {
 
 /// Refuses each value that is out of range.
 struct RangeCheck {
-    GenesisRemarks& remarks;
+    GenesisDiagnostics& diagnostics;
     std::string_view object;  ///< with a dot at its end
     bool numbers_fit = true;  ///< whatever the amounts
 
     void number(std::string_view name, uint64_t value, uint64_t least, uint64_t most) {
-        if (!remarks.in_range(object, {{name, value, least, most}})) numbers_fit = false;
+        if (!diagnostics.in_range(object, {{name, value, least, most}})) numbers_fit = false;
     }
     void amount(std::string_view name, const U256& value, uint64_t least, unsigned bits_max) {
         const std::string place = fmt::format("{}{}", object, name);
-        if (value < U256(least)) remarks.invalid(place, "is zero");
+        if (value < U256(least)) diagnostics.invalid(place, "is zero");
         if (value.bit_length() > bits_max)
-            remarks.invalid(place, fmt::format("is over 2^{}-1", bits_max));
+            diagnostics.invalid(place, fmt::format("is over 2^{}-1", bits_max));
     }
     static void boolean(std::string_view, bool) {}
 };

@@ -33,23 +33,23 @@ std::string those(GenesisFields& fields, std::span<const char* const> names, con
 }
 
 /// All forks up to Osaka are in force from block 0, whatever a file for another client says.
-void parse_config(GenesisRemarks& remarks, const Json& json, Genesis& genesis) {
-    GenesisFields fields(remarks, json, "config");
+void parse_config(GenesisDiagnostics& diagnostics, const Json& json, Genesis& genesis) {
+    GenesisFields fields(diagnostics, json, "config");
     fields.require({"chainId"});
     fields.number("chainId", genesis.chain_id);
     const std::string later = those(fields, forks_from_the_start, [](const Json& from) {
         return !U256::parse(from.text).value_or(U256{}).is_zero();
     });
     if (!later.empty())
-        remarks.warn("config", later + ": changes nothing, these forks hold from block 0");
+        diagnostics.warn("config", later + ": changes nothing, these forks hold from block 0");
     const std::string never = those(fields, unknown_forks, [](const Json&) { return true; });
     if (!never.empty())
-        remarks.warn("config", never + ": changes nothing, there is no such fork here");
+        diagnostics.warn("config", never + ": changes nothing, there is no such fork here");
     const std::string engines = those(
         fields, foreign_engines, [](const Json& settings) { return !settings.fields.empty(); });
     if (!engines.empty())
-        remarks.warn("config",
-                     engines + ": changes nothing, holdfast.engine says how the members agree");
+        diagnostics.warn("config",
+                         engines + ": changes nothing, holdfast.engine says how the members agree");
     fields.ignore({"bpo1Time", "bpo2Time", "bpo3Time", "bpo4Time", "bpo5Time", "blobSchedule",
                    "daoForkBlock", "daoForkSupport", "eip150Hash", "terminalTotalDifficulty",
                    "terminalTotalDifficultyPassed", "terminalBlockHash",
@@ -82,8 +82,8 @@ struct FieldRefuser {
     }
 };
 
-void parse_fees(GenesisRemarks& remarks, const Json& json, FeeRules& fees) {
-    GenesisFields fields(remarks, json, "holdfast.fees");
+void parse_fees(GenesisDiagnostics& diagnostics, const Json& json, FeeRules& fees) {
+    GenesisFields fields(diagnostics, json, "holdfast.fees");
     visit_fees(fees, FieldReader{fields});
     fields.finish();
 }
@@ -96,15 +96,15 @@ void remove_fees(GenesisFields& holdfast, FeeRules& fees) {
     fees = {.base_fee_initial = {}, .base_fee_min = {}, .base_fee_fixed = true};
 }
 
-void parse_parameters(GenesisRemarks& remarks, const Json& json, Parameters& parameters) {
-    GenesisFields fields(remarks, json, "holdfast.parameters");
+void parse_parameters(GenesisDiagnostics& diagnostics, const Json& json, Parameters& parameters) {
+    GenesisFields fields(diagnostics, json, "holdfast.parameters");
     visit_parameters(parameters, FieldReader{fields});
     visit_later_parameters(parameters, FieldReader{fields});
     fields.finish();
 }
 
-void parse_bft(GenesisRemarks& remarks, const Json& json, BftParameters& bft) {
-    GenesisFields fields(remarks, json, "holdfast.bft");
+void parse_bft(GenesisDiagnostics& diagnostics, const Json& json, BftParameters& bft) {
+    GenesisFields fields(diagnostics, json, "holdfast.bft");
     const Json* name = fields.take("policy", Json::Kind::string);
     const auto policy = name == nullptr ? Policy::poa : policy_from(name->text);
     if (!policy) fields.refuse("policy", "\"" + name->text + "\" is none of poa, pos, dpos");
@@ -117,28 +117,28 @@ void parse_bft(GenesisRemarks& remarks, const Json& json, BftParameters& bft) {
     fields.finish();
 }
 
-void parse_pow(GenesisRemarks& remarks, const Json& json, PowParameters& pow) {
-    GenesisFields fields(remarks, json, "holdfast.pow");
+void parse_pow(GenesisDiagnostics& diagnostics, const Json& json, PowParameters& pow) {
+    GenesisFields fields(diagnostics, json, "holdfast.pow");
     visit_pow(pow, FieldReader{fields});
     fields.finish();
 }
 
-void parse_hosted(GenesisRemarks& remarks, const Json& json, HostedParameters& hosted) {
-    GenesisFields fields(remarks, json, "holdfast.hosted");
+void parse_hosted(GenesisDiagnostics& diagnostics, const Json& json, HostedParameters& hosted) {
+    GenesisFields fields(diagnostics, json, "holdfast.hosted");
     fields.require({"ledger", "inbox"});
     fields.fixed("ledger", hosted.ledger);
     fields.address("inbox", hosted.inbox);
     fields.finish();
 }
 
-void parse_members(GenesisRemarks& remarks, const Json& json, MemberSet& set) {
+void parse_members(GenesisDiagnostics& diagnostics, const Json& json, MemberSet& set) {
     if (json.items.size() > members_max) {
-        remarks.invalid("holdfast.members",
-                        fmt::format("{} of them, at most {}", json.items.size(), members_max));
+        diagnostics.invalid("holdfast.members",
+                            fmt::format("{} of them, at most {}", json.items.size(), members_max));
         return;
     }
     for (size_t i = 0; i < json.items.size(); ++i) {
-        GenesisFields fields(remarks, json.items[i], fmt::format("holdfast.members[{}]", i));
+        GenesisFields fields(diagnostics, json.items[i], fmt::format("holdfast.members[{}]", i));
         fields.require({"id", "votingKey", "transportKey", "account", "endpoint"});
         Member member;
         fields.number("id", member.id.value);
@@ -154,9 +154,9 @@ void parse_members(GenesisRemarks& remarks, const Json& json, MemberSet& set) {
     std::ranges::sort(set.members, {}, &Member::id);
 }
 
-ImportedAccounts parse_imported(GenesisRemarks& remarks, const Json& json) {
+ImportedAccounts parse_imported(GenesisDiagnostics& diagnostics, const Json& json) {
     ImportedAccounts imported;
-    GenesisFields fields(remarks, json, "holdfast.imported");
+    GenesisFields fields(diagnostics, json, "holdfast.imported");
     fields.require({"root", "supply"});
     fields.fixed("root", imported.root);
     fields.number("supply", imported.supply);
@@ -165,7 +165,7 @@ ImportedAccounts parse_imported(GenesisRemarks& remarks, const Json& json) {
 }
 
 /// Parameters for only one engine are in an object with its name.
-void parse_engine(GenesisRemarks& remarks, GenesisFields& holdfast, Genesis& genesis) {
+void parse_engine(GenesisDiagnostics& diagnostics, GenesisFields& holdfast, Genesis& genesis) {
     const Json* name = holdfast.take("engine", Json::Kind::string);
     const auto kind = name == nullptr ? genesis.engine : engine_kind_from(name->text);
     if (!kind) {
@@ -188,46 +188,46 @@ void parse_engine(GenesisRemarks& remarks, GenesisFields& holdfast, Genesis& gen
     if (*kind != EngineKind::bft)
         holdfast.must_be_absent("bft", why("bft"));
     else if (const Json* bft = holdfast.take("bft"))
-        parse_bft(remarks, *bft, genesis.bft);
+        parse_bft(diagnostics, *bft, genesis.bft);
     if (*kind != EngineKind::pow)
         holdfast.must_be_absent("pow", why("pow"));
     else if (const Json* pow = holdfast.take("pow"))
-        parse_pow(remarks, *pow, genesis.pow);
+        parse_pow(diagnostics, *pow, genesis.pow);
     if (*kind != EngineKind::hosted)
         holdfast.must_be_absent("hosted", why("hosted"));
     else if (const Json* hosted = holdfast.take("hosted"))
-        parse_hosted(remarks, *hosted, genesis.hosted);
+        parse_hosted(diagnostics, *hosted, genesis.hosted);
 }
 
-void parse_holdfast(GenesisRemarks& remarks, const Json& json, Genesis& genesis) {
-    GenesisFields fields(remarks, json, "holdfast");
-    parse_engine(remarks, fields, genesis);
+void parse_holdfast(GenesisDiagnostics& diagnostics, const Json& json, Genesis& genesis) {
+    GenesisFields fields(diagnostics, json, "holdfast");
+    parse_engine(diagnostics, fields, genesis);
     fields.number("rules", genesis.rules.number);
     fields.boolean("dev", genesis.dev);
     fields.boolean("allowUnprotected", genesis.allow_unprotected);
     fields.number("transactionGasMax", genesis.transaction_gas_max);
     if (const Json* imported = fields.take("imported"))
-        genesis.imported = parse_imported(remarks, *imported);
+        genesis.imported = parse_imported(diagnostics, *imported);
     if (const Json* fees = fields.take("fees")) {
         if (fees->kind == Json::Kind::string && fees->text == "none")
             remove_fees(fields, genesis.fees);
         else
-            parse_fees(remarks, *fees, genesis.fees);
+            parse_fees(diagnostics, *fees, genesis.fees);
     }
     if (const Json* parameters = fields.take("parameters"))
-        parse_parameters(remarks, *parameters, genesis.parameters);
+        parse_parameters(diagnostics, *parameters, genesis.parameters);
     fields.require({"members"});
     if (const Json* members = fields.take("members", Json::Kind::array))
-        parse_members(remarks, *members, genesis.members);
+        parse_members(diagnostics, *members, genesis.members);
     fields.finish();
 }
 
 /// `accounts` may have some already.
-Genesis parse_top(GenesisRemarks& remarks, const Json& json, AllocBuilder& accounts) {
+Genesis parse_top(GenesisDiagnostics& diagnostics, const Json& json, AllocBuilder& accounts) {
     Genesis genesis;
-    GenesisFields fields(remarks, json, "");
+    GenesisFields fields(diagnostics, json, "");
     fields.require({"config", "holdfast"});
-    if (const Json* config = fields.take("config")) parse_config(remarks, *config, genesis);
+    if (const Json* config = fields.take("config")) parse_config(diagnostics, *config, genesis);
     fields.number("timestamp", genesis.timestamp);
     fields.number("gasLimit", genesis.gas_limit);
     fields.address("coinbase", genesis.coinbase);
@@ -237,8 +237,9 @@ Genesis parse_top(GenesisRemarks& remarks, const Json& json, AllocBuilder& accou
     fields.number("baseFeePerGas", genesis.fees.base_fee_initial);
     if (const Json* alloc = fields.take("alloc", Json::Kind::object))
         for (const JsonField& field : alloc->fields) accounts.add(field);
-    genesis.alloc = accounts.finish(remarks);
-    if (const Json* holdfast = fields.take("holdfast")) parse_holdfast(remarks, *holdfast, genesis);
+    genesis.alloc = accounts.finish(diagnostics);
+    if (const Json* holdfast = fields.take("holdfast"))
+        parse_holdfast(diagnostics, *holdfast, genesis);
     // geth's files always have these two fields, which have no meaning here.
     for (const auto* name : {"difficulty", "nonce"}) {
         U256 ignored;
@@ -264,44 +265,45 @@ Status refuse_foreign(const Json& json) {
                             number ? " --chain-id " + number->to_decimal() : ""));
 }
 
-Result<Genesis> genesis_from(const Json& json, AllocBuilder& accounts, GenesisRemarks& remarks) {
+Result<Genesis> genesis_from(const Json& json, AllocBuilder& accounts,
+                             GenesisDiagnostics& diagnostics) {
     TRY(refuse_foreign(json));
-    Genesis genesis = parse_top(remarks, json, accounts);
-    check_genesis(genesis, remarks);
-    if (auto error = remarks.error()) return std::unexpected(std::move(*error));
+    Genesis genesis = parse_top(diagnostics, json, accounts);
+    check_genesis(genesis, diagnostics);
+    if (auto error = diagnostics.error()) return std::unexpected(std::move(*error));
     return genesis;
 }
 
 }  // namespace
 
-Result<Genesis> read_genesis(std::string_view file, GenesisRemarks& remarks) {
+Result<Genesis> read_genesis(std::string_view file, GenesisDiagnostics& diagnostics) {
     if (file.size() > genesis_bytes_max)
         return fail(errc::genesis_malformed,
                     fmt::format("{} bytes, at most {}", file.size(), genesis_bytes_max));
     const auto text = TRY(saved_text(file, errc::genesis_malformed));
-    const GenesisRemarks before = remarks;
+    const GenesisDiagnostics before = diagnostics;
     AllocBuilder accounts(before);
     const auto tree = TRY(parse_json(
         text, genesis_depth_max,
         {.object = "alloc", .take = [&](const JsonField& field) { accounts.add(field); }}));
-    auto genesis = genesis_from(tree, accounts, remarks);
+    auto genesis = genesis_from(tree, accounts, diagnostics);
     if (genesis || !accounts.has_duplicate()) return genesis;
     // Is it one name twice, or one account with two names? Only a list of all names shows it.
     const auto whole = TRY(parse_json(text, genesis_depth_max));
-    remarks = before;
+    diagnostics = before;
     AllocBuilder again(before);
-    return genesis_from(whole, again, remarks);
+    return genesis_from(whole, again, diagnostics);
 }
 
 Result<Genesis> parse_genesis(std::string_view json) {
-    GenesisRemarks remarks;
-    return read_genesis(json, remarks);
+    GenesisDiagnostics diagnostics;
+    return read_genesis(json, diagnostics);
 }
 
 Result<Genesis> genesis_from(const Json& json) {
-    GenesisRemarks remarks;
-    AllocBuilder accounts(remarks);
-    return genesis_from(json, accounts, remarks);
+    GenesisDiagnostics diagnostics;
+    AllocBuilder accounts(diagnostics);
+    return genesis_from(json, accounts, diagnostics);
 }
 
 }  // namespace holdfast::chain

@@ -9,8 +9,8 @@ namespace {
 /// However long the chain, its rewards and the balances of genesis fit 256 bits together.
 constexpr unsigned balances_bits_max = 255;
 
-bool are_in_range(const PowParameters& pow, GenesisRemarks& remarks) {
-    RangeCheck check{remarks, "holdfast.pow."};
+bool are_in_range(const PowParameters& pow, GenesisDiagnostics& diagnostics) {
+    RangeCheck check{diagnostics, "holdfast.pow."};
     visit_pow(pow, check);
     return check.numbers_fit;
 }
@@ -25,13 +25,13 @@ struct Decoder {
 
 }  // namespace
 
-void check_pow(const Genesis& genesis, GenesisRemarks& remarks) {
+void check_pow(const Genesis& genesis, GenesisDiagnostics& diagnostics) {
     if (genesis.engine != EngineKind::pow) return;
-    are_in_range(genesis.pow, remarks);
+    are_in_range(genesis.pow, diagnostics);
     const auto supply = genesis.supply();
     if (!supply || supply->bit_length() > balances_bits_max)
-        remarks.invalid("holdfast.pow.blockReward",
-                        "the balances of all accounts leave no room for rewards");
+        diagnostics.invalid("holdfast.pow.blockReward",
+                            "the balances of all accounts leave no room for rewards");
 }
 
 void encode(Writer& out, const PowParameters& pow) {
@@ -41,8 +41,8 @@ void encode(Writer& out, const PowParameters& pow) {
 PowParameters decode_pow(Reader& in) {
     PowParameters pow;
     visit_pow(pow, Decoder{in});
-    GenesisRemarks remarks;
-    if (!are_in_range(pow, remarks)) in.fail_with(codec_errc::bad_value);
+    GenesisDiagnostics diagnostics;
+    if (!are_in_range(pow, diagnostics)) in.fail_with(codec_errc::bad_value);
     return pow;
 }
 

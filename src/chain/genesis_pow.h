@@ -6,7 +6,7 @@
 
 namespace holdfast::chain {
 
-void check_pow(const Genesis& genesis, GenesisRemarks& remarks);
+void check_pow(const Genesis& genesis, GenesisDiagnostics& diagnostics);
 void encode(Writer& out, const PowParameters& pow);
 /// Marks the reader as failed if no genesis may have these parameters.
 PowParameters decode_pow(Reader& in);

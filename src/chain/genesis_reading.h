@@ -1,4 +1,4 @@
-// Reads a genesis that a person may have written, and returns remarks in addition to the value.
+// Reads a genesis that a person may have written, and returns diagnostics in addition to the value.
 #pragma once
 
 #include "chain/genesis.h"
@@ -12,7 +12,7 @@ namespace errc {
 inline constexpr Errc genesis_foreign{"genesis.foreign"};
 }  // namespace errc
 
-/// Like parse_genesis, with warnings. Stricter for a ledger that starts (see GenesisRemarks).
-Result<Genesis> read_genesis(std::string_view json, GenesisRemarks& remarks);
+/// Like parse_genesis, with warnings. Stricter for a ledger that starts (see GenesisDiagnostics).
+Result<Genesis> read_genesis(std::string_view json, GenesisDiagnostics& diagnostics);
 
 }  // namespace holdfast::chain

@@ -33,11 +33,11 @@ std::string hand_with(std::string_view old_piece, std::string_view new_piece) {
 
 /// The warnings, one a line, or the error.
 std::string messages_of(std::string_view json, LedgerAge age = LedgerAge::runs) {
-    GenesisRemarks remarks(age);
-    const auto genesis = read_genesis(json, remarks);
+    GenesisDiagnostics diagnostics(age);
+    const auto genesis = read_genesis(json, diagnostics);
     if (!genesis) return describe(genesis.error());
     std::string text;
-    for (const std::string& warning : remarks.warnings()) text += warning + "\n";
+    for (const std::string& warning : diagnostics.warnings()) text += warning + "\n";
     return text;
 }
 
@@ -187,9 +187,9 @@ std::set<std::string> fields_read() {
     genesis.hosted = {.ledger = Hash32{.bytes = {1}}, .inbox = Address{.bytes = {1}}};
     for (const auto engine : {EngineKind::bft, EngineKind::pow, EngineKind::hosted}) {
         genesis.engine = engine;
-        GenesisRemarks remarks;
-        remarks.known_fields = &known;
-        EXPECT_TRUE(read_genesis(genesis_to_json(genesis), remarks));
+        GenesisDiagnostics diagnostics;
+        diagnostics.known_fields = &known;
+        EXPECT_TRUE(read_genesis(genesis_to_json(genesis), diagnostics));
     }
     std::set<std::string> named;
     for (const std::string& path : known)

@@ -19,17 +19,17 @@ bool is_in(std::string_view inner, std::string_view outer) {
 
 }  // namespace
 
-void GenesisRemarks::refuse(Errc code, std::string_view place, std::string_view why) {
+void GenesisDiagnostics::refuse(Errc code, std::string_view place, std::string_view why) {
     const auto covers = [&](const Problem& one) { return is_in(place, one.place); };
     if (is_full() || std::ranges::any_of(problems_, covers)) return;
     problems_.push_back({code, std::string(place), std::string(why)});
 }
 
-void GenesisRemarks::invalid(std::string_view place, std::string_view why) {
+void GenesisDiagnostics::invalid(std::string_view place, std::string_view why) {
     refuse(errc::genesis_invalid, place, why);
 }
 
-bool GenesisRemarks::in_range(std::string_view object, std::initializer_list<Range> ranges) {
+bool GenesisDiagnostics::in_range(std::string_view object, std::initializer_list<Range> ranges) {
     bool all = true;
     for (const auto& [field, value, least, most] : ranges) {
         if (value >= least && value <= most) continue;
@@ -40,27 +40,27 @@ bool GenesisRemarks::in_range(std::string_view object, std::initializer_list<Ran
     return all;
 }
 
-void GenesisRemarks::warn(std::string_view place, std::string_view why) {
+void GenesisDiagnostics::warn(std::string_view place, std::string_view why) {
     if (warnings_.size() < reported_max)
         warnings_.push_back(fmt::format("{}: {}", place, why));
     else
         ++hidden_warnings_;
 }
 
-void GenesisRemarks::refuse_before_start(std::string_view place, std::string_view why) {
+void GenesisDiagnostics::refuse_before_start(std::string_view place, std::string_view why) {
     if (age_ == LedgerAge::begins)
         invalid(place, why);
     else
         warn(place, why);
 }
 
-bool GenesisRemarks::is_wrong(std::string_view place) const {
+bool GenesisDiagnostics::is_wrong(std::string_view place) const {
     return std::ranges::any_of(problems_, [&](const Problem& one) {
         return is_in(one.place, place) || is_in(place, one.place);
     });
 }
 
-void GenesisRemarks::take(GenesisRemarks&& others) {
+void GenesisDiagnostics::take(GenesisDiagnostics&& others) {
     for (const Problem& one : others.problems_) refuse(one.code, one.place, one.why);
     for (std::string& one : others.warnings_) {
         if (warnings_.size() < reported_max)
@@ -71,7 +71,7 @@ void GenesisRemarks::take(GenesisRemarks&& others) {
     hidden_warnings_ += others.hidden_warnings_;
 }
 
-std::optional<Error> GenesisRemarks::error() const {
+std::optional<Error> GenesisDiagnostics::error() const {
     if (problems_.empty()) return std::nullopt;
     const Problem& first = problems_.front();
     if (problems_.size() == 1)
@@ -83,7 +83,7 @@ std::optional<Error> GenesisRemarks::error() const {
     return Error{.code = first.code, .detail = std::move(text)};
 }
 
-std::vector<std::string> GenesisRemarks::warnings() const {
+std::vector<std::string> GenesisDiagnostics::warnings() const {
     std::vector<std::string> all = warnings_;
     if (hidden_warnings_ > 0)
         all.push_back(fmt::format("and {} more like these", hidden_warnings_));

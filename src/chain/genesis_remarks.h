@@ -1,4 +1,4 @@
-// Remarks about a genesis: errors, and values that are valid but probably not meant. So that a
+// Diagnostics about a genesis: errors, and values that are valid but probably not meant. So that a
 // person can correct a file at once, all are reported together, each with its place.
 #pragma once
 
@@ -24,11 +24,11 @@ struct Range {
     uint64_t most;
 };
 
-class GenesisRemarks {
+class GenesisDiagnostics {
   public:
     static constexpr size_t reported_max = 10;
 
-    explicit GenesisRemarks(LedgerAge age = LedgerAge::runs) : age_(age) {}
+    explicit GenesisDiagnostics(LedgerAge age = LedgerAge::runs) : age_(age) {}
 
     /// Ignored if this place, or one around it, already has an error: that may be the cause.
     void refuse(Errc code, std::string_view place, std::string_view why);
@@ -44,7 +44,7 @@ class GenesisRemarks {
     [[nodiscard]] bool is_wrong(std::string_view place) const;
     /// No further error would be reported.
     [[nodiscard]] bool is_full() const { return problems_.size() > reported_max; }
-    void take(GenesisRemarks&& others);
+    void take(GenesisDiagnostics&& others);
 
     /// With the code of the first error. Null if there is none.
     [[nodiscard]] std::optional<Error> error() const;
@@ -67,6 +67,6 @@ class GenesisRemarks {
 };
 
 /// The rules for a well-formed genesis.
-void check_genesis(const Genesis& genesis, GenesisRemarks& remarks);
+void check_genesis(const Genesis& genesis, GenesisDiagnostics& diagnostics);
 
 }  // namespace holdfast::chain

@@ -11,8 +11,8 @@
 namespace holdfast::ethereum {
 namespace {
 
+using chain::GenesisDiagnostics;
 using chain::GenesisFields;
-using chain::GenesisRemarks;
 using chain::Json;
 using chain::Revision;
 
@@ -64,12 +64,12 @@ BlobRules usual_blobs(std::string_view fork) {
 }
 
 /// A fork that the schedule does not name keeps the values of the last one that it names.
-BlobRules read_blobs(GenesisRemarks& remarks, GenesisFields* schedule, std::string_view fork,
-                     std::optional<BlobRules>& last_named) {
+BlobRules read_blobs(GenesisDiagnostics& diagnostics, GenesisFields* schedule,
+                     std::string_view fork, std::optional<BlobRules>& last_named) {
     BlobRules blobs = last_named.value_or(usual_blobs(fork));
     const Json* json = schedule == nullptr ? nullptr : schedule->take(fork);
     if (json == nullptr) return blobs;
-    GenesisFields fields(remarks, *json, "config.blobSchedule." + std::string(fork));
+    GenesisFields fields(diagnostics, *json, "config.blobSchedule." + std::string(fork));
     fields.number("target", blobs.target);
     fields.number("max", blobs.max);
     fields.number("baseFeeUpdateFraction", blobs.fee_fraction);
@@ -118,32 +118,32 @@ void read_forks_by_number(GenesisFields& config, Forks& forks) {
     forks.numbers.erase(again.begin(), again.end());
 }
 
-WorkRules read_work(GenesisRemarks& remarks, GenesisFields& config) {
+WorkRules read_work(GenesisDiagnostics& diagnostics, GenesisFields& config) {
     WorkRules work;
     for (const auto& [name, blocks] : bomb_delays)
         if (const auto since = read_since(config, name))
             work.delays.push_back({.since = *since, .blocks = blocks});
     const Json* ethash = config.take("ethash");
     if (ethash == nullptr || ethash->kind != Json::Kind::object) return work;
-    GenesisFields fields(remarks, *ethash, "config.ethash");
+    GenesisFields fields(diagnostics, *ethash, "config.ethash");
     if (fields.take("fixeddifficulty") != nullptr)
         fields.number("fixeddifficulty", work.same_difficulty.emplace());
     return work;
 }
 
-Forks read_config(GenesisRemarks& remarks, const Json& json, WorkRules& work) {
+Forks read_config(GenesisDiagnostics& diagnostics, const Json& json, WorkRules& work) {
     Forks forks;
-    GenesisFields config(remarks, json, "config");
+    GenesisFields config(diagnostics, json, "config");
     config.require({"chainId"});
     config.number("chainId", forks.chain_id);
     if (forks.chain_id > chain::chain_id_max)
         config.refuse("chainId", "is over 2^53-1", chain::errc::genesis_invalid);
     read_forks_by_number(config, forks);
-    work = read_work(remarks, config);
+    work = read_work(diagnostics, config);
     const Json* schedule = config.take("blobSchedule");
     std::optional<GenesisFields> blobs;
     std::optional<BlobRules> last_named;
-    if (schedule != nullptr) blobs.emplace(remarks, *schedule, "config.blobSchedule");
+    if (schedule != nullptr) blobs.emplace(diagnostics, *schedule, "config.blobSchedule");
     for (const Named& named : by_time) {
         const auto since = read_since(config, named.field);
         if (!since) continue;
@@ -152,7 +152,8 @@ Forks read_config(GenesisRemarks& remarks, const Json& json, WorkRules& work) {
                           chain::errc::genesis_invalid);
         Fork fork{.since = *since, .revision = named.revision, .blobs = {}};
         if (!named.blobs.empty())
-            fork.blobs = read_blobs(remarks, blobs ? &*blobs : nullptr, named.blobs, last_named);
+            fork.blobs =
+                read_blobs(diagnostics, blobs ? &*blobs : nullptr, named.blobs, last_named);
         forks.by_time.push_back(fork);
     }
     config.address("depositContractAddress", forks.deposit_contract);
@@ -200,14 +201,14 @@ chain::Header read_header(GenesisFields& fields) {
 }
 
 /// Leaves room for all that is issued later.
-void check_supply(GenesisRemarks& remarks, const Genesis& genesis) {
+void check_supply(GenesisDiagnostics& diagnostics, const Genesis& genesis) {
     constexpr unsigned supply_bits_max = 240;
     U256 supply;
     for (const auto& [address, account] : genesis.alloc) {
         supply = account.balance.bit_length() > supply_bits_max ? account.balance
                                                                 : supply + account.balance;
         if (supply.bit_length() > supply_bits_max)
-            return remarks.invalid("alloc", "the balances add up to more than 2^240");
+            return diagnostics.invalid("alloc", "the balances add up to more than 2^240");
     }
 }
 
@@ -219,23 +220,23 @@ Result<Genesis> read_genesis(std::string_view json) {
                     fmt::format("{} bytes, at most {}", json.size(), chain::genesis_bytes_max));
     const auto text = saved_text(json, chain::errc::genesis_malformed);
     if (!text) return std::unexpected(text.error());
-    GenesisRemarks remarks;
-    chain::AllocBuilder accounts(remarks);
+    GenesisDiagnostics diagnostics;
+    chain::AllocBuilder accounts(diagnostics);
     const auto tree = chain::parse_json(
         *text, chain::genesis_depth_max,
         {.object = "alloc", .take = [&](const chain::JsonField& field) { accounts.add(field); }});
     if (!tree) return std::unexpected(tree.error());
     Genesis genesis;
-    GenesisFields fields(remarks, *tree, "");
+    GenesisFields fields(diagnostics, *tree, "");
     fields.require({"config"});
     if (const Json* config = fields.take("config"))
-        genesis.forks = read_config(remarks, *config, genesis.work);
+        genesis.forks = read_config(diagnostics, *config, genesis.work);
     genesis.header = read_header(fields);
     fields.ignore({"alloc"});
     fields.finish();
-    genesis.alloc = accounts.finish(remarks);
-    check_supply(remarks, genesis);
-    if (auto error = remarks.error()) return std::unexpected(std::move(*error));
+    genesis.alloc = accounts.finish(diagnostics);
+    check_supply(diagnostics, genesis);
+    if (auto error = diagnostics.error()) return std::unexpected(std::move(*error));
     return genesis;
 }
 

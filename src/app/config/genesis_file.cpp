@@ -14,16 +14,16 @@ namespace fs = std::filesystem;
 namespace {
 
 Result<chain::Genesis> parse_with(ByteView text, const fs::path& file,
-                                  chain::GenesisRemarks& remarks) {
-    auto genesis = chain::read_genesis(text_of(text), remarks);
+                                  chain::GenesisDiagnostics& diagnostics) {
+    auto genesis = chain::read_genesis(text_of(text), diagnostics);
     if (!genesis)
         return fail(genesis.error().code,
                     fmt::format("{}: {}", file.string(), genesis.error().detail));
     return genesis;
 }
 
-Result<chain::Genesis> read_with(const fs::path& file, chain::GenesisRemarks& remarks) {
-    return parse_with(TRY(read_genesis_text(file)), file, remarks);
+Result<chain::Genesis> read_with(const fs::path& file, chain::GenesisDiagnostics& diagnostics) {
+    return parse_with(TRY(read_genesis_text(file)), file, diagnostics);
 }
 
 }  // namespace
@@ -42,8 +42,8 @@ Result<Bytes> read_genesis_text(const fs::path& file) {
 }
 
 Result<chain::Genesis> parse_genesis(ByteView text, const fs::path& file) {
-    chain::GenesisRemarks remarks;
-    return parse_with(text, file, remarks);
+    chain::GenesisDiagnostics diagnostics;
+    return parse_with(text, file, diagnostics);
 }
 
 Result<chain::Genesis> read_genesis(const fs::path& file) {
@@ -52,9 +52,9 @@ Result<chain::Genesis> read_genesis(const fs::path& file) {
 }
 
 Result<chain::Genesis> read_genesis(const fs::path& file, std::vector<std::string>& warnings) {
-    chain::GenesisRemarks remarks;
-    auto genesis = read_with(file, remarks);
-    warnings = remarks.warnings();
+    chain::GenesisDiagnostics diagnostics;
+    auto genesis = read_with(file, diagnostics);
+    warnings = diagnostics.warnings();
     return genesis;
 }
 
@@ -76,8 +76,8 @@ void warn_of_old_rules(const chain::Genesis& genesis, std::vector<std::string>& 
 }
 
 Result<chain::Genesis> read_first_genesis(const fs::path& file) {
-    chain::GenesisRemarks remarks(chain::LedgerAge::begins);
-    auto genesis = TRY(read_with(file, remarks));
+    chain::GenesisDiagnostics diagnostics(chain::LedgerAge::begins);
+    auto genesis = TRY(read_with(file, diagnostics));
     // An empty account is not stored, so `holdfast verify` would find slots without an account.
     for (const auto& [address, account] : genesis.alloc)
         if (!account.storage.empty() && account.balance.is_zero() && account.nonce == 0 &&
@@ -85,7 +85,7 @@ Result<chain::Genesis> read_first_genesis(const fs::path& file) {
             return fail(chain::errc::genesis_invalid,
                         fmt::format("{}: {} has only storage: give it code or a nonce",
                                     file.string(), to_hex0x(address.view())));
-    std::vector<std::string> warnings = remarks.warnings();
+    std::vector<std::string> warnings = diagnostics.warnings();
     warn_of_old_rules(genesis, warnings);
     for (const std::string& warning : warnings)
         fmt::print(stderr, "holdfast: {}: {}\n", file.string(), warning);

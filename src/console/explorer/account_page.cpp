@@ -25,18 +25,19 @@ std::optional<Address> delegate_in(ByteView code) {
 std::string history_panel(const Context& context, Names& names, const Address& address,
                           const History& past) {
     using End = History::End;
-    std::string items, remark, links;
+    std::string items, footnote, links;
     for (const Executed& one : past.found)
         items += list_item(names, *one.transaction, one.receipt,
                            names.translate("explorer.block.at",
                                            {names.block(one.height), time_text(one.timestamp)}),
                            address);
     if (past.end == End::genesis && items.empty())
-        remark = names.translate(context.asked.from ? "explorer.end.no_more" : "explorer.end.none");
+        footnote =
+            names.translate(context.asked.from ? "explorer.end.no_more" : "explorer.end.none");
     if (past.end == End::exhausted)
-        remark = names.translate("explorer.end.searched", {grouped(past.next.value + 1)});
-    if (past.end == End::archive) remark = names.translate("explorer.end.archive");
-    if (past.end == End::deleted) remark = names.translate("explorer.end.deleted");
+        footnote = names.translate("explorer.end.searched", {grouped(past.next.value + 1)});
+    if (past.end == End::archive) footnote = names.translate("explorer.end.archive");
+    if (past.end == End::deleted) footnote = names.translate("explorer.end.deleted");
     if (context.asked.from)
         links += names.link(account_path(address), names.translate("explorer.page.newest"));
     if (past.end != End::genesis && past.end != End::deleted)
@@ -44,8 +45,9 @@ std::string history_panel(const Context& context, Names& names, const Address& a
             names.link(account_path(address), names.translate("explorer.page.older"),
                        fmt::format("from={}{}", past.next,
                                    past.index ? fmt::format("&amp;index={}", *past.index) : ""));
-    return names.panel("explorer.transactions",
-                       list_of(items) + (remark.empty() ? "" : paragraph(remark)) + pager(links));
+    return names.panel(
+        "explorer.transactions",
+        list_of(items) + (footnote.empty() ? "" : paragraph(footnote)) + pager(links));
 }
 
 /// No index lists what an account holds. So these are the tokens in the transactions shown.
