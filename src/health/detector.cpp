@@ -1,4 +1,4 @@
-// How a peer comes to be doubted, and how the doubt is resolved.
+// How a peer comes to be suspected, and how the suspicion is resolved.
 #include "health/detector.h"
 
 #include <algorithm>
@@ -31,7 +31,7 @@ void Detector::note_own_pause(Instant now) {
         shift(peer.last_seen);
         shift(peer.sample_at);
         if (peer.unlinked_at) shift(*peer.unlinked_at);
-        if (peer.doubted_at) shift(*peer.doubted_at);
+        if (peer.suspected_at) shift(*peer.suspected_at);
     }
 }
 
@@ -61,7 +61,7 @@ void Detector::on_message(Instant now, NodeId from) {
     if (now - peer.sample_at < Limits::heartbeat / 2) return;
     peer.rhythm.add(now - peer.sample_at);
     peer.sample_at = now;
-    if (peer.doubted_at) wake_at_ = std::min(wake_at_, now);
+    if (peer.suspected_at) wake_at_ = std::min(wake_at_, now);
 }
 
 void Detector::on_heartbeat(Instant now, NodeId from, const Heartbeat& heartbeat) {
@@ -72,10 +72,10 @@ void Detector::on_heartbeat(Instant now, NodeId from, const Heartbeat& heartbeat
     peer.heartbeat_at = now;
     peer.unreachable = heartbeat.unreachable;
     peer.asked = peer.asked || heartbeat.asks;
-    // An earlier run used this number, or a peer doubts the present run: take the next number.
-    const bool is_doubted =
+    // An earlier run used this number, or a peer suspects the present run: take the next number.
+    const bool is_suspected =
         std::ranges::find(heartbeat.unreachable, self_) != heartbeat.unreachable.end();
-    if (heartbeat.yours > incarnation_ || (is_doubted && heartbeat.yours == incarnation_)) {
+    if (heartbeat.yours > incarnation_ || (is_suspected && heartbeat.yours == incarnation_)) {
         incarnation_ = heartbeat.yours + 1;
         peer.asked = true;
     }
@@ -88,12 +88,13 @@ Instant Detector::patience_ends(const Peer& peer) const {
     return peer.unlinked_at ? std::min(silent, *peer.unlinked_at + Limits::relink) : silent;
 }
 
-// By a node that has sent a heartbeat since the doubt began: an older heartbeat may be out of date.
+// By a node that has sent a heartbeat since the suspicion began: an older heartbeat may be out of
+// date.
 bool Detector::is_vouched_for(NodeId id, const Peer& peer) const {
     return std::ranges::any_of(peers_, [&](const auto& entry) {
         const auto& [other, witness] = entry;
-        if (other == id || witness.doubted_at || !witness.heartbeat_at ||
-            *witness.heartbeat_at < *peer.doubted_at)
+        if (other == id || witness.suspected_at || !witness.heartbeat_at ||
+            *witness.heartbeat_at < *peer.suspected_at)
             return false;
         return std::ranges::find(witness.unreachable, id) == witness.unreachable.end();
     });
@@ -102,15 +103,15 @@ bool Detector::is_vouched_for(NodeId id, const Peer& peer) const {
 std::vector<Detector::HeartbeatTo> Detector::tick(Instant now,
                                                   const std::map<NodeId, Instant>& last_sent_at) {
     note_own_pause(now);
-    bool news = false, doubts = false;
+    bool news = false, has_suspects = false;
     std::vector<NodeId> unreachable;
     for (auto& [id, peer] : peers_) {
-        const bool is_doubted = now >= patience_ends(peer);
-        if (is_doubted && unreachable.size() < unreachable_max) unreachable.push_back(id);
-        if (is_doubted == peer.doubted_at.has_value()) continue;
+        const bool is_suspected = now >= patience_ends(peer);
+        if (is_suspected && unreachable.size() < unreachable_max) unreachable.push_back(id);
+        if (is_suspected == peer.suspected_at.has_value()) continue;
         news = true;
-        doubts = doubts || is_doubted;
-        peer.doubted_at = is_doubted ? std::optional(now) : std::nullopt;
+        has_suspects = has_suspects || is_suspected;
+        peer.suspected_at = is_suspected ? std::optional(now) : std::nullopt;
     }
     if (now >= repeat_at_) news = true;
     if (news) repeat_at_ = now + Limits::heartbeat * (unreachable.empty() ? 4 : 2);
@@ -125,7 +126,7 @@ std::vector<Detector::HeartbeatTo> Detector::tick(Instant now,
         if (news || was_asked || now >= next)
             beats.push_back({id, Heartbeat{.incarnation = incarnation_,
                                            .yours = peer.incarnation,
-                                           .asks = doubts,
+                                           .asks = has_suspects,
                                            .unreachable = unreachable}});
         else
             wake_at_ = std::min(wake_at_, next);
@@ -136,11 +137,11 @@ std::vector<Detector::HeartbeatTo> Detector::tick(Instant now,
 // Determines the peer's present state, and when to look again.
 void Detector::settle(Instant now, NodeId id, Peer& peer) {
     peer.liveness = peer.is_reported ? Liveness::silent : Liveness::alive;
-    if (!peer.doubted_at) {
+    if (!peer.suspected_at) {
         wake_at_ = std::min(wake_at_, patience_ends(peer));
         return;
     }
-    const Instant witness_deadline = *peer.doubted_at + Limits::witness_wait;
+    const Instant witness_deadline = *peer.suspected_at + Limits::witness_wait;
     if (now < witness_deadline) wake_at_ = std::min(wake_at_, witness_deadline);
     const bool is_silent =
         peer.is_reported || (now >= witness_deadline && !is_vouched_for(id, peer));

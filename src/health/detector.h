@@ -54,7 +54,7 @@ class Detector {
         Rhythm rhythm = {};
         std::optional<Instant> unlinked_at = {};
         uint64_t incarnation = 0;
-        std::optional<Instant> doubted_at = {};
+        std::optional<Instant> suspected_at = {};
         Liveness liveness = Liveness::alive;
         bool is_reported = false;
         std::optional<Instant> heartbeat_at = {};  ///< when it sent `unreachable`; null: never

@@ -222,7 +222,7 @@ TEST(Detector, WhoWasReportedIsSilentUntilItSpeaks) {
     EXPECT_EQ(detector.liveness(NodeId(3)), Liveness::alive);
 }
 
-// So a node's incarnation never falls, and a doubt about one run does not count for another.
+// So a node's incarnation never falls, and a suspicion about one run does not count for another.
 TEST(Detector, WhoHearsOfADoubtAboutItselfGoesOnUnderAHigherNumber) {
     Cluster cluster(3);
     cluster.start(NodeId(3), 7);

@@ -41,7 +41,7 @@ Height BlockFetch::attested_upto() const {
 // The peer that named the target may have lied, or may have lost the block in a power cut. So the
 // node does not wait for a block that no peer has. On a busy ledger, each source has sent all its
 // blocks now and then, and that counts too. If the target exists after all, the engine asks again.
-bool BlockFetch::is_target_in_doubt() const {
+bool BlockFetch::is_target_suspect() const {
     return in_vain_ >= context_.members.members.size();
 }
 
@@ -109,7 +109,7 @@ void BlockFetch::take(std::span<const SyncBlock> blocks) {
         ++in_vain_;
     else
         source_.on_block();
-    if (is_target_in_doubt()) target_ = pipeline_.next_height().previous();
+    if (is_target_suspect()) target_ = pipeline_.next_height().previous();
     for (const SyncBlock& block : blocks) {
         // An answer to an earlier, repeated request overlaps; what follows it does not.
         if (block.header.number < pipeline_.next_height()) continue;

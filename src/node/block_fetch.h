@@ -53,7 +53,7 @@ class BlockFetch {
     void take(std::span<const SyncBlock> blocks);
     [[nodiscard]] bool members_may_lie() const;
     [[nodiscard]] Height attested_upto() const;
-    [[nodiscard]] bool is_target_in_doubt() const;
+    [[nodiscard]] bool is_target_suspect() const;
 
     const Context& context_;
     Pipeline& pipeline_;

@@ -7,9 +7,9 @@ namespace {
 
 using namespace testing;  // NOLINT(google-build-using-namespace)
 
-class Doubt : public NodeTest {
+class UntrustedSource : public NodeTest {
   protected:
-    explicit Doubt(uint64_t epoch_blocks = 256) {
+    explicit UntrustedSource(uint64_t epoch_blocks = 256) {
         make(4, [epoch_blocks](chain::Genesis& genesis) {
             genesis.engine = chain::EngineKind::bft;
             genesis.bft.epoch_blocks = epoch_blocks;
@@ -34,7 +34,7 @@ class Doubt : public NodeTest {
     }
 };
 
-TEST_F(Doubt, BlocksWithoutCertificatesAreNotTakenFromOne) {
+TEST_F(UntrustedSource, BlocksWithoutCertificatesAreNotTakenFromOne) {
     lies(2, [](BlocksReply& reply) {
         for (SyncBlock& block : reply.blocks) {
             block.header.beneficiary = account(3);
@@ -47,7 +47,7 @@ TEST_F(Doubt, BlocksWithoutCertificatesAreNotTakenFromOne) {
     expect_right();
 }
 
-TEST_F(Doubt, AForgedCertificateIsSeen) {
+TEST_F(UntrustedSource, AForgedCertificateIsSeen) {
     lies(1, [](BlocksReply& reply) {
         for (SyncBlock& block : reply.blocks) {
             block.header.beneficiary = account(3);
@@ -60,7 +60,7 @@ TEST_F(Doubt, AForgedCertificateIsSeen) {
     expect_right();
 }
 
-TEST_F(Doubt, TransactionsAreThoseOfTheHeader) {
+TEST_F(UntrustedSource, TransactionsAreThoseOfTheHeader) {
     lies(1, [](BlocksReply& reply) {
         for (SyncBlock& block : reply.blocks) block.transactions.clear();
     });
@@ -70,7 +70,7 @@ TEST_F(Doubt, TransactionsAreThoseOfTheHeader) {
     expect_right();
 }
 
-TEST_F(Doubt, WhatMoreThanAThirdHasExecutedIsTakenWithoutACertificate) {
+TEST_F(UntrustedSource, WhatMoreThanAThirdHasExecutedIsTakenWithoutACertificate) {
     execute_each(0, 5);
     // From here on nothing is certified: two of four are no quorum, and the third is needed.
     machine(3).crash();
@@ -82,7 +82,7 @@ TEST_F(Doubt, WhatMoreThanAThirdHasExecutedIsTakenWithoutACertificate) {
     EXPECT_EQ(machine(4).status().certified, machine(4).status().head);
 }
 
-TEST_F(Doubt, WhatOneAloneHasExecutedIsNot) {
+TEST_F(UntrustedSource, WhatOneAloneHasExecutedIsNot) {
     execute_each(0, 5);
     machine(2).crash();
     machine(3).crash();
@@ -93,7 +93,7 @@ TEST_F(Doubt, WhatOneAloneHasExecutedIsNot) {
     EXPECT_EQ(machine(4).balance(account(9)), U256(5));
 }
 
-TEST_F(Doubt, AHeightThatALiarNamesIsNotWaitedFor) {
+TEST_F(UntrustedSource, AHeightThatALiarNamesIsNotWaitedFor) {
     execute_each(0, 5);
     cut_.clear();
     Writer far;
@@ -104,7 +104,7 @@ TEST_F(Doubt, AHeightThatALiarNamesIsNotWaitedFor) {
     EXPECT_EQ(machine(4).engine->next(), machine(4).status().head.next()) << "the engine goes on";
 }
 
-TEST_F(Doubt, AnEpochsBlocksAreTakenOnceItsMembersAreKnown) {
+TEST_F(UntrustedSource, AnEpochsBlocksAreTakenOnceItsMembersAreKnown) {
     const uint64_t epoch = genesis_.bft.epoch_blocks;
     execute_each(0, epoch + 20);
     cut_.clear();
@@ -113,9 +113,9 @@ TEST_F(Doubt, AnEpochsBlocksAreTakenOnceItsMembersAreKnown) {
     expect_right();
 }
 
-class ShortEpochs : public Doubt {
+class ShortEpochs : public UntrustedSource {
   protected:
-    ShortEpochs() : Doubt(4) {}
+    ShortEpochs() : UntrustedSource(4) {}
 };
 
 TEST_F(ShortEpochs, TheirEndCountsForTheEngineOnceItIsCertified) {

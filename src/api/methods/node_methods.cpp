@@ -110,7 +110,7 @@ void write_archive(JsonOut& out, const node::ArchiveStatus& archive) {
     if (archive.may_lose) out.key("mayLose").number(*archive.may_lose);
     out.key("lacking").number(archive.lacking);
     out.key("unread").number(archive.unread);
-    out.key("doubted").number(archive.doubted);
+    out.key("doubted").number(archive.suspected);
     out.key("files").number(archive.files);
     out.key("repaired").number(archive.repaired);
     out.key("damaged").number(archive.damaged);

@@ -171,18 +171,18 @@ Result<ledger::OpenProposal> find_proposal(const MemberChanges& changes, std::st
                           name, found.size()));
 }
 
-std::vector<std::string> doubts_about(const MemberChanges& changes,
-                                      const ledger::PendingChange& proposed) {
-    std::vector<std::string> doubts;
+std::vector<std::string> warnings_about(const MemberChanges& changes,
+                                        const ledger::PendingChange& proposed) {
+    std::vector<std::string> warnings;
     for (const ledger::OpenProposal& open : changes.open)
         if (open.member.id == proposed.member.id && open.action == proposed.action &&
             open.member != proposed.member)
-            doubts.push_back(
+            warnings.push_back(
                 fmt::format("proposal {} is also open, and differs: {}. To approve that one: "
                             "holdfast member approve {}",
                             short_name(open.hash), change_text({open.action, open.member}),
                             short_name(open.hash)));
-    return doubts;
+    return warnings;
 }
 
 bool is_done(const MemberChanges& changes, const ledger::PendingChange& proposed) {

@@ -35,8 +35,8 @@ boost::json::object changes_json(const MemberChanges& changes);
 Result<ledger::OpenProposal> find_proposal(const MemberChanges& changes, std::string_view name);
 
 /// Warnings for the operator before `proposed` is sent.
-std::vector<std::string> doubts_about(const MemberChanges& changes,
-                                      const ledger::PendingChange& proposed);
+std::vector<std::string> warnings_about(const MemberChanges& changes,
+                                        const ledger::PendingChange& proposed);
 /// True if the change is in force or decided, so that no transaction is needed.
 bool is_done(const MemberChanges& changes, const ledger::PendingChange& proposed);
 

@@ -77,7 +77,7 @@ class Examination {
                  std::initializer_list<const std::string*> files) {
         // The node itself may well have the passphrase.
         if (error.code == errc::key_locked)
-            return add(subject, Health::doubtful,
+            return add(subject, Health::warning,
                        "not checked, because it is encrypted: " + error.detail,
                        std::string(advice_on(error.code)->repair));
         if (error.code != errc::key_permissions) return bad(subject, error);
@@ -204,7 +204,7 @@ void Examination::look_at_seat() {
                     fmt::format("none: node {} was removed at block {}", self, *removed_at_));
     if (member == nullptr && running_) return;  // the node itself reports what it waits for
     if (member == nullptr)
-        return add("seat", Health::doubtful,
+        return add("seat", Health::warning,
                    fmt::format("node {} is not a member, as of its newest block", self),
                    "if it was removed, stop it; otherwise the operators add it with `holdfast "
                    "member add` or, with stakes, `holdfast stake bond`");
@@ -213,7 +213,7 @@ void Examination::look_at_seat() {
     if (listens_at(config_, member->endpoint))
         return good("seat", fmt::format("member {} of {}; the others connect to {}", self,
                                         members_.members.size(), member->endpoint));
-    add("seat", Health::doubtful,
+    add("seat", Health::warning,
         fmt::format("the members connect to node {} at {}, but it listens at {}", self,
                     member->endpoint, config_.listen.peers),
         fmt::format("if listen.peers is wrong, correct it; if the machine has a new address: "
@@ -225,7 +225,7 @@ void Examination::look_at_data() {
     const fs::path data = config_.path(config_.data);
     std::error_code error;
     if (prepared_restart(data))
-        add("restart", Health::doubtful,
+        add("restart", Health::warning,
             "this member is prepared for a restart from a backup, and waits for a complete "
             "refound.json",
             "stop it, and run this again. Once it prints that the file is complete, start all "
@@ -316,12 +316,12 @@ void Examination::look_at_disk() {
     const auto taken = sync_ms(folder);
     if (!taken) return bad("disk", taken.error());
     if (::statfs(folder.c_str(), &system) == 0 && system.f_type == TMPFS_MAGIC)
-        return add("disk", Health::doubtful,
+        return add("disk", Health::warning,
                    folder.string() + " is in memory, and is lost when the machine restarts",
                    "set `data` to a folder on a disk");
     const std::string found = fmt::format("a sync takes {:.2f} ms", *taken);
     if (*taken <= sync_ms_good) return good("disk", found);
-    add("disk", Health::doubtful, found,
+    add("disk", Health::warning, found,
         "each transfer waits for a sync: give the node a separate disk, or a faster one");
 }
 
@@ -387,7 +387,7 @@ void Examination::look_at_machine() {
     if (shares->note.empty())
         return good("machine", fmt::format("{} open files, and enough memory and threads",
                                            machine.open_files));
-    add("machine", Health::doubtful, "less than configured: " + shares->note,
+    add("machine", Health::warning, "less than configured: " + shares->note,
         "raise the limits of the machine, or configure less");
 }
 
@@ -407,7 +407,7 @@ void Examination::compare_clocks(const boost::json::value& status, int64_t asked
                                                    : 0;
     if (apart <= clock_ms_good) return good("clock", "within a second of the other node's");
     const uint64_t borne = genesis_.value_or(chain::Genesis{}).parameters.clock_ahead_max_ms;
-    add("clock", static_cast<uint64_t>(apart) > borne ? Health::bad : Health::doubtful,
+    add("clock", static_cast<uint64_t>(apart) > borne ? Health::bad : Health::warning,
         fmt::format("{:.1f} s {} the other node's", static_cast<double>(apart) / 1000,
                     there_ms < asked_ms ? "ahead of" : "behind"),
         fmt::format("synchronize the clocks of both machines (chrony, systemd-timesyncd): members "
@@ -420,7 +420,7 @@ void Examination::compare_with(const std::string& rpc) {
     const int64_t asked_ms = wall_ms();
     const auto status = client.call("holdfast_status");
     if (!status)
-        return add("other node", Health::doubtful, status.error().detail,
+        return add("other node", Health::warning, status.error().detail,
                    "start that node, or name another one with --rpc");
     compare_clocks(*status, asked_ms);
     boost::system::error_code error;
@@ -439,7 +439,7 @@ void Examination::check_process() {
     const bool is_missed =
         genesis_ && !genesis_->traits().is_open && members_.find(NodeId(config_.id));
     const bool is_ill = std::ranges::find(all_, Health::bad, &Diagnosis::health) != all_.end();
-    add("node", is_missed && !is_new ? Health::bad : Health::doubtful,
+    add("node", is_missed && !is_new ? Health::bad : Health::warning,
         is_new ? "not started yet" : "not running",
         is_ill ? "repair the problems above, then start it" : "start it", start_command(file_));
 }
@@ -477,7 +477,7 @@ std::string_view to_string(Health health) {
     switch (health) {
         case Health::good:
             return "good";
-        case Health::doubtful:
+        case Health::warning:
             return "look";
         case Health::bad:
             return "bad";

@@ -17,8 +17,8 @@ namespace holdfast::app {
 
 enum class Health : uint8_t {
     good,
-    doubtful,  ///< it starts, but the operator should look at it
-    bad,       ///< it does not start, or does not take part
+    warning,  ///< it starts, but the operator should look at it
+    bad,      ///< it does not start, or does not take part
 };
 std::string_view to_string(Health health);
 

@@ -28,7 +28,7 @@ Diagnosis diagnose_time(uint64_t seconds_left, bool expires_soon,
     if (!expires_soon)
         return {.subject = certificate_subject, .health = Health::good, .found = found};
     return {.subject = certificate_subject,
-            .health = Health::doubtful,
+            .health = Health::warning,
             .found = found,
             .repair = renewal};
 }
@@ -53,12 +53,12 @@ Diagnosis examine_certificate(const boost::json::value& status) {
     const auto* served = field_at(status, "/certificate");
     if (served == nullptr)
         return {.subject = certificate_subject,
-                .health = Health::doubtful,
+                .health = Health::warning,
                 .found = "the node runs without TLS: it started before tls.certificate was set",
                 .repair = "start it again"};
     if (const std::string trouble = text_at(*served, "/trouble"); !trouble.empty())
         return {.subject = certificate_subject,
-                .health = Health::doubtful,
+                .health = Health::warning,
                 .found = fmt::format("the node keeps its old certificate for another {}, because "
                                      "the new one cannot be used: {}",
                                      days_text(number_at(*served, "/secondsLeft")), trouble),

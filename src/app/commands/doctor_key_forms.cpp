@@ -26,7 +26,7 @@ std::optional<Diagnosis> examine_key_forms(const Config& config) {
         if (form_of(file) == KeyForm::plain) plain.push_back(file.string());
     if (plain.empty()) return std::nullopt;
     return Diagnosis{.subject = "key protection",
-                     .health = Health::doubtful,
+                     .health = Health::warning,
                      .found = fmt::format("{}, but these are plain text: {}",
                                           has_encrypted ? "some keys are encrypted"
                                                         : "the voting key is in a device",

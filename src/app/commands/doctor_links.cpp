@@ -14,7 +14,7 @@ Diagnosis diagnose_debt(const boost::json::value& debt, const std::string& other
     const std::string amount = amount_text(U256::parse(text_at(debt, "/amount")).value_or(U256{}));
     const std::string_view way = is_missing ? "from" : "to";
     return {.subject = "links",
-            .health = Health::doubtful,
+            .health = Health::warning,
             .found = is_own ? fmt::format("this ledger owes {}: it has lost payments {} ledger {}",
                                           amount, way, other)
                             : fmt::format("ledger {} owes {}: it has lost payments {} this ledger",

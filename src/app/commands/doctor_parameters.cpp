@@ -23,7 +23,7 @@ std::vector<Diagnosis> examine_parameters(RpcClient& client, const boost::json::
         for (const chain::Excess& one : excesses)
             all.push_back(
                 {.subject = "parameters",
-                 .health = Health::doubtful,
+                 .health = Health::warning,
                  .found = fmt::format("{}{} {}", when, one.name, one.why),
                  .repair = !chain::traits_of(engine).has_operators
                                ? "with proof of work, only a new ledger can have another value"

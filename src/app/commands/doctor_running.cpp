@@ -143,7 +143,7 @@ Diagnosis diagnose_missing(const json::value& member, const std::string& why, bo
         field_at(member, "/connected") != nullptr && field_at(member, "/connected")->as_bool();
     return {
         .subject = subject,
-        .health = is_bad ? Health::bad : Health::doubtful,
+        .health = is_bad ? Health::bad : Health::warning,
         .found = fmt::format("{} since {}, expected at {}{}",
                              is_silent ? "connected but silent" : "away",
                              utc_text(static_cast<WallMillis>(number(member, "/sinceMs"))),
@@ -178,7 +178,7 @@ Diagnosis diagnose_node(const NodeState& state, const std::string& command,
     const bool only_waits = phase == "starting" || phase == "syncing";
     Diagnosis node{.subject = "node",
                    .health = is_ready && how.empty()  ? Health::good
-                             : is_ready || only_waits ? Health::doubtful
+                             : is_ready || only_waits ? Health::warning
                                                       : Health::bad,
                    .found = how.empty()              ? phase
                             : how.starts_with(phase) ? how
@@ -200,7 +200,7 @@ std::optional<Diagnosis> examine_rules(RpcClient& client, const std::string& doo
     const std::string risk = risk_under({static_cast<uint64_t>(number(*rules, "/rules"))});
     if (risk.empty()) return std::nullopt;
     return Diagnosis{.subject = "rules",
-                     .health = Health::doubtful,
+                     .health = Health::warning,
                      .found = risk,
                      .repair = fmt::format("the operators should vote for rules {}; with "
                                            "proof of work, upgrade all nodes",
@@ -269,7 +269,7 @@ std::vector<Diagnosis> examine_running(const Config& config,
     if (const std::string refused = joined_at(*status, "/overloaded"); !refused.empty())
         all.push_back(
             {.subject = "load",
-             .health = Health::doubtful,
+             .health = Health::warning,
              .found = "overloaded: the node rejects " + refused,
              .repair = "send some clients to other nodes, or give this node more processors"});
     if (auto risk = examine_rules(client, own_door(config))) all.push_back(std::move(*risk));
@@ -281,7 +281,7 @@ std::vector<Diagnosis> examine_running(const Config& config,
     const auto full_in = static_cast<uint64_t>(number(*status, "/diskFullInSeconds"));
     if (full_in > 0 && full_in < disk_soon_full_seconds)
         all.push_back({.subject = "room",
-                       .health = Health::doubtful,
+                       .health = Health::warning,
                        .found = fmt::format("at this rate, the disk will be full in {:.1f} days",
                                             static_cast<double>(full_in) / day_seconds),
                        .repair = "free some space, or keep fewer blocks: store.blocks_kept"});

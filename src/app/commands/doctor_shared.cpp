@@ -65,7 +65,7 @@ std::optional<Diagnosis> examine_unsigned_change(const Config& config) {
     if (!plan || plan->certified == plan->height) return std::nullopt;
     return Diagnosis{
         .subject = "proofs",
-        .health = Health::doubtful,
+        .health = Health::warning,
         .found = fmt::format("too few members have signed the change of members in block {}, so "
                              "later blocks have no proofs",
                              plan->certified.next()),

@@ -140,7 +140,7 @@ TEST_F(Doctor, SendsAFounderToFoundAndNotToRejoin) {
 }
 
 TEST_F(Doctor, SeesThatTheMembersCallAnotherAddress) {
-    EXPECT_EQ(about("seat").health, Health::doubtful) << "it listens at another port";
+    EXPECT_EQ(about("seat").health, Health::warning) << "it listens at another port";
     change([](Config& config) { config.listen.peers = "0.0.0.0:8546"; });
     EXPECT_EQ(about("seat").health, Health::good);
 }

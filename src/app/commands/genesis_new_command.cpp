@@ -90,16 +90,16 @@ void print_genesis(const chain::Genesis& genesis, const ImportedState& imported,
 }
 
 /// Warns of members that other machines cannot reach, unless all are on one machine.
-std::vector<std::string> doubts_about(const chain::MemberSet& set) {
-    std::vector<std::string> doubts;
-    if (std::ranges::all_of(set.members, is_near, &chain::Member::endpoint)) return doubts;
+std::vector<std::string> warnings_about(const chain::MemberSet& set) {
+    std::vector<std::string> warnings;
+    if (std::ranges::all_of(set.members, is_near, &chain::Member::endpoint)) return warnings;
     for (const chain::Member& member : set.members)
         if (is_near(member.endpoint))
-            doubts.push_back(fmt::format(
+            warnings.push_back(fmt::format(
                 "other machines cannot reach member {} at {}: its founder must run `holdfast init "
                 "--founder` again in the same folder, with another --host",
                 member.id, member.endpoint));
-    return doubts;
+    return warnings;
 }
 
 ExitCode run_new(NewGenesisArguments options) {
@@ -108,9 +108,10 @@ ExitCode run_new(NewGenesisArguments options) {
     ImportedState imported;
     const auto genesis = new_genesis(options, imported);
     if (!genesis) return report(genesis.error());
-    auto doubts = doubts_about(options.ledger, options.files.size());
-    for (std::string& doubt : doubts_about(genesis->members)) doubts.push_back(std::move(doubt));
-    print_doubts(doubts);
+    auto warnings = warnings_about(options.ledger, options.files.size());
+    for (std::string& warning : warnings_about(genesis->members))
+        warnings.push_back(std::move(warning));
+    print_warnings(warnings);
     print_genesis(*genesis, imported, options);
     return ExitCode::ok;
 }

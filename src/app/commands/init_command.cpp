@@ -67,7 +67,7 @@ ExitCode print_ledger(const InitOptions& ledger, const ImportedState& imported) 
 }
 
 /// A node that finds another one there does not start, and founders have sent the address by then.
-std::vector<std::string> doubts_about_ports(size_t first, size_t nodes) {
+std::vector<std::string> warnings_about_ports(size_t first, size_t nodes) {
     constexpr size_t doors = 3;  // API, peers, operator
     for (size_t i = 0; i < nodes; ++i)
         for (size_t port = first + i * ports_per_node, end = port + doors; port < end; ++port)
@@ -86,10 +86,10 @@ ExitCode create_ledger(const InitArguments& options) {
     if (options.asks) ledger.engine = ask_engine(std::cin, std::cout, ledger.nodes);
     ImportedState imported;
     if (auto ok = init_ledger(ledger, &imported); !ok) return report(ok.error());
-    auto doubts = doubts_about(ledger, ledger.node_count());
-    std::ranges::move(doubts_about_ports(ledger.port_base, ledger.node_count()),
-                      std::back_inserter(doubts));
-    print_doubts(doubts);
+    auto warnings = warnings_about(ledger, ledger.node_count());
+    std::ranges::move(warnings_about_ports(ledger.port_base, ledger.node_count()),
+                      std::back_inserter(warnings));
+    print_warnings(warnings);
     if (options.json) return print_ledger(ledger, imported);
     print_imported(imported);
     fmt::print(
@@ -144,7 +144,7 @@ ExitCode create_member(const InitArguments& options) {
                                    .state = options.state});
     if (!joined) return report(joined.error());
     if (joined->is_unreachable)
-        print_doubts(
+        print_warnings(
             {fmt::format("the members are on other machines, and cannot reach {}: give the address "
                          "of this machine with --host",
                          joined->member.endpoint)});
@@ -171,7 +171,7 @@ ExitCode create_founder(const InitArguments& options) {
                                        .host = options.ledger.host,
                                        .port_base = options.ledger.port_base});
     if (!founder) return report(founder.error());
-    print_doubts(doubts_about_ports(options.ledger.port_base, 1));
+    print_warnings(warnings_about_ports(options.ledger.port_base, 1));
     if (options.json) {
         json::object made = member_json(founder->member, founder->config);
         made["file"] = founder->file.string();

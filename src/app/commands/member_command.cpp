@@ -190,8 +190,8 @@ Result<ExitCode> approve(const MemberArguments& options, RpcClient& client,
         if (options.json) print_json(json::object{{"decided", true}});
         return ExitCode::ok;
     }
-    for (const std::string& doubt : doubts_about(changes, change))
-        fmt::print(stderr, "holdfast: {}\n", doubt);
+    for (const std::string& warning : warnings_about(changes, change))
+        fmt::print(stderr, "holdfast: {}\n", warning);
     const bool adds = change.action == ledger::Action::add;
     if (change.action == ledger::Action::remove && !options.force)
         TRY(check_removal(client, key, options.wait_ms, changes, change));

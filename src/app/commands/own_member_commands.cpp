@@ -135,7 +135,7 @@ Result<ExitCode> set_zone(const OwnArguments& options) {
 }
 
 /// Empty if enough members keep old blocks after this change.
-std::string doubts_about_room(RpcClient& client, const OwnArguments& options) {
+std::string capacity_warning(RpcClient& client, const OwnArguments& options) {
     const auto status = client.call("holdfast_status");
     auto notes = ask_notes(client);
     const auto own = std::ranges::find(notes, NodeId(options.id), &ledger::MemberNote::id);
@@ -149,7 +149,7 @@ std::string doubts_about_room(RpcClient& client, const OwnArguments& options) {
 
 Result<ExitCode> set_room(const OwnArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
-    if (const std::string warning = doubts_about_room(*client, options); !warning.empty())
+    if (const std::string warning = capacity_warning(*client, options); !warning.empty())
         fmt::print(stderr, "holdfast: {}\n", warning);
     return send(
         options, *client, ledger::encode_set_room(NodeId(options.id), options.gigabytes),

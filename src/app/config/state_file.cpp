@@ -32,7 +32,7 @@ class AccountReader {
     void take(const std::string& name, const Json& json) {
         if (error_) return;
         if (age_ == chain::LedgerAge::begins)
-            if (const auto doubt = doubt_about_account(json)) return refuse(name, *doubt);
+            if (const auto problem = problem_with_account(json)) return refuse(name, *problem);
         ledger::AccountFromElsewhere account;
         const auto key = key_of(name, json);
         if (!key) return refuse(name, "has neither an address nor a key");
@@ -154,8 +154,8 @@ Result<ImportedState> import_state_file(const std::filesystem::path& file, env::
     if (accounts.error()) return wrong(*accounts.error());
     if (!top) return wrong(top.error());
     if (age == chain::LedgerAge::begins) {
-        if (const auto doubt = doubt_about_top(*top, *by_line))
-            return wrong({chain::errc::genesis_malformed, *doubt});
+        if (const auto problem = problem_with_top(*top, *by_line))
+            return wrong({chain::errc::genesis_malformed, *problem});
         if (import.accounts() == 0)
             return wrong({chain::errc::genesis_malformed,
                           "has no account with a balance, a nonce or code: give a genesis with "

@@ -31,13 +31,13 @@ std::optional<std::string_view> meant_field(std::span<const std::string_view> kn
     return std::nullopt;
 }
 
-std::optional<std::string> doubt_about_kind(const chain::JsonField& field, JsonKind wanted) {
+std::optional<std::string> problem_with_kind(const chain::JsonField& field, JsonKind wanted) {
     if (field.value.kind == wanted || field.value.kind == JsonKind::null) return std::nullopt;
     return fmt::format("\"{}\" is {}, and must be {}", field.name, to_string(field.value.kind),
                        to_string(wanted));
 }
 
-std::optional<std::string> doubt_about_slots(const chain::Json& storage) {
+std::optional<std::string> problem_with_slots(const chain::Json& storage) {
     std::vector<U256> keys;
     for (const auto& [slot, value] : storage.fields) {
         // The number 10 would be read as 0x10.
@@ -53,7 +53,7 @@ std::optional<std::string> doubt_about_slots(const chain::Json& storage) {
     return fmt::format("slot {} is there twice", twice->to_hex_quantity());
 }
 
-std::optional<std::string> doubt_about_field(const chain::JsonField& field) {
+std::optional<std::string> problem_with_field(const chain::JsonField& field) {
     const auto meant = meant_field(account_fields, field.name);
     if (!meant && field.name.starts_with('_')) return std::nullopt;
     if (!meant)
@@ -63,24 +63,24 @@ std::optional<std::string> doubt_about_field(const chain::JsonField& field) {
     if (*meant != field.name) return fmt::format(R"(write "{}" as "{}")", field.name, *meant);
     if (field.name == "nonce" && !U256::parse(field.value.text).value_or(U256{}).fits_u64())
         return "the nonce has more than 64 bits";
-    if (field.name == "code") return doubt_about_kind(field, JsonKind::string);
+    if (field.name == "code") return problem_with_kind(field, JsonKind::string);
     if (field.name != "storage") return std::nullopt;
-    return field.value.kind == JsonKind::object ? doubt_about_slots(field.value)
-                                                : doubt_about_kind(field, JsonKind::object);
+    return field.value.kind == JsonKind::object ? problem_with_slots(field.value)
+                                                : problem_with_kind(field, JsonKind::object);
 }
 
 }  // namespace
 
-std::optional<std::string> doubt_about_account(const chain::Json& account) {
+std::optional<std::string> problem_with_account(const chain::Json& account) {
     if (account.kind != JsonKind::object)
         return fmt::format(R"(is {}, and must be an object such as {{"balance": "1"}})",
                            to_string(account.kind));
     for (const chain::JsonField& field : account.fields)
-        if (auto doubt = doubt_about_field(field)) return doubt;
+        if (auto problem = problem_with_field(field)) return problem;
     return std::nullopt;
 }
 
-std::optional<std::string> doubt_about_top(const chain::Json& top, bool by_line) {
+std::optional<std::string> problem_with_top(const chain::Json& top, bool by_line) {
     for (const chain::JsonField& field : top.fields) {
         const auto meant = meant_field(top_fields, field.name);
         if (meant && *meant != field.name)
@@ -89,8 +89,8 @@ std::optional<std::string> doubt_about_top(const chain::Json& top, bool by_line)
         if (by_line)
             return fmt::format(R"(line 1 has "{}", and must have "root" alone, or "balance")",
                                field.name.substr(0, shown_name_bytes_max));
-        if (auto doubt = meant ? doubt_about_kind(field, JsonKind::object) : std::nullopt)
-            return *doubt + " with the accounts by address";
+        if (auto problem = meant ? problem_with_kind(field, JsonKind::object) : std::nullopt)
+            return *problem + " with the accounts by address";
         if (fixed_from_hex<Address>(field.name))
             return fmt::format(R"({} is outside of "alloc": put all accounts there)", field.name);
         if (field.value.find("alloc") != nullptr || field.value.find("accounts") != nullptr)

@@ -11,8 +11,8 @@ namespace holdfast::app {
 
 // Each returns what is wrong and what to do, or null.
 
-std::optional<std::string> doubt_about_account(const chain::Json& account);
+std::optional<std::string> problem_with_account(const chain::Json& account);
 /// `top`: the outermost value, without the accounts that were read. `by_line`: the first line.
-std::optional<std::string> doubt_about_top(const chain::Json& top, bool by_line);
+std::optional<std::string> problem_with_top(const chain::Json& top, bool by_line);
 
 }  // namespace holdfast::app

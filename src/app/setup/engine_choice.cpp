@@ -90,24 +90,24 @@ std::string ask_engine(std::istream& in, std::ostream& out, std::optional<size_t
     return *named({});
 }
 
-std::vector<std::string> doubts_about(const InitOptions& options, size_t nodes) {
-    std::vector<std::string> doubts;
+std::vector<std::string> warnings_about(const InitOptions& options, size_t nodes) {
+    std::vector<std::string> warnings;
     if (chain::RuleSet{options.rules} > chain::final_rules)
-        doubts.push_back(
+        warnings.push_back(
             fmt::format("this ledger is a trial: rules {} may still change, and then no later "
                         "program opens it; to keep it, begin with --rules {}",
                         options.rules, chain::final_rules.number));
-    if (options.dev) return doubts;
+    if (options.dev) return warnings;
     const auto engine = chain::engine_kind_from(options.engine);
     if (engine && nodes > 1 && tolerance_with(*engine, nodes).failing == 0) {
         size_t enough = nodes;
         while (tolerance_with(*engine, enough).failing == 0) ++enough;
-        doubts.push_back(fmt::format(
+        warnings.push_back(fmt::format(
             "with {} and {} nodes, one node down stops the ledger; {} nodes go on without one",
             options.engine, nodes, enough));
     }
     if ((options.policy == "pos" || options.policy == "dpos") && options.stake_ether == 0)
-        doubts.push_back(fmt::format(
+        warnings.push_back(fmt::format(
             "the founders have 1 ether at stake each, and by {} whoever puts up more has more say: "
             "one newcomer whose node is down could stop the ledger. Give them more: --stake 1000",
             options.policy));
@@ -115,17 +115,18 @@ std::vector<std::string> doubts_about(const InitOptions& options, size_t nodes) 
     // A network that moves here keeps its id.
     const bool is_moved = !options.state.empty() && options.chain_id != development_chain_id;
     if (network && !is_moved)
-        doubts.push_back(
+        warnings.push_back(
             fmt::format("chain id {} is that of {}: a transaction signed for one of the two "
                         "ledgers is valid on "
                         "the other. For an id that no known network has: --chain-id {}",
                         options.chain_id, *network, free_chain_id()));
-    return doubts;
+    return warnings;
 }
 
-void print_doubts(const std::vector<std::string>& doubts) {
-    for (const std::string& doubt : doubts) fmt::print(stderr, "holdfast: warning: {}\n", doubt);
-    if (!doubts.empty())
+void print_warnings(const std::vector<std::string>& warnings) {
+    for (const std::string& warning : warnings)
+        fmt::print(stderr, "holdfast: warning: {}\n", warning);
+    if (!warnings.empty())
         fmt::print(
             stderr,
             "holdfast: to change this, delete the new folder before the first start, and run "

@@ -33,8 +33,8 @@ std::string engines_text(std::optional<size_t> nodes);
 std::string ask_engine(std::istream& in, std::ostream& out, std::optional<size_t> nodes);
 
 /// Options that are allowed but rarely intended, each with the repair; fewer for development.
-std::vector<std::string> doubts_about(const InitOptions& options, size_t nodes);
+std::vector<std::string> warnings_about(const InitOptions& options, size_t nodes);
 /// On standard error.
-void print_doubts(const std::vector<std::string>& doubts);
+void print_warnings(const std::vector<std::string>& warnings);
 
 }  // namespace holdfast::app

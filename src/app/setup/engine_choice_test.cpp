@@ -86,29 +86,30 @@ TEST(EngineChoice, TheNumbersAreNearThoseMeasured) {
     }
 }
 
-TEST(Doubts, AreAboutWhatIsRarelyMeant) {
-    const auto doubts = [](const InitOptions& options) {
+TEST(EngineWarnings, AreAboutWhatIsRarelyMeant) {
+    const auto warnings = [](const InitOptions& options) {
         std::string all;
-        for (const std::string& one : doubts_about(options, options.node_count()))
+        for (const std::string& one : warnings_about(options, options.node_count()))
             all += one + "\n";
         return all;
     };
     InitOptions options{.chain_id = 123'456'789, .alloc = {}};
-    EXPECT_EQ(doubts(options), "");
+    EXPECT_EQ(warnings(options), "");
     options.nodes = 3;
-    EXPECT_NE(doubts(options).find("4 nodes go on without one"), std::string::npos);
+    EXPECT_NE(warnings(options).find("4 nodes go on without one"), std::string::npos);
     options.engine = "raft";
-    EXPECT_EQ(doubts(options), "");
+    EXPECT_EQ(warnings(options), "");
     options.nodes = 1;
-    EXPECT_EQ(doubts(options), "") << "who takes one node knows it";
+    EXPECT_EQ(warnings(options), "") << "who takes one node knows it";
     options.chain_id = 1;
-    EXPECT_NE(doubts(options).find("that of Ethereum"), std::string::npos);
+    EXPECT_NE(warnings(options).find("that of Ethereum"), std::string::npos);
     options.chain_id = 31'337;
-    EXPECT_NE(doubts(options).find("--chain-id "), std::string::npos);
+    EXPECT_NE(warnings(options).find("--chain-id "), std::string::npos);
     options.dev = true;
-    EXPECT_EQ(doubts(options), "");
-    EXPECT_NE(doubts({.policy = "pos", .chain_id = 123'456'789, .alloc = {}}).find("--stake 1000"),
-              std::string::npos);
+    EXPECT_EQ(warnings(options), "");
+    EXPECT_NE(
+        warnings({.policy = "pos", .chain_id = 123'456'789, .alloc = {}}).find("--stake 1000"),
+        std::string::npos);
 }
 
 TEST(ChainIds, ADrawnOneIsFreeAndFitsEveryWallet) {

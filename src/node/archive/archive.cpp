@@ -113,7 +113,7 @@ ArchiveStatus Archive::status() const {
     }
     keeper_.describe(status);
     status.unread = places_.left();
-    status.doubted = questions_.doubts();
+    status.suspected = questions_.suspect_count();
     return status;
 }
 

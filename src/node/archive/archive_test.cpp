@@ -170,8 +170,8 @@ TEST_F(ArchivedBlocks, ADamagedPieceIsFoundAndMadeAnew) {
 
 TEST_F(ArchivedBlocks, WhoClaimsAPieceIsAskedForIt) {
     pass(60s);
-    for (uint64_t id = 1; id <= 5; ++id) EXPECT_EQ(archive(id).doubted, 0U) << id;
-    uint64_t doubted = 0;
+    for (uint64_t id = 1; id <= 5; ++id) EXPECT_EQ(archive(id).suspected, 0U) << id;
+    uint64_t suspected = 0;
     // It answers as another would, who has the same piece.
     tamper_ = [](Wire::Item& item) {
         auto message = decode_message(*item.bytes);
@@ -180,14 +180,14 @@ TEST_F(ArchivedBlocks, WhoClaimsAPieceIsAskedForIt) {
         answer->hash = PieceQuestions::answer_to({}, NodeId(4), {});
         item.bytes = encode_message(*message);
     };
-    for (int i = 0; i < 60 && doubted == 0; ++i) {
+    for (int i = 0; i < 60 && suspected == 0; ++i) {
         pass(2s);
-        doubted = archive(1).doubted + archive(2).doubted;
+        suspected = archive(1).suspected + archive(2).suspected;
     }
-    EXPECT_NE(doubted, 0U);
+    EXPECT_NE(suspected, 0U);
     tamper_ = {};
     pass(60s);
-    for (uint64_t id = 1; id <= 5; ++id) EXPECT_EQ(archive(id).doubted, 0U) << "it can after all";
+    for (uint64_t id = 1; id <= 5; ++id) EXPECT_EQ(archive(id).suspected, 0U) << "it can after all";
 }
 
 TEST_F(ArchivedBlocks, NobodyIsTrustedWithAPiece) {

@@ -174,7 +174,7 @@ bool PieceKeeper::is_kept(uint64_t range, NodeId by) const {
     if (by == context_.config.self) return keeps(range);
     const auto place = inventories_.find(by);
     return place != inventories_.end() && place->second.placement == placement_ &&
-           place->second.has(range) && !questions_.is_doubted(range, by);
+           place->second.has(range) && !questions_.is_suspected(range, by);
 }
 
 NodeId PieceKeeper::waits_for(const ArchiveMap::Range& range) const {

@@ -105,24 +105,25 @@ std::optional<PieceQuestions::Asked> PieceQuestions::next_question(uint64_t rang
 
 void PieceQuestions::ask_one() {
     if (asked_ || context_.now() < next_ || map_.ranges().empty()) return;
-    std::erase_if(doubted_, [this](const auto& doubt) {
-        const auto& keepers = map_.ranges()[doubt.first].keepers;
-        return std::ranges::find(keepers, doubt.second) == keepers.end();
+    std::erase_if(suspected_, [this](const auto& suspect) {
+        const auto& keepers = map_.ranges()[suspect.first].keepers;
+        return std::ranges::find(keepers, suspect.second) == keepers.end();
     });
     ++turn_;
-    // A doubted keeper comes first, and soon: perhaps its answer was only late.
-    const auto [range, keeper] =
-        doubted_.empty() ? std::pair(turn_ % map_.ranges().size(), NodeId{}) : *doubted_.begin();
-    next_ = context_.now() + (doubted_.empty() ? between_questions : Duration(1s));
+    // A suspected keeper comes first, and soon: perhaps its answer was only late.
+    const auto [range, keeper] = suspected_.empty()
+                                     ? std::pair(turn_ % map_.ranges().size(), NodeId{})
+                                     : *suspected_.begin();
+    next_ = context_.now() + (suspected_.empty() ? between_questions : Duration(1s));
     asked_ = next_question(range, keeper);
     if (asked_)
         context_.send(asked_->keeper, env::Priority::bulk,
                       PieceQuestion{.id = asked_->id, .nonce = asked_->nonce});
-    else if (!doubted_.empty())
+    else if (!suspected_.empty())
         renew(range);
 }
 
-// Then a doubted keeper gets new questions, or another keeper has replaced it.
+// Then a suspected keeper gets new questions, or another keeper has replaced it.
 void PieceQuestions::renew(uint64_t range) {
     if (is_renewing_) return;
     is_renewing_ = true;
@@ -136,7 +137,7 @@ void PieceQuestions::renew(uint64_t range) {
                     prepare(range, keepers, archive::cut(*whole, manifest->code()));
             },
             [this, range] {
-                std::erase_if(doubted_, [range](const auto& one) { return one.first == range; });
+                std::erase_if(suspected_, [range](const auto& one) { return one.first == range; });
             });
     });
 }
@@ -147,10 +148,10 @@ void PieceQuestions::on_answer(NodeId from, const PieceAnswer& answer) {
 }
 
 void PieceQuestions::judge(bool is_right) {
-    const std::pair doubt(asked_->id.range, asked_->keeper);
+    const std::pair suspect(asked_->id.range, asked_->keeper);
     if (is_right) {
-        doubted_.erase(doubt);
-    } else if (doubted_.insert(doubt).second) {
+        suspected_.erase(suspect);
+    } else if (suspected_.insert(suspect).second) {
         HF_SOMETIMES("node.keeper_doubted");
         context_.log().warn("archive", "node {} could not show that it has piece {} of range {}",
                             asked_->keeper, asked_->id.piece, asked_->id.range);

@@ -24,10 +24,10 @@ class PieceQuestions {
     void on_tick();
     [[nodiscard]] std::optional<Instant> deadline() const;
     /// When it was asked last, it could not prove that it has its piece of this range.
-    [[nodiscard]] bool is_doubted(uint64_t range, NodeId keeper) const {
-        return doubted_.contains({range, keeper});
+    [[nodiscard]] bool is_suspected(uint64_t range, NodeId keeper) const {
+        return suspected_.contains({range, keeper});
     }
-    [[nodiscard]] size_t doubts() const { return doubted_.size(); }
+    [[nodiscard]] size_t suspect_count() const { return suspected_.size(); }
 
     static Hash32 answer_to(const Hash32& nonce, NodeId self, ByteView piece);
 
@@ -50,7 +50,7 @@ class PieceQuestions {
     RangeGather& gather_;
     bool is_renewing_ = false;
     std::optional<Asked> asked_;
-    std::set<std::pair<uint64_t, NodeId>> doubted_;
+    std::set<std::pair<uint64_t, NodeId>> suspected_;
     uint64_t turn_ = 0;
     Instant next_;
 };

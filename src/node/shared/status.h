@@ -76,8 +76,8 @@ struct ArchiveStatus {
     /// Any so many more members may be lost, and all ranges can still be read. Null: not counted
     /// yet.
     std::optional<uint64_t> may_lose = {};
-    uint64_t doubted = 0;  ///< keepers that could not prove that they have a piece
-    uint64_t unread = 0;   ///< ranges whose transactions are not found here yet
+    uint64_t suspected = 0;  ///< keepers that could not prove that they have a piece
+    uint64_t unread = 0;     ///< ranges whose transactions are not found here yet
     uint64_t repaired = 0, damaged = 0;
     NodeId held_up_by;        ///< the member whose missing pieces keep blocks in this node's store
     bool lacks_room = false;  ///< blocks stay in it, since too few members have room for pieces

@@ -14,7 +14,7 @@ void Counting::begin() {
     key_.reset();
     key_place_ = {};
     height_ = key_height_ = {};
-    doubt_.reset();
+    unconfirmed_from_.reset();
 }
 
 // The post counted when it came, so it is not judged again: only its key and its members are
@@ -42,7 +42,7 @@ Status Counting::resume(const Mark& mark, Height height, const Post& key_post) {
     key_place_ = mark.key;
     key_height_ = mark.key_height;
     height_ = height;
-    doubt_ = joined(height);
+    unconfirmed_from_ = joined(height);
     return {};
 }
 
@@ -75,7 +75,7 @@ Counting::Outcome Counting::take(const Post& post) {
 }
 
 void Counting::use(sealing::KeyInForce key, const Post& post) {
-    if (!sealing::open_key(post.data, setup_.sealing_keys)) doubt_ = height_;
+    if (!sealing::open_key(post.data, setup_.sealing_keys)) unconfirmed_from_ = height_;
     key_ = std::move(key);
     key_place_ = post.place();
     key_height_ = height_;

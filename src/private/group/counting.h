@@ -70,7 +70,7 @@ class Counting {
     /// The newest private block when a key counted that was not made for this node. Until members
     /// with more than half of the weight have attested a later one, the history may be false. Null:
     /// all keys were made for this node.
-    [[nodiscard]] std::optional<Height> doubt() const { return doubt_; }
+    [[nodiscard]] std::optional<Height> unconfirmed_from() const { return unconfirmed_from_; }
 
     /// All that the shared ledger has.
     void set_recoveries(std::vector<HostRecovery> all) { recoveries_ = std::move(all); }
@@ -103,7 +103,7 @@ class Counting {
     Place key_place_;
     Height key_height_;
     Height height_;  ///< of the newest payload
-    std::optional<Height> doubt_;
+    std::optional<Height> unconfirmed_from_;
     std::vector<HostRecovery> recoveries_;
     std::optional<Height> names_restarts_after_;  ///< a block after which rules 8 hold
 };

@@ -189,14 +189,14 @@ TEST(dishonest, a_new_member_waits_until_others_confirm_its_history) {
     group[1].submit("add 4");
     group.run(8);
     group.join(4);
-    group[4].is_doubted = true;
+    group[4].lacks_confirmation = true;
     group[4].submit("secret");
     group.run(10);
     group[4].start();
     group.run(10);
     EXPECT_EQ(group[4].status().leader, std::nullopt);
     EXPECT_EQ(group[1].transactions(), Written{"add 4"});
-    group[4].is_doubted = false;
+    group[4].lacks_confirmation = false;
     group.run(10);
     EXPECT_EQ(group[1].transactions(), (Written{"add 4", "secret"}));
 }

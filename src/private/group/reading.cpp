@@ -134,8 +134,8 @@ Result<bool> Room::is_history_the_same() {
     return false;
 }
 
-bool Room::is_in_doubt() const {
-    return counting_.doubt() && !setup_.is_confirmed(*counting_.doubt());
+bool Room::is_unconfirmed() const {
+    return counting_.unconfirmed_from() && !setup_.is_confirmed(*counting_.unconfirmed_from());
 }
 
 Status Room::read(Instant now, Round& round) {
@@ -173,7 +173,7 @@ Status Room::read(Instant now, Round& round) {
     seen_ = newest_;
     // At first, clients must not take the old state for the present one.
     has_caught_up_ = has_caught_up_ || setup_.executed() == counting_.height();
-    is_all_read_ = has_caught_up_ && counting_.key().has_value() && !is_in_doubt();
+    is_all_read_ = has_caught_up_ && counting_.key().has_value() && !is_unconfirmed();
     return {};
 }
 

@@ -67,7 +67,7 @@ Room::Round Room::work(Instant now, uint64_t clock_s) {
 }
 
 Duration Room::pause(Instant now) const {
-    if (!is_all_read_) return is_in_doubt() || has_restarted_ ? idle_pause : busy_pause;
+    if (!is_all_read_) return is_unconfirmed() || has_restarted_ ? idle_pause : busy_pause;
     if (!sent_) return waiting_.empty() || !may_write() ? idle_pause : busy_pause;
     // The host has usually waited for the block of what was just sent. With proof of work, that
     // block takes minutes to become final.
@@ -105,10 +105,11 @@ void Room::report_condition(Instant now, const Status& done, Round& round) {
     } else if (!is_all_read_) {
         condition.state = State::behind;
         condition.note =
-            is_in_doubt() ? "waiting until more than half of the members have signed a block that "
-                            "this node has"
-                          : fmt::format("catching up: at block {} of {} of the shared ledger",
-                                        std::min(at_.block, newest_.number), newest_.number);
+            is_unconfirmed()
+                ? "waiting until more than half of the members have signed a block that "
+                  "this node has"
+                : fmt::format("catching up: at block {} of {} of the shared ledger",
+                              std::min(at_.block, newest_.number), newest_.number);
     }
     condition.wants_no_empty = setup_.awaits_operator ||
                                (setup_.approvals && setup_.approvals->are_open(counting_.height()));

@@ -94,7 +94,7 @@ class Room {
     bool carry_out(Counting::Outcome outcome, const Post& post, Round& round);
     bool take_approval(const Counting::Approval& approval, Round& round);
     Status learn_keys(Instant now);
-    [[nodiscard]] bool is_in_doubt() const;
+    [[nodiscard]] bool is_unconfirmed() const;
 
     // writing.cpp
     void note_landed(const Post& post, bool counts);

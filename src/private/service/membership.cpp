@@ -340,7 +340,7 @@ Result<PrivateMember::Approval> PrivateMember::invite(std::string_view name, Nod
     // All operators try the same ids in the same order, so they approve the same proposal.
     for (uint64_t returns = 0;; ++returns, member.id.value += return_id_step) {
         // A vote cannot be given or taken later, because no id is used twice.
-        if (!doubts_about(changes, {ledger::Action::add, member}).empty())
+        if (!warnings_about(changes, {ledger::Action::add, member}).empty())
             return Approval{.differs = true, .id = member.id};
         const auto done = execute(node, operator_key,
                                   {.to = ledger::validators_address(),

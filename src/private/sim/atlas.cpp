@@ -9,10 +9,10 @@ namespace {
 class PrivateAtlas final : public FaultAtlas {
   public:
     PrivateAtlas(const Machines& machines, std::function<bool(NodeId)> may_post,
-                 std::function<bool(NodeId)> is_in_doubt)
+                 std::function<bool(NodeId)> is_unconfirmed)
         : machines_(machines),
           may_post_(std::move(may_post)),
-          is_in_doubt_(std::move(is_in_doubt)) {}
+          is_unconfirmed_(std::move(is_unconfirmed)) {}
 
     [[nodiscard]] std::string forbids_damage(NodeId /*node*/) override { return {}; }
     [[nodiscard]] std::string forbids_change(FaultKind /*kind*/, NodeId /*node*/) override {
@@ -31,7 +31,7 @@ class PrivateAtlas final : public FaultAtlas {
     /// A change may have been ordered that no node had executed when the core was drawn.
     [[nodiscard]] std::string hopeless(const std::vector<NodeId>& core) override {
         if (std::ranges::none_of(core, may_post_)) return "no member that can post is healed";
-        return std::ranges::any_of(core, is_in_doubt_)
+        return std::ranges::any_of(core, is_unconfirmed_)
                    ? "too few members are healed to confirm what a new one has read"
                    : "";
     }
@@ -39,15 +39,15 @@ class PrivateAtlas final : public FaultAtlas {
 
   private:
     const Machines& machines_;
-    std::function<bool(NodeId)> may_post_, is_in_doubt_;
+    std::function<bool(NodeId)> may_post_, is_unconfirmed_;
 };
 
 }  // namespace
 
 std::unique_ptr<FaultAtlas> make_private_atlas(const FaultAtlas::Machines& machines,
                                                std::function<bool(NodeId)> may_post,
-                                               std::function<bool(NodeId)> is_in_doubt) {
-    return std::make_unique<PrivateAtlas>(machines, std::move(may_post), std::move(is_in_doubt));
+                                               std::function<bool(NodeId)> is_unconfirmed) {
+    return std::make_unique<PrivateAtlas>(machines, std::move(may_post), std::move(is_unconfirmed));
 }
 
 }  // namespace holdfast::sim

@@ -10,6 +10,6 @@ namespace holdfast::sim {
 /// `may_post`: whether a node is a member with a vote now, and has received the group key.
 std::unique_ptr<FaultAtlas> make_private_atlas(const FaultAtlas::Machines& machines,
                                                std::function<bool(NodeId)> may_post,
-                                               std::function<bool(NodeId)> is_in_doubt);
+                                               std::function<bool(NodeId)> is_unconfirmed);
 
 }  // namespace holdfast::sim

@@ -65,7 +65,7 @@ std::unique_ptr<FaultAtlas> PrivateLedger::make_atlas(const FaultAtlas::Machines
         return !reading_->has_begun() || reading_->may_post(node);
     };
     // A new member posts nothing before others have confirmed what it has read.
-    const auto is_in_doubt = [this, &machines](NodeId node) {
+    const auto is_unconfirmed = [this, &machines](NodeId node) {
         reading_->advance();
         if (!reading_->has_begun() || !reading_->has_key(node)) return false;
         const Height joined = reading_->joined(node);
@@ -73,7 +73,7 @@ std::unique_ptr<FaultAtlas> PrivateLedger::make_atlas(const FaultAtlas::Machines
                !group::is_confirmed(ledger::reader_at_head(machines.at(node)->store_disk()),
                                     joined);
     };
-    return make_private_atlas(machines, may_post, is_in_doubt);
+    return make_private_atlas(machines, may_post, is_unconfirmed);
 }
 
 // Nothing is read before it is final, and a payload may wait for a new key.

@@ -47,7 +47,7 @@ class TestMember {
                                      .rules_after = [this](Height) { return host.rules; }},
                         .voting_keys = {crypto::VotingKey(voting_key_of(id_).seed())},
                         .executed = [this] { return Height(blocks_.size()); },
-                        .is_confirmed = [this](Height) { return !is_doubted; },
+                        .is_confirmed = [this](Height) { return !lacks_confirmation; },
                         .random = [this] { return filled_with<Hash32>(++random_ * 1000 + id_); },
                         .records = host.records(),
                         .sync_blocks = [this] { ++host.syncs; }},
@@ -111,8 +111,8 @@ class TestMember {
     std::set<std::string> received;
     std::map<uint64_t, Height> reads;
     std::optional<Error> stopped;
-    int messages_lost = 0;    ///< from the room to the engine
-    bool is_doubted = false;  ///< no other member has signed its blocks
+    int messages_lost = 0;            ///< from the room to the engine
+    bool lacks_confirmation = false;  ///< no other member has signed its blocks
 
   private:
     [[nodiscard]] Instant now() const { return Instant(shared_.time_s * 1s); }
