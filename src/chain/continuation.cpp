@@ -22,7 +22,7 @@ std::string ids_of(const std::vector<Member>& members) {
 }
 
 /// The first error that does not depend on the approvals; null if there is none.
-const char* flaw_of(const Continuation& it) {
+const char* validation_error(const Continuation& it) {
     if (it.members.members.empty()) return "it leaves nobody";
     if (it.certified > it.height) return "its blocks are in no order";
     const size_t hashes = it.between.size();
@@ -74,7 +74,8 @@ Status check_continuation(const Continuation& continuation, const Hash32& instan
         return fail(errc::continuation_invalid,
                     fmt::format("{} goes on, and this is {}",
                                 to_hex0x(continuation.instance.view()), to_hex0x(instance.view())));
-    if (const char* flaw = flaw_of(continuation)) return fail(errc::continuation_invalid, flaw);
+    if (const char* why_invalid = validation_error(continuation))
+        return fail(errc::continuation_invalid, why_invalid);
     if (continuation.members.epoch <= deciding.epoch)
         return fail(errc::continuation_invalid, "its members are no newer than those before them");
     const auto operators =
@@ -120,7 +121,8 @@ Result<Continuations> decode_continuations(ByteView bytes) {
     in.list(all, continuations_max);
     TRY(in.finish());
     for (size_t i = 0; i < all.size(); ++i) {
-        if (const char* flaw = flaw_of(all[i])) return fail(errc::continuation_invalid, flaw);
+        if (const char* why_invalid = validation_error(all[i]))
+            return fail(errc::continuation_invalid, why_invalid);
         if (i > 0 && (all[i].instance != all[i - 1].name() || all[i].height < all[i - 1].height))
             return fail(errc::continuation_invalid, "one does not follow the other");
     }

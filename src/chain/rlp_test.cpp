@@ -20,7 +20,7 @@ std::string encoded(Write write) {
     return to_hex(out.take());
 }
 
-Errc flaw(std::string_view text) {
+Errc decode_error(std::string_view text) {
     const auto status = rlp::validate(hex(text));
     return status ? Errc{} : status.error().code;
 }
@@ -74,24 +74,24 @@ TEST(Rlp, Lists) {
 }
 
 TEST(Rlp, RefusesWhatIsNotTheShortestForm) {
-    EXPECT_EQ(flaw("8100"), errc::rlp_not_canonical);      // a byte that is its own encoding
-    EXPECT_EQ(flaw("b800"), errc::rlp_not_canonical);      // a long form for a short string
-    EXPECT_EQ(flaw("b83701"), errc::rlp_not_canonical);    // 55 still fits the short form
-    EXPECT_EQ(flaw("b9003801"), errc::rlp_not_canonical);  // a length with a leading zero
-    EXPECT_EQ(flaw("f800"), errc::rlp_not_canonical);
-    EXPECT_EQ(flaw("f90000"), errc::rlp_not_canonical);
+    EXPECT_EQ(decode_error("8100"), errc::rlp_not_canonical);    // a byte that is its own encoding
+    EXPECT_EQ(decode_error("b800"), errc::rlp_not_canonical);    // a long form for a short string
+    EXPECT_EQ(decode_error("b83701"), errc::rlp_not_canonical);  // 55 still fits the short form
+    EXPECT_EQ(decode_error("b9003801"), errc::rlp_not_canonical);  // a length with a leading zero
+    EXPECT_EQ(decode_error("f800"), errc::rlp_not_canonical);
+    EXPECT_EQ(decode_error("f90000"), errc::rlp_not_canonical);
 }
 
 TEST(Rlp, RefusesWhatEndsEarlyOrLate) {
-    EXPECT_EQ(flaw(""), errc::rlp_truncated);
-    EXPECT_EQ(flaw("83646f"), errc::rlp_truncated);
-    EXPECT_EQ(flaw("b8"), errc::rlp_truncated);
-    EXPECT_EQ(flaw("c3c0"), errc::rlp_truncated);
-    EXPECT_EQ(flaw("c28200"), errc::rlp_truncated);  // an item that leaves its list
-    EXPECT_EQ(flaw("bfffffffffffffffff"), errc::rlp_truncated);
-    EXPECT_EQ(flaw("ffffffffffffffffff00"), errc::rlp_truncated);
-    EXPECT_EQ(flaw("8080"), errc::rlp_trailing);
-    EXPECT_EQ(flaw("c000"), errc::rlp_trailing);
+    EXPECT_EQ(decode_error(""), errc::rlp_truncated);
+    EXPECT_EQ(decode_error("83646f"), errc::rlp_truncated);
+    EXPECT_EQ(decode_error("b8"), errc::rlp_truncated);
+    EXPECT_EQ(decode_error("c3c0"), errc::rlp_truncated);
+    EXPECT_EQ(decode_error("c28200"), errc::rlp_truncated);  // an item that leaves its list
+    EXPECT_EQ(decode_error("bfffffffffffffffff"), errc::rlp_truncated);
+    EXPECT_EQ(decode_error("ffffffffffffffffff00"), errc::rlp_truncated);
+    EXPECT_EQ(decode_error("8080"), errc::rlp_trailing);
+    EXPECT_EQ(decode_error("c000"), errc::rlp_trailing);
 }
 
 TEST(Rlp, DepthIsBounded) {

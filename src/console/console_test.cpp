@@ -280,7 +280,7 @@ TEST_F(Console, SaysWhatIsWrongWithThisNode) {
     status.sync_target = Height(9'000);
     EXPECT_TRUE(verdict_text().contains("9000 blocks"));
     status.state = node::NodeState::stopped;
-    status.trouble = "journal.damaged";
+    status.problem = "journal.damaged";
     EXPECT_EQ(title(), "This node has stopped itself.");
     EXPECT_EQ(commands(), Commands{"holdfast doctor --config node1/config.toml"});
     EXPECT_TRUE(page().contains("journal.damaged"));
@@ -290,7 +290,7 @@ TEST_F(Console, SaysWhatIsWrongWithThisNode) {
 TEST_F(Console, ShowsStrangersNoAddresses) {
     lose(2);
     report_of(2);
-    status.trouble = "journal.damaged: /secret/journal, seen at 10.0.0.3";
+    status.problem = "journal.damaged: /secret/journal, seen at 10.0.0.3";
     EXPECT_TRUE(page().contains("10.0.0.2:8546"));
     const HealthPage shown = health_page({.status = status,
                                           .genesis = genesis,
@@ -349,7 +349,7 @@ TEST_F(Console, CountsThisNodeAsLostIfItHasNoVoice) {
 
 TEST_F(Console, ShowsTextOfOthersAsText) {
     status.state = node::NodeState::stopped;
-    status.trouble = "<script>alert(1)</script>\x01" + std::string(10'000, 'x');
+    status.problem = "<script>alert(1)</script>\x01" + std::string(10'000, 'x');
     status.members.members[1].endpoint = "a;script-src *:8546";
     status.members.members[2].endpoint = "\"><img src=x>:8546";
     const std::string html = page();

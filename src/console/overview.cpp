@@ -171,7 +171,7 @@ bool is_clock_wrong(int64_t ahead_ms) {
 
 Overview overview_of(const node::NodeStatus& status, chain::EngineKind engine,
                      std::span<const Contact> contacts) {
-    Overview all{.reason = status.trouble.empty() ? status.agreement.note : status.trouble};
+    Overview all{.reason = status.problem.empty() ? status.agreement.note : status.problem};
     std::set<NodeId> down;
     for (const chain::Member& member : status.members.members) {
         const MemberView& view = all.members.emplace_back(member_view(member, status, contacts));

@@ -99,7 +99,7 @@ class Plot {
 
     void picture(bool has_values) {
         add(R"(<svg width="100%" height="{}" aria-hidden="true">)", above + tall + 22);
-        troubles();
+        outages();
         for (const int half : {0, 1, 2}) {
             const int y = above + tall - half * tall / 2;
             add(R"(<line x2="100%" y1="{0}" y2="{0}"/>)", y);
@@ -120,7 +120,7 @@ class Plot {
     }
 
     /// A band for each time in which members were away. The newest one has a name.
-    void troubles() {
+    void outages() {
         const auto kind = [](const Sample& it) {
             return it.lacked_quorum ? 2 : it.members_away != 0;
         };

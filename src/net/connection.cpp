@@ -73,13 +73,13 @@ void Connection::do_handshake() {
     ERR_clear_error();
     const int result = SSL_do_handshake(session_.get());
     const int state = SSL_get_error(session_.get(), result);
-    const std::string trouble = state == SSL_ERROR_SSL ? tls_error() : "";
+    const std::string error_text = state == SSL_ERROR_SSL ? tls_error() : "";
     send_out();  // perhaps only an alert with the reason
     if (result == 1) {
         timeout_.cancel();
         return handler_->on_established(*this);
     }
-    if (state != SSL_ERROR_WANT_READ) return end("handshake: " + trouble);
+    if (state != SSL_ERROR_WANT_READ) return end("handshake: " + error_text);
     read();
 }
 
@@ -119,10 +119,10 @@ void Connection::take_in() {
            SSL_read_ex(session_.get(), plain_.data() + size, plain_.size() - size, &more) == 1)
         size += more;
     const int state = SSL_get_error(session_.get(), 0);
-    const std::string trouble = state == SSL_ERROR_SSL ? tls_error() : "the peer has closed";
+    const std::string error_text = state == SSL_ERROR_SSL ? tls_error() : "the peer has closed";
     if (size > 0) handler_->on_bytes(*this, ByteView(plain_).first(size));
     if (handler_ == nullptr) return;
-    if (state != SSL_ERROR_WANT_READ) return end(trouble);
+    if (state != SSL_ERROR_WANT_READ) return end(error_text);
     send_out();  // messages of TLS itself
     read();
 }

@@ -76,7 +76,7 @@ void BlockFetch::examine_blocks(BlocksReply& reply) {
         },
         [this, job, source = source_.id()] {
             if (!source_.expects_blocks(source) || job->from != pipeline_.next_height()) return;
-            if (!job->found.flaw.empty()) return source_.give_up(job->found.flaw);
+            if (!job->found.error.empty()) return source_.give_up(job->found.error);
             const auto rest = std::span(job->found.hashes).subspan(job->found.certified);
             const Height first = job->from + job->found.certified;
             uncertified_.note(source, first, rest);

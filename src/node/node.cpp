@@ -330,7 +330,7 @@ void Node::read(Reads::Done done) {
 }
 
 Status Node::transfer_leadership(NodeId to) {
-    if (context_.stopped()) return fail(errc::stopped, context_.trouble);
+    if (context_.stopped()) return fail(errc::stopped, context_.problem);
     host_.step(
         consensus::Admin{.action = consensus::AdminAction::transfer_leadership, .target = to});
     return {};
@@ -338,8 +338,8 @@ Status Node::transfer_leadership(NodeId to) {
 
 void Node::stop(const Error& reason) {
     if (context_.stopped()) return;
-    context_.trouble = describe(reason);
-    context_.log().error("node", "stopped: {}", context_.trouble);
+    context_.problem = describe(reason);
+    context_.log().error("node", "stopped: {}", context_.problem);
     host_.stop();
     reads_.fail_all(stopped_error());
     context_.ports.events.on_stopped(reason);
@@ -353,7 +353,7 @@ void Node::on_neighbours(std::vector<NodeId> reachable) {
 }
 
 Status Node::set_mining(bool on) {
-    if (context_.stopped()) return fail(errc::stopped, context_.trouble);
+    if (context_.stopped()) return fail(errc::stopped, context_.problem);
     return finality_->set_mining(on);
 }
 
@@ -416,11 +416,11 @@ NodeStatus Node::status() const {
     NodeStatus status;
     status.self = context_.config.self;
     status.engine = chain::to_string(context_.genesis.engine);
-    status.trouble = context_.trouble.empty() ? proposer_.holding() : context_.trouble;
+    status.problem = context_.problem.empty() ? proposer_.holding() : context_.problem;
     status.state = state();
     status.agreement = host_.status();
-    if (const std::string trouble = context_.signing->trouble(); !trouble.empty())
-        status.agreement.note = trouble;
+    if (const std::string problem = context_.signing->problem(); !problem.empty())
+        status.agreement.note = problem;
     status.head = context_.head.number;
     status.head_hash = context_.head_hash;
     status.head_time_ms = chain::extra_of(context_.head).value_or(chain::Extra{}).time_ms;

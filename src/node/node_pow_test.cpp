@@ -326,16 +326,16 @@ TEST_F(OpenNodeTest, WhereNobodyMinesNobodyIsReady) {
     EXPECT_TRUE(machine(2).node->set_mining(false));
     settle();
     EXPECT_FALSE(machine(2).status().is_ready);
-    EXPECT_TRUE(machine(2).status().trouble.starts_with("no block can come: "))
-        << machine(2).status().trouble;
+    EXPECT_TRUE(machine(2).status().problem.starts_with("no block can come: "))
+        << machine(2).status().problem;
     heal();
-    EXPECT_TRUE(machine(2).status().is_ready) << machine(2).status().trouble;
+    EXPECT_TRUE(machine(2).status().is_ready) << machine(2).status().problem;
     // Whether others mine is seen by their blocks alone.
     clock_.advance(20min);
     pass(1s);
-    EXPECT_TRUE(machine(2).status().trouble.starts_with("no block since ")) << "others are here";
+    EXPECT_TRUE(machine(2).status().problem.starts_with("no block since ")) << "others are here";
     mine(1);
-    EXPECT_TRUE(machine(2).status().is_ready) << machine(2).status().trouble;
+    EXPECT_TRUE(machine(2).status().is_ready) << machine(2).status().problem;
 }
 
 TEST_F(NodeTest, NobodyMinesForAnEngineThatCountsVoices) {

@@ -19,7 +19,7 @@ TEST_F(NodeTest, MembersOfAPrivateLedgerProposeWhileTheOthersAreAway) {
     pass(20s);
     EXPECT_EQ(machine(1).status().certified, Height(0));
     EXPECT_GT(machine(1).status().head, Height(8));
-    EXPECT_EQ(machine(1).status().trouble, "");
+    EXPECT_EQ(machine(1).status().problem, "");
 }
 
 TEST_F(NodeTest, ANodeThatIsNoMemberOfItsPrivateLedgerSleeps) {

@@ -146,7 +146,7 @@ TEST_F(NodeTest, AStoppedNodeTellsClientsNoDetails) {
     ASSERT_EQ(refusals.size(), 3U);
     for (const Error& refusal : refusals)
         EXPECT_EQ(describe(refusal), "node.stopped: holdfast status shows the reason");
-    EXPECT_EQ(machine(1).status().trouble, "node.diverged: /srv/ledger/data");
+    EXPECT_EQ(machine(1).status().problem, "node.diverged: /srv/ledger/data");
 }
 
 TEST_F(NodeTest, ALinearizableReadWaitsForExecution) {
@@ -185,11 +185,11 @@ TEST_F(NodeTest, ProposingStopsWhenNobodyCertifies) {
     pass(20s);
     EXPECT_EQ(machine(1).status().certified, Height(0));
     EXPECT_LE(machine(1).status().head, Height(6));
-    EXPECT_NE(machine(1).status().trouble.find("start the members"), std::string::npos);
+    EXPECT_NE(machine(1).status().problem.find("start the members"), std::string::npos);
     mute_.clear();
     pass(5s);
     EXPECT_GT(machine(1).status().certified, Height(4));
-    EXPECT_EQ(machine(1).status().trouble, "");
+    EXPECT_EQ(machine(1).status().problem, "");
 }
 
 TEST_F(NodeTest, TheEngineHearsOfAChangeOfMembersOnceItIsCertified) {

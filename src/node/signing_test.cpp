@@ -74,7 +74,7 @@ TEST_F(SigningTest, RefusalIsReportedAndTriedAgain) {
     vote(1, "vote");
     answer();
     EXPECT_TRUE(signed_.empty());
-    EXPECT_NE(signing_.trouble().find("test.unplugged"), std::string::npos);
+    EXPECT_NE(signing_.problem().find("test.unplugged"), std::string::npos);
     signing_.on_tick();
     EXPECT_EQ(lanes_.waiting(env::Lane::sign), 0U) << "not at once";
     clock_.advance(*signing_.deadline() - clock_.now());
@@ -82,7 +82,7 @@ TEST_F(SigningTest, RefusalIsReportedAndTriedAgain) {
     signing_.on_tick();
     answer();
     EXPECT_EQ(signed_.size(), 1U);
-    EXPECT_EQ(signing_.trouble(), "");
+    EXPECT_EQ(signing_.problem(), "");
     EXPECT_FALSE(signing_.deadline());
 }
 
@@ -98,13 +98,13 @@ TEST_F(SigningTest, RefusalOfWhatIsNoLongerNeededIsNotRepeated) {
 
 TEST_F(SigningTest, SilenceIsReported) {
     vote(1, "vote");
-    EXPECT_EQ(signing_.trouble(), "");
+    EXPECT_EQ(signing_.problem(), "");
     clock_.advance(*signing_.deadline() - clock_.now());
     signing_.on_tick();
-    EXPECT_NE(signing_.trouble(), "");
+    EXPECT_NE(signing_.problem(), "");
     EXPECT_FALSE(signing_.deadline()) << "nothing to do but wait";
     answer();
-    EXPECT_EQ(signing_.trouble(), "");
+    EXPECT_EQ(signing_.problem(), "");
 }
 
 }  // namespace

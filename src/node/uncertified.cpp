@@ -17,12 +17,12 @@ Examined examine(std::span<const SyncBlock> blocks, Height from, Height upto,
         const Height height = from + result.hashes.size();
         if (height > upto) break;
         if (block.header.number != height || !chain::extra_of(block.header))
-            result.flaw = "it sent blocks out of order";
+            result.error = "it sent blocks out of order";
         else if (!result.hashes.empty() && block.header.parent_hash != result.hashes.back())
-            result.flaw = "it sent blocks that do not follow each other";
+            result.error = "it sent blocks that do not follow each other";
         else if (block.header.transactions_root != chain::ordered_root(block.transactions))
-            result.flaw = "it sent a block with other transactions than its header names";
-        if (!result.flaw.empty()) return result;
+            result.error = "it sent a block with other transactions than its header names";
+        if (!result.error.empty()) return result;
         result.hashes.push_back(chain::header_hash(block.header));
     }
     if (has_named) {
@@ -30,7 +30,7 @@ Examined examine(std::span<const SyncBlock> blocks, Height from, Height upto,
         if (result.hashes[index] == named->block)
             result.certified = index + 1;
         else
-            result.flaw = "it sent another block than the one that the operators named";
+            result.error = "it sent another block than the one that the operators named";
         return result;
     }
     // The newest is enough, and no honest node keeps an invalid one.
@@ -44,7 +44,7 @@ Examined examine(std::span<const SyncBlock> blocks, Height from, Height upto,
         if (holds)
             result.certified = count;
         else
-            result.flaw = "it sent a certificate that does not hold";
+            result.error = "it sent a certificate that does not hold";
         break;
     }
     return result;

@@ -13,10 +13,10 @@ namespace holdfast::node {
 struct Examined {
     std::vector<Hash32> hashes;  ///< of the blocks that follow each other, from the first on
     size_t certified = 0;        ///< so many of them are covered by a certificate
-    std::string flaw;            ///< why not all blocks follow each other; empty: they do
+    std::string error;           ///< why not all blocks follow each other; empty: they do
 };
 
-/// `members` attest the blocks up to `upto`. Blocks above are left for later, and are no flaw. A
+/// `members` attest the blocks up to `upto`. Blocks above are left for later, and are no error. A
 /// certificate covers the blocks before it as well, since each names the hash of its parent and the
 /// root of its transactions. The operators' approval covers the block that they `named` in the same
 /// way.

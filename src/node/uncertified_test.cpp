@@ -49,7 +49,7 @@ class UncertifiedPeersTest : public ::testing::Test {
 TEST_F(UncertifiedPeersTest, ACertificateVouchesForWhatIsBelowIt) {
     certify(2, {1, 2, 4});
     const Examined found = examined();
-    EXPECT_EQ(found.flaw, "");
+    EXPECT_EQ(found.error, "");
     EXPECT_EQ(found.certified, 3U);
     EXPECT_EQ(found.hashes.size(), 4U);
 }
@@ -58,7 +58,7 @@ TEST_F(UncertifiedPeersTest, WhatIsBeyondTheKnownMembersIsLeft) {
     certify(1, {1, 2, 3});
     certify(3, {1, 2});
     const Examined found = examined(12);
-    EXPECT_EQ(found.flaw, "");
+    EXPECT_EQ(found.error, "");
     EXPECT_EQ(found.certified, 2U);
     EXPECT_EQ(found.hashes.size(), 2U);
 }
@@ -72,7 +72,7 @@ TEST_F(UncertifiedPeersTest, TheBlockOfARecoveryVouchesAcrossEpochs) {
     EXPECT_EQ(examined_upto_11().certified, 3U);
     EXPECT_EQ(examined_upto_11().hashes.size(), 3U);
     named.height = Height(12);
-    EXPECT_EQ(examined_upto_11().flaw,
+    EXPECT_EQ(examined_upto_11().error,
               "it sent another block than the one that the operators named");
     named.height = Height(15);  // beyond this answer
     EXPECT_EQ(examined_upto_11().hashes.size(), 1U);
@@ -80,17 +80,17 @@ TEST_F(UncertifiedPeersTest, TheBlockOfARecoveryVouchesAcrossEpochs) {
 
 TEST_F(UncertifiedPeersTest, AFlawIsNamed) {
     certify(3, {1, 2});
-    EXPECT_EQ(examined().flaw, "it sent a certificate that does not hold");
+    EXPECT_EQ(examined().error, "it sent a certificate that does not hold");
     blocks_[3].certificate.reset();
-    EXPECT_EQ(examined().flaw, "");
+    EXPECT_EQ(examined().error, "");
     certify(1, {1, 2, 3});
     blocks_[1].header.gas_used = 1;  // another block than the one certified
-    EXPECT_EQ(examined().flaw, "it sent blocks that do not follow each other");
+    EXPECT_EQ(examined().error, "it sent blocks that do not follow each other");
     EXPECT_EQ(examined().certified, 0U);
     blocks_[1].transactions.push_back({});
-    EXPECT_EQ(examined().flaw, "it sent a block with other transactions than its header names");
+    EXPECT_EQ(examined().error, "it sent a block with other transactions than its header names");
     blocks_[0].header.extra_data = {};
-    EXPECT_EQ(examined().flaw, "it sent blocks out of order");
+    EXPECT_EQ(examined().error, "it sent blocks out of order");
 }
 
 TEST_F(UncertifiedPeersTest, MoreThanAThirdOfTheWeightIsBelieved) {

@@ -54,7 +54,7 @@ class Meeting : public NodeTest {
         for (const uint64_t id : {1U, 2U}) EXPECT_EQ(machine(id).status().certified, Height(1));
         EXPECT_TRUE(machine(1).node->submit(make_transaction(1, 1, account(9), 1)));
         settle();
-        EXPECT_EQ(machine(1).status().head, Height(2)) << machine(1).status().trouble;
+        EXPECT_EQ(machine(1).status().head, Height(2)) << machine(1).status().problem;
     }
 
     /// Node 1 stops exactly when a quorum has attested another hash, however often each did.

@@ -111,9 +111,9 @@ void WorkSync::on_blocks(NodeId from, BlocksReply& reply) {
     const Height before = next_;
     for (SyncBlock& block : reply.blocks) {
         if (block.header.number < next_) continue;  // the answer to an earlier, repeated request
-        const auto flaw = take(block);
-        if (flaw == parted && chain_.empty() && step_back()) return;
-        if (!flaw.empty()) return ask_next_peer(flaw);
+        const auto error = take(block);
+        if (error == parted && chain_.empty() && step_back()) return;
+        if (!error.empty()) return ask_next_peer(error);
         if (from_ < first_ && context_.now() > give_up_at_)
             return ask_next_peer("it takes long to show a chain that parts below what is final");
     }

@@ -146,7 +146,7 @@ std::string health_json(const node::NodeStatus& status) {
     out.key("certified").number(status.certified.value);
     if (status.state == node::NodeState::syncing)
         out.key("syncTarget").number(status.sync_target.value);
-    if (!status.trouble.empty()) out.key("reason").text(status.trouble);
+    if (!status.problem.empty()) out.key("reason").text(status.problem);
     if (!status.agreement.note.empty()) out.key("note").text(status.agreement.note);
     write_contact(out, status);
     return out.end_object().take();
@@ -158,7 +158,7 @@ std::string status_json(const node::NodeStatus& status, const ServerTls* tls, bo
     out.key("self").number(status.self.value);
     out.key("engine").text(status.engine);
     out.key("state").text(to_string(status.state));
-    out.key("trouble").text(status.trouble);
+    out.key("trouble").text(status.problem);
     out.key("isMember").boolean(status.is_member);
     write_contact(out, status);
     out.key("agreement").object();
@@ -184,8 +184,8 @@ std::string status_json(const node::NodeStatus& status, const ServerTls* tls, bo
         const auto served = tls->certificate();
         if (const auto issuer = served->issuer_that_ends()) out.key("endsWithIssuer").text(*issuer);
         if (const std::string why = served->refusal(); !why.empty()) out.key("refusal").text(why);
-        if (const std::string trouble = tls->trouble(); !trouble.empty())
-            out.key("trouble").text(is_reader ? std::string_view(trouble)
+        if (const std::string problem = tls->problem(); !problem.empty())
+            out.key("trouble").text(is_reader ? std::string_view(problem)
                                               : errc::tls_unusable.name);
         out.end_object();
     }

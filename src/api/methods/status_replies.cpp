@@ -14,7 +14,7 @@ void reply_from_status(Service& service, const Call& call,
 
 node::NodeStatus status_for(const Caller& caller, node::NodeStatus status) {
     if (!caller.refusal) return status;
-    for (std::string* text : {&status.trouble, &status.agreement.note})
+    for (std::string* text : {&status.problem, &status.agreement.note})
         *text = console::without_details(*text);
     return status;
 }

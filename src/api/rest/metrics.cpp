@@ -198,7 +198,7 @@ void render_tls(Text& text, const ServerTls& tls) {
     text.gauge("tls_certificate_seconds_left", "until the API's certificate expires",
                tls.seconds_left());
     text.gauge("tls_renewal_failed", "1 while the certificate's files cannot replace the old ones",
-               tls.trouble().empty() ? 0 : 1);
+               tls.problem().empty() ? 0 : 1);
     text.counter("tls_handshakes_total", "connections of clients with TLS", tls.handshakes);
     text.counter("tls_handshakes_failed_total", "those that failed", tls.handshakes_failed);
 }

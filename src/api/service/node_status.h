@@ -7,7 +7,7 @@
 
 namespace holdfast::api {
 
-/// Whether the node could not be asked. Then only `sheds`, `trouble`, `phase` and `is_ready` count.
+/// Whether the node could not be asked. Then only `sheds`, `problem`, `phase` and `is_ready` count.
 [[nodiscard]] inline bool is_blank(const node::NodeStatus& status) {
     return status.engine.empty();
 }

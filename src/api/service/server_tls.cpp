@@ -56,17 +56,17 @@ std::shared_ptr<const TlsCertificate> ServerTls::certificate() const {
 void ServerTls::replace(std::shared_ptr<const TlsCertificate> next) {
     const MutexLock lock(mutex_);
     certificate_ = std::move(next);
-    trouble_.clear();
+    problem_.clear();
 }
 
-std::string ServerTls::trouble() const {
+std::string ServerTls::problem() const {
     const MutexLock lock(mutex_);
-    return trouble_;
+    return problem_;
 }
 
-void ServerTls::set_trouble(std::string trouble) {
+void ServerTls::set_problem(std::string problem) {
     const MutexLock lock(mutex_);
-    trouble_ = std::move(trouble);
+    problem_ = std::move(problem);
 }
 
 bool ServerTls::expires_soon() const {

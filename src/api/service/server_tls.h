@@ -53,8 +53,8 @@ class ServerTls {
     /// For new connections. Older ones keep theirs.
     void replace(std::shared_ptr<const TlsCertificate> next);
     /// Why the files have no better certificate than the present one; empty: they have no other.
-    [[nodiscard]] std::string trouble() const;
-    void set_trouble(std::string trouble);
+    [[nodiscard]] std::string problem() const;
+    void set_problem(std::string problem);
     /// Until the certificate expires; 0: it has.
     [[nodiscard]] uint64_t seconds_left() const;
     /// Whether its renewal is late: most programs renew it when a third of its time is left.
@@ -67,7 +67,7 @@ class ServerTls {
     Rules rules_;
     mutable Mutex mutex_;
     std::shared_ptr<const TlsCertificate> certificate_ GUARDED_BY(mutex_);
-    std::string trouble_ GUARDED_BY(mutex_);
+    std::string problem_ GUARDED_BY(mutex_);
 };
 
 }  // namespace holdfast::api

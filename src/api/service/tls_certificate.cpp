@@ -166,7 +166,7 @@ std::vector<X509*> path_in(const std::vector<OneCertificate>& chain) {
 }
 
 /// Why a client refuses this path even if it trusts its end, apart from the dates; empty: no cause.
-std::string flaw_of(const std::vector<X509*>& path) {
+std::string path_error(const std::vector<X509*>& path) {
     const std::unique_ptr<X509_STORE, TlsFreer<X509_STORE_free>> trusted(X509_STORE_new());
     const std::unique_ptr<X509_STORE_CTX, TlsFreer<X509_STORE_CTX_free>> check(
         X509_STORE_CTX_new());
@@ -228,7 +228,7 @@ Status TlsCertificate::use_certificate(const TlsFiles& files, const Passphrase& 
     until_ = end_of(first_to_end);
     valid_from_ = start_of(*std::ranges::max_element(path, {}, start_of));
     if (first_to_end != path.front()) issuer_that_ends_ = common_name(first_to_end);
-    flaw_ = flaw_of(path);
+    path_error_ = path_error(path);
 
     if (SSL_CTX_use_certificate(context_, chain.front().get()) != 1)
         return unusable(files.certificate, openssl_reason());
@@ -265,7 +265,7 @@ std::string TlsCertificate::refusal() const {
     if (until_ <= now)
         return "has expired on " + date_text(until_) + cause_of_end(issuer_that_ends_);
     if (valid_from_ > now) return "is not valid before " + date_text(valid_from_);
-    return flaw_.empty() ? "" : "is not valid for a server: " + flaw_;
+    return path_error_.empty() ? "" : "is not valid for a server: " + path_error_;
 }
 
 std::string cause_of_end(const std::optional<std::string>& issuer) {

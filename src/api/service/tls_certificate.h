@@ -74,7 +74,7 @@ class TlsCertificate {
     std::time_t from_ = 0, until_ = 0;
     std::time_t valid_from_ = 0;  ///< for all of the chain
     std::optional<std::string> issuer_that_ends_;
-    std::string flaw_;
+    std::string path_error_;
 };
 
 /// For the end of a sentence about the expiry. `issuer`: see issuer_that_ends.

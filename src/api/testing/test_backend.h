@@ -84,7 +84,7 @@ class TestBackend : public Backend {
         status.self = NodeId(1);
         status.engine = "raft";
         status.state = state;
-        status.trouble = trouble;
+        status.problem = problem;
         status.is_ready = status.has_quorum = (status.missing = missing).empty();
         status.agreement.role = "leader";
         status.agreement.leader = NodeId(1);
@@ -173,7 +173,7 @@ class TestBackend : public Backend {
     std::atomic<int> linearizable_calls = 0, submitted = 0;
     std::optional<Error> linearizable_error;
     std::atomic<node::NodeState> state = node::NodeState::running;
-    std::string trouble;
+    std::string problem;
     std::vector<node::MissingMember> missing;  ///< if any, there is no quorum
     std::optional<NodeId> transferred_to;
 

@@ -7,9 +7,9 @@ namespace holdfast::app {
 
 Result<boost::json::value> ask_status(RpcClient& client) {
     auto status = TRY(client.call("holdfast_status"));
-    const std::string trouble = text_at(status, "/trouble");
-    if (text_at(status, "/engine").empty() && !trouble.empty())
-        return fail(errc::rpc_refused, trouble + "; try again, or ask another node");
+    const std::string problem = text_at(status, "/trouble");
+    if (text_at(status, "/engine").empty() && !problem.empty())
+        return fail(errc::rpc_refused, problem + "; try again, or ask another node");
     return status;
 }
 

@@ -56,12 +56,12 @@ Diagnosis examine_certificate(const boost::json::value& status) {
                 .health = Health::warning,
                 .found = "the node runs without TLS: it started before tls.certificate was set",
                 .repair = "start it again"};
-    if (const std::string trouble = text_at(*served, "/trouble"); !trouble.empty())
+    if (const std::string problem = text_at(*served, "/trouble"); !problem.empty())
         return {.subject = certificate_subject,
                 .health = Health::warning,
                 .found = fmt::format("the node keeps its old certificate for another {}, because "
                                      "the new one cannot be used: {}",
-                                     days_text(number_at(*served, "/secondsLeft")), trouble),
+                                     days_text(number_at(*served, "/secondsLeft")), problem),
                 .repair = "correct the file: the node reads it again by itself"};
     const uint64_t left = number_at(*served, "/secondsLeft");
     if (const std::string why = text_at(*served, "/refusal"); left > 0 && !why.empty())

@@ -77,16 +77,16 @@ std::string treat_unread_as_lost(const std::string& plan, int64_t self) {
 }
 
 /// This node has certified blocks that the other nodes lack: no command may discard them.
-Diagnosis diagnose_two_ledgers(const std::string& trouble, const Config& config,
+Diagnosis diagnose_two_ledgers(const std::string& problem, const Config& config,
                                const std::string& file, int pid, const json::value& status) {
-    std::string plan = command_in(trouble, config, file);
+    std::string plan = command_in(problem, config, file);
     if (const std::string engine = text_at(status, "/engine");
         engine == chain::to_string(chain::EngineKind::raft) ||
         engine == chain::to_string(chain::EngineKind::paxos))
         plan = treat_unread_as_lost(plan, number(status, "/self"));
     return {.subject = "node",
             .health = Health::bad,
-            .found = "the node has stopped working: " + trouble,
+            .found = "the node has stopped working: " + problem,
             .repair =
                 "keep its data: it may contain payments that the other nodes discarded. After the "
                 "operators have approved a plan for its blocks, and applied it here, the other "
@@ -94,19 +94,19 @@ Diagnosis diagnose_two_ledgers(const std::string& trouble, const Config& config,
             .command = plan.empty() ? plan : stop(pid) + " && " + plan};
 }
 
-/// For a node that has stopped. The name of the error is at the beginning of `trouble`.
-Diagnosis diagnose_stopped(const std::string& trouble, const Config& config,
+/// For a node that has stopped. The name of the error is at the beginning of `problem`.
+Diagnosis diagnose_stopped(const std::string& problem, const Config& config,
                            const std::string& file, int pid, const json::value& status) {
-    const std::string name = trouble.substr(0, trouble.find(':'));
+    const std::string name = problem.substr(0, problem.find(':'));
     if (name == ledger::errc::went_both_ways.name)
-        return diagnose_two_ledgers(trouble, config, file, pid, status);
+        return diagnose_two_ledgers(problem, config, file, pid, status);
     const auto all = all_advice();
     const auto advice = std::ranges::find(all, name, &Advice::name);
     const bool is_to_fetch = advice == all.end() || advice->repair.contains("--discard");
     return {
         .subject = "node",
         .health = Health::bad,
-        .found = "the node has stopped working: " + trouble,
+        .found = "the node has stopped working: " + problem,
         .repair =
             advice == all.end()
                 ? "keep a copy of its data folder to find the cause, then fetch the ledger again"
@@ -241,16 +241,16 @@ std::vector<Diagnosis> examine_running(const Config& config,
                  .found = fmt::format("process {} is running, but does not answer at {}: {}",
                                       process.pid, door, status.error().detail),
                  .repair = "if it has just started, wait; otherwise stop it and start it again"}};
-    const std::string trouble = text_at(*status, "/trouble"), phase = text_at(*status, "/phase");
+    const std::string problem = text_at(*status, "/trouble"), phase = text_at(*status, "/phase");
     const std::string note = text_at(*status, "/agreement/note");
     const std::string file = config_file.string();
     if (text_at(*status, "/state") == "stopped")
-        return {diagnose_stopped(trouble, config, file, process.pid, *status)};
+        return {diagnose_stopped(problem, config, file, process.pid, *status)};
 
     std::vector<Diagnosis> all;
     const bool is_ready =
         field_at(*status, "/ready") != nullptr && field_at(*status, "/ready")->as_bool();
-    const std::string how = trouble.empty() ? note : trouble;
+    const std::string how = problem.empty() ? note : problem;
     if (is_for_looking(config))
         return {{.subject = "node", .health = Health::good, .found = "it shows a backup: " + how}};
     const json::value* missing = field_at(*status, "/missing");

@@ -56,8 +56,8 @@ void print_archive(const std::string& endpoint, const json::value& status) {
 
 /// Prints only problems of the API's certificate.
 void print_certificate(const std::string& endpoint, const json::value& status) {
-    const std::string trouble = field(status, {"certificate", "trouble"});
-    if (trouble != "-") fmt::print("{} keeps its old certificate: {}\n", endpoint, trouble);
+    const std::string problem = field(status, {"certificate", "trouble"});
+    if (problem != "-") fmt::print("{} keeps its old certificate: {}\n", endpoint, problem);
     if (field(status, {"certificate", "expiresSoon"}) == "true")
         fmt::print("{}: the API's certificate expires in {} seconds\n", endpoint,
                    field(status, {"certificate", "secondsLeft"}));
@@ -99,7 +99,7 @@ void print_table(const std::vector<Asked>& all) {
             continue;
         }
         const json::value& status = *asked.status;
-        const std::string trouble = field(status, {"trouble"});
+        const std::string problem = field(status, {"trouble"});
         const std::string note = field(status, {"agreement", "note"});
         const std::string head = field(status, {"head", "number"});
         fmt::print("{:<22} {:<5} {:<9} {:<10} {:>6} {:>7} {:>9} {:>9} {:>9} {:>8}  {}\n",
@@ -108,7 +108,7 @@ void print_table(const std::vector<Asked>& all) {
                    field(status, {"agreement", "leader"}), head,
                    field(status, {"agreement", "final"}), field(status, {"certified"}),
                    field(status, {"pool", "transactions"}),
-                   trouble != "-" && !trouble.empty() ? trouble : (note == "-" ? "" : note));
+                   problem != "-" && !problem.empty() ? problem : (note == "-" ? "" : note));
         hash_at[head][field(status, {"head", "hash"})] += " " + asked.endpoint;
     }
     for (const Asked& asked : all)

@@ -128,7 +128,7 @@ void CertificateWatch::look() {
     const api::TlsFiles found = files.value_or(api::TlsFiles{});
     const bool is_final = found == std::exchange(seen_, found);
     if (!files) return is_final ? report(describe(files.error())) : void();
-    if (found == used_) return tls_->set_trouble("");
+    if (found == used_) return tls_->set_problem("");
     const auto next = certificate_of(found);
     std::string problem = next ? (*next)->refusal() : next.error().detail;
     // An old certificate is better than none, but no reason to give up a valid one.
@@ -147,12 +147,12 @@ void CertificateWatch::look() {
     report(problem);
 }
 
-void CertificateWatch::report(const std::string& trouble) {
-    if (tls_->trouble() == trouble) return;
-    tls_->set_trouble(trouble);
+void CertificateWatch::report(const std::string& problem) {
+    if (tls_->problem() == problem) return;
+    tls_->set_problem(problem);
     logger_.error("api",
                   "the API keeps its present certificate, because the new one is unusable: {}",
-                  trouble);
+                  problem);
 }
 
 }  // namespace holdfast::app

@@ -33,7 +33,7 @@ class CertificateWatch {
     void watch(const std::stop_token& stop);
     void look();
     void use(const api::TlsFiles& files, std::shared_ptr<const api::TlsCertificate> next);
-    void report(const std::string& trouble);
+    void report(const std::string& problem);
 
     Config config_;
     Logger logger_;

@@ -219,7 +219,7 @@ void NodeAdapter::status(std::function<void(node::NodeStatus)> done) {
     status.phase = node::Phase::degraded;
     status.is_ready = false;
     status.sheds = core_.sheds();
-    status.trouble = describe(overloaded());
+    status.problem = describe(overloaded());
     done(std::move(status));
 }
 

@@ -336,7 +336,7 @@ void RunningNode::report_phase() {
     if (notified_phase_ == status.phase) return;
     notified_phase_ = status.phase;
     notify_service_manager(fmt::format("STATUS={}{}{}", to_string(status.phase),
-                                       status.trouble.empty() ? "" : ": ", status.trouble));
+                                       status.problem.empty() ? "" : ": ", status.problem));
 }
 
 void RunningNode::report_load() {

@@ -249,7 +249,7 @@ consensus::Probe Core::probe() const {
         {"peers", peers_.size()},
         {"fetches", fetches_.size()},
         {"orphans", counters_.orphans},
-        {"flawed", counters_.flawed},
+        {"flawed", counters_.invalid},
         {"wrong_bodies", counters_.wrong_bodies},
         {"bad_blocks", counters_.bad_blocks},
         {"wrong_nonces", counters_.wrong_nonces},

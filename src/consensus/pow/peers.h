@@ -33,7 +33,7 @@ struct Fetch {
 /// Events since the start, good and bad.
 struct Counters {
     uint64_t orphans = 0;       ///< announced headers that were not kept: a reason to ask
-    uint64_t flawed = 0;        ///< headers that broke a rule
+    uint64_t invalid = 0;       ///< headers that broke a rule
     uint64_t wrong_bodies = 0;  ///< bodies that did not match their header
     uint64_t bad_blocks = 0;    ///< as the ledger found, or too large
     uint64_t wrong_nonces = 0;  ///< from this node's own miner

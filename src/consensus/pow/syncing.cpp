@@ -75,10 +75,10 @@ Block* Core::take_header(NodeId from, const Header& header) {
             return addition.block;
         case Tree::Added::known:
             return addition.block;
-        case Tree::Added::flawed:
+        case Tree::Added::invalid:
             // A node that keeps the rules forwards no header that breaks one.
             HF_SOMETIMES("pow.flawed_header");
-            ++counters_.flawed;
+            ++counters_.invalid;
             mute(from);
             return nullptr;
         case Tree::Added::orphan:

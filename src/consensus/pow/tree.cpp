@@ -40,11 +40,11 @@ Tree::Addition Tree::add(const Header& header, const Block* kept) {
     if (parent == nullptr) {
         // It is not kept, but junk can be recognized all the same.
         const bool sealed = header.target <= rules_.target_max && is_sealed(header);
-        if (!sealed) return {.what = Added::flawed, .flaw = Flaw::seal};
+        if (!sealed) return {.what = Added::invalid, .error = HeaderError::seal};
         return {.what = Added::orphan};
     }
-    const Flaw flaw = flaw_of(rules_, parent->header, times_upto(*parent), header);
-    if (flaw != Flaw::none) return {.what = Added::flawed, .flaw = flaw};
+    const HeaderError error = validate_header(rules_, parent->header, times_upto(*parent), header);
+    if (error != HeaderError::none) return {.what = Added::invalid, .error = error};
     if (parent->validity == Validity::bad) return {.what = Added::bad_parent};
     const auto work = checked_add(parent->work, work_of(header.target));
     if (!work || !make_room(*work, *parent, kept)) return {.what = Added::full};

@@ -41,11 +41,11 @@ struct Block {
 
 class Tree {
   public:
-    enum class Added : uint8_t { fresh, known, orphan, flawed, bad_parent, full };
+    enum class Added : uint8_t { fresh, known, orphan, invalid, bad_parent, full };
     struct Addition {
         Added what;
-        Block* block = nullptr;  ///< if fresh or known
-        Flaw flaw = Flaw::none;  ///< if flawed
+        Block* block = nullptr;                 ///< if fresh or known
+        HeaderError error = HeaderError::none;  ///< if invalid
     };
 
     /// Starts with the block of the mark, or with genesis. It counts as good.

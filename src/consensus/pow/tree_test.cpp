@@ -38,23 +38,24 @@ Tree::Addition add_spoilt(Spoil spoil) {
 
 TEST(Tree, EachRuleOfAHeader) {
     EXPECT_EQ(add_spoilt([](Header&) {}).what, Added::fresh);
-    EXPECT_EQ(add_spoilt([](Header& header) { header.target += 1; }).flaw, Flaw::target);
-    EXPECT_EQ(add_spoilt([](Header& header) { header.target -= 1; }).flaw, Flaw::target)
+    EXPECT_EQ(add_spoilt([](Header& header) { header.target += 1; }).error, HeaderError::target);
+    EXPECT_EQ(add_spoilt([](Header& header) { header.target -= 1; }).error, HeaderError::target)
         << "harder than the schedule demands is wrong, too";
-    EXPECT_EQ(add_spoilt([](Header& header) { header.target = U256(1) << 255; }).flaw, Flaw::seal);
-    EXPECT_EQ(add_spoilt([](Header& header) { ++header.height; }).flaw, Flaw::height);
+    EXPECT_EQ(add_spoilt([](Header& header) { header.target = U256(1) << 255; }).error,
+              HeaderError::seal);
+    EXPECT_EQ(add_spoilt([](Header& header) { ++header.height; }).error, HeaderError::height);
     // Times before it: 0, 1000, 2000, 3000; the median of four is the third.
-    EXPECT_EQ(add_spoilt([](Header& header) { header.time_ms = 2000; }).flaw, Flaw::time);
+    EXPECT_EQ(add_spoilt([](Header& header) { header.time_ms = 2000; }).error, HeaderError::time);
     EXPECT_EQ(add_spoilt([](Header& header) { header.time_ms = 2001; }).what, Added::fresh);
     EXPECT_EQ(add_spoilt([](Header& header) { header.parent.bytes[0] ^= 1; }).what, Added::orphan);
     const Chain chain(1);
     Tree tree = empty_tree();
     Header header = chain.header(1);
     header.nonce = chain.wrong_nonce(1);
-    EXPECT_EQ(tree.add(header).flaw, Flaw::seal);
+    EXPECT_EQ(tree.add(header).error, HeaderError::seal);
     header.parent.bytes[0] ^= 1;
     while (is_sealed(header)) ++header.nonce;
-    EXPECT_EQ(tree.add(header).flaw, Flaw::seal) << "junk is junk, whatever it follows";
+    EXPECT_EQ(tree.add(header).error, HeaderError::seal) << "junk is junk, whatever it follows";
 }
 
 TEST(Tree, MedianOfElevenAcrossTheRoot) {

@@ -106,7 +106,7 @@ void EarlierBlocks::check() {
             auto blocks = archive::decode_range(fetched->bytes);
             if (fetched->is_outdated) return;
             if (!blocks) {
-                fetched->flaw = "they cannot be read";
+                fetched->error = "they cannot be read";
                 return;
             }
             blocks->erase(blocks->begin(), blocks->lower_bound(fetched->from));
@@ -114,7 +114,7 @@ void EarlierBlocks::check() {
             if (good)
                 fetched->good = std::move(*good);
             else
-                fetched->flaw = describe(good.error());
+                fetched->error = describe(good.error());
         },
         [this, fetched] { on_checked(fetched); });
 }
@@ -126,7 +126,7 @@ void EarlierBlocks::on_checked(const std::shared_ptr<Fetched>& fetched) {
         if (fetched->is_outdated) return asked_.reset();
         HF_SOMETIMES("node.bad_earlier_blocks_refused");
         context_.log().warn("archive", "node {} sent something else than old blocks: {}", source_,
-                            fetched->flaw);
+                            fetched->error);
         return pass_over();
     }
     context_.ports.lanes.run(

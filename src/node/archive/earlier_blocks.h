@@ -32,7 +32,7 @@ class EarlierBlocks {
         Bytes bytes;
         std::optional<ledger::EarlierBlocks> good;
         bool is_outdated = false;  ///< the ledger's lowest block has changed
-        std::string flaw;
+        std::string error;
     };
     void look();
     void ask();

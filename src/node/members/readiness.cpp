@@ -13,7 +13,7 @@ namespace {
 constexpr Duration stall_check_interval = 1s;
 
 /// An election takes less, and so does skipping a silent leader. Clients wait that long anyway.
-constexpr Duration trouble_after = 2s;
+constexpr Duration problem_after = 2s;
 /// By then, a node that has just started knows which blocks the others have.
 constexpr Duration start_max = 3s;
 /// A node that is further behind, in time or in blocks, shows old data and acknowledges late.
@@ -175,16 +175,17 @@ void Readiness::look_at_ledger_time() {
 
 void Readiness::look_at_verdict() {
     const Verdict verdict = judge();
-    const bool changed = verdict.obstacle != seen_;
-    seen_ = verdict.obstacle;
+    const bool changed = verdict.reason != seen_;
+    seen_ = verdict.reason;
     const auto changes = gate_.admit(context_.now(), changed);
     if (!changes) return;
     const std::string more = changes_text(*changes);
-    if (verdict.obstacle == Obstacle::none)
+    if (verdict.reason == NotReadyReason::none)
         context_.log().info("node", "ready: transfers are acknowledged{}", more);
-    else if (verdict.obstacle == Obstacle::catching_up || verdict.obstacle == Obstacle::starting)
+    else if (verdict.reason == NotReadyReason::catching_up ||
+             verdict.reason == NotReadyReason::starting)
         context_.log().info("node", "not ready: {}{}", verdict.why, more);
-    else if (verdict.obstacle == Obstacle::alone)
+    else if (verdict.reason == NotReadyReason::alone)
         context_.log().warn("node", "{}{}", verdict.why, more);
     else
         context_.log().warn("node", "not ready, nothing is acknowledged here: {}{}", verdict.why,
@@ -207,7 +208,7 @@ Readiness::Verdict Readiness::judge() const {
         has_moved_ || contact_.others_at() > Height{} || context_.now() >= started_.at + start_max;
     const bool decides_alone = context_.is_member() && context_.members.members.size() == 1;
     if (!knows && !decides_alone)
-        return {.obstacle = Obstacle::starting,
+        return {.reason = NotReadyReason::starting,
                 .why = "starting: nobody has said yet how far the ledger is"};
     return {};
 }
@@ -215,23 +216,23 @@ Readiness::Verdict Readiness::judge() const {
 // If work decides, no votes are needed, but a miner is.
 Readiness::Verdict Readiness::judge_open(const Facts& facts) const {
     if (!facts.left_behind.empty())
-        return {.obstacle = Obstacle::catching_up, .why = std::string(facts.left_behind)};
+        return {.reason = NotReadyReason::catching_up, .why = std::string(facts.left_behind)};
     if (auto verdict = judge_distance(facts)) return *verdict;
     const std::chrono::milliseconds interval(context_.genesis.pow.interval_ms);
     if (context_.now() - progress_.at >=
         std::max<Duration>(work_least, work_intervals_max * interval))
-        return {.obstacle = Obstacle::standstill,
+        return {.reason = NotReadyReason::standstill,
                 .why = fmt::format("no block since {}: nobody mines, or with far less power than "
                                    "before; `holdfast mine on` lets a node work",
                                    utc_text(progress_.wall_ms))};
-    if (!lacks_ || !lacks_company() || context_.now() < lacking_.at + trouble_after) return {};
+    if (!lacks_ || !lacks_company() || context_.now() < lacking_.at + problem_after) return {};
     if (facts.role != "miner")
-        return {.obstacle = Obstacle::standstill,
+        return {.reason = NotReadyReason::standstill,
                 .why = fmt::format("no block can come: no peer in touch since {}, and this node "
                                    "does not mine; `holdfast mine on` lets it",
                                    utc_text(lacking_.wall_ms))};
     if (!contact_.knows_others()) return {};
-    return {.obstacle = Obstacle::alone,
+    return {.reason = NotReadyReason::alone,
             .why = fmt::format("alone: no peer in touch since {}; what is decided here may be "
                                "rolled back when the others are met again",
                                utc_text(lacking_.wall_ms))};
@@ -242,7 +243,7 @@ Readiness::Verdict Readiness::judge_hosted(const Facts& facts) const {
     if (auto verdict = judge_distance(facts)) return *verdict;
     if (facts.leader != NodeId{}) return {};
     const bool is_reading = facts.role == "catching up";
-    return {.obstacle = is_reading ? Obstacle::catching_up : Obstacle::no_leader,
+    return {.reason = is_reading ? NotReadyReason::catching_up : NotReadyReason::no_leader,
             .why = facts.note};
 }
 
@@ -251,11 +252,11 @@ Readiness::Verdict Readiness::judge_restored(const Facts& facts) const {
     if (auto verdict = judge_distance(facts)) return *verdict;
     if (context_.awaited)
         return {
-            .obstacle = Obstacle::catching_up,
+            .reason = NotReadyReason::catching_up,
             .why = fmt::format("the ledger went on after block {} while this node was away, and "
                                "it has yet to come there",
                                context_.awaited->height)};
-    return {.obstacle = Obstacle::not_a_member,
+    return {.reason = NotReadyReason::not_a_member,
             .why = fmt::format("restored from a backup, as far as block {}: it takes part after "
                                "`holdfast init --rejoin`",
                                context_.head.number)};
@@ -277,17 +278,17 @@ std::string Readiness::why_it_waits_for_its_seat() const {
 Readiness::Verdict Readiness::judge_outsider(const Facts& facts) const {
     if (removed_at_ && is_given_up_)
         return {
-            .obstacle = Obstacle::removed,
+            .reason = NotReadyReason::removed,
             .why = fmt::format("given up when the ledger went on after block {}: it follows, and "
                                "has no voice; for a new seat: `holdfast init --join`",
                                *removed_at_)};
     if (removed_at_)
-        return {.obstacle = Obstacle::removed,
+        return {.reason = NotReadyReason::removed,
                 .why = fmt::format("removed at block {}: stop this node", *removed_at_)};
     if (auto verdict = judge_distance(facts)) return *verdict;
     if (context_.is_let_in())
-        return {.obstacle = Obstacle::not_a_member, .why = why_it_waits_for_its_seat()};
-    return {.obstacle = Obstacle::not_a_member,
+        return {.reason = NotReadyReason::not_a_member, .why = why_it_waits_for_its_seat()};
+    return {.reason = NotReadyReason::not_a_member,
             .why = fmt::format("not a member yet, as far as block {}: it takes part once more than "
                                "half of the operators approved it with `holdfast member add`",
                                context_.head.number)};
@@ -297,15 +298,15 @@ Readiness::Verdict Readiness::judge_outsider(const Facts& facts) const {
 // is a quorum, although some of it may not be in contact with this node.
 std::optional<Readiness::Verdict> Readiness::judge_company(const Facts& facts) const {
     const bool is_led = is_elected() && facts.leader != NodeId{};
-    if (is_led || !lacks_company() || context_.now() < progress_.at + trouble_after)
+    if (is_led || !lacks_company() || context_.now() < progress_.at + problem_after)
         return std::nullopt;
     const std::string since = utc_text(std::max(lacks_ ? lacking_.wall_ms : 0, progress_.wall_ms));
     if (context_.is_member())
-        return Verdict{.obstacle = Obstacle::no_quorum,
+        return Verdict{.reason = NotReadyReason::no_quorum,
                        .why = fmt::format("no quorum: {} since {}", contact_.count_text(), since)};
     const bool may_follow = context_.is_let_in();
     return Verdict{
-        .obstacle = Obstacle::no_quorum,
+        .reason = NotReadyReason::no_quorum,
         .why = fmt::format(
             "no member in touch since {}{}", since,
             may_follow ? "" : "; without a stake nobody lets this node in: `holdfast stake bond`")};
@@ -318,14 +319,14 @@ std::optional<Readiness::Verdict> Readiness::judge_distance(const Facts& facts) 
     if (facts.state != NodeState::syncing && !trails && behind <= trail_blocks_max)
         return std::nullopt;
     return Verdict{
-        .obstacle = Obstacle::catching_up,
+        .reason = NotReadyReason::catching_up,
         .why = behind == 0 ? "catching up" : fmt::format("catching up: {} blocks behind", behind)};
 }
 
 std::optional<Readiness::Verdict> Readiness::judge_progress(const Facts& facts) const {
     const Duration quiet = context_.now() - progress_.at;
     const bool lacks_leader =
-        is_elected() && facts.leader == NodeId{} && context_.now() >= led_.at + trouble_after;
+        is_elected() && facts.leader == NodeId{} && context_.now() >= led_.at + problem_after;
     // All members may wait for one that remembers a ledger, though there never was one.
     const std::string_view beginning =
         facts.role != "abstaining" || !contact_.missing().empty() ? ""
@@ -333,12 +334,12 @@ std::optional<Readiness::Verdict> Readiness::judge_progress(const Facts& facts) 
                              "again from one store: `holdfast init --refound --discard`"
                            : "; if this ledger has never run, every founder sets its data "
                              "folder aside and gives `holdfast init --found`";
-    if (quiet >= trouble_after && lacks_leader)
-        return Verdict{.obstacle = Obstacle::no_leader,
+    if (quiet >= problem_after && lacks_leader)
+        return Verdict{.reason = NotReadyReason::no_leader,
                        .why = fmt::format("no leader since {}, with {}{}", utc_text(led_.wall_ms),
                                           contact_.count_text(), beginning)};
     if (quiet < standstill_after()) return std::nullopt;
-    return Verdict{.obstacle = Obstacle::standstill,
+    return Verdict{.reason = NotReadyReason::standstill,
                    .why = fmt::format("no block since {}, with {}{}", utc_text(progress_.wall_ms),
                                       contact_.count_text(), beginning)};
 }
@@ -357,9 +358,9 @@ Duration Readiness::standstill_after() const {
 
 /// Of a node that has not stopped.
 Phase Readiness::phase_of(const Verdict& verdict, const NodeStatus& status) const {
-    if (verdict.obstacle == Obstacle::starting) return Phase::starting;
-    if (verdict.obstacle == Obstacle::catching_up) return Phase::syncing;
-    const bool is_whole = verdict.obstacle == Obstacle::none && status.missing.empty();
+    if (verdict.reason == NotReadyReason::starting) return Phase::starting;
+    if (verdict.reason == NotReadyReason::catching_up) return Phase::syncing;
+    const bool is_whole = verdict.reason == NotReadyReason::none && status.missing.empty();
     return is_whole && !context_.is_clock_off() ? Phase::serving : Phase::degraded;
 }
 
@@ -378,20 +379,20 @@ void Readiness::describe(NodeStatus& status) const {
     if (context_.stopped()) return;
     const Verdict verdict = judge();
     status.phase = phase_of(verdict, status);
-    if (verdict.obstacle == Obstacle::none) return;
-    if (verdict.obstacle == Obstacle::alone) {
+    if (verdict.reason == NotReadyReason::none) return;
+    if (verdict.reason == NotReadyReason::alone) {
         if (status.agreement.note.empty()) status.agreement.note = verdict.why;
         return;
     }
     status.is_ready = false;
-    status.has_quorum = verdict.obstacle != Obstacle::no_quorum &&
-                        verdict.obstacle != Obstacle::no_leader &&
-                        verdict.obstacle != Obstacle::standstill;
-    if (verdict.obstacle == Obstacle::catching_up) {
+    status.has_quorum = verdict.reason != NotReadyReason::no_quorum &&
+                        verdict.reason != NotReadyReason::no_leader &&
+                        verdict.reason != NotReadyReason::standstill;
+    if (verdict.reason == NotReadyReason::catching_up) {
         status.state = NodeState::syncing;
         status.sync_target = newest(facts_());
     }
-    status.trouble = status.trouble.empty() ? verdict.why : verdict.why + "; " + status.trouble;
+    status.problem = status.problem.empty() ? verdict.why : verdict.why + "; " + status.problem;
 }
 
 // The store has each set of members by the block that created it. Each search goes back by one set.

@@ -37,7 +37,7 @@ class Readiness {
     [[nodiscard]] std::vector<MissingMember> missing() const { return contact_.missing(); }
 
   private:
-    enum class Obstacle : uint8_t {
+    enum class NotReadyReason : uint8_t {
         none,
         alone,  ///< with proof of work: the node still works
         starting,
@@ -49,7 +49,7 @@ class Readiness {
         removed
     };
     struct Verdict {
-        Obstacle obstacle = Obstacle::none;
+        NotReadyReason reason = NotReadyReason::none;
         std::string why;
     };
     [[nodiscard]] Verdict judge() const;
@@ -103,7 +103,7 @@ class Readiness {
     LogGate leader_gate_, gate_, clock_gate_, time_gate_;
     bool is_time_ahead_ = false;
     bool is_clock_off_ = false;
-    Obstacle seen_ = Obstacle::starting;
+    NotReadyReason seen_ = NotReadyReason::starting;
 };
 
 /// The block that removed `id` from the members last; null if it is a member, or never was.

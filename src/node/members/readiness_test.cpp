@@ -46,7 +46,7 @@ class ReadinessTest : public NodeTest {
 
 TEST_F(ReadinessTest, WithoutAQuorumItSaysSoAndWhoIsMissing) {
     begin(4);
-    EXPECT_TRUE(machine(2).status().is_ready) << machine(2).status().trouble;
+    EXPECT_TRUE(machine(2).status().is_ready) << machine(2).status().problem;
     EXPECT_EQ(machine(2).status().members_in_touch, 4U);
     const WallMillis before = clock_.wall_millis();
     // Node 1, who dictates, is one of those that go.
@@ -57,8 +57,8 @@ TEST_F(ReadinessTest, WithoutAQuorumItSaysSoAndWhoIsMissing) {
     const NodeStatus status = machine(2).status();
     EXPECT_FALSE(status.is_ready);
     EXPECT_FALSE(status.has_quorum);
-    EXPECT_TRUE(status.trouble.starts_with("no quorum: 2 of 4 members in touch since 2023-11-14"))
-        << status.trouble;
+    EXPECT_TRUE(status.problem.starts_with("no quorum: 2 of 4 members in touch since 2023-11-14"))
+        << status.problem;
     EXPECT_EQ(missing(status), (Ids{1, 3}));
     EXPECT_GE(status.missing.front().since_ms, before);
     EXPECT_LE(status.missing.front().since_ms, before + health::Limits::relink / 1ms);
@@ -67,7 +67,7 @@ TEST_F(ReadinessTest, WithoutAQuorumItSaysSoAndWhoIsMissing) {
     cut_.clear();
     reach(2, {1, 3, 4});
     pass(3s);
-    EXPECT_TRUE(machine(2).status().is_ready) << machine(2).status().trouble;
+    EXPECT_TRUE(machine(2).status().is_ready) << machine(2).status().problem;
     EXPECT_EQ(missing(machine(2).status()), Ids{});
 }
 
@@ -75,7 +75,7 @@ TEST_F(ReadinessTest, WhereBlocksComeThereIsAQuorum) {
     begin(5);
     reach(2, {1});
     pass(10s);
-    EXPECT_TRUE(machine(2).status().is_ready) << machine(2).status().trouble;
+    EXPECT_TRUE(machine(2).status().is_ready) << machine(2).status().problem;
     EXPECT_EQ(missing(machine(2).status()), (Ids{3, 4, 5}));
 }
 
@@ -85,7 +85,7 @@ TEST_F(ReadinessTest, ALedgerThatStandsStillIsNoticedWhateverTheReason) {
     pass(9s);
     const NodeStatus status = machine(2).status();
     EXPECT_FALSE(status.is_ready);
-    EXPECT_TRUE(status.trouble.contains("no block since")) << status.trouble;
+    EXPECT_TRUE(status.problem.contains("no block since")) << status.problem;
 }
 
 // As when processes hang, or a cable is cut and no TCP connection has noticed it yet.
@@ -94,7 +94,7 @@ TEST_F(ReadinessTest, WhoIsNotHeardIsNotInTouchThoughTheLinkStands) {
     cut_ = {1, 3};
     pass(4s);
     const NodeStatus status = machine(2).status();
-    EXPECT_TRUE(status.trouble.starts_with("no quorum: 1 of 3 members in touch")) << status.trouble;
+    EXPECT_TRUE(status.problem.starts_with("no quorum: 1 of 3 members in touch")) << status.problem;
     EXPECT_EQ(missing(status), (Ids{1, 3}));
     EXPECT_TRUE(status.missing.front().is_connected);
 }
@@ -144,7 +144,7 @@ TEST_F(ReadinessTest, WhoIsConnectedAndSaysNothingIsMissing) {
     mute_ = {3};
     pass(20s);
     const NodeStatus status = machine(1).status();
-    EXPECT_TRUE(status.is_ready) << status.trouble;
+    EXPECT_TRUE(status.is_ready) << status.problem;
     ASSERT_EQ(missing(status), Ids{3});
     EXPECT_TRUE(status.missing.front().is_connected);
 }
@@ -160,13 +160,13 @@ TEST_F(ReadinessTest, WhoWasRemovedSaysByWhichBlockAlsoAfterARestart) {
     const std::string expected =
         fmt::format("removed at block {}: stop this node", machine(3).status().head);
     pass(3s);
-    EXPECT_EQ(machine(3).status().trouble, expected);
+    EXPECT_EQ(machine(3).status().problem, expected);
     machine(3).crash();
     machine(3).start();
     reach(3, {});
     pass(3s);
     EXPECT_FALSE(machine(3).status().is_ready);
-    EXPECT_EQ(machine(3).status().trouble, expected);
+    EXPECT_EQ(machine(3).status().problem, expected);
     EXPECT_TRUE(machine(1).status().is_ready);
 }
 
@@ -177,8 +177,8 @@ TEST_F(ReadinessTest, WhoIsNotInYetSaysSo) {
     reach(3, {});
     pass(3s);
     EXPECT_FALSE(machine(3).status().is_ready);
-    EXPECT_TRUE(machine(3).status().trouble.starts_with("not a member yet"))
-        << machine(3).status().trouble;
+    EXPECT_TRUE(machine(3).status().problem.starts_with("not a member yet"))
+        << machine(3).status().problem;
 }
 
 TEST_F(ReadinessTest, WhoComesOutOfABackupSaysWhatToDo) {
@@ -188,8 +188,8 @@ TEST_F(ReadinessTest, WhoComesOutOfABackupSaysWhatToDo) {
     reach(3, {1, 2});
     pass(3s);
     EXPECT_FALSE(machine(3).status().is_ready);
-    EXPECT_TRUE(machine(3).status().trouble.starts_with("restored from a backup"))
-        << machine(3).status().trouble;
+    EXPECT_TRUE(machine(3).status().problem.starts_with("restored from a backup"))
+        << machine(3).status().problem;
 }
 
 /// Of that block, though it has no signatures.
@@ -206,13 +206,13 @@ TEST_F(ReadinessTest, WhoIsFarBehindIsSyncingWhoeverBringsTheBlocks) {
     EXPECT_EQ(status.state, NodeState::syncing);
     EXPECT_FALSE(status.is_ready);
     EXPECT_EQ(status.sync_target, Height(90'000));
-    EXPECT_TRUE(status.trouble.starts_with("catching up: 8")) << status.trouble;
+    EXPECT_TRUE(status.problem.starts_with("catching up: 8")) << status.problem;
 }
 
 TEST_F(ReadinessTest, OneLiarMakesNobodyLookBehind) {
     begin(4, [](chain::Genesis& genesis) { genesis.engine = chain::EngineKind::bft; });
     machine(3).node->on_message(NodeId(2), claim(90'000));
-    EXPECT_TRUE(machine(3).status().is_ready) << machine(3).status().trouble;
+    EXPECT_TRUE(machine(3).status().is_ready) << machine(3).status().problem;
     machine(3).node->on_message(NodeId(4), claim(90'001));
     EXPECT_EQ(machine(3).status().sync_target, Height(90'000));
 }
@@ -231,7 +231,7 @@ TEST_F(ReadinessTest, ANodeIsNotBehindABlockThatNoPeerSends) {
     std::set<std::string> reasons;
     for (int look = 0; look < 60; ++look) {
         pass(1s);
-        reasons.insert(machine(2).status().trouble.substr(0, 8));
+        reasons.insert(machine(2).status().problem.substr(0, 8));
     }
     EXPECT_EQ(reasons, (std::set<std::string>{"", "catching", "no block"}));
 }
@@ -242,16 +242,16 @@ TEST_F(ReadinessTest, ANodeThatHasJustStartedDoesNotKnowYet) {
     reach(2, {1, 3});
     settle();
     EXPECT_FALSE(machine(2).status().is_ready);
-    EXPECT_TRUE(machine(2).status().trouble.starts_with("starting"));
+    EXPECT_TRUE(machine(2).status().problem.starts_with("starting"));
     machine(2).node->on_message(NodeId(1), claim(1));
-    EXPECT_TRUE(machine(2).status().is_ready) << machine(2).status().trouble;
+    EXPECT_TRUE(machine(2).status().is_ready) << machine(2).status().problem;
 }
 
 TEST_F(ReadinessTest, ASingleNodeIsReadyAtOnce) {
     make(1);
     machine(1).start();
     reach(1, {});
-    EXPECT_TRUE(machine(1).status().is_ready) << machine(1).status().trouble;
+    EXPECT_TRUE(machine(1).status().is_ready) << machine(1).status().problem;
 }
 
 TEST_F(ReadinessTest, WhoComesAndGoesHasOneLineAMinute) {

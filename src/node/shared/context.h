@@ -55,7 +55,7 @@ struct Context {
     bool has_run = false;                 ///< this node, before it was started
     /// How far the journal is synced now; of no incarnation if it holds no promises.
     std::function<journal::Ending()> journal_ending = [] { return journal::Ending{}; };
-    std::string trouble = {};  ///< why the node stopped; empty while it runs
+    std::string problem = {};  ///< why the node stopped; empty while it runs
 
     // Written by all parts, as they work.
     mutable std::map<NodeId, Instant> last_sent_at = {};  ///< the last message to each peer
@@ -91,7 +91,7 @@ struct Context {
             return member.id != but && (is_last || member.id < config.self);
         });
     }
-    [[nodiscard]] bool stopped() const { return !trouble.empty(); }
+    [[nodiscard]] bool stopped() const { return !problem.empty(); }
     [[nodiscard]] Instant now() const { return ports.clock.now(); }
     [[nodiscard]] const Logger& log() const { return ports.logger; }
     /// How far this machine's clock is ahead of most members' clocks. It shows a jump at once,

@@ -69,7 +69,7 @@ bool Signing::is_late() const {
     return current_ && clock_.now() >= asked_at_ + late_after;
 }
 
-std::string Signing::trouble() const {
+std::string Signing::problem() const {
     if (refusal_) return fmt::format("{}: {}", no_votes, describe(*refusal_));
     if (!is_late()) return {};
     return fmt::format("{}: it has not answered for {} s", no_votes,
@@ -78,7 +78,7 @@ std::string Signing::trouble() const {
 
 void Signing::on_tick() {
     ask_device();
-    if (is_late() && !std::exchange(is_reported_, true)) logger_.error("node", "{}", trouble());
+    if (is_late() && !std::exchange(is_reported_, true)) logger_.error("node", "{}", problem());
 }
 
 std::optional<Instant> Signing::deadline() const {

@@ -27,7 +27,7 @@ class Signing {
     void on_tick();
     [[nodiscard]] std::optional<Instant> deadline() const;
     /// Why there are no signatures now; empty: there is no reason.
-    [[nodiscard]] std::string trouble() const;
+    [[nodiscard]] std::string problem() const;
 
   private:
     struct Request {
@@ -49,7 +49,7 @@ class Signing {
     Instant asked_at_;
     std::optional<Error> refusal_;  ///< the last answer
     Instant ask_again_at_;          ///< after a refusal
-    bool is_reported_ = false;      ///< the log has the present trouble
+    bool is_reported_ = false;      ///< the log has the present problem
 };
 
 }  // namespace holdfast::node

@@ -22,7 +22,7 @@ struct Counters {
 enum class NodeState : uint8_t {
     running,
     syncing,  ///< fetching blocks or a snapshot from peers
-    stopped,  ///< takes no part; `trouble` has the reason and the repair
+    stopped,  ///< takes no part; `problem` has the reason and the repair
 };
 
 /// What an operator needs to know first.
@@ -30,7 +30,7 @@ enum class Phase : uint8_t {
     starting,
     syncing,
     serving,   ///< it acknowledges transactions, and no member is missing
-    degraded,  ///< it needs an operator: see `trouble`, `missing` and the clocks
+    degraded,  ///< it needs an operator: see `problem`, `missing` and the clocks
     stopping,  ///< it no longer takes part
 };
 std::string_view to_string(Phase phase);
@@ -88,8 +88,8 @@ struct NodeStatus {
     std::string engine;
     NodeState state = NodeState::running;
     Phase phase = Phase::stopping;
-    std::string trouble;  ///< empty if none
-    /// This node would acknowledge a transaction now; if not, `trouble` has the reason.
+    std::string problem;  ///< empty if none
+    /// This node would acknowledge a transaction now; if not, `problem` has the reason.
     bool is_ready = true;
     bool has_quorum = true;         ///< as far as this node knows
     uint64_t members_in_touch = 0;  ///< itself included

@@ -116,7 +116,7 @@ SharedView::Setup PrivateLedger::view_of(NodeId member) {
                                     uint64_t newest) { secrecy_->sent(member, post, newest); },
             .forges = member == cheat_ ? [this](const Bytes& post) { return with_wrong_box(post); }
                                        : std::function<Bytes(const Bytes&)>{},
-            .has_trouble =
+            .has_faults =
                 setup_.plan.profile != "none" && draw(setup_.plan.seed, "trouble").chance(2, 3)};
 }
 

@@ -39,7 +39,7 @@ class SharedView final : public group::Host {
         /// What a dishonest member sends instead; null for honest ones.
         std::function<Bytes(const Bytes& post)> forges;
         /// Some requests fail, and some posts are late or lost, as long as there are faults.
-        bool has_trouble = false;
+        bool has_faults = false;
     };
     explicit SharedView(Setup setup) : setup_(std::move(setup)) {}
 
@@ -66,8 +66,8 @@ class SharedView final : public group::Host {
     Result<size_t> post_bytes_max() override;
 
   private:
-    [[nodiscard]] bool is_in_trouble() const {
-        return setup_.has_trouble && !setup_.shared.is_calm();
+    [[nodiscard]] bool is_faulty_now() const {
+        return setup_.has_faults && !setup_.shared.is_calm();
     }
     /// The first node that answers.
     Result<Machine*> reach();

@@ -127,7 +127,7 @@ std::string Site::picture() const {
         const node::NodeStatus status = machine(id).node()->status();
         text +=
             fmt::format("is {} at block {}, certified {}, epoch {} ({}),", status.agreement.role,
-                        status.head, status.certified, status.members.epoch, status.trouble);
+                        status.head, status.certified, status.members.epoch, status.problem);
     }
     text.back() = ';';
     return text;

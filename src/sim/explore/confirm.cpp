@@ -82,7 +82,7 @@ struct Confirmation {
         Tuple calm{};
         for (size_t seat = 0; seat < world.seats(); ++seat)
             calm.at(seat) = progress->calmed(run.states().at(seat), run.inbox(seat));
-        return progress->obstacle(calm);
+        return progress->find_stall(calm);
     }
 
     /// Null if the schedule breaks no rule. Leaves out what arrives without having been sent.

@@ -68,7 +68,7 @@ bool Progress::has_decided(const Tuple& states) const {
                        [&](StateId state) { return moves_.member(state)->has_last_payload(); });
 }
 
-std::optional<Counterexample> Progress::obstacle(const Tuple& states) {
+std::optional<Counterexample> Progress::find_stall(const Tuple& states) {
     if (broken_ == nullptr && is_possible(states)) return std::nullopt;
     Counterexample found{.kind = Counterexample::Kind::progress,
                          .rule = "progress",

@@ -18,7 +18,7 @@ class Progress {
     StateId calmed(StateId state, std::span<const InputId> inbox);
     /// Null if a new decision is possible, and no rule is broken on the way. The members must have
     /// calmed down.
-    std::optional<Counterexample> obstacle(const Tuple& states);
+    std::optional<Counterexample> find_stall(const Tuple& states);
 
   private:
     bool is_possible(const Tuple& states);
@@ -31,7 +31,7 @@ class Progress {
     Moves& moves_;
     size_t seats_;
     TupleSet possible_;
-    const Counterexample* broken_ = nullptr;  ///< since the last call of `obstacle`
+    const Counterexample* broken_ = nullptr;  ///< since the last call of `find_stall`
 };
 
 }  // namespace holdfast::sim::explore

@@ -152,7 +152,7 @@ class Search {
             Tuple states{};
             for (size_t seat = 0, rest = number; seat < calm.size(); rest /= calm[seat++].size())
                 states.at(seat) = calm[seat][rest % calm[seat].size()];
-            if (progress_.obstacle(states)) return true;
+            if (progress_.find_stall(states)) return true;
         }
         return false;
     }

@@ -165,13 +165,13 @@ void draw_fault_during_change(Plan& plan, const Fault& change, const Mask& mask,
     const bool is_change = change.kind >= FaultKind::transfer_leadership;
     if (!is_change || !mask[kind < FaultKind::kill ? network : crash] || !random.chance(1, 2))
         return;
-    const Fault trouble{.at = change.at + Duration(static_cast<int64_t>(random.below(soon_us))),
-                        .kind = kind,
-                        .lasts = Duration(static_cast<int64_t>(random.below(lasts_us))),
-                        .node = current_leader,
-                        .peer = {},
-                        .amount = 0};
-    if (trouble.at < plan.lasts) plan.faults.push_back(trouble);
+    const Fault follow_up{.at = change.at + Duration(static_cast<int64_t>(random.below(soon_us))),
+                          .kind = kind,
+                          .lasts = Duration(static_cast<int64_t>(random.below(lasts_us))),
+                          .node = current_leader,
+                          .peer = {},
+                          .amount = 0};
+    if (follow_up.at < plan.lasts) plan.faults.push_back(follow_up);
 }
 
 /// The power fails everywhere at the last moment, and only the healed core restarts. The newest

@@ -17,10 +17,10 @@ bool is_of_the_network(const Fault& fault) {
 /// breaks no rule. So the network is whole for a while, twice in such a time.
 void limit_network_faults(Plan& plan) {
     const int64_t round = time_to_final(plan).count() / 2;
-    const int64_t troubled = round * 3 / 5;
+    const int64_t faulty_us = round * 3 / 5;
     std::erase_if(plan.faults, [&](Fault& fault) {
         if (!is_of_the_network(fault)) return false;
-        const int64_t left = troubled - fault.at.count() % round;
+        const int64_t left = faulty_us - fault.at.count() % round;
         fault.lasts = std::min(fault.lasts, Duration(left));
         return left <= 0;
     });

@@ -376,7 +376,7 @@ void Drill::attend() {
             return certified > it.certified &&
                    store.block_hash(certified) != it.block_at(certified);
         });
-        if (!is_right) violated(fmt::format("node {} has stopped: {}", id, node->status().trouble));
+        if (!is_right) violated(fmt::format("node {} has stopped: {}", id, node->status().problem));
         ++outcome_.went_another;
         restore_old_backup(id);
         machine(id).start();
@@ -452,7 +452,7 @@ DrillOutcome Drill::run() {
                 const node::Node* node = machine(id).node();
                 picture += fmt::format(" node {} at {} {} {};", id, head(id),
                                        node == nullptr ? "down" : node->status().agreement.role,
-                                       node == nullptr ? "" : node->status().trouble);
+                                       node == nullptr ? "" : node->status().problem);
             }
             violated("the ledger does not get on:" + picture);
         }

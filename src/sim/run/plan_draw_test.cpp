@@ -175,7 +175,7 @@ TEST(PlanDraw, EachPolicyHasItsStakesAndItsLiars) {
 
 // If the network is split for too long, both sides take their own chain for final.
 TEST(PlanDraw, WhereWorkDecidesTheNetworkIsWholeNowAndThen) {
-    uint64_t troubled = 0, selfish = 0, unequal = 0;
+    uint64_t with_faults = 0, selfish = 0, unequal = 0;
     for (uint64_t seed = 1; seed <= seeds; ++seed) {
         const auto plan = draw_plan({.engine = "pow", .nodes = 5, .seed = seed, .lasts = 10min});
         ASSERT_TRUE(plan);
@@ -185,12 +185,12 @@ TEST(PlanDraw, WhereWorkDecidesTheNetworkIsWholeNowAndThen) {
         for (const Fault& it : plan->faults) {
             if (it.kind > FaultKind::bandwidth) continue;
             EXPECT_LE((it.at % round + it.lasts) * 3, round * 2) << seed;
-            ++troubled;
+            ++with_faults;
         }
         selfish += plan->selfish_percent != 0 ? 1U : 0U;
         unequal += plan->power_max > 1 ? 1U : 0U;
     }
-    EXPECT_GT(troubled, seeds);
+    EXPECT_GT(with_faults, seeds);
     EXPECT_GT(selfish, seeds / 10);
     EXPECT_GT(unequal, seeds / 10);
 }

@@ -40,7 +40,7 @@ TEST_F(Rest, openapi_lists_exactly_the_served_routes) {
 TEST_F(Rest, health_says_why_not) {
     EXPECT_EQ(get("/health").at("status"), "running");
     backend.state = node::NodeState::stopped;
-    backend.trouble = "journal damaged: holdfast repair";
+    backend.problem = "journal damaged: holdfast repair";
     const json::value stopped = get("/health", 503);
     EXPECT_EQ(stopped.at("status"), "stopped");
     EXPECT_EQ(stopped.at("reason"), "journal damaged: holdfast repair");
@@ -50,7 +50,7 @@ TEST_F(Rest, health_says_why_not) {
 
 TEST_F(Rest, a_node_without_a_quorum_runs_and_is_not_ready) {
     EXPECT_EQ(get("/health").at("ready"), true);
-    backend.trouble = "no quorum: 1 of 3 members in touch";
+    backend.problem = "no quorum: 1 of 3 members in touch";
     backend.missing = {{.id = NodeId(2), .endpoint = "node2:1", .since_ms = 17},
                        {.id = NodeId(3), .endpoint = "node3:1", .is_connected = true}};
     const json::value health = get("/health", 503);

@@ -19,15 +19,15 @@ WallMillis median_of(std::vector<WallMillis> times) {
     return *middle;
 }
 
-Flaw flaw_of(const Rules& rules, const Header& parent, const std::vector<WallMillis>& times,
-             const Header& header) {
+HeaderError validate_header(const Rules& rules, const Header& parent,
+                            const std::vector<WallMillis>& times, const Header& header) {
     // The seal first: it is the cheapest proof of work.
-    if (header.target > rules.target_max || !is_sealed(header)) return Flaw::seal;
-    if (header.height != parent.height.next()) return Flaw::height;
+    if (header.target > rules.target_max || !is_sealed(header)) return HeaderError::seal;
+    if (header.height != parent.height.next()) return HeaderError::height;
     if (header.target != next_target(rules, parent.height.value, parent.time_ms))
-        return Flaw::target;
-    if (header.time_ms <= median_of(times)) return Flaw::time;
-    return Flaw::none;
+        return HeaderError::target;
+    if (header.time_ms <= median_of(times)) return HeaderError::time;
+    return HeaderError::none;
 }
 
 bool follows(const Rules& rules, const std::optional<Mark>& parent, const Mark& mark) {
@@ -36,7 +36,7 @@ bool follows(const Rules& rules, const std::optional<Mark>& parent, const Mark& 
     times.push_back(before.time_ms);
     const Hash32 name = parent ? hash_of(before) : rules.genesis;
     if (mark.header.parent != name) return false;
-    if (flaw_of(rules, before, times, mark.header) != Flaw::none) return false;
+    if (validate_header(rules, before, times, mark.header) != HeaderError::none) return false;
     if (times.size() > median_blocks - 1) times.erase(times.begin());
     const auto work = checked_add(parent ? parent->work : U256{}, work_of(mark.header.target));
     return work && mark.work == *work && mark.times == times;

@@ -73,9 +73,9 @@ void fields(auto& codec, Like<Mark> auto& it) {
 WallMillis median_of(std::vector<WallMillis> times);
 
 /// All rules for a header, given its parent. Genesis is a header without a seal.
-enum class Flaw : uint8_t { none, seal, height, target, time };
-Flaw flaw_of(const Rules& rules, const Header& parent, const std::vector<WallMillis>& times,
-             const Header& header);
+enum class HeaderError : uint8_t { none, seal, height, target, time };
+HeaderError validate_header(const Rules& rules, const Header& parent,
+                            const std::vector<WallMillis>& times, const Header& header);
 
 /// To check fetched blocks one by one: does `mark` follow `parent` (null: genesis)? Then its header
 /// keeps all rules, and its work and times are right.
