@@ -57,7 +57,7 @@ TEST(GenesisBft, IsRead) {
     EXPECT_EQ(bft.accuser_per_mille, 10U);
     EXPECT_EQ(bft.missed_per_mille, 300U);
     EXPECT_EQ(bft.jail_epochs, 2U);
-    EXPECT_EQ(bft.guilts_max, 4U);
+    EXPECT_EQ(bft.offences_max, 4U);
     EXPECT_TRUE(genesis->has_stakes());
     EXPECT_EQ(genesis->founding_stake(), U256(3'000'000'000'000'000'000));
     EXPECT_EQ(genesis->quorum_rule(), QuorumRule::two_thirds);
@@ -107,7 +107,7 @@ TEST(GenesisBft, TheHashCoversEverythingThatCounts) {
     ++others[9].bft.accuser_per_mille;
     ++others[10].bft.missed_per_mille;
     ++others[11].bft.jail_epochs;
-    ++others[12].bft.guilts_max;
+    ++others[12].bft.offences_max;
     std::set<Hash32> hashes{genesis_hash(base)};
     for (const Genesis& other : others) hashes.insert(genesis_hash(other));
     EXPECT_EQ(hashes.size(), others.size() + 1);

@@ -66,7 +66,7 @@ void visit_stakes(Of&& bft, Visitor&& each) {
     each.number("accuserPerMille", bft.accuser_per_mille, 0, accuser_per_mille_max);
     each.number("missedPerMille", bft.missed_per_mille, 1, 1000);
     each.number("jailEpochs", bft.jail_epochs, 1, epochs_max);
-    each.number("guiltsMax", bft.guilts_max, 1, epochs_max);
+    each.number("guiltsMax", bft.offences_max, 1, epochs_max);
 }
 
 template <class Of, class Visitor>

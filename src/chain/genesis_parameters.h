@@ -60,12 +60,12 @@ struct BftParameters {
     U256 stake_per_weight{1'000'000'000'000'000'000};
     uint64_t unbonding_epochs = 16;  ///< until withdrawn stake is paid out
     U256 block_reward;               ///< issued to the stake behind the proposer
-    uint64_t slash_per_mille = 50;   ///< of the stake behind a guilty candidate
+    uint64_t slash_per_mille = 50;   ///< of the stake behind an offending candidate
     uint64_t accuser_per_mille = 0;  ///< of the slashed stake, to the accuser; the rest is burnt
     uint64_t missed_per_mille =
-        500;                   ///< of its turns in an epoch: a member that misses more is absent
-    uint64_t jail_epochs = 4;  ///< before an absent or guilty candidate may return
-    uint64_t guilts_max = 2;   ///< with more offences, a candidate never returns
+        500;                    ///< of its turns in an epoch: a member that misses more is absent
+    uint64_t jail_epochs = 4;   ///< before an absent or offending candidate may return
+    uint64_t offences_max = 2;  ///< with more offences, a candidate never returns
     bool operator==(const BftParameters&) const = default;
 };
 

@@ -44,9 +44,9 @@ struct SignedStatement {
     bool operator==(const SignedStatement&) const = default;
 };
 
-/// Two conflicting statements of one signer: they prove its guilt without a witness.
+/// Two conflicting statements of one signer: they prove its offence without a witness.
 struct Evidence {
-    NodeId guilty;
+    NodeId offender;
     SignedStatement first;
     SignedStatement second;
     bool operator==(const Evidence&) const = default;
@@ -70,7 +70,7 @@ void fields(auto& codec, Like<SignedStatement> auto& it) {
     codec(it.statement, it.signature);
 }
 void fields(auto& codec, Like<Evidence> auto& it) {
-    codec(it.guilty, it.first, it.second);
+    codec(it.offender, it.first, it.second);
 }
 
 }  // namespace holdfast::chain

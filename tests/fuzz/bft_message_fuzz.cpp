@@ -168,7 +168,7 @@ class Boot {
     }
     void carry_out(const consensus::Accuse& accuse) {
         const auto evidence = chain::decode_evidence(accuse.evidence);
-        CHECK(evidence && evidence->guilty == fuzz::liar, "nobody honest is accused");
+        CHECK(evidence && evidence->offender == fuzz::liar, "nobody honest is accused");
         CHECK(chain::conflict(evidence->first.statement, evidence->second.statement),
               "an accusation shows a contradiction");
     }

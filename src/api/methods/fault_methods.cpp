@@ -25,9 +25,9 @@ std::map<NodeId, uint64_t> proven_lies(const ledger::Reader& reader,
     std::map<NodeId, uint64_t> lies;
     const auto members = reader.members(reader.head()).value_or(chain::MemberSet{});
     for (const chain::Member& member : members.members) {
-        const Bytes guilts = ask_contract(reader, genesis, ledger::faults_address(),
-                                          ledger::encode_guilts_call(member.id));
-        lies[member.id] = U256::from_big_endian(guilts).value_or(U256{}).low64();
+        const Bytes offences = ask_contract(reader, genesis, ledger::faults_address(),
+                                            ledger::encode_offences_call(member.id));
+        lies[member.id] = U256::from_big_endian(offences).value_or(U256{}).low64();
     }
     return lies;
 }

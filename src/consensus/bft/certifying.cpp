@@ -220,10 +220,11 @@ void Core::on_verified(const consensus::Verified& verified) {
     } else if (const auto* one = std::get_if<CertificateCheck>(&asked)) {
         on_certificate_verified(*one, all);
     } else if (!all) {
-        if (const auto* guilt = std::get_if<EvidenceCheck>(&asked))
-            accused_.erase({guilt->evidence.guilty, place_of(guilt->evidence.first.statement)});
-    } else if (const auto* guilt = std::get_if<EvidenceCheck>(&asked)) {
-        deliveries_.emplace_back(consensus::Accuse{chain::encode(guilt->evidence)});
+        if (const auto* accusation = std::get_if<EvidenceCheck>(&asked))
+            accused_.erase(
+                {accusation->evidence.offender, place_of(accusation->evidence.first.statement)});
+    } else if (const auto* accusation = std::get_if<EvidenceCheck>(&asked)) {
+        deliveries_.emplace_back(consensus::Accuse{chain::encode(accusation->evidence)});
         HF_SOMETIMES("bft.accused");
     } else if (const auto* mark = std::get_if<MarkCheck>(&asked)) {
         finish_sync(mark->block.position, mark->block.members, mark->mark);
@@ -234,7 +235,7 @@ void Core::on_verified(const consensus::Verified& verified) {
 void Core::suspect(NodeId signer, const SignedStatement& one, const SignedStatement& other) {
     if (signer == config_.self || epoch_.voter(signer) == nullptr) return;
     if (!accused_.emplace(signer, place_of(one.statement)).second) return;
-    verify(EvidenceCheck{{.guilty = signer, .first = one, .second = other}},
+    verify(EvidenceCheck{{.offender = signer, .first = one, .second = other}},
            {item(signer, one), item(signer, other)});
 }
 

@@ -56,7 +56,7 @@ class Chaos : public consensus::Storm {
         if (problems().empty()) calm();
         for (const std::string& problem : problems()) ADD_FAILURE() << problem;
         for (const Bytes& evidence : cluster_.accused())
-            if (!is_liar(chain::decode_evidence(evidence)->guilty))
+            if (!is_liar(chain::decode_evidence(evidence)->offender))
                 ADD_FAILURE() << "an honest member is accused: " << describe_evidence(evidence);
     }
     [[nodiscard]] size_t accusations() const { return cluster_.accused().size(); }

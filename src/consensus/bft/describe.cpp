@@ -112,7 +112,7 @@ std::string describe_record(ByteView bytes) {
 std::string describe_evidence(ByteView bytes) {
     const auto evidence = chain::decode_evidence(bytes);
     if (!evidence) return "refused: " + holdfast::describe(evidence.error());
-    return fmt::format("{} of {} and {}", evidence->guilty, describe(evidence->first.statement),
+    return fmt::format("{} of {} and {}", evidence->offender, describe(evidence->first.statement),
                        describe(evidence->second.statement));
 }
 

@@ -11,9 +11,9 @@ namespace {
 
 constexpr std::string_view accuse_signature = "accuse(bytes)";
 constexpr std::string_view was_proven_signature = "wasProven(uint64,uint64,uint64)";
-constexpr std::string_view guilts_signature = "guilts(uint64)";
-constexpr std::string_view guilty_event = "Guilty(uint64,address,uint64,uint64,uint64)";
-constexpr uint8_t guilt_area = 1, guilt_count_area = 2;
+constexpr std::string_view offences_signature = "guilts(uint64)";
+constexpr std::string_view offence_event = "Guilty(uint64,address,uint64,uint64,uint64)";
+constexpr uint8_t offence_area = 1, offence_count_area = 2;
 
 class Faults {
   public:
@@ -24,7 +24,7 @@ class Faults {
         static constexpr Method<Faults> all[] = {
             {accuse_signature, false, &Faults::on_accuse},
             {was_proven_signature, false, &Faults::on_was_proven},
-            {guilts_signature, false, &Faults::on_guilts},
+            {offences_signature, false, &Faults::on_offences},
         };
         return all;
     }
@@ -33,9 +33,9 @@ class Faults {
   private:
     Reason on_accuse(abi::Decoder& in);
     Reason on_was_proven(abi::Decoder& in);
-    Reason on_guilts(abi::Decoder& in);
+    Reason on_offences(abi::Decoder& in);
     Reason verify(const chain::Evidence& evidence);
-    void punish(NodeId id, uint64_t guilt_epoch, uint64_t guilts);
+    void punish(NodeId id, uint64_t offence_epoch, uint64_t offences);
 
     Storage storage_;
     Address caller_;
@@ -47,10 +47,10 @@ Reason Faults::verify(const chain::Evidence& evidence) {
     const uint64_t epoch = rules_.epoch_of(storage_.host().block().number);
     if (offence.epoch > epoch) return "the epoch has not begun";
     if (epoch - offence.epoch > rules_.bft.evidence_epochs_max) return "too long ago";
-    if (!storage_.read(guilt_slot(evidence.guilty, offence.epoch, offence.view)).is_zero())
+    if (!storage_.read(offence_slot(evidence.offender, offence.epoch, offence.view)).is_zero())
         return "proven before";
     const auto key = ValidatorsStore(storage_.host(), storage_.meter())
-                         .voting_key(rules_, evidence.guilty, offence.epoch);
+                         .voting_key(rules_, evidence.offender, offence.epoch);
     if (!key) return "never was a member";
     storage_.meter().charge(2 * contract_gas::signature);
     if (storage_.out_of_gas()) return std::nullopt;  // no expensive check without gas
@@ -60,15 +60,15 @@ Reason Faults::verify(const chain::Evidence& evidence) {
                                                                     : "not signed by the accused";
 }
 
-void Faults::punish(NodeId id, uint64_t guilt_epoch, uint64_t guilts) {
+void Faults::punish(NodeId id, uint64_t offence_epoch, uint64_t offences) {
     Host& host = storage_.host();
     if (rules_.has_stakes()) {
         StakingStore staking(host, storage_.meter());
-        punish_candidate(staking, rules_, id, guilt_epoch, guilts, caller_);
+        punish_candidate(staking, rules_, id, offence_epoch, offences, caller_);
         return;
     }
     ValidatorsStore validators(host, storage_.meter());
-    if (validators.is_member(id)) remove_guilty_member(validators, id);
+    if (validators.is_member(id)) remove_offender(validators, id);
 }
 
 Reason Faults::on_accuse(abi::Decoder& in) {
@@ -80,15 +80,15 @@ Reason Faults::on_accuse(abi::Decoder& in) {
     if (const Reason why = verify(*evidence)) return why;
     if (storage_.out_of_gas()) return std::nullopt;
 
-    const NodeId id = evidence->guilty;
+    const NodeId id = evidence->offender;
     const chain::Statement& offence = evidence->first.statement;
-    const Hash32 count_slot = slot_key(guilt_count_area, id.value, 0);
-    const uint64_t guilts = storage_.read(count_slot).low64() + 1;
-    storage_.write(guilt_slot(id, offence.epoch, offence.view), 1);
-    storage_.write(count_slot, guilts);
-    storage_.emit(guilty_event, abi::word_of(id.value), abi::word_of(caller_),
-                  abi::Encoder().word(offence.epoch).word(offence.view).word(guilts).take());
-    punish(id, offence.epoch, guilts);
+    const Hash32 count_slot = slot_key(offence_count_area, id.value, 0);
+    const uint64_t offences = storage_.read(count_slot).low64() + 1;
+    storage_.write(offence_slot(id, offence.epoch, offence.view), 1);
+    storage_.write(count_slot, offences);
+    storage_.emit(offence_event, abi::word_of(id.value), abi::word_of(caller_),
+                  abi::Encoder().word(offence.epoch).word(offence.view).word(offences).take());
+    punish(id, offence.epoch, offences);
     return std::nullopt;
 }
 
@@ -96,14 +96,14 @@ Reason Faults::on_was_proven(abi::Decoder& in) {
     const NodeId id(in.number64());
     const uint64_t epoch = in.number64(), view = in.number64();
     if (!in.done()) return "malformed arguments";
-    output = abi::Encoder().word(storage_.read(guilt_slot(id, epoch, view))).take();
+    output = abi::Encoder().word(storage_.read(offence_slot(id, epoch, view))).take();
     return std::nullopt;
 }
 
-Reason Faults::on_guilts(abi::Decoder& in) {
+Reason Faults::on_offences(abi::Decoder& in) {
     const NodeId id(in.number64());
     if (!in.done()) return "malformed arguments";
-    output = abi::Encoder().word(storage_.read(slot_key(guilt_count_area, id.value, 0))).take();
+    output = abi::Encoder().word(storage_.read(slot_key(offence_count_area, id.value, 0))).take();
     return std::nullopt;
 }
 
@@ -126,8 +126,8 @@ Bytes encode_was_proven_call(NodeId id, uint64_t epoch, uint64_t view) {
         .take();
 }
 
-Bytes encode_guilts_call(NodeId id) {
-    return abi::Encoder().raw(abi::selector(guilts_signature)).word(id.value).take();
+Bytes encode_offences_call(NodeId id) {
+    return abi::Encoder().raw(abi::selector(offences_signature)).word(id.value).take();
 }
 
 RunResult call_faults(Host& host, const NativeCall& call, const Rules& rules) {
@@ -135,8 +135,8 @@ RunResult call_faults(Host& host, const NativeCall& call, const Rules& rules) {
 }
 
 // {area, 7 zero bytes, id, epoch, view}
-Hash32 guilt_slot(NodeId id, uint64_t epoch, uint64_t view) {
-    Hash32 key = slot_key(guilt_area, id.value, epoch, 0);
+Hash32 offence_slot(NodeId id, uint64_t epoch, uint64_t view) {
+    Hash32 key = slot_key(offence_area, id.value, epoch, 0);
     for (size_t i = 0; i < 8; ++i) key.bytes[24 + i] = static_cast<uint8_t>(view >> (56 - 8 * i));
     return key;
 }

@@ -20,10 +20,10 @@ namespace holdfast::ledger {
 /// checked.
 Bytes encode_accuse(const chain::Evidence& evidence);
 Bytes encode_was_proven_call(NodeId id, uint64_t epoch, uint64_t view);
-Bytes encode_guilts_call(NodeId id);
+Bytes encode_offences_call(NodeId id);
 
 /// Not zero if the lie was proven.
-Hash32 guilt_slot(NodeId id, uint64_t epoch, uint64_t view);
+Hash32 offence_slot(NodeId id, uint64_t epoch, uint64_t view);
 
 RunResult call_faults(Host& host, const NativeCall& call, const Rules& rules);
 

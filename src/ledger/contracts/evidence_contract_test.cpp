@@ -31,7 +31,7 @@ TEST_F(FaultsTest, ByAuthorityTheGuiltyLeaves) {
     EXPECT_EQ(chain.ids(), (Ids{1, 2, 3, 4}));
     EXPECT_TRUE(was_proven(chain.chain.reader(), chain.lie(3, 0)));
     EXPECT_EQ(chain.view(faults_address(), encode_was_proven_call(NodeId(3), 0, 1)).at(0), U256(1));
-    EXPECT_EQ(chain.view(faults_address(), encode_guilts_call(NodeId(3))).at(0), U256(1));
+    EXPECT_EQ(chain.view(faults_address(), encode_offences_call(NodeId(3))).at(0), U256(1));
     // The second lie is counted, but the removal is not repeated.
     ASSERT_TRUE(chain.accuse(7, chain.lie(3, 0, 2)));
     EXPECT_EQ(chain.view(validators_address(), encode_pending_call()).at(2), U256(1));
@@ -62,10 +62,10 @@ TEST_F(FaultsTest, AConsequenceComesOnce) {
 TEST_F(FaultsTest, WhatIsNoProofCostsTheAccuser) {
     const auto good = chain.lie(3, 0);
     auto bad = good;
-    bad.guilty = NodeId(2);
+    bad.offender = NodeId(2);
     EXPECT_EQ(why_not(chain, bad), "not signed by the accused");
     bad = good;
-    bad.guilty = NodeId(9);
+    bad.offender = NodeId(9);
     EXPECT_EQ(why_not(chain, bad), "never was a member");
     bad = good;
     bad.second = bad.first;
@@ -97,7 +97,7 @@ TEST_F(FaultsTest, WhatIsNoProofCostsTheAccuser) {
     EXPECT_FALSE(chain.accuse(7, bad));
     EXPECT_GE(chain.last.receipts[0].cumulative_gas_used, 21'000 + 2 * contract_gas::signature);
     EXPECT_LT(chain.balance(account_address(7)), before);
-    EXPECT_EQ(chain.view(faults_address(), encode_guilts_call(NodeId(3))).at(0), U256(0));
+    EXPECT_EQ(chain.view(faults_address(), encode_offences_call(NodeId(3))).at(0), U256(0));
     chain.end_epoch();
     EXPECT_EQ(chain.ids(), (Ids{1, 2, 3, 4}));
 }
@@ -119,7 +119,7 @@ TEST_F(FaultsTest, WhoLeftIsAccusedLikeAnybody) {
     chain.end_epoch();
     ASSERT_EQ(chain.ids(), (Ids{1, 2, 3}));
     ASSERT_TRUE(chain.accuse(7, chain.lie(4, 0)));
-    EXPECT_EQ(chain.view(faults_address(), encode_guilts_call(NodeId(4))).at(0), U256(1));
+    EXPECT_EQ(chain.view(faults_address(), encode_offences_call(NodeId(4))).at(0), U256(1));
     EXPECT_EQ(why_not(chain, chain.lie(4, 0)), "proven before");
     chain.end_epoch();
     EXPECT_EQ(chain.changes(), 1u);  // no member left to remove
@@ -131,7 +131,7 @@ TEST_F(FaultsTest, SomebodyStaysHoweverGuilty) {
     EXPECT_EQ(chain.ids(), (Ids{4}));
     chain.end_epochs(2);
     EXPECT_EQ(chain.ids(), (Ids{4}));
-    // With another member at last, the guilty one leaves an epoch later.
+    // With another member at last, the offender leaves an epoch later.
     ASSERT_TRUE(chain.call(4, validators_address(), encode_add_member(make_member(8))));
     chain.end_epoch();
     EXPECT_EQ(chain.ids(), (Ids{4, 8}));

@@ -41,7 +41,7 @@ AuthorityOutcome next_by_authority(const chain::MemberSet& now,
     return outcome;
 }
 
-void remove_guilty_member(ValidatorsStore& store, NodeId id) {
+void remove_offender(ValidatorsStore& store, NodeId id) {
     auto pending = store.pending();
     const auto is_decided = [id](const PendingChange& change) {
         return change.action == Action::remove && change.member.id == id;

@@ -23,6 +23,6 @@ AuthorityOutcome next_by_authority(const chain::MemberSet& now,
 
 /// For proven lies: the member leaves at the end of the epoch, unless its removal is already
 /// decided.
-void remove_guilty_member(ValidatorsStore& store, NodeId id);
+void remove_offender(ValidatorsStore& store, NodeId id);
 
 }  // namespace holdfast::ledger

@@ -36,12 +36,12 @@ void jail(StakingStore& store, const Rules& rules, NodeId id, uint64_t epoch) {
     store.set_standing(id, standing);
 }
 
-void punish_candidate(StakingStore& store, const Rules& rules, NodeId id, uint64_t guilt_epoch,
-                      uint64_t guilts, const Address& accuser) {
+void punish_candidate(StakingStore& store, const Rules& rules, NodeId id, uint64_t offence_epoch,
+                      uint64_t offences, const Address& accuser) {
     Storage& storage = store.storage();
     Host& host = storage.host();
     const uint64_t epoch = rules.epoch_of(host.block().number);
-    const U256 lost = cut_everything(store, id, guilt_epoch, epoch, rules);
+    const U256 lost = cut_everything(store, id, offence_epoch, epoch, rules);
     const U256 paid = lost * U256(rules.bft.accuser_per_mille) / U256(1000);
     store.set_slashed(store.slashed() + (lost - paid));
     // Without gas, the sums are wrong, and the call fails anyway.
@@ -51,7 +51,7 @@ void punish_candidate(StakingStore& store, const Rules& rules, NodeId id, uint64
 
     jail(store, rules, id, epoch);
     Standing standing = store.standing(id);
-    standing.tombstoned |= guilts >= rules.bft.guilts_max;
+    standing.tombstoned |= offences >= rules.bft.offences_max;
     store.set_standing(id, standing);
     storage.emit(slashed_event, abi::word_of(id.value), abi::word_of(accuser),
                  abi::Encoder().word(lost - paid).word(paid).take());

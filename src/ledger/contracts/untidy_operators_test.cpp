@@ -329,7 +329,7 @@ TEST(UntidyMembers, AnswerForEachKeyInTheEpochsThatItWasInForce) {
     for (uint64_t epoch = 0; epoch < key_in.size(); ++epoch)
         for (const uint64_t signer : {2U, 21U, 22U, 23U, 24U}) {
             chain::Evidence evidence = chain.lie(signer, epoch);
-            evidence.guilty = NodeId(2);
+            evidence.offender = NodeId(2);
             EXPECT_EQ(chain.reason(0, faults_address(), encode_accuse(evidence)).empty(),
                       signer == key_in[epoch])
                 << "key " << signer << " in epoch " << epoch;

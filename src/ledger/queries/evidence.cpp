@@ -7,8 +7,9 @@ namespace holdfast::ledger {
 
 bool was_proven(const Reader& reader, const chain::Evidence& evidence) {
     const chain::Statement& offence = evidence.first.statement;
-    const auto slot = reader.slot(
-        faults_address(), guilt_slot(evidence.guilty, offence.epoch, offence.view), reader.head());
+    const auto slot =
+        reader.slot(faults_address(), offence_slot(evidence.offender, offence.epoch, offence.view),
+                    reader.head());
     return slot && !slot->is_zero();
 }
 

@@ -65,7 +65,7 @@ TEST_F(FollowersTest, TheAbsentFollowFromJail) {
 
 TEST_F(FollowersTest, WhoNeverReturnsDoesNot) {
     chain::Genesis made = genesis(chain::Policy::pos, 4);
-    made.bft.guilts_max = 2;
+    made.bft.offences_max = 2;
     // Enough stake is left after two slashes, so the candidate is not excluded for too little
     // stake.
     made.bft.stake_min = ether / U256(2);

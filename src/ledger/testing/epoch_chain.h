@@ -31,7 +31,7 @@ inline chain::Genesis epoch_genesis(chain::Policy policy, uint64_t members = 4) 
 
 /// Two contradicting votes in one view, signed by member `id`.
 inline chain::Evidence lie_of(uint64_t id, uint64_t epoch, uint64_t view, const Hash32& genesis) {
-    chain::Evidence evidence{.guilty = NodeId(id), .first = {}, .second = {}};
+    chain::Evidence evidence{.offender = NodeId(id), .first = {}, .second = {}};
     uint8_t digest = 1;
     for (chain::SignedStatement* part : {&evidence.first, &evidence.second}) {
         part->statement = {.kind = chain::StatementKind::notarize, .epoch = epoch, .view = view};

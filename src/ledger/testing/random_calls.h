@@ -15,7 +15,7 @@ inline chain::Genesis random_genesis(chain::Policy policy) {
     genesis.bft.block_reward = U256(987'654'321);
     genesis.bft.accuser_per_mille = 333;
     genesis.bft.slash_per_mille = 77;
-    genesis.bft.guilts_max = 3;
+    genesis.bft.offences_max = 3;
     genesis.bft.missed_per_mille = 400;
     genesis.bft.committee_max = 5;
     return genesis;

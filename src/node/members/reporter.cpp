@@ -1,5 +1,5 @@
-// Reports of guilt. Every honest node has much the same evidence, and one report is enough: so each
-// waits its turn, and looks whether the ledger knows already.
+// Reports of offences. Every honest node has much the same evidence, and one report is enough: so
+// each waits its turn, and looks whether the ledger knows already.
 #include "node/members/reporter.h"
 
 #include "chain/epochs.h"
@@ -34,7 +34,7 @@ void Reporter::on_accuse(ByteView bytes) {
     if (!evidence || reports_.size() >= pending_reports_max) return;
     const chain::Statement& offence = evidence->first.statement;
     context_.log().warn("node", "member {} contradicts itself in view {} of epoch {}: {}",
-                        evidence->guilty, offence.view, offence.epoch,
+                        evidence->offender, offence.view, offence.epoch,
                         context_.config.report_key
                             ? "the ledger will hear of it"
                             : "no report_key is configured, so others must report it");
@@ -56,7 +56,7 @@ void Reporter::on_tick() {
         payer_.try_pay({.to = ledger::faults_address(),
                         .data = ledger::encode_accuse(report.evidence),
                         .gas = report_gas},
-                       fmt::format("a report of member {}'s guilt", report.evidence.guilty));
+                       fmt::format("a report of member {}'s guilt", report.evidence.offender));
         report.due = context_.now() + again;
         reports_.push_back(report);
     }

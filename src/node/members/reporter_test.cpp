@@ -1,4 +1,4 @@
-// Reports of guilt, as a node sends them.
+// Reports of offences, as a node sends them.
 #include "node/members/reporter.h"
 
 #include <algorithm>
@@ -31,7 +31,7 @@ class ReporterTest : public ::testing::Test {
     }
     void accuse(uint64_t view) {
         chain::Evidence evidence;
-        evidence.guilty = NodeId(3);
+        evidence.offender = NodeId(3);
         for (chain::SignedStatement* one : {&evidence.first, &evidence.second})
             one->statement = {
                 .kind = chain::StatementKind::skip, .epoch = 0, .view = view, .digest = {}};

@@ -41,7 +41,7 @@ void fields(auto& codec, Like<Plan> auto& it) {
           it.calls_percent, it.epoch_blocks, it.delta_us, it.weight_max, it.liars, it.devices,
           it.reporters, it.evidence_epochs, it.misled_percent, it.committee_max,
           it.unbonding_epochs, it.block_reward, it.slash_per_mille, it.accuser_per_mille,
-          it.missed_per_mille, it.jail_epochs, it.guilts_max, it.interval_us, it.half_life_us,
+          it.missed_per_mille, it.jail_epochs, it.offences_max, it.interval_us, it.half_life_us,
           it.final_depth, it.power_max, it.selfish_percent, it.core, it.lasts, it.streams,
           it.private_ledgers, it.portions, it.pool_transactions, it.age_ms, it.operators,
           it.slate_percent, it.patient_percent, it.more_lies);

@@ -1,6 +1,6 @@
-// B-AC: if agreement is broken, signed statements that were sent prove the guilt of validators with
-// at least a third of the weight, and of no honest one. Two checkers get the same messages:
-// `bft-guilt` names the guilty, and `bft-accountability` reports if they are too few, or if an
+// B-AC: if agreement is broken, signed statements that were sent prove the offences of validators
+// with at least a third of the weight, and of no honest one. Two checkers get the same messages:
+// `bft-guilt` names the offenders, and `bft-accountability` reports if they are too few, or if an
 // honest one is among them.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -63,7 +63,7 @@ class Accountability final : public Checker {
     }
     [[nodiscard]] bool is_signed(const chain::Member& member, const Statement& statement,
                                  const crypto::NodeSignature& signature) const;
-    [[nodiscard]] std::set<NodeId> guilty(const chain::MemberSet& set);
+    [[nodiscard]] std::set<NodeId> offenders(const chain::MemberSet& set);
     void judge(NodeId node, const consensus::Deliver& deliver);
 
     using Signatures = std::map<Statement, crypto::NodeSignature>;
@@ -85,7 +85,7 @@ bool Accountability::is_signed(const chain::Member& member, const Statement& sta
         crypto::signing_bytes("statement", genesis_, statement.epoch, body.take()), signature);
 }
 
-std::set<NodeId> Accountability::guilty(const chain::MemberSet& set) {
+std::set<NodeId> Accountability::offenders(const chain::MemberSet& set) {
     std::set<NodeId> found;
     for (const auto& [who, of_signer] : signatures_) {
         const chain::Member* member = set.find(who.first);
@@ -103,7 +103,7 @@ std::set<NodeId> Accountability::guilty(const chain::MemberSet& set) {
 void Accountability::judge(NodeId node, const consensus::Deliver& deliver) {
     const chain::MemberSet* set = bft_->set(deliver.origin.epoch);
     if (set == nullptr) return;
-    const std::set<NodeId> found = guilty(*set);
+    const std::set<NodeId> found = offenders(*set);
     uint64_t weight = 0, whole = 0;
     bool is_sound = true;
     for (const chain::Member& member : set->members) {
@@ -121,7 +121,7 @@ void Accountability::judge(NodeId node, const consensus::Deliver& deliver) {
 
 }  // namespace
 
-CheckerPtr make_bft_guilt(const Models& models) {
+CheckerPtr make_bft_offenders(const Models& models) {
     return std::make_unique<Accountability>(models, true);
 }
 CheckerPtr make_bft_accountability(const Models& models) {

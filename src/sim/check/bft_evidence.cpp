@@ -26,16 +26,16 @@ class Evidences final : public Checker {
         const auto evidence = chain::decode_evidence(bytes);
         if (!evidence) return violated(fmt::format("node {} accuses by what cannot be read", node));
         const auto wrong = [&](std::string_view what) {
-            violated(fmt::format("node {} accuses node {} {}: {} and {}", node, evidence->guilty,
+            violated(fmt::format("node {} accuses node {} {}: {} and {}", node, evidence->offender,
                                  what, to_string(evidence->first.statement),
                                  to_string(evidence->second.statement)));
         };
-        if (!bft_->is_liar(evidence->guilty)) return wrong("who is honest");
+        if (!bft_->is_liar(evidence->offender)) return wrong("who is honest");
         if (!contradict(evidence->first.statement, evidence->second.statement))
             return wrong("of what the honest say as well");
         const chain::MemberSet* set = bft_->set(evidence->first.statement.epoch);
-        const chain::Member* guilty = set == nullptr ? nullptr : set->find(evidence->guilty);
-        if (guilty == nullptr) return wrong("who was no validator then");
+        const chain::Member* offender = set == nullptr ? nullptr : set->find(evidence->offender);
+        if (offender == nullptr) return wrong("who was no validator then");
         for (const auto* part : {&evidence->first, &evidence->second}) {
             Writer body;
             body.u8(static_cast<uint8_t>(part->statement.kind));
@@ -43,7 +43,7 @@ class Evidences final : public Checker {
             body.fixed(part->statement.digest);
             const Bytes message =
                 crypto::signing_bytes("statement", genesis_, part->statement.epoch, body.take());
-            if (!crypto::verify(guilty->voting_key, message, part->signature))
+            if (!crypto::verify(offender->voting_key, message, part->signature))
                 wrong("by a signature that is not his");
         }
     }

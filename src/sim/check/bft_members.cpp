@@ -79,10 +79,10 @@ void Members::on_block(NodeId node, const ledger::Executed& executed) {
     judge_arrivals();
     for (std::string& problem : interpreter_->take_contract_problems())
         violated(std::move(problem));
-    for (; judged_ < interpreter_->guilts().size(); ++judged_) {
-        const auto& [height, guilty] = interpreter_->guilts()[judged_];
-        if (!bft_->is_liar(guilty))
-            violated(fmt::format("block {} punishes node {}, who is honest", height, guilty));
+    for (; judged_ < interpreter_->offences().size(); ++judged_) {
+        const auto& [height, offender] = interpreter_->offences()[judged_];
+        if (!bft_->is_liar(offender))
+            violated(fmt::format("block {} punishes node {}, who is honest", height, offender));
     }
     const auto* expected = interpreter_->computed(executed.block.header.number);
     if (expected == nullptr) return;
@@ -106,13 +106,13 @@ std::string Members::waits_for() const {
         const auto found = accused_.find(node);
         if (found == accused_.end()) continue;
         for (const chain::Evidence& evidence : found->second) {
-            const bool is_settled = members->guilts().contains(evidence.guilty) ||
+            const bool is_settled = members->offences().contains(evidence.offender) ||
                                     members->is_too_old(evidence, interpreter_->at().next());
             if (!is_settled && members->weights().contains(node))
                 return fmt::format(
                     "node {} has found out that node {} lies, and the ledger does "
                     "not know",
-                    node, evidence.guilty);
+                    node, evidence.offender);
         }
     }
     return {};

@@ -89,7 +89,7 @@ CheckerPtr make_bft_finality(const Models& models);
 CheckerPtr make_bft_certificates(const Models& models);
 CheckerPtr make_bft_evidence(const Models& models);
 CheckerPtr make_bft_members(const Models& models);
-CheckerPtr make_bft_guilt(const Models& models);
+CheckerPtr make_bft_offenders(const Models& models);
 CheckerPtr make_bft_accountability(const Models& models);
 CheckerPtr make_bft_stability(const Models& models);
 CheckerPtr make_bft_durability(const Models& models);

@@ -315,9 +315,10 @@ TEST_F(BftCheckers, CertificatesAreCountedAgain) {
 TEST_F(BftCheckers, EvidenceMustProveALie) {
     begin(0b0100);
     const Hash32 a = candidate(1, "a").digest, b = candidate(1, "b").digest;
-    const auto accuse = [&](NodeId guilty, const SignedStatement& x, const SignedStatement& y) {
-        effects(one,
-                {consensus::Accuse{chain::encode({.guilty = guilty, .first = x, .second = y})}});
+    const auto accuse = [&](NodeId offender, const SignedStatement& x, const SignedStatement& y) {
+        effects(
+            one,
+            {consensus::Accuse{chain::encode({.offender = offender, .first = x, .second = y})}});
     };
     accuse(three, signed_by(three, of(notarize, 1, a)), signed_by(three, of(notarize, 1, b)));
     holds();

@@ -57,20 +57,21 @@ void add_bft(std::vector<CheckerPtr>& all, const Models& models) {
     all.push_back(make_bft_bounds(models));
     all.push_back(make_read_index("bft-read"));
     if (models.stage.plan().liars != 0) {
-        all.push_back(make_bft_guilt(models));
+        all.push_back(make_bft_offenders(models));
         all.push_back(make_bft_accountability(models));
     }
     all.push_back(make_invariants(models, "bft-invariants", bft::broken_invariants));
 }
 
-/// If a third of the weight is dishonest, the others still do no wrong, and the guilty are named.
+/// If a third of the weight is dishonest, the others still do no wrong, and the offenders are
+/// named.
 void add_bft_of_many_liars(std::vector<CheckerPtr>& all, const Models& models) {
     all.push_back(make_bft_no_equivocation(models));
     all.push_back(make_bft_promise(models));
     all.push_back(make_bft_evidence(models));
     all.push_back(make_bft_stability(models));
     all.push_back(make_bft_bounds(models));
-    all.push_back(make_bft_guilt(models));
+    all.push_back(make_bft_offenders(models));
     all.push_back(make_bft_accountability(models));
     all.push_back(make_release_order(models));
 }

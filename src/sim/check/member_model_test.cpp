@@ -34,7 +34,7 @@ Plan plan_by(std::string_view name) {
     plan.accuser_per_mille = 300;
     plan.missed_per_mille = 400;
     plan.jail_epochs = 1;
-    plan.guilts_max = 5;
+    plan.offences_max = 5;
     return plan;
 }
 
@@ -94,11 +94,11 @@ class MemberModelTest : public ::testing::TestWithParam<std::string_view>, publi
     ledger::TransactionPtr sign(uint64_t caller, const ContractCall& call) {
         return contract_call(caller, nonces_[caller]++, call);
     }
-    [[nodiscard]] chain::Evidence lie(NodeId guilty, uint64_t epoch, uint64_t view) const {
-        chain::Evidence made{.guilty = guilty, .first = {}, .second = {}};
+    [[nodiscard]] chain::Evidence lie(NodeId offender, uint64_t epoch, uint64_t view) const {
+        chain::Evidence made{.offender = offender, .first = {}, .second = {}};
         chain::Statement voted{
             .kind = chain::StatementKind::notarize, .epoch = epoch, .view = view};
-        const crypto::NodeKey key(voting_seed(guilty));
+        const crypto::NodeKey key(voting_seed(offender));
         for (chain::SignedStatement* part : {&made.first, &made.second}) {
             ++voted.digest.bytes[0];
             *part = {voted, key.sign(chain::statement_bytes(chain::genesis_hash(genesis_), voted))};
@@ -194,7 +194,7 @@ TEST_P(MemberModelTest, AgreesWithTheLedger) {
         for (const auto& receipt : executed.receipts) ++(receipt.success ? done : refused);
         changes += executed.members_changed ? 1U : 0U;
     }
-    EXPECT_FALSE(models_.interpreter->guilts().empty());
+    EXPECT_FALSE(models_.interpreter->offences().empty());
     EXPECT_EQ(models_.interpreter->members()->absences().empty(), !has_arrivals());
     EXPECT_EQ(models_.interpreter->members()->arrivals().empty(), !has_arrivals());
     // The votes are about few ids, and each joins only once.

@@ -269,7 +269,7 @@ uint64_t Interpreter::rules_of(Height height) const {
 void Interpreter::call_contract(Height height, const chain::RecoveredTransaction& call,
                                 const ChainBlock::Ran& ran) {
     const chain::Transaction& it = call.transaction;
-    auto guilts = members_->guilts();
+    auto offences = members_->offences();
     const auto expected = members_->call({.height = height,
                                           .time_s = chain_->at(height)->timestamp,
                                           .rules = rules_of(height),
@@ -277,8 +277,8 @@ void Interpreter::call_contract(Height height, const chain::RecoveredTransaction
                                           .to = *it.to,
                                           .value = it.value,
                                           .data = it.data});
-    for (const auto& [id, times] : members_->guilts())
-        if (times != guilts[id]) guilts_.push_back({height, id});
+    for (const auto& [id, times] : members_->offences())
+        if (times != offences[id]) offences_.push_back({height, id});
     if (expected == MemberModel::Effect{ran.success, ran.paid}) return;
     contract_problems_.push_back(
         fmt::format("in block {} call {} of {} {}, and {} payments are in its logs; by the rules "

@@ -104,11 +104,11 @@ class Interpreter {
     /// The members that the block computed, if it ends an epoch.
     [[nodiscard]] const MemberModel::Weights* computed(Height height) const;
     /// A lie that the block's transactions proved.
-    struct Guilt {
+    struct Offence {
         Height height;
-        NodeId guilty;
+        NodeId offender;
     };
-    [[nodiscard]] const std::vector<Guilt>& guilts() const { return guilts_; }
+    [[nodiscard]] const std::vector<Offence>& offences() const { return offences_; }
     /// Calls with another result than the model's, since the last time.
     std::vector<std::string> take_contract_problems() {
         return std::exchange(contract_problems_, {});
@@ -139,7 +139,7 @@ class Interpreter {
     std::unique_ptr<MemberModel> members_;
     LinkModel links_;
     std::map<Height, MemberModel::Weights> computed_;
-    std::vector<Guilt> guilts_;
+    std::vector<Offence> offences_;
     std::vector<std::string> contract_problems_;
     uint64_t epoch_blocks_ = 0, first_rules_ = 1;
     U256 founding_stake_;

@@ -39,7 +39,7 @@ void MemberModel::set_weights(Weights weights) {
 
 bool MemberModel::was_proven(const chain::Evidence& evidence) const {
     const chain::Statement& offence = evidence.first.statement;
-    return proven_.contains({evidence.guilty, offence.epoch, offence.view});
+    return proven_.contains({evidence.offender, offence.epoch, offence.view});
 }
 
 bool MemberModel::is_too_old(const chain::Evidence& evidence, Height height) const {
@@ -165,7 +165,7 @@ bool MemberModel::place(const Call& call) {
 
 bool MemberModel::proves(const chain::Evidence& evidence) const {
     if (!contradict(evidence.first.statement, evidence.second.statement)) return false;
-    const crypto::NodePublicKey key = key_in(evidence.guilty, evidence.first.statement.epoch);
+    const crypto::NodePublicKey key = key_in(evidence.offender, evidence.first.statement.epoch);
     for (const auto* part : {&evidence.first, &evidence.second}) {
         Writer body;
         body.u8(static_cast<uint8_t>(part->statement.kind));
@@ -188,12 +188,12 @@ MemberModel::Effect MemberModel::accuse(const Call& call) {
     const auto evidence = chain::decode_evidence(call.data.subspan(head_bytes, bytes));
     if (!evidence || evidence->first.statement.epoch > epoch_of(call.height) ||
         is_too_old(*evidence, call.height) || was_proven(*evidence) ||
-        !ever_members_.contains(evidence->guilty) || !proves(*evidence))
+        !ever_members_.contains(evidence->offender) || !proves(*evidence))
         return {};
     const chain::Statement& offence = evidence->first.statement;
-    proven_.insert({evidence->guilty, offence.epoch, offence.view});
-    ++guilts_[evidence->guilty];
-    return punish(evidence->guilty, offence.epoch, call);
+    proven_.insert({evidence->offender, offence.epoch, offence.view});
+    ++offences_[evidence->offender];
+    return punish(evidence->offender, offence.epoch, call);
 }
 
 std::unique_ptr<MemberModel> make_member_model(const chain::Genesis& genesis) {

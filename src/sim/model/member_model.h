@@ -57,8 +57,8 @@ class MemberModel {
     [[nodiscard]] virtual U256 held() const { return {}; }
     /// In force for the next block.
     [[nodiscard]] const Weights& weights() const { return weights_; }
-    /// How often execution has found each member guilty.
-    [[nodiscard]] const std::map<NodeId, uint64_t>& guilts() const { return guilts_; }
+    /// The number of proven offences of each member.
+    [[nodiscard]] const std::map<NodeId, uint64_t>& offences() const { return offences_; }
     /// A member that lost its seat because it was silent.
     struct Absence {
         NodeId id;
@@ -90,7 +90,7 @@ class MemberModel {
     [[nodiscard]] virtual bool may_act_for(NodeId id, const Address& who) const {
         return may_change(id, who);
     }
-    virtual Effect punish(NodeId guilty, uint64_t epoch_of_guilt, const Call& call) = 0;
+    virtual Effect punish(NodeId offender, uint64_t offence_epoch, const Call& call) = 0;
     Effect accuse(const Call& call);
     /// Whether the signatures that start after so many words of the call are those of a quorum,
     /// without `but`.
@@ -112,7 +112,7 @@ class MemberModel {
     Weights weights_;
     std::set<NodeId> ever_members_;
     std::set<std::tuple<NodeId, uint64_t, uint64_t>> proven_;  ///< in an epoch, in a view
-    std::map<NodeId, uint64_t> guilts_;
+    std::map<NodeId, uint64_t> offences_;
     std::vector<Absence> absences_;
     std::vector<NodeId> arrivals_;
     struct FaultHistory {

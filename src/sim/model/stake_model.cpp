@@ -85,7 +85,7 @@ class StakeModel final : public MemberModel {
 
   private:
     Effect call_members(const Call& call) override;
-    Effect punish(NodeId guilty, uint64_t epoch_of_guilt, const Call& call) override;
+    Effect punish(NodeId offender, uint64_t offence_epoch, const Call& call) override;
     [[nodiscard]] bool may_change(NodeId id, const Address& who) const override {
         return operates(who, id);
     }
@@ -274,18 +274,19 @@ void StakeModel::send_to_jail(Candidate& candidate, uint64_t epoch) {
     candidate.jailed_until = std::max(candidate.jailed_until, epoch + rules().jail_epochs);
 }
 
-StakeModel::Effect StakeModel::punish(NodeId guilty, uint64_t epoch_of_guilt, const Call& call) {
-    Candidate& candidate = candidates_.at(guilty);
+StakeModel::Effect StakeModel::punish(NodeId offender, uint64_t offence_epoch, const Call& call) {
+    Candidate& candidate = candidates_.at(offender);
     U256 lost = candidate.share_pool.lose(rules().slash_per_mille);
     if (call.rules >= rules_with_arrivals && candidate.share_pool.coins.is_zero()) {
         candidate.share_pool = {};
         candidate.held.clear();
     }
     for (auto& [epoch, share_pool] : candidate.leaving)
-        if (epoch >= epoch_of_guilt) lost += share_pool.lose(rules().slash_per_mille);
+        if (epoch >= offence_epoch) lost += share_pool.lose(rules().slash_per_mille);
     const U256 reward = lost * U256(rules().accuser_per_mille) / U256(1000);
     send_to_jail(candidate, epoch_of(call.height));
-    candidate.is_excluded = candidate.is_excluded || guilts().at(guilty) >= rules().guilts_max;
+    candidate.is_excluded =
+        candidate.is_excluded || offences().at(offender) >= rules().offences_max;
     return {.success = true, .paid = {{std::nullopt, lost - reward}, {call.from, reward}}};
 }
 

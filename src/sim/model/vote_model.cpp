@@ -39,7 +39,7 @@ class VoteModel final : public MemberModel {
     };
 
     Effect call_members(const Call& call) override;
-    Effect punish(NodeId guilty, uint64_t epoch_of_guilt, const Call& call) override;
+    Effect punish(NodeId offender, uint64_t offence_epoch, const Call& call) override;
     [[nodiscard]] bool may_act_for(NodeId id, const Address& who) const override {
         const auto at = now_.find(id);
         return at != now_.end() && at->second.operator_account == who;
@@ -144,12 +144,12 @@ VoteModel::Effect VoteModel::call_members(const Call& call) {
     return {.success = true, .paid = {}};
 }
 
-VoteModel::Effect VoteModel::punish(NodeId guilty, uint64_t /*epoch_of_guilt*/,
+VoteModel::Effect VoteModel::punish(NodeId offender, uint64_t /*offence_epoch*/,
                                     const Call& /*call*/) {
     const bool leaves_already = std::ranges::any_of(
-        decided_, [&](const Change& it) { return !it.joins && it.id == guilty; });
-    if (now_.contains(guilty) && !leaves_already)
-        decided_.push_back({.joins = false, .id = guilty, .member = {}});
+        decided_, [&](const Change& it) { return !it.joins && it.id == offender; });
+    if (now_.contains(offender) && !leaves_already)
+        decided_.push_back({.joins = false, .id = offender, .member = {}});
     return {.success = true, .paid = {}};
 }
 

@@ -157,7 +157,7 @@ chain::BftParameters bft_parameters(const Plan& plan) {
     made.accuser_per_mille = plan.accuser_per_mille;
     made.missed_per_mille = plan.missed_per_mille;
     made.jail_epochs = plan.jail_epochs;
-    made.guilts_max = plan.guilts_max;
+    made.offences_max = plan.offences_max;
     return made;
 }
 

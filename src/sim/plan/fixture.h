@@ -14,7 +14,7 @@ crypto::NodeSeed transport_seed(NodeId node, uint64_t number = 0);
 chain::Member member(NodeId node);
 /// The same, with its weight in this plan.
 chain::Member member(const Plan& plan, NodeId node);
-/// Dishonest members have a third of the weight: agreement may break, and only guilt be shown.
+/// Dishonest members have a third of the weight: agreement may break, and only offences be shown.
 bool is_third_dishonest(const Plan& plan);
 /// This node's share of the mining power, in the same unit for all nodes.
 uint64_t power(const Plan& plan, NodeId node);

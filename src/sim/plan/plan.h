@@ -96,7 +96,7 @@ struct Plan {
     uint64_t committee_max = 21, unbonding_epochs = 16;
     uint64_t block_reward = 0;
     uint64_t slash_per_mille = 50, accuser_per_mille = 0;
-    uint64_t missed_per_mille = 500, jail_epochs = 4, guilts_max = 2;
+    uint64_t missed_per_mille = 500, jail_epochs = 4, offences_max = 2;
     // Only for pow.
     uint64_t interval_us = 2'000'000;    ///< scheduled time between blocks
     uint64_t half_life_us = 60'000'000;  ///< so far behind schedule, a block needs half the work

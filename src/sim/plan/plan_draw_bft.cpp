@@ -68,7 +68,7 @@ void draw_consequences(Plan& plan) {
     const bool strict = random.chance(1, plan.liars == 0 ? 2 : 6);
     plan.missed_per_mille = strict ? random.between(300, 900) : 1000;
     plan.jail_epochs = random.between(1, 4);
-    plan.guilts_max = random.between(1, 3);
+    plan.offences_max = random.between(1, 3);
     plan.committee_max = draw_committee(plan, random);
 }
 

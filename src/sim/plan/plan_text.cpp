@@ -61,7 +61,7 @@ constexpr std::array settings{
     Setting{"accuser-per-mille", &Plan::accuser_per_mille, Form::number, 0, 500, Of::stakes},
     Setting{"missed-per-mille", &Plan::missed_per_mille, Form::number, 1, 1000, Of::stakes},
     Setting{"jail-epochs", &Plan::jail_epochs, Form::number, 1, 1'000'000, Of::stakes},
-    Setting{"guilts-max", &Plan::guilts_max, Form::number, 1, 1'000'000, Of::stakes},
+    Setting{"guilts-max", &Plan::offences_max, Form::number, 1, 1'000'000, Of::stakes},
     Setting{"block-interval", &Plan::interval_us, Form::time, 10'000, 3'600 * us_per_second,
             Of::pow},
     Setting{"half-life", &Plan::half_life_us, Form::time, 10'000, lasts_max_us, Of::pow},

@@ -43,7 +43,7 @@ void add_agreement(Plan& plan, Random& random) {
     plan.missed_per_mille = random.between(1, 1000);
     plan.misled_percent = random.below(101);
     plan.jail_epochs = random.between(1, 9);
-    plan.guilts_max = random.between(1, 9);
+    plan.offences_max = random.between(1, 9);
 }
 
 Operation random_operation(const Plan& plan, Random& random) {

@@ -111,8 +111,8 @@ void Chronicler::note_seats(const chain::MemberSet& set) {
 
 void Chronicler::note_proof(ByteView bytes) {
     const auto evidence = chain::decode_evidence(bytes);
-    if (evidence && proven_.insert(evidence->guilty).second)
-        timeline_.fact(run_.now(), "proven", fmt::format(R"("member":{})", evidence->guilty));
+    if (evidence && proven_.insert(evidence->offender).second)
+        timeline_.fact(run_.now(), "proven", fmt::format(R"("member":{})", evidence->offender));
 }
 
 void Chronicler::look() {

@@ -186,7 +186,7 @@ Bytes Clients::slander_of(NodeId candidate) {
     const bool is_own = dice.chance(1, 2);
     const NodeId signer = is_own ? candidate : NodeId(candidate.value % around_.plan.nodes + 1);
     const crypto::NodeKey key(voting_seed(signer));
-    chain::Evidence made{.guilty = candidate, .first = {}, .second = {}};
+    chain::Evidence made{.offender = candidate, .first = {}, .second = {}};
     for (chain::SignedStatement* part : {&made.first, &made.second}) {
         ++lie.digest.bytes[0];
         if (is_own) ++lie.view;

@@ -10,9 +10,9 @@
 namespace holdfast::sim {
 namespace {
 
-/// What the blocks record about guilt.
+/// What the blocks record about offences.
 struct Verdicts {
-    uint64_t guilty = 0, slashed = 0;
+    uint64_t offences = 0, slashed = 0;
     std::set<uint64_t> whom;
     std::set<std::pair<uint64_t, uint64_t>> lies;  ///< found out, by epoch and view
     chain::MemberSet members;
@@ -37,7 +37,7 @@ class Court final : public Checker {
         for (const chain::Receipt& receipt : executed.receipts)
             for (const chain::Log& log : receipt.logs) {
                 if (log.topics[0] == topic("Guilty(uint64,address,uint64,uint64,uint64)")) {
-                    ++verdicts_.guilty;
+                    ++verdicts_.offences;
                     verdicts_.whom.insert(log.topics[1].bytes[31]);
                 }
                 if (log.topics[0] == topic("Slashed(uint64,address,uint256,uint256)"))
@@ -63,10 +63,10 @@ TEST_P(Punishment, ALiarLosesItsSeat) {
         plan, {.onlooker = [&](const Stage&) { return std::make_unique<Court>(verdicts); }});
     EXPECT_EQ(outcome.verdict, Verdict::held)
         << (outcome.violations.empty() ? "" : outcome.violations.front().what);
-    EXPECT_GE(verdicts.guilty, 1U);
-    EXPECT_LE(verdicts.guilty, verdicts.lies.size()) << "each lie once";
+    EXPECT_GE(verdicts.offences, 1U);
+    EXPECT_LE(verdicts.offences, verdicts.lies.size()) << "each lie once";
     EXPECT_EQ(verdicts.whom, std::set<uint64_t>{3});
-    EXPECT_EQ(verdicts.slashed, plan.has_stakes() ? verdicts.guilty : 0U);
+    EXPECT_EQ(verdicts.slashed, plan.has_stakes() ? verdicts.offences : 0U);
     EXPECT_EQ(verdicts.members.members.size(), 3U);
     EXPECT_EQ(verdicts.members.find(NodeId(3)), nullptr);
 }
