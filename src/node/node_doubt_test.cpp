@@ -17,10 +17,10 @@ class UntrustedSource : public NodeTest {
         start_all();
         cut_.insert(4);
     }
-    /// Node `liar` sends other blocks than it has.
-    void lies(uint64_t liar, const std::function<void(BlocksReply&)>& change) {
-        tamper_ = [liar, change](Wire::Item& item) {
-            if (item.from.value != liar) return;
+    /// Node `byzantine_node` sends other blocks than it has.
+    void lies(uint64_t byzantine_node, const std::function<void(BlocksReply&)>& change) {
+        tamper_ = [byzantine_node, change](Wire::Item& item) {
+            if (item.from.value != byzantine_node) return;
             auto message = decode_message(*item.bytes);
             auto* reply = message ? std::get_if<BlocksReply>(&*message) : nullptr;
             if (reply == nullptr) return;

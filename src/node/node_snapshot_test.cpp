@@ -44,12 +44,12 @@ class SnapshotTest : public NodeTest, public ::testing::WithParamInterface<chain
         EXPECT_TRUE(found) << describe(found.error());
         return found.value_or(std::vector<chain::MemberChange>{});
     }
-    /// What `liar` sends of one kind is changed; counts how often.
+    /// What the `byzantine` nodes send of one kind is changed; counts how often.
     template <class Kind>
-    void lies(const std::set<uint64_t>& liars, const std::function<void(Kind&)>& change) {
-        tamper_ = [this, liars, change, before = tamper_](Wire::Item& item) {
+    void lies(const std::set<uint64_t>& byzantine, const std::function<void(Kind&)>& change) {
+        tamper_ = [this, byzantine, change, before = tamper_](Wire::Item& item) {
             if (before) before(item);
-            if (!liars.contains(item.from.value)) return;
+            if (!byzantine.contains(item.from.value)) return;
             auto message = decode_message(*item.bytes);
             auto* it = message ? std::get_if<Kind>(&*message) : nullptr;
             if (it == nullptr) return;

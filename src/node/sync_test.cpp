@@ -72,13 +72,13 @@ TEST_F(SyncTest, ASnapshotArrivesThoughEachChunkIsLostTwice) {
 TEST_F(SyncTest, LeavesAPeerWhoseSnapshotIsOfNoUse) {
     leave_behind_the_pruned();
     size_t lies = 0;
-    NodeId liar;
+    NodeId byzantine_node;
     tamper_ = [&](Wire::Item& item) {
         auto message = decode_message(*item.bytes);
         auto* offer = message ? std::get_if<SnapshotOffer>(&*message) : nullptr;
         if (offer == nullptr || !offer->block) return;
-        if (liar == NodeId{}) liar = item.from;
-        if (item.from != liar) return;
+        if (byzantine_node == NodeId{}) byzantine_node = item.from;
+        if (item.from != byzantine_node) return;
         ++lies;
         offer->members = {};
         item.bytes = encode_message(*message);

@@ -1,6 +1,6 @@
-// Byzantine agreement's decoder, and a member's life behind it, with a liar among the other three.
-// Whatever they send, and whenever its machine stops: the engine keeps its invariants, delivers one
-// chain, never contradicts itself, accuses nobody honest, and does not fall silent.
+// Byzantine agreement's decoder, and a member's life behind it, with a Byzantine node among the
+// other three. Whatever they send, and whenever its machine stops: the engine keeps its invariants,
+// delivers one chain, never contradicts itself, accuses nobody honest, and does not fall silent.
 #include <deque>
 
 #include "base/overload.h"
@@ -168,7 +168,7 @@ class Boot {
     }
     void carry_out(const consensus::Accuse& accuse) {
         const auto evidence = chain::decode_evidence(accuse.evidence);
-        CHECK(evidence && evidence->offender == fuzz::liar, "nobody honest is accused");
+        CHECK(evidence && evidence->offender == fuzz::byzantine_node, "nobody honest is accused");
         CHECK(chain::conflict(evidence->first.statement, evidence->second.statement),
               "an accusation shows a contradiction");
     }
@@ -276,7 +276,7 @@ void go_on(Boot& boot, Reader& in) {
     if (from == fuzz::tested && is_made) {
         boot.begin();
     } else if (from == fuzz::tested) {
-        boot.step(consensus::Silent{{NodeId(2), NodeId(3), fuzz::liar}});
+        boot.step(consensus::Silent{{NodeId(2), NodeId(3), fuzz::byzantine_node}});
         boot.step(consensus::Read{});
     } else if (is_made) {
         const uint8_t kind = in.u8();

@@ -15,9 +15,9 @@
 
 namespace holdfast::fuzz {
 
-inline constexpr NodeId tested{1}, liar{4};
+inline constexpr NodeId tested{1}, byzantine_node{4};
 inline constexpr std::array<chain::Turn, 4> turns{
-    {{.id = tested}, {.id = NodeId(2)}, {.id = NodeId(3)}, {.id = liar}}};
+    {{.id = tested}, {.id = NodeId(2)}, {.id = NodeId(3)}, {.id = byzantine_node}}};
 
 class HonestVoters {
   public:
@@ -32,7 +32,7 @@ class HonestVoters {
 
     /// Whether `who` has signed that. If it can have, it has from now on.
     bool signs(NodeId who, const chain::Statement& statement) {
-        if (who == liar) return true;
+        if (who == byzantine_node) return true;
         const bft::VoteRecord& recorded = records_[{who, bft::place_of(statement)}];
         if (const auto* one = recorded.find(statement.kind)) return one->statement == statement;
         return who != tested && is_due(who, statement) && add(who, statement);
@@ -45,7 +45,7 @@ class HonestVoters {
         signers_[statement].insert(who);
         return true;
     }
-    /// The liar signs everything, so two others make a quorum.
+    /// The Byzantine node signs everything, so two others make a quorum.
     [[nodiscard]] bool is_certified(const chain::Statement& statement) const {
         const auto at = signers_.find(statement);
         return at != signers_.end() && at->second.size() >= 2;

@@ -121,9 +121,10 @@ TEST_F(OldBlocks, ThatCannotBeHadAreNamedAndTheRestIsKept) {
 
     range_of[Height(9)] = range_of[Height(1)];
     range_of[Height(9)].first = Height(6);
-    auto liar = origin();
-    ASSERT_TRUE(write_backup(folder / "other", liar, [](uint64_t) {}));
-    EXPECT_TRUE(liar.note.starts_with("it begins with block 10: ")) << liar.note;
+    auto dishonest_origin = origin();
+    ASSERT_TRUE(write_backup(folder / "other", dishonest_origin, [](uint64_t) {}));
+    EXPECT_TRUE(dishonest_origin.note.starts_with("it begins with block 10: "))
+        << dishonest_origin.note;
     blocks_in(folder / "other");
 }
 

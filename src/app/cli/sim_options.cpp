@@ -118,7 +118,7 @@ void add_sim_options(CLI::App& command, SimArguments& options) {
             ->check(CLI::Range(uint64_t{0}, sim::private_ledgers_max))
             ->capture_default_str();
     command.add_option(
-        "--byzantine,--liars", options.plan.liars,
+        "--byzantine,--liars", options.plan.byzantine,
         "With bft: number of dishonest members (default: random, less than a third)");
     command.add_option("--policy", options.plan.policy,
                        "With bft: how members are chosen: poa, pos or dpos (default: random)");

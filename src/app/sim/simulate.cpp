@@ -215,7 +215,8 @@ class Simulation {
         if (!options_.plan.policy.empty()) text += " --policy " + options_.plan.policy;
         if (options_.plan.weight_max)
             text += fmt::format(" --weight-max {}", *options_.plan.weight_max);
-        if (options_.plan.liars) text += fmt::format(" --byzantine {}", *options_.plan.liars);
+        if (options_.plan.byzantine)
+            text += fmt::format(" --byzantine {}", *options_.plan.byzantine);
         return text;
     }
 

@@ -27,7 +27,7 @@ class Chaos : public consensus::Storm {
     /// Few: two or three of equal weight, which need each other for everything.
     enum class Size : uint8_t { several, few };
 
-    Chaos(uint64_t seed, DishonestMembers liars, Size size)
+    Chaos(uint64_t seed, DishonestMembers byzantine, Size size)
         : Storm(family(),
                 {{"seed", seed},
                  {"epoch", epoch_blocks},
@@ -44,10 +44,10 @@ class Chaos : public consensus::Storm {
             Machine& machine = cluster_.machine(NodeId(id));
             machine.disk_waits = machine.store_waits = machine.workers_wait = true;
         }
-        if (liars == DishonestMembers::none) return;
-        const NodeId liar(random_.between(1, nodes_));
-        const NodeId twin(liar.value + 100);
-        twins_.emplace(twin, liar);
+        if (byzantine == DishonestMembers::none) return;
+        const NodeId byzantine_node(random_.between(1, nodes_));
+        const NodeId twin(byzantine_node.value + 100);
+        twins_.emplace(twin, byzantine_node);
         cluster_.add(twin, founding);
     }
 
@@ -56,7 +56,7 @@ class Chaos : public consensus::Storm {
         if (problems().empty()) calm();
         for (const std::string& problem : problems()) ADD_FAILURE() << problem;
         for (const Bytes& evidence : cluster_.accused())
-            if (!is_liar(chain::decode_evidence(evidence)->offender))
+            if (!is_byzantine(chain::decode_evidence(evidence)->offender))
                 ADD_FAILURE() << "an honest member is accused: " << describe_evidence(evidence);
     }
     [[nodiscard]] size_t accusations() const { return cluster_.accused().size(); }
@@ -88,7 +88,7 @@ class Chaos : public consensus::Storm {
         return members;
     }
 
-    [[nodiscard]] bool is_liar(NodeId id) const {
+    [[nodiscard]] bool is_byzantine(NodeId id) const {
         return std::ranges::any_of(
             twins_, [&](const auto& twin) { return twin.first == id || twin.second == id; });
     }
@@ -195,8 +195,8 @@ class Chaos : public consensus::Storm {
         const Members members = cluster_.members_at(Height(cluster_.history().size()));
         return std::ranges::all_of(members.voters, [&](const consensus::Voter& voter) {
             const Machine& machine = cluster_.machine(voter.id);
-            return is_liar(voter.id) || (machine.chain.size() == cluster_.history().size() &&
-                                         machine.engine->status().role == "validator");
+            return is_byzantine(voter.id) || (machine.chain.size() == cluster_.history().size() &&
+                                              machine.engine->status().role == "validator");
         });
     }
 
@@ -230,13 +230,13 @@ struct Totals {
     uint64_t epochs = 0;
 };
 
-Totals run_all(consensus::Seeds seeds, Chaos::DishonestMembers liars,
+Totals run_all(consensus::Seeds seeds, Chaos::DishonestMembers byzantine,
                Chaos::Size size = Chaos::Size::several) {
     crypto::remember_verdicts();
     Totals totals;
     for (uint64_t seed = seeds.first; seed < seeds.first + seeds.count; ++seed) {
         SCOPED_TRACE(fmt::format("HOLDFAST_SEED={}", seed));
-        Chaos chaos(seed, liars, size);
+        Chaos chaos(seed, byzantine, size);
         chaos.run();
         totals.blocks += chaos.blocks();
         totals.reads += chaos.reads();

@@ -66,14 +66,14 @@ class LinksTest : public ::testing::Test {
     }
     /// A ledger whose members invented a genesis with this value in the links contract. The first
     /// ledger knows it.
-    LinkedLedger make_liar(const Hash32& slot, const U256& value) {
+    LinkedLedger make_dishonest_ledger(const Hash32& slot, const U256& value) {
         chain::Genesis genesis = make_side(1003, chain::EngineKind::raft);
         genesis.alloc[links_address()] = {
             .balance = 1, .nonce = 0, .code = {}, .storage = {{slot, {value.to_big_endian()}}}};
-        LinkedLedger liar(genesis);
-        EXPECT_EQ(liar.admit(first), "");
-        EXPECT_EQ(first.admit(liar), "");
-        return liar;
+        LinkedLedger dishonest_ledger(genesis);
+        EXPECT_EQ(dishonest_ledger.admit(first), "");
+        EXPECT_EQ(first.admit(dishonest_ledger), "");
+        return dishonest_ledger;
     }
     U256 of_bob() { return second.ask(encode_balance_of(first.id, account_address(bob))); }
 
@@ -209,31 +209,34 @@ TEST_F(LinksTest, WhoGivesOnlyHisConsentIsToldWhatBecameOfIt) {
 
 // Dishonest members can prove anything: here, a genesis in which Bob has our money.
 TEST_F(LinksTest, NoMoreComesBackThanWentThere) {
-    LinkedLedger liar = make_liar(token_slot(first.id, account_address(bob)), ether * U256(100));
+    LinkedLedger dishonest_ledger =
+        make_dishonest_ledger(token_slot(first.id, account_address(bob)), ether * U256(100));
     Bundle back = payment(ether);
-    back.moves[0] = {.from_ledger = liar.id,
+    back.moves[0] = {.from_ledger = dishonest_ledger.id,
                      .from = account_address(bob),
                      .to_ledger = first.id,
                      .to = account_address(bob),
                      .asset = first.id,
                      .amount = ether};
-    ASSERT_EQ(liar.call(bob, encode_begin(back)), "");
-    EXPECT_EQ(first.call(bob, encode_prepare(back, liar.proof(back.name()))),
+    ASSERT_EQ(dishonest_ledger.call(bob, encode_begin(back)), "");
+    EXPECT_EQ(first.call(bob, encode_prepare(back, dishonest_ledger.proof(back.name()))),
               "more than went there");
 }
 
 // If accounts are not spread, none belongs to a ledger with the name zero.
 TEST_F(LinksTest, AStrangersLedgerTakesNothing) {
     const Hash32 knows_nobody = slot_key(2, 0, 0);
-    LinkedLedger liar = make_liar(knows_nobody, U256(0, 0, 1, 0));
+    LinkedLedger dishonest_ledger = make_dishonest_ledger(knows_nobody, U256(0, 0, 1, 0));
     Bundle bundle = payment(ether);
     bundle.moves[0].to_ledger = {};
     bundle.moves[0].to = account_address(alice);
-    bundle.moves.insert(bundle.moves.begin(), code_question(liar.id, account_address(carrier)));
-    EXPECT_EQ(liar.call(carrier, encode_begin(bundle)), "somebody does not agree") << "no code";
-    bundle.moves[0].asset = liar.id;
-    ASSERT_EQ(liar.call(carrier, encode_begin(bundle)), "");
-    EXPECT_EQ(first.call(carrier, encode_prepare(bundle, liar.proof(bundle.name()))),
+    bundle.moves.insert(bundle.moves.begin(),
+                        code_question(dishonest_ledger.id, account_address(carrier)));
+    EXPECT_EQ(dishonest_ledger.call(carrier, encode_begin(bundle)), "somebody does not agree")
+        << "no code";
+    bundle.moves[0].asset = dishonest_ledger.id;
+    ASSERT_EQ(dishonest_ledger.call(carrier, encode_begin(bundle)), "");
+    EXPECT_EQ(first.call(carrier, encode_prepare(bundle, dishonest_ledger.proof(bundle.name()))),
               "somebody does not agree");
 }
 
@@ -260,20 +263,23 @@ TEST_F(LinksTest, WhatCannotBePaidOutIsUndone) {
     ASSERT_EQ(first.call(alice, encode_begin(there)), "");
     carry(there);
     const U256 before = first.balance(account_address(alice));
-    LinkedLedger liar = make_liar(token_slot(first.id, account_address(bob)), ether * U256(100));
+    LinkedLedger dishonest_ledger =
+        make_dishonest_ledger(token_slot(first.id, account_address(bob)), ether * U256(100));
     Bundle bundle = payment(ether);
-    bundle.moves[0].to_ledger = liar.id;
-    bundle.moves.push_back({.from_ledger = liar.id,
+    bundle.moves[0].to_ledger = dishonest_ledger.id;
+    bundle.moves.push_back({.from_ledger = dishonest_ledger.id,
                             .from = account_address(bob),
                             .to_ledger = first.id,
                             .to = account_address(bob),
                             .asset = first.id,
                             .amount = ether});
     const Hash32 name = bundle.name();
-    ASSERT_EQ(liar.call(bob, encode_agree(name)), "");
+    ASSERT_EQ(dishonest_ledger.call(bob, encode_agree(name)), "");
     ASSERT_EQ(first.call(alice, encode_begin(bundle)), "");
-    ASSERT_EQ(liar.call(carrier, encode_prepare(bundle, first.proof(name))), "");
-    ASSERT_EQ(first.call(carrier, encode_vote(liar.id, bundle, liar.proof(name))), "");
+    ASSERT_EQ(dishonest_ledger.call(carrier, encode_prepare(bundle, first.proof(name))), "");
+    ASSERT_EQ(
+        first.call(carrier, encode_vote(dishonest_ledger.id, bundle, dishonest_ledger.proof(name))),
+        "");
     EXPECT_EQ(first.fate(name), Fate::aborted);
     EXPECT_EQ(first.balance(account_address(alice)), before);
     EXPECT_EQ(first.ask(encode_money_with(second.id, first.id)), ether);

@@ -37,13 +37,13 @@ Plan drawn(std::string_view profile, uint64_t nodes, uint64_t seed,
 }
 
 Plan drawn_bft(std::string_view profile, uint64_t nodes, uint64_t seed,
-               std::optional<uint64_t> liars = {}, std::string_view policy = {}) {
+               std::optional<uint64_t> byzantine = {}, std::string_view policy = {}) {
     auto plan = draw_plan({.engine = "bft",
                            .profile = std::string(profile),
                            .nodes = nodes,
                            .seed = seed,
                            .lasts = lasts,
-                           .liars = liars,
+                           .byzantine = byzantine,
                            .policy = std::string(policy)});
     EXPECT_TRUE(plan);
     return plan.value_or(Plan{});

@@ -38,7 +38,7 @@ void fields(auto& codec, Like<Plan> auto& it) {
     codec(it.seed, it.nodes, it.spares, it.accounts, it.segment_bytes, it.blocks_kept,
           it.archive_range_bytes, it.block_bytes_kept, it.log_bytes_retained, it.rules, it.old,
           it.delay_us, it.jitter_percent, it.sync_us, it.execute_us, it.outbid_percent,
-          it.calls_percent, it.epoch_blocks, it.delta_us, it.weight_max, it.liars, it.devices,
+          it.calls_percent, it.epoch_blocks, it.delta_us, it.weight_max, it.byzantine, it.devices,
           it.reporters, it.evidence_epochs, it.misled_percent, it.committee_max,
           it.unbonding_epochs, it.block_reward, it.slash_per_mille, it.accuser_per_mille,
           it.missed_per_mille, it.jail_epochs, it.offences_max, it.interval_us, it.half_life_us,

@@ -50,7 +50,7 @@ class ArchiveKept final : public Checker {
             if (const node::Node* node = stage_.view(id).node; node != nullptr)
                 promised = std::max(promised, node->archive().may_lose.value_or(0));
         // What dishonest members claim to keep may be nowhere.
-        if (promised == 0 || stage_.plan().liars != 0) return {};
+        if (promised == 0 || stage_.plan().byzantine != 0) return {};
         std::vector<NodeView> all;
         for (const NodeId id : stage_.nodes()) all.push_back(stage_.view(id));
         const std::string lost = lost_without_any(all, promised);

@@ -31,8 +31,8 @@ class ArchiveStage final : public Stage {
             if (!plan_.lies(NodeId(id))) all.emplace_back(id);
         return all;
     }
-    void let_lie(const std::vector<uint64_t>& liars) {
-        for (const uint64_t id : liars) plan_.liars |= uint64_t{1} << (id - 1);
+    void let_lie(const std::vector<uint64_t>& byzantine) {
+        for (const uint64_t id : byzantine) plan_.byzantine |= uint64_t{1} << (id - 1);
     }
     [[nodiscard]] NodeView view(NodeId node) const override {
         return {.id = node,

@@ -110,7 +110,7 @@ void Accountability::judge(NodeId node, const consensus::Deliver& deliver) {
         whole += member.weight;
         if (!found.contains(member.id)) continue;
         weight += member.weight;
-        is_sound = is_sound && bft_->is_liar(member.id);
+        is_sound = is_sound && bft_->is_byzantine(member.id);
     }
     if (!names_ && is_sound && weight * 3 >= whole) return;
     violated(

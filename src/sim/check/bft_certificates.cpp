@@ -80,7 +80,7 @@ std::string BftCertificates::wrong(const bft::Certificate& certificate) {
         if (!signers.insert(signer).second) return fmt::format("signed twice by node {}", signer);
         if (!crypto::verify(member->voting_key, message, signature))
             return fmt::format("that node {} has not signed", signer);
-        if (!bft_->is_liar(signer) && !bft_->has_signed(signer, statement))
+        if (!bft_->is_byzantine(signer) && !bft_->has_signed(signer, statement))
             return fmt::format("which is not on the platter of its signer, node {}", signer);
         weight += member->weight;
     }

@@ -30,7 +30,7 @@ class Evidences final : public Checker {
                                  what, to_string(evidence->first.statement),
                                  to_string(evidence->second.statement)));
         };
-        if (!bft_->is_liar(evidence->offender)) return wrong("who is honest");
+        if (!bft_->is_byzantine(evidence->offender)) return wrong("who is honest");
         if (!contradict(evidence->first.statement, evidence->second.statement))
             return wrong("of what the honest say as well");
         const chain::MemberSet* set = bft_->set(evidence->first.statement.epoch);

@@ -81,7 +81,7 @@ void Members::on_block(NodeId node, const ledger::Executed& executed) {
         violated(std::move(problem));
     for (; judged_ < interpreter_->offences().size(); ++judged_) {
         const auto& [height, offender] = interpreter_->offences()[judged_];
-        if (!bft_->is_liar(offender))
+        if (!bft_->is_byzantine(offender))
             violated(fmt::format("block {} punishes node {}, who is honest", height, offender));
     }
     const auto* expected = interpreter_->computed(executed.block.header.number);

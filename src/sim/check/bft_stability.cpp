@@ -159,7 +159,7 @@ class BftDurability final : public Checker {
         uint64_t part = 0, whole = 0;
         for (const chain::Member& member : set->members) {
             whole += member.weight;
-            if (bft_->is_liar(member.id) || holders.contains(member.id)) part += member.weight;
+            if (bft_->is_byzantine(member.id) || holders.contains(member.id)) part += member.weight;
         }
         if (!is_quorum(part, whole))
             violated(

@@ -36,11 +36,11 @@ class BftCheckers : public ::testing::Test, public Stage {
   protected:
     BftCheckers() { begin(0); }
 
-    void begin(uint64_t liars) {
+    void begin(uint64_t byzantine) {
         plan_.engine = "bft";
         plan_.nodes = 4;
         plan_.epoch_blocks = 8;
-        plan_.liars = liars;
+        plan_.byzantine = byzantine;
         genesis_ = make_genesis(plan_);
         checkers_ = make_checkers(*this);
         for (const NodeId node : everybody) start(node, {});
@@ -335,9 +335,10 @@ TEST_F(BftCheckers, EvidenceMustProveALie) {
 TEST_F(BftCheckers, GuiltIsNamedWhenAgreementBreaks) {
     begin(0b0110);
     const bft::Candidate a = candidate(1, "a"), b = candidate(1, "b");
-    for (const NodeId liar : {two, three})
+    for (const NodeId byzantine_node : {two, three})
         for (const bft::Candidate* it : {&a, &b})
-            send(liar, bft::Vote{signed_by(liar, of(notarize, 1, it->digest))}, true);
+            send(byzantine_node, bft::Vote{signed_by(byzantine_node, of(notarize, 1, it->digest))},
+                 true);
     sign_durably({one}, a);
     sign_durably({four}, b);
     effects(one, {deliver(a)});

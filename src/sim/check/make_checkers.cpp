@@ -56,7 +56,7 @@ void add_bft(std::vector<CheckerPtr>& all, const Models& models) {
     all.push_back(make_bft_durability(models));
     all.push_back(make_bft_bounds(models));
     all.push_back(make_read_index("bft-read"));
-    if (models.stage.plan().liars != 0) {
+    if (models.stage.plan().byzantine != 0) {
         all.push_back(make_bft_offenders(models));
         all.push_back(make_bft_accountability(models));
     }
@@ -65,7 +65,7 @@ void add_bft(std::vector<CheckerPtr>& all, const Models& models) {
 
 /// If a third of the weight is dishonest, the others still do no wrong, and the offenders are
 /// named.
-void add_bft_of_many_liars(std::vector<CheckerPtr>& all, const Models& models) {
+void add_bft_beyond_tolerance(std::vector<CheckerPtr>& all, const Models& models) {
     all.push_back(make_bft_no_equivocation(models));
     all.push_back(make_bft_promise(models));
     all.push_back(make_bft_evidence(models));
@@ -90,7 +90,7 @@ std::vector<CheckerPtr> make_checkers(const Stage& stage) {
     if (is_raft) all.push_back(make_raft_records(models));
     if (is_bft) all.push_back(make_bft_records(models));
     if (is_bft && is_third_dishonest(stage.plan())) {
-        add_bft_of_many_liars(all, models);
+        add_bft_beyond_tolerance(all, models);
         return all;
     }
     all.push_back(make_integrity(models));

@@ -23,7 +23,7 @@ Plan plan_by(std::string_view name) {
     if (policy != name) plan.rules = 6;
     plan.epoch_blocks = epoch_blocks;
     plan.weight_max = 3;
-    plan.liars = 0b1000;  // node 4
+    plan.byzantine = 0b1000;  // node 4
     plan.reporters = 0b1;
     plan.policy = policy;
     plan.evidence_epochs = 3;

@@ -132,7 +132,7 @@ const chain::MemberSet* BftModel::set(uint64_t epoch) {
     return nullptr;
 }
 
-bool BftModel::is_liar(NodeId node) const {
+bool BftModel::is_byzantine(NodeId node) const {
     return stage_.plan().lies(node);
 }
 
@@ -140,7 +140,7 @@ bool BftModel::is_sound(const chain::MemberSet& set) const {
     uint64_t lying = 0, whole = 0;
     for (const chain::Member& member : set.members) {
         whole += member.weight;
-        if (is_liar(member.id)) lying += member.weight;
+        if (is_byzantine(member.id)) lying += member.weight;
     }
     return lying * 3 < whole;
 }
@@ -158,7 +158,7 @@ bool BftModel::can_be_certified(const Statement& statement) {
     uint64_t part = 0, whole = 0;
     for (const chain::Member& member : members->members) {
         whole += member.weight;
-        if (is_liar(member.id) || has_signed(member.id, statement)) part += member.weight;
+        if (is_byzantine(member.id) || has_signed(member.id, statement)) part += member.weight;
     }
     return is_quorum(part, whole);
 }

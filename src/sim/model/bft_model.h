@@ -46,7 +46,7 @@ class BftModel {
 
     /// Null until a node has executed the boundary.
     [[nodiscard]] const chain::MemberSet* set(uint64_t epoch);
-    [[nodiscard]] bool is_liar(NodeId node) const;
+    [[nodiscard]] bool is_byzantine(NodeId node) const;
     /// Dishonest members have less than a third of the weight.
     [[nodiscard]] bool is_sound(const chain::MemberSet& set) const;
     /// Whether it was ever durable in a journal of this node.

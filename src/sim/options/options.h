@@ -23,7 +23,7 @@ struct PlanOptions {
     Duration lasts{60'000'000};
     uint64_t load_per_second = 10;
     /// Number of dishonest members. If it is drawn, they have less than a third of the weight.
-    std::optional<uint64_t> liars;
+    std::optional<uint64_t> byzantine;
     std::string policy;                  ///< of bft: poa, pos, dpos; empty: drawn
     std::optional<uint64_t> weight_max;  ///< drawn if not set
 };

@@ -85,9 +85,9 @@ struct Plan {
     uint64_t more_lies = 0;        ///< a dishonest node adds so many versions of a message
     // Only for bft, except `reporters`.
     uint64_t epoch_blocks = 256;
-    uint64_t delta_us = 150'000;      ///< the message delay that its timers assume
-    uint64_t weight_max = 1;          ///< weights of members are drawn up to this
-    uint64_t liars = 0, devices = 0;  ///< bit sets: dishonest members; keys in devices
+    uint64_t delta_us = 150'000;          ///< the message delay that its timers assume
+    uint64_t weight_max = 1;              ///< weights of members are drawn up to this
+    uint64_t byzantine = 0, devices = 0;  ///< bit sets: dishonest members; keys in devices
     uint64_t reporters = 0;  ///< nodes that can pay for reports to the ledger, as a bit set
     uint64_t evidence_epochs = 8;
     uint64_t misled_percent = 0;  ///< of an engine's steps: its host names random members as silent
@@ -108,7 +108,9 @@ struct Plan {
     std::vector<Fault> faults;          ///< by time
     std::vector<Operation> operations;  ///< by time
     bool operator==(const Plan&) const = default;
-    [[nodiscard]] bool lies(NodeId node) const { return node.value <= nodes && is_in(liars, node); }
+    [[nodiscard]] bool lies(NodeId node) const {
+        return node.value <= nodes && is_in(byzantine, node);
+    }
     [[nodiscard]] bool reports(NodeId node) const { return is_in(reporters, node); }
     [[nodiscard]] bool is_old(NodeId node) const { return is_in(old, node); }
     /// The first member that has the same operator.

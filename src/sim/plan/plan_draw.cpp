@@ -360,7 +360,7 @@ void draw_rules(Plan& plan, const Mask& mask) {
     std::ranges::stable_sort(plan.faults, {}, &Fault::at);
     // If members change, those that are left might all be old.
     const uint64_t spare = plan.engine == "bft" ? 4 : 3;
-    if (plan.rules != 1 || mask[membership] || plan.liars != 0 || plan.has_stakes() ||
+    if (plan.rules != 1 || mask[membership] || plan.byzantine != 0 || plan.has_stakes() ||
         plan.weight_max != 1 || plan.nodes < spare || !random.chance(1, 2))
         return;
     plan.old = uint64_t{1} << random.below(plan.nodes);
@@ -453,7 +453,7 @@ Result<Plan> draw_plan(const PlanOptions& options) {
     Random random = draw(plan.seed, "mask");
     const Mask mask = draw_mask(*profile, random);
     draw_constants(plan, mask);
-    const bool may_lie = options.liars || profile->drawn || options.profile == "all";
+    const bool may_lie = options.byzantine || profile->drawn || options.profile == "all";
     if (plan.engine == "bft") draw_bft(plan, options, may_lie);
     if (plan.is_pow()) draw_pow(plan);
     draw_faults(plan, mask);

@@ -13,7 +13,7 @@ namespace {
 
 /// `count` of them, of any weight. Without it: in half of the runs some, with less than a third of
 /// the weight.
-void draw_liars(Plan& plan, std::optional<uint64_t> count) {
+void draw_byzantine(Plan& plan, std::optional<uint64_t> count) {
     Random random = draw(plan.seed, "liars");
     if (!count && random.chance(1, 2)) return;
     std::vector<uint64_t> order;
@@ -28,11 +28,11 @@ void draw_liars(Plan& plan, std::optional<uint64_t> count) {
     uint64_t lying = 0;
     for (const uint64_t id : order) {
         const uint64_t weight = member(plan, NodeId(id)).weight;
-        if (std::cmp_equal(std::popcount(plan.liars), most)) break;
+        if (std::cmp_equal(std::popcount(plan.byzantine), most)) break;
         if (!count && (lying + weight) * 3 >= whole) continue;
         lying += weight;
         CHECK(id >= 1 && id <= 64, "a bit for each node");
-        plan.liars |= uint64_t{1} << (id - 1);
+        plan.byzantine |= uint64_t{1} << (id - 1);
     }
 }
 
@@ -65,7 +65,7 @@ void draw_consequences(Plan& plan) {
     plan.accuser_per_mille = random.chance(1, 2) ? random.between(1, 500) : 0;
     // If silent honest members lose their seats, dishonest ones have more of the weight. So in runs
     // with dishonest members, they mostly keep them.
-    const bool strict = random.chance(1, plan.liars == 0 ? 2 : 6);
+    const bool strict = random.chance(1, plan.byzantine == 0 ? 2 : 6);
     plan.missed_per_mille = strict ? random.between(300, 900) : 1000;
     plan.jail_epochs = random.between(1, 4);
     plan.offences_max = random.between(1, 3);
@@ -105,7 +105,7 @@ void draw_bft(Plan& plan, const PlanOptions& options, bool may_lie) {
     plan.weight_max = random.chance(1, 2) ? random.between(2, 4) : 1;
     if (options.weight_max) plan.weight_max = *options.weight_max;
     draw_policy(plan, options.policy);
-    if (may_lie) draw_liars(plan, options.liars);
+    if (may_lie) draw_byzantine(plan, options.byzantine);
     Random standbys = draw(plan.seed, "standbys");
     if (plan.has_stakes() && standbys.chance(1, 2))
         plan.spares = std::max(plan.spares, standbys.between(1, 2));

@@ -49,7 +49,7 @@ constexpr std::array settings{
     Setting{"epoch-blocks", &Plan::epoch_blocks, Form::number, 1, 1'000'000'000, Of::bft},
     Setting{"delta", &Plan::delta_us, Form::time, 1'000, 60 * us_per_second, Of::bft},
     Setting{"weight-max", &Plan::weight_max, Form::number, 1, 1'000'000, Of::bft},
-    Setting{"liars", &Plan::liars, Form::nodes, 0, UINT64_MAX, Of::bft},
+    Setting{"liars", &Plan::byzantine, Form::nodes, 0, UINT64_MAX, Of::bft},
     Setting{"reporters", &Plan::reporters, Form::nodes, 0, UINT64_MAX},
     Setting{"evidence-epochs", &Plan::evidence_epochs, Form::number, 1, 64, Of::bft},
     Setting{"devices", &Plan::devices, Form::nodes, 0, UINT64_MAX, Of::bft},
@@ -406,7 +406,7 @@ class Parser {
         std::ranges::stable_sort(plan_.faults, {}, &Fault::at);
         std::ranges::stable_sort(plan_.operations, {}, &Operation::at);
         if (plan_.core >> machines() != 0) refuse("core", "holds a node that is not there");
-        if (plan_.liars >> plan_.nodes != 0) refuse("liars", "holds a node that is no founder");
+        if (plan_.byzantine >> plan_.nodes != 0) refuse("liars", "holds a node that is no founder");
         if (plan_.reporters >> machines() != 0)
             refuse("reporters", "holds a node that is not there");
         if (plan_.operators > plan_.nodes) refuse("operators", "are more than the founders");

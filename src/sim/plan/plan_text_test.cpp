@@ -30,7 +30,7 @@ void add_agreement(Plan& plan, Random& random) {
     plan.policy = policies.at(random.below(3));
     plan.epoch_blocks = random.between(1, 300);
     plan.weight_max = random.between(1, 9);
-    plan.liars = random.below(uint64_t{1} << plan.nodes);
+    plan.byzantine = random.below(uint64_t{1} << plan.nodes);
     plan.reporters = random.below(uint64_t{1} << (plan.nodes + plan.spares));
     plan.evidence_epochs = random.between(1, 8);
     plan.devices = random.below(uint64_t{1} << plan.nodes);

@@ -121,7 +121,7 @@ std::string facts(const Report& report) {
     fact("engine", plan.engine);
     fact("nodes", plan.spares == 0 ? std::to_string(plan.nodes)
                                    : fmt::format("{} and {} spare", plan.nodes, plan.spares));
-    if (plan.liars != 0) fact("liars", node_list(plan.liars));
+    if (plan.byzantine != 0) fact("liars", node_list(plan.byzantine));
     fact("faults", plan.profile);
     fact("simulated", rough_time(outcome.simulated));
     fact("events", grouped(outcome.events));

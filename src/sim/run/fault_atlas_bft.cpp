@@ -207,7 +207,7 @@ std::string BftAtlas::forbids_stakes(const Operation& operation) {
     const NodeId grows = kind == move ? operation.other : operation.candidate;
     if (kind != unstake && plan_.lies(grows)) return "it lies";
     const bool shrinks = kind != stake && !plan_.lies(operation.candidate);
-    return shrinks && plan_.liars != 0 && !leaves_a_quorum(operation.candidate)
+    return shrinks && plan_.byzantine != 0 && !leaves_a_quorum(operation.candidate)
                ? "those who lie would weigh too much"
                : "";
 }

@@ -14,7 +14,7 @@ TEST(Misled, NothingButTurnsRestsOnWhoIsTakenForSilent) {
                                .nodes = 4 + seed % 4,
                                .seed = seed,
                                .lasts = 20s,
-                               .liars = std::nullopt,
+                               .byzantine = std::nullopt,
                                .policy = {},
                                .weight_max = std::nullopt});
         ASSERT_TRUE(plan);

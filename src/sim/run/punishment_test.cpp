@@ -54,7 +54,7 @@ class Punishment : public ::testing::TestWithParam<std::string_view> {};
 TEST_P(Punishment, ALiarLosesItsSeat) {
     Plan plan{.engine = "bft", .seed = 4, .nodes = 4, .lasts = 20s};
     plan.policy = GetParam();
-    plan.liars = 0b0100;
+    plan.byzantine = 0b0100;
     plan.reporters = 0b1011;
     plan.epoch_blocks = 8;
     plan.jail_epochs = 1000;

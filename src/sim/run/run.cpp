@@ -119,7 +119,7 @@ void Run::set_the_stage() {
         schedule_.at(after, dice.next(), [&machine = *machine] { machine.start(); });
         if (plan_.lies(node)) add_twin(node);
     }
-    if (plan_.liars != 0) {
+    if (plan_.byzantine != 0) {
         clients_.stay_with(nodes());
         go_on_lying();
     }
@@ -164,11 +164,13 @@ void Run::judge_committee(const ledger::Executed& executed) {
         is_committee_broken_ || (lying * 3 >= whole && !is_third_dishonest(plan_));
 }
 
-void Run::add_twin(NodeId liar) {
-    const auto& set =
-        twins_.emplace(liar, std::make_unique<TwinSet>(around_, *machines_.at(liar))).first->second;
+void Run::add_twin(NodeId byzantine_node) {
+    const auto& set = twins_
+                          .emplace(byzantine_node, std::make_unique<TwinSet>(
+                                                       around_, *machines_.at(byzantine_node)))
+                          .first->second;
     set->machine.install();
-    Random dice = draw(plan_.seed, "start", liar.value + twin_offset);
+    Random dice = draw(plan_.seed, "start", byzantine_node.value + twin_offset);
     const Duration after(static_cast<int64_t>(dice.below(200'000)));
     schedule_.at(after, dice.next(), [&machine = set->machine] { machine.start(); });
 }

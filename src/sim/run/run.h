@@ -60,7 +60,7 @@ class Run final : public Stage {
     [[nodiscard]] bool is_candidate(NodeId id, const Machine& machine) const;
     [[nodiscard]] std::vector<NodeId> followers() const;
     void set_the_stage();
-    void add_twin(NodeId liar);
+    void add_twin(NodeId byzantine_node);
     void split_honest_nodes();
     void go_on_lying();
 

@@ -24,8 +24,8 @@ size_t some_recent(size_t count, Random& random) {
 
 }  // namespace
 
-Liar::Liar(const Plan& plan, const Hash32& genesis, NodeId self, uint64_t which,
-           const env::StateView& store)
+ByzantineNode::ByzantineNode(const Plan& plan, const Hash32& genesis, NodeId self, uint64_t which,
+                             const env::StateView& store)
     : self_(self),
       key_(voting_seed(self)),
       genesis_(genesis),
@@ -40,7 +40,7 @@ Liar::Liar(const Plan& plan, const Hash32& genesis, NodeId self, uint64_t which,
         *percent = manner.chance(1, 2) ? manner.between(1, 40) : 0;
 }
 
-std::vector<Buffer> Liar::instead_of(NodeId to, const Buffer& message) {
+std::vector<Buffer> ByzantineNode::instead_of(NodeId to, const Buffer& message) {
     std::vector<Buffer> out;
     if (message->empty()) return {message};
     if (message->front() != tag_) {
@@ -63,7 +63,7 @@ std::vector<Buffer> Liar::instead_of(NodeId to, const Buffer& message) {
     return out;
 }
 
-bool Liar::forge(node::Message& message, NodeId to) {
+bool ByzantineNode::forge(node::Message& message, NodeId to) {
     if (auto* history = std::get_if<node::HistoryReply>(&message)) {
         forge(*history, to);
         return true;
@@ -84,7 +84,7 @@ bool Liar::forge(node::Message& message, NodeId to) {
 // A false place in the sequence of views. No hash covers the place, so the receiver finds all else
 // correct. It is far ahead, empty, or the place of another proposal for this height that really was
 // notarized.
-void Liar::forge_mark(Bytes& bytes) {
+void ByzantineNode::forge_mark(Bytes& bytes) {
     auto mark = decoded<bft::Mark>(bytes);
     if (!mark) return;
     const auto is_rival = [&](const bft::Mark& one) {
@@ -105,7 +105,7 @@ void Liar::forge_mark(Bytes& bytes) {
 
 // The true state with a false mark; or an invented block, attested by the only member of an
 // invented member set.
-void Liar::forge(node::SnapshotOffer& offer, NodeId to) {
+void ByzantineNode::forge(node::SnapshotOffer& offer, NodeId to) {
     if (random_.chance(1, 2)) return forge_mark(offer.mark);
     const chain::Member* self = offer.block ? offer.members.find(self_) : nullptr;
     if (self == nullptr) return;
@@ -116,7 +116,7 @@ void Liar::forge(node::SnapshotOffer& offer, NodeId to) {
 }
 
 // A false proof that the members before handed over to that set. Or a history that lacks a change.
-void Liar::forge(node::HistoryReply& reply, NodeId to) {
+void ByzantineNode::forge(node::HistoryReply& reply, NodeId to) {
     const auto place = forged_handovers_.find(to);
     if (place == forged_handovers_.end()) {
         if (!reply.changes.empty() && random_.chance(1, 2))
@@ -138,14 +138,14 @@ void Liar::forge(node::HistoryReply& reply, NodeId to) {
     if (reply.changes.size() < node::history_changes_max) reply.changes.push_back(change);
 }
 
-void Liar::attest_alone(chain::CertifiedHeader& block, uint64_t epoch) const {
+void ByzantineNode::attest_alone(chain::CertifiedHeader& block, uint64_t epoch) const {
     block.signatures = {{self_, chain::attest(key_, self_, genesis_, epoch, block.header.number,
                                               chain::header_hash(block.header))
                                     .signature}};
 }
 
 // False or missing blocks, or a head beyond the newest block.
-void Liar::forge(node::BlocksReply& reply) {
+void ByzantineNode::forge(node::BlocksReply& reply) {
     if (random_.chance(1, 4)) reply.head = reply.head + random_.between(1, 2000);
     if (reply.blocks.empty()) return;
     const size_t from = random_.below(reply.blocks.size());
@@ -176,13 +176,13 @@ void Liar::forge(node::BlocksReply& reply) {
     }
 }
 
-bool Liar::betrays(const bft::Certificate& certificate) const {
+bool ByzantineNode::betrays(const bft::Certificate& certificate) const {
     return !own_votes_.contains(certificate.statement) &&
            std::ranges::any_of(certificate.signatures,
                                [this](const auto& it) { return it.first == self_; });
 }
 
-void Liar::remember(const bft::Certificate& certificate) {
+void ByzantineNode::remember(const bft::Certificate& certificate) {
     const Statement& statement = certificate.statement;
     if (statement.kind != StatementKind::notarize) return;
     const auto at = std::ranges::find_if(proposals_, [&](const bft::Proposal& one) {
@@ -193,7 +193,7 @@ void Liar::remember(const bft::Certificate& certificate) {
     if (notarized_.size() > replayable_max) notarized_.pop_front();
 }
 
-Buffer Liar::on_incoming(Buffer message) {
+Buffer ByzantineNode::on_incoming(Buffer message) {
     if (message->empty() || message->front() != tag_) return message;
     auto body = bft::decode(ByteView(*message).subspan(1));
     if (!body) return message;
@@ -216,7 +216,7 @@ Buffer Liar::on_incoming(Buffer message) {
     return this->message(*body);
 }
 
-void Liar::rewrite(bft::Body body, NodeId to, std::vector<Buffer>& out) {
+void ByzantineNode::rewrite(bft::Body body, NodeId to, std::vector<Buffer>& out) {
     const bool exaggerates = random_.chance(exaggerates_, 100);
     std::visit(
         Overload{
@@ -258,7 +258,7 @@ void Liar::rewrite(bft::Body body, NodeId to, std::vector<Buffer>& out) {
         body);
 }
 
-const bft::Proposal* Liar::some_older(bft::Place place, Random& random) const {
+const bft::Proposal* ByzantineNode::some_older(bft::Place place, Random& random) const {
     if (proposals_.empty()) return nullptr;
     const bft::Proposal& it = proposals_[some_recent(proposals_.size(), random)];
     return it.place.epoch == place.epoch && it.place.view < place.view ? &it : nullptr;
@@ -266,7 +266,7 @@ const bft::Proposal* Liar::some_older(bft::Place place, Random& random) const {
 
 // Another payload, or a proposal that does not follow its parent. All get the same one, which may
 // reach a quorum, or each gets another one.
-void Liar::forge_proposal(bft::Propose propose, NodeId to, std::vector<Buffer>& out) {
+void ByzantineNode::forge_proposal(bft::Propose propose, NodeId to, std::vector<Buffer>& out) {
     if (random_.chance(withholds_, 100)) propose.justification.clear();
     bft::Candidate& candidate = propose.candidate;
     const bool is_own =
@@ -310,7 +310,7 @@ void Liar::forge_proposal(bft::Propose propose, NodeId to, std::vector<Buffer>& 
     out.push_back(message(propose));
 }
 
-Hash32 Liar::some_digest(const Statement& beside) {
+Hash32 ByzantineNode::some_digest(const Statement& beside) {
     if (!beside.digest.is_zero()) seen_digests_.push_back(beside.digest);
     if (seen_digests_.size() > replayable_max) seen_digests_.pop_front();
     if (!seen_digests_.empty() && random_.chance(3, 4))
@@ -320,7 +320,7 @@ Hash32 Liar::some_digest(const Statement& beside) {
     return made;
 }
 
-void Liar::forge_vote(const bft::Vote& vote, std::vector<Buffer>& out) {
+void ByzantineNode::forge_vote(const bft::Vote& vote, std::vector<Buffer>& out) {
     const Statement& statement = vote.signed_statement.statement;
     const Hash32 other = some_digest(statement);
     if (!random_.chance(withholds_, 100)) out.push_back(message(vote));
@@ -338,11 +338,11 @@ void Liar::forge_vote(const bft::Vote& vote, std::vector<Buffer>& out) {
     }
 }
 
-Buffer Liar::message(const bft::Body& body) const {
+Buffer ByzantineNode::message(const bft::Body& body) const {
     return node::encode_message(node::EngineMessage{*bft::encode(body)});
 }
 
-chain::SignedStatement Liar::sign_statement(const Statement& statement) const {
+chain::SignedStatement ByzantineNode::sign_statement(const Statement& statement) const {
     return {statement, key_.sign(chain::statement_bytes(genesis_, statement))};
 }
 

@@ -16,11 +16,11 @@
 
 namespace holdfast::sim {
 
-class Liar {
+class ByzantineNode {
   public:
     /// `which` distinguishes a node from its twin. `store` is its node's, and outlives it.
-    Liar(const Plan& plan, const Hash32& genesis, NodeId self, uint64_t which,
-         const env::StateView& store);
+    ByzantineNode(const Plan& plan, const Hash32& genesis, NodeId self, uint64_t which,
+                  const env::StateView& store);
 
     /// What `to` gets instead of this message, as node/shared/messages.h encodes it.
     std::vector<Buffer> instead_of(NodeId to, const Buffer& message);

@@ -13,7 +13,7 @@ constexpr uint64_t far = 5000;
 }  // namespace
 
 // For another block, with another signer, for a height that no node has reached, or badly signed.
-void Liar::forge(chain::Attestation& attestation) {
+void ByzantineNode::forge(chain::Attestation& attestation) {
     switch (random_.below(4)) {
         case 0:
             attestation.block_hash.bytes[0] ^= 1;
@@ -32,7 +32,7 @@ void Liar::forge(chain::Attestation& attestation) {
 }
 
 // With a bad signature, one too few, one twice, or for a block that no node attested.
-void Liar::forge(chain::Certificate& certificate) {
+void ByzantineNode::forge(chain::Certificate& certificate) {
     auto& signatures = certificate.signatures;
     if (signatures.empty()) return;
     switch (random_.below(4)) {
@@ -52,7 +52,7 @@ void Liar::forge(chain::Certificate& certificate) {
 }
 
 // Valid, but for a block that no node has.
-void Liar::attest_another(chain::Attestation& attestation, uint64_t version) const {
+void ByzantineNode::attest_another(chain::Attestation& attestation, uint64_t version) const {
     const auto members = ledger::reader_at_head(store_).members(attestation.height.previous());
     if (!members) return;
     attestation.block_hash.bytes[1] ^= static_cast<uint8_t>(version);
@@ -61,7 +61,7 @@ void Liar::attest_another(chain::Attestation& attestation, uint64_t version) con
     if (version > 1) HF_SOMETIMES("sim.second_false_attestation");
 }
 
-void Liar::add_versions(NodeId to, const Buffer& message, std::vector<Buffer>& out) {
+void ByzantineNode::add_versions(NodeId to, const Buffer& message, std::vector<Buffer>& out) {
     if (!random_.chance(1, 3)) return;
     if (const Buffer earlier = std::exchange(last_version_[to], {})) out.push_back(earlier);
     for (uint64_t version = random_.between(1, 1 + more_lies_); version > 0; --version) {
@@ -79,7 +79,7 @@ void Liar::add_versions(NodeId to, const Buffer& message, std::vector<Buffer>& o
     }
 }
 
-bool Liar::forge_node_message(node::Message& message) {
+bool ByzantineNode::forge_node_message(node::Message& message) {
     if (!random_.chance(forges_, 100)) return false;
     const auto cut = [this](ByteView bytes) {
         return bytes.first(random_.below(bytes.size() + 1));

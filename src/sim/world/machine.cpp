@@ -32,7 +32,7 @@ Machine::Machine(Surroundings& around, NodeId id, Twin twin)
     if (twin == Twin::none)
         around_.network.plug(id_, *this);
     else
-        liar_.emplace(around.plan, around.genesis_hash, id, number(), store_disk_);
+        byzantine_node_.emplace(around.plan, around.genesis_hash, id, number(), store_disk_);
 }
 
 Machine::~Machine() = default;

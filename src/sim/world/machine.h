@@ -94,7 +94,9 @@ class Machine final : public Socket {
     /// Which of a dishonest member's two nodes it is.
     [[nodiscard]] Twin twin() const { return twin_; }
     /// It forges the node's messages; null if the node is honest.
-    [[nodiscard]] Liar* liar() { return liar_ ? &*liar_ : nullptr; }
+    [[nodiscard]] ByzantineNode* byzantine_node() {
+        return byzantine_node_ ? &*byzantine_node_ : nullptr;
+    }
     /// Honest peers talk to only one of two twins; dishonest members talk to each other.
     [[nodiscard]] bool talks_to(NodeId peer) const;
     /// The peer's address for this machine, and this machine's address for the peer.
@@ -166,7 +168,7 @@ class Machine final : public Socket {
     Surroundings& around_;
     NodeId id_;
     Twin twin_;
-    std::optional<Liar> liar_;
+    std::optional<ByzantineNode> byzantine_node_;
     VirtualClock clock_;
     JournalDisk journal_disk_;
     StoreDisk store_disk_;

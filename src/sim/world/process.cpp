@@ -206,10 +206,11 @@ void Process::send(NodeId to, env::Priority priority, Buffer message) {
         return around_.elsewhere(machine_, to, message);
     }
     if (selfish_ && !selfish_->may_send(to, message)) return;
-    Liar* liar = machine_.liar();
-    if (liar == nullptr) return dispatch(to, priority, std::move(message));
+    ByzantineNode* byzantine_node = machine_.byzantine_node();
+    if (byzantine_node == nullptr) return dispatch(to, priority, std::move(message));
     if (!machine_.talks_to(to)) return;
-    for (Buffer& other : liar->instead_of(to, message)) dispatch(to, priority, std::move(other));
+    for (Buffer& other : byzantine_node->instead_of(to, message))
+        dispatch(to, priority, std::move(other));
 }
 
 // An old program neither sends nor reads what is newer than itself.
@@ -223,8 +224,9 @@ void Process::receive_message(NodeId from, const Buffer& message) {
     if (selfish_ && selfish_->on_incoming(*message))
         for (auto& [to, held] : selfish_->take_held())
             dispatch(to, env::Priority::consensus, std::move(held));
-    Liar* liar = machine_.liar();
-    const Buffer incoming = liar == nullptr ? message : liar->on_incoming(message);
+    ByzantineNode* byzantine_node = machine_.byzantine_node();
+    const Buffer incoming =
+        byzantine_node == nullptr ? message : byzantine_node->on_incoming(message);
     if (!incoming) return;
     // Only now and then, because decoding takes as long as handling.
     constexpr uint64_t every = 16;

@@ -8,9 +8,9 @@ namespace {
 
 constexpr NodeId honest{1}, dishonest{2};
 
-class StageWithALiar final : public Stage {
+class ByzantineStage final : public Stage {
   public:
-    StageWithALiar() { plan_.liars = uint64_t{1} << (dishonest.value - 1); }
+    ByzantineStage() { plan_.byzantine = uint64_t{1} << (dishonest.value - 1); }
     [[nodiscard]] const Plan& plan() const override { return plan_; }
     [[nodiscard]] const chain::Genesis& genesis() const override { return genesis_; }
     [[nodiscard]] Duration now() const override { return {}; }
@@ -38,7 +38,7 @@ class Starts final : public Checker {
 };
 
 TEST(Watch, ReportsNoStartOfADishonestNode) {
-    const StageWithALiar stage;
+    const ByzantineStage stage;
     std::vector<NodeId> seen;
     Watch watch(stage, nullptr, {});
     watch.add(std::make_unique<Starts>(seen));
