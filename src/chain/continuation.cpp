@@ -9,7 +9,7 @@
 namespace holdfast::chain {
 namespace {
 
-uint64_t blocks_between(const Continuation& it) {
+uint64_t blocks_between(const Recovery& it) {
     const uint64_t after = it.height - it.certified;
     return after == 0 ? 0 : after - 1;
 }
@@ -22,7 +22,7 @@ std::string ids_of(const std::vector<Member>& members) {
 }
 
 /// The first error that does not depend on the approvals; null if there is none.
-const char* validation_error(const Continuation& it) {
+const char* validation_error(const Recovery& it) {
     if (it.members.members.empty()) return "it leaves nobody";
     if (it.certified > it.height) return "its blocks are in no order";
     const size_t hashes = it.between.size();
@@ -37,18 +37,18 @@ const char* validation_error(const Continuation& it) {
 
 }  // namespace
 
-Hash32 Continuation::name() const {
+Hash32 Recovery::name() const {
     Writer out;
     out.text("holdfast/continuation");
     terms(out, *this);
     return crypto::sha256(out.take());
 }
 
-bool is_restart(const Continuation& continuation) {
-    return continuation.lost.empty();
+bool is_restart(const Recovery& recovery) {
+    return recovery.lost.empty();
 }
 
-std::string Continuation::text() const {
+std::string Recovery::text() const {
     if (is_restart(*this))
         return fmt::format(
             "Ledger {}: restart from the backup of block {} {} with the members {}. All later "
@@ -62,69 +62,69 @@ std::string Continuation::text() const {
         ids_of(lost), to_hex0x(name().view()));
 }
 
-std::optional<Hash32> Continuation::block_at(Height number) const {
+std::optional<Hash32> Recovery::block_at(Height number) const {
     if (number == height) return block;
     if (number <= certified || number > height) return std::nullopt;
     return between[number - certified - 1];
 }
 
-Status check_continuation(const Continuation& continuation, const Hash32& instance,
-                          const MemberSet& deciding, QuorumRule rule) {
-    if (continuation.instance != instance)
-        return fail(errc::continuation_invalid,
-                    fmt::format("{} goes on, and this is {}",
-                                to_hex0x(continuation.instance.view()), to_hex0x(instance.view())));
-    if (const char* why_invalid = validation_error(continuation))
-        return fail(errc::continuation_invalid, why_invalid);
-    if (continuation.members.epoch <= deciding.epoch)
-        return fail(errc::continuation_invalid, "its members are no newer than those before them");
+Status check_recovery(const Recovery& recovery, const Hash32& instance, const MemberSet& deciding,
+                      QuorumRule rule) {
+    if (recovery.instance != instance)
+        return fail(errc::recovery_invalid,
+                    fmt::format("{} goes on, and this is {}", to_hex0x(recovery.instance.view()),
+                                to_hex0x(instance.view())));
+    if (const char* why_invalid = validation_error(recovery))
+        return fail(errc::recovery_invalid, why_invalid);
+    if (recovery.members.epoch <= deciding.epoch)
+        return fail(errc::recovery_invalid, "its members are no newer than those before them");
     const auto operators =
-        approving_operators(digest_of_text(continuation.text()), continuation.approvals, deciding);
+        approving_operators(digest_of_text(recovery.text()), recovery.approvals, deciding);
     if (are_enough(operators, deciding, rule)) return {};
     return fail(
-        errc::continuation_invalid,
+        errc::recovery_invalid,
         fmt::format("{} of the operators approve, and {} are needed", operators.size(),
                     rule == QuorumRule::majority ? "more than half of them"
                                                  : "those of more than two thirds of the weight"));
 }
 
-Hash32 instance_at(const Continuations& all, Height height, const Hash32& genesis) {
+Hash32 instance_at(const Recoveries& all, Height height, const Hash32& genesis) {
     Hash32 instance = genesis;
-    for (const Continuation& one : all)
+    for (const Recovery& one : all)
         if (one.height < height) instance = one.name();
     return instance;
 }
 
-const Continuation* last_before(const Continuations& all, Height height) {
-    const Continuation* found = nullptr;
-    for (const Continuation& one : all)
+const Recovery* last_before(const Recoveries& all, Height height) {
+    const Recovery* found = nullptr;
+    for (const Recovery& one : all)
         if (one.height.next() == height) found = &one;
     return found;
 }
 
-Continuations before(const Continuations& all, Height height) {
-    Continuations found;
+Recoveries before(const Recoveries& all, Height height) {
+    Recoveries found;
     std::ranges::copy_if(all, std::back_inserter(found),
-                         [height](const Continuation& one) { return one.height < height; });
+                         [height](const Recovery& one) { return one.height < height; });
     return found;
 }
 
-Bytes encode_continuations(const Continuations& all) {
+Bytes encode_recoveries(const Recoveries& all) {
     Writer out;
-    out.list(all, continuations_max);
+    out.list(all, recoveries_max);
     return out.take();
 }
 
-Result<Continuations> decode_continuations(ByteView bytes) {
+Result<Recoveries> decode_recoveries(ByteView bytes) {
     Reader in(bytes);
-    Continuations all;
-    in.list(all, continuations_max);
+    Recoveries all;
+    in.list(all, recoveries_max);
     TRY(in.finish());
     for (size_t i = 0; i < all.size(); ++i) {
         if (const char* why_invalid = validation_error(all[i]))
-            return fail(errc::continuation_invalid, why_invalid);
+            return fail(errc::recovery_invalid, why_invalid);
         if (i > 0 && (all[i].instance != all[i - 1].name() || all[i].height < all[i - 1].height))
-            return fail(errc::continuation_invalid, "one does not follow the other");
+            return fail(errc::recovery_invalid, "one does not follow the other");
     }
     return all;
 }

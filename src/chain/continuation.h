@@ -12,10 +12,10 @@ namespace holdfast::chain {
 
 namespace errc {
 /// For another ledger, malformed, or without enough approvals of operators.
-inline constexpr Errc continuation_invalid{"continuation.invalid"};
+inline constexpr Errc recovery_invalid{"continuation.invalid"};
 }  // namespace errc
 
-struct Continuation {
+struct Recovery {
     Hash32 instance;   ///< what recovers: the hash of genesis, or the name of the recovery before
     Height certified;  ///< the newest certified block: the operators after it decide
     Height height;     ///< the last block from before...
@@ -24,7 +24,7 @@ struct Continuation {
     MemberSet members;            ///< in force from there on
     std::vector<Member> lost;     ///< given up, by ascending id
     std::vector<crypto::RecoverableSignature> approvals;
-    bool operator==(const Continuation&) const = default;
+    bool operator==(const Recovery&) const = default;
 
     /// The hash of everything except the approvals.
     [[nodiscard]] Hash32 name() const;
@@ -35,27 +35,27 @@ struct Continuation {
 };
 
 /// The recoveries of one ledger, the oldest first.
-using Continuations = std::vector<Continuation>;
-inline constexpr size_t continuations_max = 64;
+using Recoveries = std::vector<Recovery>;
+inline constexpr size_t recoveries_max = 64;
 /// The most blocks without a certificate.
 inline constexpr size_t uncertified_max = 1 << 16;
 
 /// Whether the operators of `deciding`, the members in force after block `certified`, approved this
-/// recovery of `instance`. Errors: errc::continuation_invalid.
-Status check_continuation(const Continuation& continuation, const Hash32& instance,
-                          const MemberSet& deciding, QuorumRule rule);
+/// recovery of `instance`. Errors: errc::recovery_invalid.
+Status check_recovery(const Recovery& recovery, const Hash32& instance, const MemberSet& deciding,
+                      QuorumRule rule);
 /// The instance that signatures about block `height` contain.
-Hash32 instance_at(const Continuations& all, Height height, const Hash32& genesis);
+Hash32 instance_at(const Recoveries& all, Height height, const Hash32& genesis);
 
 /// The recovery whose last block is directly below `height`: the newest, if there are several, and
 /// null if there is none.
-const Continuation* last_before(const Continuations& all, Height height);
+const Recovery* last_before(const Recoveries& all, Height height);
 
 /// The recoveries whose last block is below `height`.
-Continuations before(const Continuations& all, Height height);
+Recoveries before(const Recoveries& all, Height height);
 
 /// Everything except the approvals.
-void terms(auto& codec, Like<Continuation> auto& it) {
+void terms(auto& codec, Like<Recovery> auto& it) {
     codec(it.instance, it.certified, it.height, it.block);
     codec.list(it.between, uncertified_max);
     codec(it.members);
@@ -64,12 +64,12 @@ void terms(auto& codec, Like<Continuation> auto& it) {
     codec.list(it.lost, members_max);
     codec.expect([&] { return epoch == 0 && is_ascending(it.lost, &Member::id); });
 }
-void fields(auto& codec, Like<Continuation> auto& it) {
+void fields(auto& codec, Like<Recovery> auto& it) {
     terms(codec, it);
     codec.list(it.approvals, members_max, [&](auto& one) { codec(one.r, one.s, one.y_parity); });
 }
-Bytes encode_continuations(const Continuations& all);
-/// Each must follow from the one before. Errors: codec_errc, errc::continuation_invalid.
-Result<Continuations> decode_continuations(ByteView bytes);
+Bytes encode_recoveries(const Recoveries& all);
+/// Each must follow from the one before. Errors: codec_errc, errc::recovery_invalid.
+Result<Recoveries> decode_recoveries(ByteView bytes);
 
 }  // namespace holdfast::chain

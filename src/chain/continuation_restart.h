@@ -11,6 +11,6 @@
 namespace holdfast::chain {
 
 /// `between` ends with a random number, so that two restarts from one backup differ.
-bool is_restart(const Continuation& continuation);
+bool is_restart(const Recovery& recovery);
 
 }  // namespace holdfast::chain

@@ -14,9 +14,9 @@ Certificate certificate_of(const CertifiedHeader& block) {
 // Applies the recoveries below a block, each approved by the operators before it.
 Status MemberHistory::go_on_to(Height height) {
     while (!ahead_.empty() && ahead_.front().height < height) {
-        const Continuation next = std::move(ahead_.front());
+        const Recovery next = std::move(ahead_.front());
         ahead_.erase(ahead_.begin());
-        TRY(check_continuation(next, instance_, members_, rule_));
+        TRY(check_recovery(next, instance_, members_, rule_));
         members_ = next.members;
         at_ = next.height;
         instance_ = next.name();
@@ -24,20 +24,20 @@ Status MemberHistory::go_on_to(Height height) {
     return {};
 }
 
-const Continuation* MemberHistory::recovery_after(const Header& header) const {
-    const Continuation* found = last_before(ahead_, header.number.next());
+const Recovery* MemberHistory::recovery_after(const Header& header) const {
+    const Recovery* found = last_before(ahead_, header.number.next());
     return found != nullptr && found->block == header_hash(header) ? found : nullptr;
 }
 
 bool MemberHistory::are_members_after(const Header& header, const MemberSet& members) const {
-    if (const Continuation* next = recovery_after(header)) return next->members == members;
+    if (const Recovery* next = recovery_after(header)) return next->members == members;
     const auto extra = extra_of(header);
     return extra && extra->next_members_hash == members.hash();
 }
 
 const MemberSet& MemberHistory::members_at(Height height) const {
     const MemberSet* found = &members_;
-    for (const Continuation& one : ahead_)
+    for (const Recovery& one : ahead_)
         if (one.height < height) found = &one.members;
     return *found;
 }

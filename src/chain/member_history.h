@@ -37,18 +37,18 @@ void fields(auto& codec, Like<MemberChange> auto& it) {
 /// Follows the changes of members. Each must be attested by the set before it.
 class MemberHistory {
   public:
-    /// `trusted` is in force after block `at`. `continuations` are the recoveries of `instance`
+    /// `trusted` is in force after block `at`. `recoveries` are those of `instance`
     /// from there on.
     MemberHistory(MemberSet trusted, Height at, const Hash32& instance, QuorumRule rule,
-                  Continuations continuations = {})
+                  Recoveries recoveries = {})
         : members_(std::move(trusted)),
           at_(at),
           instance_(instance),
           rule_(rule),
-          ahead_(std::move(continuations)) {}
+          ahead_(std::move(recoveries)) {}
 
     /// Follows the next change. An error changes nothing. Errors: those of certificate.h,
-    /// errc::proof_order, errc::proof_other_members, errc::continuation_invalid.
+    /// errc::proof_order, errc::proof_other_members, errc::recovery_invalid.
     Status follow(const MemberChange& change);
     /// Whether the newest set attested this block, which must be above the followed changes. If a
     /// change was left out, the signatures contain another epoch and fail. Errors: as above.
@@ -68,13 +68,13 @@ class MemberHistory {
     Status go_on_to(Height height);
     [[nodiscard]] Status check_here(const CertifiedHeader& block) const;
     /// The recovery that starts after this block; the last, if there are several.
-    [[nodiscard]] const Continuation* recovery_after(const Header& header) const;
+    [[nodiscard]] const Recovery* recovery_after(const Header& header) const;
 
     MemberSet members_;
     Height at_;
     Hash32 instance_;
     QuorumRule rule_;
-    Continuations ahead_;
+    Recoveries ahead_;
 };
 
 }  // namespace holdfast::chain

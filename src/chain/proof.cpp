@@ -85,17 +85,17 @@ Status follow_all(MemberHistory& history, const std::vector<MemberChange>& chang
 /// Checks the signatures of the members that the history leads to.
 Status check_signers(const Proof& proof, const Hash32& genesis, Proven& proven) {
     MemberHistory history(proof.genesis.members, Height(0), genesis, proof.genesis.quorum_rule(),
-                          proof.continuations);
+                          proof.recoveries);
     TRY(follow_all(history, proof.history));
     // Later recoveries say nothing about the block, so its proof may not contain them. With one
     // that starts after the block, the history would accept it whatever its signatures are.
-    if (std::ranges::any_of(proof.continuations, [&](const Continuation& one) {
+    if (std::ranges::any_of(proof.recoveries, [&](const Recovery& one) {
             return one.height >= proof.block.header.number;
         }))
         return fail(errc::proof_order, "a continuation after the block in question");
     if (auto good = history.check(proof.block); !good)
         return fail_at(fmt::format("block {}", proof.block.header.number), good.error());
-    proven.continuations = proof.continuations;
+    proven.recoveries = proof.recoveries;
     proven.members = history.members_at(proof.block.header.number);
     for (const auto& [signer, signature] : proof.block.signatures)
         proven.signed_weight += proven.members.find(signer)->weight;
@@ -104,7 +104,7 @@ Status check_signers(const Proof& proof, const Hash32& genesis, Proven& proven) 
 
 /// Signatures do not count here, so there may be none.
 Status check_work(const Proof& proof, const CheckBurial& check_burial, Proven& proven) {
-    if (!proof.work || !proof.history.empty() || !proof.continuations.empty() ||
+    if (!proof.work || !proof.history.empty() || !proof.recoveries.empty() ||
         !proof.block.signatures.empty())
         return fail(errc::proof_invalid, "work decides in this ledger, and nothing else");
     if (!check_burial) return fail(errc::proof_invalid, "nobody is here who can judge work");
@@ -149,7 +149,7 @@ Result<Proven> check_proof(const Proof& proof, const Hash32& genesis,
                   .time_ms = extra->time_ms,
                   .members = {},
                   .changes = proof.history.size(),
-                  .continuations = {},
+                  .recoveries = {},
                   .signers = proof.block.signatures.size(),
                   .signed_weight = 0,
                   .work = {},

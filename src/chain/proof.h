@@ -59,7 +59,7 @@ using CheckBurial =
 struct Proof {
     Genesis genesis;
     std::vector<MemberChange> history;  ///< every change before `block`, the oldest first
-    Continuations continuations;        ///< recoveries of the ledger after a lost quorum
+    Recoveries recoveries;              ///< recoveries of the ledger after a lost quorum
     CertifiedHeader block;              ///< without signatures with proof of work...
     std::optional<Burial> work;         ///< ...and this instead
     Claim claim;
@@ -95,7 +95,7 @@ struct Proven {
     WallMillis time_ms = 0;
     MemberSet members;  ///< that certified the block
     size_t changes = 0;
-    Continuations continuations;  ///< recoveries in the history, approved by operators
+    Recoveries recoveries;  ///< recoveries in the history, approved by operators
     size_t signers = 0;
     uint64_t signed_weight = 0;
     std::optional<ProvenWork> work;  ///< with proof of work, where members do not count

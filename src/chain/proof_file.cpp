@@ -65,13 +65,13 @@ class ProofReader {
                 result.history.push_back(change(item));
             }
         if (json.find("continuations") != nullptr) {
-            auto all = decode_continuations(bytes_of(json, "continuations"));
+            auto all = decode_recoveries(bytes_of(json, "continuations"));
             if (!all)
                 refuse("continuations:", describe(all.error()));
             else if (all->empty())
                 refuse("continuations", "are none");
             else
-                result.continuations = std::move(*all);
+                result.recoveries = std::move(*all);
         }
         if (const Json* tree = take(json, "block", Json::Kind::object)) {
             want_fields(*tree, "block", {"header", "extraPreimage", "signatures"});
@@ -274,18 +274,17 @@ std::string proof_to_json(const Proof& proof) {
         if (!history.empty()) history += ',';
         history += '\n' + to_json(change);
     }
-    const std::string continuations =
-        proof.continuations.empty()
-            ? std::string()
-            : fmt::format("\"continuations\": {},\n",
-                          hex_text(encode_continuations(proof.continuations)));
+    const std::string recoveries = proof.recoveries.empty()
+                                       ? std::string()
+                                       : fmt::format("\"continuations\": {},\n",
+                                                     hex_text(encode_recoveries(proof.recoveries)));
     const std::string work =
         proof.work ? fmt::format("\"work\": {},\n", to_json(*proof.work)) : std::string();
     return fmt::format(
         "{{\"format\": \"{}\",\n\"genesis\": {},\n\"history\": [{}],\n{}\"block\": "
         "{},\n{}\"claim\": "
         "{}}}\n",
-        proof_format, genesis, history, continuations, to_json(proof.block), work,
+        proof_format, genesis, history, recoveries, to_json(proof.block), work,
         to_json(proof.claim));
 }
 

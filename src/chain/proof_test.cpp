@@ -252,18 +252,18 @@ Proof proof_before_recovery(const std::vector<uint64_t>& signers) {
     Proof proof = recovered.proof(recovered.account_claim(recovered.rich));
     proof.history.clear();
     const Header& last = proof.block.header;
-    Continuation next{.instance = genesis_hash(recovered.genesis),
-                      .certified = last.number,
-                      .height = last.number,
-                      .block = header_hash(last),
-                      .between = {},
-                      .members = {.epoch = 1, .members = {members.begin(), members.end() - 1}},
-                      .lost = {members.back()},
-                      .approvals = {}};
+    Recovery next{.instance = genesis_hash(recovered.genesis),
+                  .certified = last.number,
+                  .height = last.number,
+                  .block = header_hash(last),
+                  .between = {},
+                  .members = {.epoch = 1, .members = {members.begin(), members.end() - 1}},
+                  .lost = {members.back()},
+                  .approvals = {}};
     for (const Member& member : members)
         next.approvals.push_back(
             crypto::sign(digest_of_text(next.text()), operator_key(member)).value());
-    proof.continuations = {next};
+    proof.recoveries = {next};
     proof.block.signatures = recovered.sign(last, 0, signers);
     return proof;
 }
@@ -276,7 +276,7 @@ TEST(Proof, ARecoveryAfterTheBlockReplacesNoSignatures) {
         const auto proven = check_proof(proof, genesis);
         ASSERT_FALSE(proven);
         EXPECT_EQ(proven.error().code, errc::proof_order) << signers.size();
-        proof.continuations.clear();
+        proof.recoveries.clear();
         EXPECT_EQ(check_proof(proof, genesis).has_value(), signers.size() == 3);
     }
 }

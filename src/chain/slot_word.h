@@ -27,7 +27,7 @@ Result<StorageProof> decode_storage_proof(ByteView bytes);
 /// A change of the members of a ledger that is followed: the known set, and what replaced it.
 struct MemberStep {
     MemberSet members;
-    std::variant<MemberChange, Continuation> next;
+    std::variant<MemberChange, Recovery> next;
     bool operator==(const MemberStep&) const = default;
 };
 Bytes encode(const MemberStep& step);

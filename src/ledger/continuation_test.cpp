@@ -11,7 +11,7 @@ namespace {
 
 constexpr uint64_t members_count = 5;
 
-class ContinuationTest : public ::testing::Test {
+class RecoveryTest : public ::testing::Test {
   protected:
     static void grow(TestChain& chain, uint64_t upto, uint64_t payer = 0) {
         while (chain.ledger().head() < Height(upto)) {
@@ -21,19 +21,19 @@ class ContinuationTest : public ::testing::Test {
         }
     }
     /// A recovery after the newest block of `chain`, without the members in `lost`.
-    static chain::Continuation after(const TestChain& chain, std::vector<uint64_t> lost,
-                                     const std::vector<uint64_t>& approving) {
+    static chain::Recovery after(const TestChain& chain, std::vector<uint64_t> lost,
+                                 const std::vector<uint64_t>& approving) {
         const Reader reader = chain.reader();
-        const chain::Continuations all = continuations(reader.view());
+        const chain::Recoveries all = recoveries(reader.view());
         const chain::MemberSet before = *reader.members(reader.head());
-        chain::Continuation next{.instance = all.empty() ? reader.genesis() : all.back().name(),
-                                 .certified = reader.certified(),
-                                 .height = reader.head(),
-                                 .block = *reader.block_hash(reader.head()),
-                                 .between = {},
-                                 .members = {.epoch = before.epoch + 1, .members = {}},
-                                 .lost = {},
-                                 .approvals = {}};
+        chain::Recovery next{.instance = all.empty() ? reader.genesis() : all.back().name(),
+                             .certified = reader.certified(),
+                             .height = reader.head(),
+                             .block = *reader.block_hash(reader.head()),
+                             .between = {},
+                             .members = {.epoch = before.epoch + 1, .members = {}},
+                             .lost = {},
+                             .approvals = {}};
         for (Height height = next.certified.next(); height < next.height; ++height)
             next.between.push_back(*reader.block_hash(height));
         for (const chain::Member& member : before.members)
@@ -53,7 +53,7 @@ class ContinuationTest : public ::testing::Test {
     TestChain survivor_{make_genesis(8, members_count)}, late_{make_genesis(8, members_count)};
 };
 
-TEST_F(ContinuationTest, GoesOnFromItsNewestBlock) {
+TEST_F(RecoveryTest, GoesOnFromItsNewestBlock) {
     grow(survivor_, 6);
     certify(survivor_, 1, 4);
     const auto next = after(survivor_, {3, 4, 5}, {1, 2, 3});
@@ -72,7 +72,7 @@ TEST_F(ContinuationTest, GoesOnFromItsNewestBlock) {
 }
 
 // Its last block from before names the old members, so only the operators' approval leads further.
-TEST_F(ContinuationTest, OthersFollowItAfterACertifiedBlock) {
+TEST_F(RecoveryTest, OthersFollowItAfterACertifiedBlock) {
     grow(survivor_, 6);
     certify(survivor_, 1, 6);
     const auto next = after(survivor_, {3, 4, 5}, {1, 2, 3});
@@ -83,20 +83,20 @@ TEST_F(ContinuationTest, OthersFollowItAfterACertifiedBlock) {
     ASSERT_TRUE(steps);
     ASSERT_EQ(steps->size(), 1U);
     EXPECT_EQ(steps->front().height, Height(6));
-    const auto* step = std::get_if<chain::Continuation>(&steps->front().step.next);
+    const auto* step = std::get_if<chain::Recovery>(&steps->front().step.next);
     ASSERT_NE(step, nullptr);
     EXPECT_EQ(*step, next);
 }
 
-TEST_F(ContinuationTest, WantsMoreThanHalfOfTheOperators) {
+TEST_F(RecoveryTest, WantsMoreThanHalfOfTheOperators) {
     grow(survivor_, 3);
     auto next = after(survivor_, {4, 5}, {1, 2});
-    EXPECT_EQ(survivor_.ledger().adopt({next}).error().code, chain::errc::continuation_invalid);
+    EXPECT_EQ(survivor_.ledger().adopt({next}).error().code, chain::errc::recovery_invalid);
     next = after(survivor_, {4, 5}, {1, 2, 2, 7});  // one twice, and one by no operator
-    EXPECT_EQ(survivor_.ledger().adopt({next}).error().code, chain::errc::continuation_invalid);
+    EXPECT_EQ(survivor_.ledger().adopt({next}).error().code, chain::errc::recovery_invalid);
 }
 
-TEST_F(ContinuationTest, WhoIsBehindComesToTheSameBlockFirst) {
+TEST_F(RecoveryTest, WhoIsBehindComesToTheSameBlockFirst) {
     grow(survivor_, 6);
     grow(late_, 3);
     certify(late_, 1, 3);
@@ -115,7 +115,7 @@ TEST_F(ContinuationTest, WhoIsBehindComesToTheSameBlockFirst) {
     late_.expect_sound();
 }
 
-TEST_F(ContinuationTest, GivesUpWhatNobodyCertified) {
+TEST_F(RecoveryTest, GivesUpWhatNobodyCertified) {
     grow(survivor_, 4);
     grow(late_, 4);
     grow(late_, 7, 2);  // alone, with other blocks
@@ -128,7 +128,7 @@ TEST_F(ContinuationTest, GivesUpWhatNobodyCertified) {
     EXPECT_EQ(late_.ledger().head_block().hash, survivor_.ledger().head_block().hash);
 }
 
-TEST_F(ContinuationTest, NamesBothLedgersWhereBothWentOn) {
+TEST_F(RecoveryTest, NamesBothLedgersWhereBothWentOn) {
     grow(survivor_, 4);
     grow(late_, 6);
     certify(late_, 1, 5);
@@ -143,7 +143,7 @@ TEST_F(ContinuationTest, NamesBothLedgersWhereBothWentOn) {
 }
 
 // The other members certified another block at that height, and continued from there.
-TEST_F(ContinuationTest, NamesBothLedgersWhereAnOlderBlockDiffers) {
+TEST_F(RecoveryTest, NamesBothLedgersWhereAnOlderBlockDiffers) {
     grow(survivor_, 4);
     grow(late_, 4);
     certify(survivor_, 1, 3);
@@ -155,7 +155,7 @@ TEST_F(ContinuationTest, NamesBothLedgersWhereAnOlderBlockDiffers) {
     EXPECT_EQ(late_.ledger().head(), Height(5));
 }
 
-TEST_F(ContinuationTest, HappensTwice) {
+TEST_F(RecoveryTest, HappensTwice) {
     grow(survivor_, 4);
     grow(late_, 2);
     const auto first = after(survivor_, {4, 5}, {1, 2, 3});
@@ -178,7 +178,7 @@ TEST_F(ContinuationTest, HappensTwice) {
     survivor_.expect_sound();
 }
 
-TEST_F(ContinuationTest, ANewcomerFollowsItAcrossASnapshot) {
+TEST_F(RecoveryTest, ANewcomerFollowsItAcrossASnapshot) {
     grow(survivor_, 4);
     certify(survivor_, 1, 2);
     const auto next = after(survivor_, {3, 4, 5}, {1, 2, 3});
@@ -194,7 +194,7 @@ TEST_F(ContinuationTest, ANewcomerFollowsItAcrossASnapshot) {
     EXPECT_EQ(late_.ledger().head_block().hash, survivor_.ledger().head_block().hash);
 }
 
-TEST_F(ContinuationTest, ASnapshotOfAnotherInstanceIsRefused) {
+TEST_F(RecoveryTest, ASnapshotOfAnotherInstanceIsRefused) {
     grow(survivor_, 4);
     const auto next = after(survivor_, {3, 4, 5}, {1, 2, 3});
     grow(survivor_, 6);
@@ -204,7 +204,7 @@ TEST_F(ContinuationTest, ASnapshotOfAnotherInstanceIsRefused) {
 }
 
 // The last block of the old members is certified: sometimes by chance, and always after a restore.
-class ProofsAfterRecovery : public ContinuationTest {
+class ProofsAfterRecovery : public RecoveryTest {
   protected:
     /// Block 4 is the last one of the old members. `changes`: it also changes the members.
     void recover_at_a_certified_block(bool changes) {
@@ -233,7 +233,7 @@ class ProofsAfterRecovery : public ContinuationTest {
         std::ranges::reverse(*history);
         const chain::Proof proof{.genesis = chain.genesis(),
                                  .history = *history,
-                                 .continuations = continuations(reader.view()),
+                                 .recoveries = recoveries(reader.view()),
                                  .block = found->block,
                                  .claim = found->claim};
         const auto proven = chain::check_proof(proof, reader.genesis());
@@ -252,7 +252,7 @@ class ProofsAfterRecovery : public ContinuationTest {
                 std::visit([](const auto& next) { return next.members.hash(); }, step.step.next);
         }
     }
-    chain::Continuations decided_;
+    chain::Recoveries decided_;
 };
 
 TEST_F(ProofsAfterRecovery, HoldWhetherThatBlockChangedTheMembersOrNot) {
@@ -318,7 +318,7 @@ class RestartTest : public ProofsAfterRecovery {
     /// Restarts from the backup, and executes other blocks than before.
     void restart(uint8_t number) {
         survivor_.begin_again_from(env::copy_of(*backup_));
-        chain::Continuation next = after(survivor_, {}, {});
+        chain::Recovery next = after(survivor_, {}, {});
         next.between.push_back(Hash32{{number}});
         for (const uint64_t id : {1U, 2U, 3U})
             next.approvals.push_back(
@@ -349,7 +349,7 @@ TEST_F(RestartTest, NothingThatWasSignedBeforeCountsAfterwards) {
     EXPECT_FALSE(history.check(discarded));
     EXPECT_FALSE(chain::check_proof({.genesis = survivor_.genesis(),
                                      .history = {},
-                                     .continuations = decided_,
+                                     .recoveries = decided_,
                                      .block = claimed.block,
                                      .claim = claimed.claim},
                                     genesis));
@@ -369,10 +369,10 @@ TEST_F(RestartTest, TwoFromOneBackupDiffer) {
 
 TEST_F(RestartTest, WantsItsNumberAndItsOperators) {
     survivor_.begin_again_from(backup_);
-    chain::Continuation next = after(survivor_, {}, {1, 2, 3});
-    EXPECT_EQ(survivor_.ledger().adopt({next}).error().code, chain::errc::continuation_invalid);
+    chain::Recovery next = after(survivor_, {}, {1, 2, 3});
+    EXPECT_EQ(survivor_.ledger().adopt({next}).error().code, chain::errc::recovery_invalid);
     next.between.push_back(Hash32{{1}});
-    EXPECT_EQ(survivor_.ledger().adopt({next}).error().code, chain::errc::continuation_invalid)
+    EXPECT_EQ(survivor_.ledger().adopt({next}).error().code, chain::errc::recovery_invalid)
         << "the operators approved something else";
 }
 

@@ -111,9 +111,9 @@ U256 counted_here(const JournaledState& state, const Hash32& slot) {
 }
 
 /// The recoveries above `height`: no member set at or below it includes them.
-chain::Continuations beyond(const chain::Continuations& all, Height height) {
-    chain::Continuations rest;
-    for (const chain::Continuation& one : all)
+chain::Recoveries beyond(const chain::Recoveries& all, Height height) {
+    chain::Recoveries rest;
+    for (const chain::Recovery& one : all)
         if (one.height > height) rest.push_back(one);
     return rest;
 }
@@ -282,7 +282,7 @@ Executed Ledger::execute(const OrderedPayload& payload) {
                          context_of(genesis_, header, std::max(head_time_ms_, payload.time_ms)),
                          seed_from(head_.hash));
     state.expect(touched_by(payload.transactions));
-    begin_block(state, header, rules_, continuations_);
+    begin_block(state, header, rules_, recoveries_);
     if (payload.given) give(state, payload.given->accounts);
     U256 burnt_here;
     // The gas limit may be from older rules. Only a development network gives fields of a block.
@@ -428,7 +428,7 @@ void Ledger::begin_import() {
     import_ = std::make_unique<SnapshotImport>(
         store_, rules_,
         chain::MemberHistory(std::move(*members), trusted, rules_.genesis, genesis_.quorum_rule(),
-                             beyond(continuations_, trusted)));
+                             beyond(recoveries_, trusted)));
 }
 
 Status Ledger::import_history(const std::vector<chain::MemberChange>& changes) {

@@ -109,7 +109,7 @@ class Ledger {
     /// list. Removes later blocks that no quorum has certified. The caller must remove all that
     /// names the old instance, above all the engine's journal. Errors: errc::went_both_ways,
     /// chain::errc::continuation_*, errc::out_of_reach.
-    Status adopt(const chain::Continuations& all);
+    Status adopt(const chain::Recoveries& all);
     /// The last block of the old members, while the recovery after it is not in force yet;
     /// otherwise null. Until then, the node only follows, without a vote.
     [[nodiscard]] std::optional<Height> awaited() const;
@@ -169,8 +169,8 @@ class Ledger {
     U256 burnt_, issued_;
     Height undo_from_;  ///< there are no undo records below
     bool keeps_past_ = false;
-    chain::Continuations continuations_;
-    size_t continuations_held_ = 0;
+    chain::Recoveries recoveries_;
+    size_t recoveries_reached_ = 0;
     std::unique_ptr<LiveState> state_;
     std::unique_ptr<evm::CodeCache> codes_;
     std::unique_ptr<SnapshotImport> import_;

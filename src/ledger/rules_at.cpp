@@ -26,7 +26,7 @@ chain::Genesis genesis_at(const Reader& reader, const chain::Genesis& genesis, H
 
 Rules rules_at(const Reader& reader, const chain::Genesis& genesis, Height height) {
     Rules rules = rules_of(genesis, reader.genesis());
-    rules.genesis = chain::instance_at(continuations(reader.view()), height, reader.genesis());
+    rules.genesis = chain::instance_at(recoveries(reader.view()), height, reader.genesis());
     rules.set = rules_after(height.previous(), reader, genesis);
     if (height > reader.head()) return rules;
     const chain::Terms terms = terms_at(reader, genesis, height);

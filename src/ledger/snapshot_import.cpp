@@ -130,8 +130,8 @@ void install_history(env::StateStore& store, uint64_t changes) {
 /// ones decided on the recovery, and proofs need them.
 void keep_deciding_members(env::StateStore& store, const Plan& plan) {
     const Height height = plan.block.header.number;
-    const chain::Continuations all = continuations(store);
-    const auto recovery = std::ranges::find(all, height, &chain::Continuation::height);
+    const chain::Recoveries all = recoveries(store);
+    const auto recovery = std::ranges::find(all, height, &chain::Recovery::height);
     const auto brought = store.get(Column::meta, keys::members_at(height));
     if (recovery == all.end() || !brought) return;
     store.write(

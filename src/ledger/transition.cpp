@@ -184,7 +184,7 @@ RunResult run_call(Host& host, const Address& from, const Address& to, const U25
 }
 
 void begin_block(JournaledState& state, const chain::Header& header, const Rules& rules,
-                 const chain::Continuations& recoveries) {
+                 const chain::Recoveries& recoveries) {
     if (rules.set.runs_contracts()) {
         keep_parent_hash(state, header.parent_hash);
         if (rules.has_links()) put_native_code(state, links_address());
@@ -192,11 +192,11 @@ void begin_block(JournaledState& state, const chain::Header& header, const Rules
         count_standstill(state, rules);
         state.end_transaction();
     }
-    const chain::Continuation* last = chain::last_before(recoveries, header.number);
+    const chain::Recovery* last = chain::last_before(recoveries, header.number);
     if (last == nullptr) return;
-    for (const chain::Continuation& one : recoveries)
+    for (const chain::Recovery& one : recoveries)
         if (&one == last || (one.height == last->height && rules.set >= first_rules_seating_all))
-            seat_continuation(state, rules, one);
+            seat_recovered_members(state, rules, one);
     state.end_transaction();
 }
 

@@ -31,7 +31,7 @@ RunResult run_call(Host& host, const Address& from, const Address& to, const U25
 /// What happens before the first transaction of a block. `recoveries`: all of the ledger, or at
 /// least those right before this block.
 void begin_block(JournaledState& state, const chain::Header& header, const Rules& rules,
-                 const chain::Continuations& recoveries);
+                 const chain::Recoveries& recoveries);
 /// `gas_left`: the block's remaining gas.
 std::expected<Applied, Refusal> apply_transaction(JournaledState& state,
                                                   const chain::RecoveredTransaction& recovered,

@@ -165,7 +165,7 @@ Result<chain::RuleSet> LocalLedger::rules() {
 
 Result<bool> LocalLedger::has_gone_back() {
     const auto reader = TRY(read());
-    return !ledger::continuations(reader.view()).empty();
+    return !ledger::recoveries(reader.view()).empty();
 }
 
 Result<uint64_t> LocalLedger::decision() {

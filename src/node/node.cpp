@@ -17,7 +17,7 @@ constexpr std::string_view comes_after =
 std::optional<Context::Awaited> awaited_by(const env::StateView& store,
                                            const ledger::Ledger& ledger) {
     if (!ledger.awaited()) return std::nullopt;
-    for (const chain::Continuation& one : ledger::continuations(store))
+    for (const chain::Recovery& one : ledger::recoveries(store))
         if (one.height == ledger.awaited())
             return Context::Awaited{
                 .height = one.height, .block = one.block, .members = one.members.hash()};

@@ -91,8 +91,8 @@ Result<Frame> read_short(Reader in) {
 }  // namespace
 
 void write_frame(Bytes& to, const RecoveryNotice& went_on) {
-    put_header(to, 1 + went_on.continuations.size(), Kind::went_on);
-    append(to, went_on.continuations);
+    put_header(to, 1 + went_on.recoveries.size(), Kind::went_on);
+    append(to, went_on.recoveries);
 }
 
 void write_frame(Bytes& to, const Hello& hello) {

@@ -31,7 +31,7 @@ inline constexpr size_t frame_bytes_max = fragment_bytes_max + frame_overhead_by
 /// Sent before the hello by a node whose ledger recovered after a lost quorum: the recoveries
 /// (chain/continuation.h). A node that was away learns of them here.
 struct RecoveryNotice {
-    ByteView continuations;
+    ByteView recoveries;
 };
 inline constexpr size_t recovery_notice_bytes_max = size_t{1} << 20;
 

@@ -58,7 +58,7 @@ Output Session::connected(Instant now) {
                 .resume = std::nullopt};
     if (peer_) hello.resume = Hello::Resume{peer_->incarnation, peer_->received};
     Bytes bytes;
-    if (identity_.continuations) write_frame(bytes, RecoveryNotice{*identity_.continuations});
+    if (identity_.recoveries) write_frame(bytes, RecoveryNotice{*identity_.recoveries});
     write_frame(bytes, hello);
     Output out;
     out.frames.push_back(make_buffer(std::move(bytes)));
@@ -100,7 +100,7 @@ Status Session::on_frame(Instant now, ByteView body, Output& out) {
         return greeting ? on_hello(*hello, out) : fail(errc::unexpected, "a second hello");
     if (const auto* went_on = std::get_if<RecoveryNotice>(&*frame)) {
         if (!greeting || peer_recoveries_) return fail(errc::unexpected, "a greeting out of place");
-        peer_recoveries_ = make_buffer(to_bytes(went_on->continuations));
+        peer_recoveries_ = make_buffer(to_bytes(went_on->recoveries));
         return {};
     }
     if (greeting) return fail(errc::unexpected, "a frame before the hello");

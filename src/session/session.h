@@ -59,7 +59,7 @@ struct Identity {
     /// Random, and different for each process and session: a node that restarts a session with a
     /// peer remembers nothing of the earlier one.
     uint64_t incarnation = 0;
-    Buffer continuations = nullptr;  ///< the ledger's recoveries; null if none
+    Buffer recoveries = nullptr;  ///< the ledger's recoveries; null if none
 };
 
 /// What the caller must do after a call, in this order.

@@ -21,25 +21,25 @@ Bytes greeting_of(Session& session) {
 
 TEST(WentOnTest, who_was_away_is_told_how_the_ledger_went_on) {
     Identity newer = member_of(1, 10);
-    newer.continuations = make_buffer(Bytes(200'000, 7));
+    newer.recoveries = make_buffer(Bytes(200'000, 7));
     Session one(newer, NodeId(2), {}), away(member_of(2, 9), NodeId(1), {});
     greeting_of(away);
     const Output after_greeting = away.received(at_once, greeting_of(one));
     ASSERT_TRUE(after_greeting.close);
     EXPECT_EQ(after_greeting.close->code, errc::wrong_genesis);
     ASSERT_TRUE(after_greeting.went_on);
-    EXPECT_EQ(*after_greeting.went_on, *newer.continuations);
+    EXPECT_EQ(*after_greeting.went_on, *newer.recoveries);
 }
 
 TEST(WentOnTest, among_those_who_know_nobody_needs_to_hear_of_it) {
     Identity known = member_of(1, 10);
-    known.continuations = make_buffer(Bytes(200'000, 7));
+    known.recoveries = make_buffer(Bytes(200'000, 7));
     Session one(known, NodeId(2), {}), other(member_of(2, 10), NodeId(1), {});
     greeting_of(other);
     EXPECT_FALSE(other.received(at_once, greeting_of(one)).went_on);
     ASSERT_TRUE(other.is_connected());
     Bytes late;
-    write_frame(late, RecoveryNotice{*known.continuations});
+    write_frame(late, RecoveryNotice{*known.recoveries});
     const Output refused = other.received(at_once, late);
     ASSERT_TRUE(refused.close);
     EXPECT_EQ(refused.close->code, errc::frame_too_large) << "after the greeting";

@@ -368,8 +368,8 @@ Answer genesis(Service& service, const Call&) {
     out.object().key("hash").data(service.backend().genesis_hash());
     out.key("engine").text(chain::to_string(genesis->engine));
     out.key("genesis").raw(chain::genesis_to_json(*genesis));
-    if (const Buffer continuations = ledger::greeting(service.backend().reader().view()))
-        out.key("continuations").data(*continuations);
+    if (const Buffer recoveries = ledger::greeting(service.backend().reader().view()))
+        out.key("continuations").data(*recoveries);
     return out.end_object().take();
 }
 
@@ -382,8 +382,7 @@ Answer genesis_hash(Service& service, const Call&) {
 Answer recoveries(Service& service, const Call&) {
     JsonOut out;
     out.array();
-    for (const chain::Continuation& one :
-         ledger::continuations(service.backend().reader().view())) {
+    for (const chain::Recovery& one : ledger::recoveries(service.backend().reader().view())) {
         out.object().key("name").data(one.name());
         out.key("height").quantity(one.height.value);
         out.key("kind").text(chain::is_restart(one) ? "restart" : "recovery");

@@ -33,7 +33,7 @@ class SecondExecution {
         TRY(open());
         if (ledger_->head_block().hash != source.block_hash(Height{}))
             return fail(errc::export_differs, "block 0");
-        return ledger_->adopt(ledger::continuations(source.view()));
+        return ledger_->adopt(ledger::recoveries(source.view()));
     }
 
     Result<ledger::Executed> follow(const ledger::Reader& source, Height height) {
@@ -115,8 +115,8 @@ Result<boost::json::object> write_export(const ledger::Reader& source,
                               {"stateRoot", to_hex0x(last.header.state_root.view())},
                               {"accounts", accounts},
                               {"blocksLeftOut", source.head() - last.header.number}};
-    if (const auto all = ledger::continuations(source.view()); !all.empty())
-        facts["continuations"] = to_hex0x(chain::encode_continuations(all));
+    if (const auto all = ledger::recoveries(source.view()); !all.empty())
+        facts["continuations"] = to_hex0x(chain::encode_recoveries(all));
     return facts;
 }
 

@@ -6,17 +6,17 @@
 
 namespace holdfast::app {
 
-Result<chain::Continuations> recoveries_in(const boost::json::value& genesis) {
+Result<chain::Recoveries> recoveries_in(const boost::json::value& genesis) {
     if (!genesis.is_object()) return fail(errc::rpc_malformed, "the answer is no genesis");
     const auto bytes = from_hex(text_at(genesis, "/continuations"));
     TRY(check_json_types());
     if (!bytes) return fail(errc::rpc_malformed, "its recoveries are not in hex");
-    return bytes->empty() ? chain::Continuations{} : chain::decode_continuations(*bytes);
+    return bytes->empty() ? chain::Recoveries{} : chain::decode_recoveries(*bytes);
 }
 
-Result<chain::Continuations> ask_recoveries(const AskNode& ask) {
+Result<chain::Recoveries> ask_recoveries(const AskNode& ask) {
     auto answer = ask("holdfast_genesis", {});
-    if (!answer && answer.error().is(RpcFailure::unknown_method)) return chain::Continuations{};
+    if (!answer && answer.error().is(RpcFailure::unknown_method)) return chain::Recoveries{};
     return recoveries_in(TRY(std::move(answer)));
 }
 
@@ -25,7 +25,7 @@ Result<RecoveryNames> ask_recovery_names(const AskNode& ask) {
     RecoveryNames names{.all = {},
                         .is_of_older_node = !asked && asked.error().is(RpcFailure::unknown_method)};
     if (names.is_of_older_node) {
-        for (const chain::Continuation& one : TRY(ask_recoveries(ask)))
+        for (const chain::Recovery& one : TRY(ask_recoveries(ask)))
             names.all.push_back({.name = one.name(),
                                  .height = one.height.value,
                                  .is_restart = chain::is_restart(one)});

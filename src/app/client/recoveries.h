@@ -10,9 +10,9 @@
 namespace holdfast::app {
 
 /// From an answer to `holdfast_genesis`. Errors: errc::rpc_malformed, those of the encoding.
-Result<chain::Continuations> recoveries_in(const boost::json::value& genesis);
+Result<chain::Recoveries> recoveries_in(const boost::json::value& genesis);
 /// Nodes of other clients have none. Errors: rpc.*, those of the encoding.
-Result<chain::Continuations> ask_recoveries(const AskNode& ask);
+Result<chain::Recoveries> ask_recoveries(const AskNode& ask);
 
 struct RecoveryNames {
     struct One {

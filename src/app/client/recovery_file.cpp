@@ -28,7 +28,7 @@ void RecoveryFile::add(const crypto::RecoverableSignature& approval) {
 
 Result<crypto::RecoverableSignature> add_approval(RecoveryFile& file,
                                                   const crypto::AccountKey& key) {
-    const chain::Continuation& decision = file.decision();
+    const chain::Recovery& decision = file.decision();
     const Address account = account_of(key);
     const auto operates = [&](const std::vector<chain::Member>& members) {
         return std::ranges::find(members, account, &chain::Member::operator_account) !=
@@ -67,7 +67,7 @@ Result<RecoveryFile> read_recovery_file(const std::filesystem::path& file) {
     const auto encoded =
         plan != nullptr && plan->is_string() ? from_hex(plan->as_string()) : std::nullopt;
     if (!encoded) return malformed("the field `plan` is missing");
-    auto recovery = TRY(node::decode_recovery(*encoded));
+    auto recovery = TRY(node::decode_recovery_plan(*encoded));
     RecoveryFile content{.recovery = std::move(recovery)};
     if (const json::value* restarted = fields->if_contains("restarted")) {
         auto ids = json::try_value_to<std::vector<uint64_t>>(*restarted);

@@ -13,13 +13,13 @@ inline constexpr Errc recovery_no_operator{"recovery.no_operator"};  ///< not ev
 }  // namespace errc
 
 struct RecoveryFile {
-    node::Recovery recovery;
+    node::RecoveryPlan recovery;
     /// Members that used this plan to restart from a backup. None may use it twice: it may have
     /// voted since the first time.
     std::vector<uint64_t> restarted = {};
 
-    [[nodiscard]] chain::Continuation& decision() { return recovery.newest(); }
-    [[nodiscard]] const chain::Continuation& decision() const { return recovery.newest(); }
+    [[nodiscard]] chain::Recovery& decision() { return recovery.newest(); }
+    [[nodiscard]] const chain::Recovery& decision() const { return recovery.newest(); }
     /// Ignores an approval that it already has.
     void add(const crypto::RecoverableSignature& approval);
 };

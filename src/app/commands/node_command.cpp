@@ -126,7 +126,7 @@ class Running {
 
 /// Applies the recovery before the node starts again.
 Status take_turn(const Config& config, const RunningNode::Turn& turn) {
-    if (turn.recovery.continuations.empty()) return {};
+    if (turn.recovery.recoveries.empty()) return {};
     return go_on(config, turn.recovery, turn.birth);
 }
 

@@ -167,7 +167,7 @@ Result<chain::Proof> from_nodes(const ProofArguments& options, const ProofQuesti
     if (!history) return std::unexpected(history.error());
     file["history"] = std::move(*history);
     if (const auto before = chain::before(TRY(recoveries_in(genesis)), height); !before.empty())
-        file["continuations"] = to_hex0x(chain::encode_continuations(before));
+        file["continuations"] = to_hex0x(chain::encode_recoveries(before));
     return chain::parse_proof(json::serialize(file), chain::Form::any);
 }
 
@@ -191,7 +191,7 @@ Result<chain::Proof> from_data(const ProofArguments& options, const ProofQuestio
     }());
     chain::Proof proof{.genesis = std::move(genesis),
                        .history = {},
-                       .continuations = {},
+                       .recoveries = {},
                        .block = evidence.block,
                        .work = evidence.work,
                        .claim = evidence.claim};
@@ -204,8 +204,7 @@ Result<chain::Proof> from_data(const ProofArguments& options, const ProofQuestio
         std::ranges::move(page, std::back_inserter(proof.history));
     }
     std::ranges::reverse(proof.history);
-    proof.continuations =
-        chain::before(ledger::continuations(reader.view()), proof.block.header.number);
+    proof.recoveries = chain::before(ledger::recoveries(reader.view()), proof.block.header.number);
     return proof;
 }
 

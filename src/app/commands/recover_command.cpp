@@ -78,7 +78,7 @@ bool answers(const std::string& endpoint) {
         .has_value();
 }
 
-Status check_lost(const chain::Continuation& next) {
+Status check_lost(const chain::Recovery& next) {
     for (const chain::Member& member : next.lost)
         if (answers(member.endpoint))
             return fail(errc::recovery_not_lost,
@@ -92,7 +92,7 @@ std::string list_of(const std::vector<uint64_t>& ids) {
 
 /// If all members have new addresses, none answers at its address in the ledger, although none is
 /// lost.
-void warn_if_moved(const Config& config, const chain::Continuation& next) {
+void warn_if_moved(const Config& config, const chain::Recovery& next) {
     const chain::Member* self = next.members.find(NodeId(config.id));
     const bool has_address = self != nullptr && parse_endpoint(self->endpoint).has_value();
     if (!has_address || !parse_endpoint(config.listen.peers) || listens_at(config, self->endpoint))
@@ -105,7 +105,7 @@ void warn_if_moved(const Config& config, const chain::Continuation& next) {
 }
 
 struct Plan {
-    node::Recovery recovery;
+    node::RecoveryPlan recovery;
     std::vector<uint64_t> not_asked;  ///< remaining members whose journals were not read
 };
 
@@ -161,8 +161,8 @@ Result<Plan> make_plan(const RecoverArguments& options) {
 
 // ------------------------------------------------------------------------------------- the verbs
 
-json::object to_json(const node::Recovery& recovery, const std::string& file) {
-    const chain::Continuation& next = recovery.newest();
+json::object to_json(const node::RecoveryPlan& recovery, const std::string& file) {
+    const chain::Recovery& next = recovery.newest();
     const auto ids = [](const std::vector<chain::Member>& members) {
         json::array all;
         for (const chain::Member& member : members) all.emplace_back(member.id.value);
@@ -237,7 +237,7 @@ Result<ExitCode> apply(const RecoverArguments& options) {
     for (const std::string& text : options.approvals) {
         const auto approval = read_approval(text);
         if (!approval)
-            return fail(chain::errc::continuation_invalid,
+            return fail(chain::errc::recovery_invalid,
                         "--approval " + text + " is not 65 bytes in hex");
         file.add(*approval);
     }

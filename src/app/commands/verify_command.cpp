@@ -38,11 +38,11 @@ void print_report(const Verified& found) {
         ledger.certificates, ledger.accounts, ledger.total_balance.to_decimal(),
         to_string(found.journal), found.journal_records);
     if (!found.journal_note.empty()) fmt::print("              {}\n", found.journal_note);
-    if (ledger.continuations > 0)
+    if (ledger.recoveries > 0)
         fmt::print(
             "recoveries    {}, approved by the operators after the loss of a quorum or of all "
             "disks\n",
-            ledger.continuations);
+            ledger.recoveries);
     for (const std::string& problem : ledger.problems) fmt::print("PROBLEM       {}\n", problem);
     fmt::print("{}\n", conclusion(found));
 }
@@ -58,7 +58,7 @@ boost::json::object json_of(const Verified& found) {
             {"transactions", found.ledger.transactions},
             {"certificates", found.ledger.certificates},
             {"accounts", found.ledger.accounts},
-            {"continuations", found.ledger.continuations},
+            {"continuations", found.ledger.recoveries},
             {"total_balance", found.ledger.total_balance.to_decimal()},
             {"journal", to_string(found.journal)},
             {"journal_note", found.journal_note},

@@ -89,7 +89,7 @@ Lines lines_of_signers(const chain::Proven& proven) {
                                       ? "those of genesis"
                                       : fmt::format("changed {} times since genesis, set {}",
                                                     proven.changes, proven.members.epoch));
-    for (const chain::Continuation& one : proven.continuations) {
+    for (const chain::Recovery& one : proven.recoveries) {
         std::string lost;
         for (const chain::Member& member : one.lost)
             lost += fmt::format("{}{}", lost.empty() ? "" : ", ", member.id);

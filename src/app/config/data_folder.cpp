@@ -137,7 +137,7 @@ std::optional<Hash32> prepared_restart(const fs::path& data) {
     return note ? fixed_from_hex<Hash32>(text_of(*note)) : std::nullopt;
 }
 
-Status go_on(const Config& config, const node::Recovery& recovery,
+Status go_on(const Config& config, const node::RecoveryPlan& recovery,
              std::optional<journal::Birth> birth) {
     const chain::Genesis genesis =
         chain::without_accounts(TRY(read_genesis(config.path(config.genesis))));

@@ -41,7 +41,7 @@ Hash32 instance_of(const std::filesystem::path& data, const chain::Genesis& gene
 
 /// Applies a recovery to a stopped node (node/members/recovery.h). Without `birth`, the node gets
 /// no journal, so it has no vote. Errors: those of node::carry_out, genesis and files.
-Status go_on(const Config& config, const node::Recovery& recovery,
+Status go_on(const Config& config, const node::RecoveryPlan& recovery,
              std::optional<journal::Birth> birth);
 /// For a ledger that lost all disks: prepares this node to restart as `instance`. Until enough
 /// operators have approved that, its journal has no vote. Once other members report the restart,

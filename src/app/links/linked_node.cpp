@@ -150,7 +150,7 @@ Result<bool> LinkedNode::is_private() {
     return text_at(status, "/engine") == chain::to_string(chain::EngineKind::hosted);
 }
 
-Result<chain::Continuations> LinkedNode::recoveries() {
+Result<chain::Recoveries> LinkedNode::recoveries() {
     return ask_recoveries(calls_of(client_));
 }
 

@@ -38,7 +38,7 @@ class LinkedNode final : public links::LinkedLedger {
     [[nodiscard]] RpcClient& client() { return client_; }
     /// Whether another ledger keeps its blocks.
     Result<bool> is_private();
-    Result<chain::Continuations> recoveries();
+    Result<chain::Recoveries> recoveries();
     /// Of all open bundles. Unlike their moves, these need no old block.
     Result<std::vector<Hash32>> open_names();
     /// Null: it was not told of that ledger.

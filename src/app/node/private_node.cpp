@@ -18,7 +18,7 @@ void RunningNode::keep_clients_out(Config& config, const Logger& logger) {
 
 Status RunningNode::open_private_network(std::function<void(NodeId, Buffer)> received) {
     const auto loss = TRY(read_loss(config_));
-    needs_restart_ = loss && !loss->is_settled_by(ledger::continuations(*store_));
+    needs_restart_ = loss && !loss->is_settled_by(ledger::recoveries(*store_));
     if (needs_restart_)
         logger_.warn("app",
                      "blocks after {} may be lost: this node signs no block until more than half "
@@ -29,9 +29,9 @@ Status RunningNode::open_private_network(std::function<void(NodeId, Buffer)> rec
                      "this node deletes old blocks. If the shared ledger restarts from an older "
                      "backup, it cannot send their transactions again: set store.blocks_kept and "
                      "store.block_bytes_kept to 0");
-    const auto restart = [this](chain::Continuations all) {
+    const auto restart = [this](chain::Recoveries all) {
         core_->post(Source::inner, [this, all = std::move(all)] {
-            turn_ = Turn{.recovery = {.continuations = all, .tail_from = {}, .tail = {}},
+            turn_ = Turn{.recovery = {.recoveries = all, .tail_from = {}, .tail = {}},
                          .birth = std::nullopt};
             core_->stop();
         });

@@ -196,9 +196,9 @@ Status RunningNode::open_storage() {
     adapter_ = std::make_unique<NodeAdapter>(genesis_, config_, *store_, *core_,
                                              chronicle_->receipts(), logger_);
     adapter_->backups().set_folder(store_folder(data));
-    adapter_->set_on_turn([this](const chain::Continuations& all, journal::Birth birth) {
+    adapter_->set_on_turn([this](const chain::Recoveries& all, journal::Birth birth) {
         if (turn_) return;
-        turn_ = Turn{.recovery = {.continuations = all, .tail_from = {}, .tail = {}},
+        turn_ = Turn{.recovery = {.recoveries = all, .tail_from = {}, .tail = {}},
                      .birth = is_observer_ ? std::nullopt : std::optional(birth)};
         core_->stop();
     });
@@ -270,7 +270,7 @@ Status RunningNode::open_network() {
         .identity = {.genesis = ledger::newest_instance(reader.view(), adapter_->genesis_hash()),
                      .self = self,
                      .incarnation = random_number(),
-                     .continuations = ledger::greeting(reader.view())},
+                     .recoveries = ledger::greeting(reader.view())},
         .transport_seed = keys_.transport,
         .other_seeds = [file = config_.path(config_.transport_key),
                         now = keys_.transport] { return adjacent_keys(file, now); },
@@ -288,9 +288,9 @@ Status RunningNode::open_network() {
                              [this, peer, connected] { on_link_changed(peer, connected); });
              },
          .went_on =
-             [this](NodeId from, Buffer continuations) {
-                 core_->post(Source::inner, [this, from, continuations = std::move(continuations)] {
-                     node_->on_went_on(from, *continuations);
+             [this](NodeId from, Buffer recoveries) {
+                 core_->post(Source::inner, [this, from, recoveries = std::move(recoveries)] {
+                     node_->on_went_on(from, *recoveries);
                  });
              },
          // It is in the log already. The copy that called is the one that must stop, and does.

@@ -63,7 +63,7 @@ class RunningNode {
     /// Set after `run` if the node must start again, and first apply a recovery of its ledger if
     /// there is one.
     struct Turn {
-        node::Recovery recovery;  ///< without continuations: only start again
+        node::RecoveryPlan recovery;  ///< without recoveries: only start again
         std::optional<journal::Birth> birth;
     };
     [[nodiscard]] const std::optional<Turn>& turn() const { return turn_; }

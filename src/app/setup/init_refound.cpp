@@ -64,7 +64,7 @@ struct Member {
 
 /// Members, weights and keys must match the store. The author of the plan chooses only addresses
 /// and the random number, because this member's operator is about to approve the plan.
-bool is_same_ledger(chain::Continuation there, const chain::Continuation& here) {
+bool is_same_ledger(chain::Recovery there, const chain::Recovery& here) {
     if (there.between.size() != here.between.size() || there.between.empty() ||
         there.members.members.size() != here.members.members.size())
         return false;
@@ -76,9 +76,9 @@ bool is_same_ledger(chain::Continuation there, const chain::Continuation& here) 
 }
 
 /// Whether the plan in `file` fits this store, and this member has not restarted by it before.
-Status check_fits(const RecoveryFile& plan, const chain::Continuation& here, const Member& member,
+Status check_fits(const RecoveryFile& plan, const chain::Recovery& here, const Member& member,
                   const fs::path& file) {
-    const chain::Continuation& there = plan.decision();
+    const chain::Recovery& there = plan.decision();
     if (there.instance != here.instance || there.height != here.height || there.block != here.block)
         return fail(node::errc::recovery_impossible,
                     fmt::format("{} restarts from block {} {}, and this store ends with block {} "
@@ -191,11 +191,10 @@ Result<Planned> plan_here(const Config& config, const chain::Genesis& genesis, c
     if (!genesis.traits().members_sign) return planned;
     auto plan = TRY(read_or_plan(file, *store, genesis, endpoints, member));
     TRY(approve(plan, config, options.key));
-    const chain::Continuations& all = plan.recovery.continuations;
+    const chain::Recoveries& all = plan.recovery.recoveries;
     const auto deciding = ledger::deciding_members(*store, all, all.size() - 1);
-    const auto enough =
-        chain::check_continuation(plan.decision(), plan.decision().instance,
-                                  deciding.value_or(*members), genesis.quorum_rule());
+    const auto enough = chain::check_recovery(plan.decision(), plan.decision().instance,
+                                              deciding.value_or(*members), genesis.quorum_rule());
     if (!enough) planned.missing = enough.error().detail;
     planned.plan = std::move(plan);
     return planned;

@@ -390,7 +390,7 @@ TEST_F(Restart, ApprovesNoPlanWithOtherMembersThanTheStoreHas) {
     restore(1);
     ASSERT_TRUE(restart(1));
     RecoveryFile changed = read_recovery_file(plan()).value();
-    changed.recovery.continuations.back().members.members.front().weight = 1'000'000;
+    changed.recovery.recoveries.back().members.members.front().weight = 1'000'000;
     ASSERT_TRUE(write_recovery_file(plan(), changed));
     restore(2);
     const auto done = restart(2);

@@ -53,7 +53,7 @@ Reason refuse_correction(LinksStore& store, const Rules& rules, ByteView approva
 bool has_other_history(const Link& known, std::span<const chain::MemberStep> steps) {
     for (const chain::MemberStep& step : steps) {
         if (step.members.hash() == known.members) return false;
-        const auto* restart = std::get_if<chain::Continuation>(&step.next);
+        const auto* restart = std::get_if<chain::Recovery>(&step.next);
         if (restart != nullptr && restart->instance == known.instance) return true;
     }
     return false;
@@ -84,11 +84,10 @@ Bytes encode_release(const Correction& correction, const Address& to,
         .take();
 }
 
-std::optional<Link> reopened_link(const Link& known, const chain::Continuations& recoveries,
+std::optional<Link> reopened_link(const Link& known, const chain::Recoveries& recoveries,
                                   std::span<const chain::MemberStep> steps) {
     if (recoveries.empty() || recoveries.back().name() == known.instance) return std::nullopt;
-    const auto after =
-        std::ranges::find(recoveries, known.instance, &chain::Continuation::instance);
+    const auto after = std::ranges::find(recoveries, known.instance, &chain::Recovery::instance);
     if (after != recoveries.end() && after->certified >= known.height &&
         !has_other_history(known, steps))
         return std::nullopt;

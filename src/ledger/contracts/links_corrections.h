@@ -56,7 +56,7 @@ Bytes encode_release(const Correction& correction, const Address& to,
 
 /// The link as `reopen` should set it, if `known` is closed; otherwise null. `recoveries`: all of
 /// the other ledger. `steps`: its changes of members and recoveries, from block `known.height` on.
-std::optional<Link> reopened_link(const Link& known, const chain::Continuations& recoveries,
+std::optional<Link> reopened_link(const Link& known, const chain::Recoveries& recoveries,
                                   std::span<const chain::MemberStep> steps);
 /// It names the instance that is given up, so its approvals count only once.
 std::string reopen_text(const Hash32& here, const Hash32& ledger, const Link& known,

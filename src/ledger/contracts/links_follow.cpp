@@ -38,7 +38,7 @@ bool is_known_form(const std::vector<chain::Member>& members, const Rules& rules
 bool is_known_form(const chain::MemberStep& step, const Rules& rules) {
     const auto is_known_next = Overload{
         [&](const chain::MemberChange& it) { return is_known_form(it.members.members, rules); },
-        [&](const chain::Continuation& it) {
+        [&](const chain::Recovery& it) {
             return is_known_form(it.members.members, rules) && is_known_form(it.lost, rules);
         }};
     return is_known_form(step.members.members, rules) && std::visit(is_known_next, step.next);
@@ -76,13 +76,13 @@ Reason follow_ledger(LinksStore& store, const Rules& rules, const Hash32& ledger
         next.members = change.members.hash();
         return std::nullopt;
     };
-    const auto follow_operators = [&](const chain::Continuation& one) -> Reason {
+    const auto follow_operators = [&](const chain::Recovery& one) -> Reason {
         charge_signatures(store, one.approvals.size());
         if (store.storage().out_of_gas()) return std::nullopt;
         if (one.certified < link->height) return "not above what is known";
         if (chain::is_restart(one) && !rules.set.follows_restarts()) return "not approved";
-        if (!chain::check_continuation(one, link->instance, decoded->members,
-                                       chain::quorum_rule_of(link->engine)))
+        if (!chain::check_recovery(one, link->instance, decoded->members,
+                                   chain::quorum_rule_of(link->engine)))
             return "not approved";
         next.height = one.height;
         next.members = one.members.hash();

@@ -401,14 +401,14 @@ TEST_F(LinksTest, ARestartIsFollowedFromRulesSixOn) {
     first.chain.certify_all();
     const Reader before = first.chain.reader();
     const chain::MemberSet members = first.chain.ledger().members();
-    chain::Continuation restart{.instance = first.id,
-                                .certified = before.head(),
-                                .height = before.head(),
-                                .block = before.block_hash(before.head()).value(),
-                                .between = {Hash32{{1}}},
-                                .members = {.epoch = 1, .members = members.members},
-                                .lost = {},
-                                .approvals = {}};
+    chain::Recovery restart{.instance = first.id,
+                            .certified = before.head(),
+                            .height = before.head(),
+                            .block = before.block_hash(before.head()).value(),
+                            .between = {Hash32{{1}}},
+                            .members = {.epoch = 1, .members = members.members},
+                            .lost = {},
+                            .approvals = {}};
     for (const uint64_t id : {1U, 2U})
         restart.approvals.push_back(
             crypto::sign(chain::digest_of_text(restart.text()), secret_key(id)).value());

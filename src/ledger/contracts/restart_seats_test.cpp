@@ -22,14 +22,14 @@ void restart(EpochChain& chain, NodeId lost = {}) {
     ++members.epoch;
     for (chain::Member& one : members.members)
         if (one.id == NodeId(2)) one.endpoint = new_endpoint;
-    chain::Continuation next{.instance = chain.chain.ledger().instance(),
-                             .certified = reader.head(),
-                             .height = reader.head(),
-                             .block = *reader.block_hash(reader.head()),
-                             .between = {Hash32{{1}}},
-                             .members = std::move(members),
-                             .lost = {},
-                             .approvals = {}};
+    chain::Recovery next{.instance = chain.chain.ledger().instance(),
+                         .certified = reader.head(),
+                         .height = reader.head(),
+                         .block = *reader.block_hash(reader.head()),
+                         .between = {Hash32{{1}}},
+                         .members = std::move(members),
+                         .lost = {},
+                         .approvals = {}};
     if (const chain::Member* gone = next.members.find(lost)) {
         next.between.clear();
         next.lost = {*gone};
@@ -38,7 +38,7 @@ void restart(EpochChain& chain, NodeId lost = {}) {
     for (const uint64_t id : {1U, 2U, 3U})
         next.approvals.push_back(
             crypto::sign(chain::digest_of_text(next.text()), secret_key(id)).value());
-    chain::Continuations all = continuations(reader.view());
+    chain::Recoveries all = recoveries(reader.view());
     all.push_back(next);
     const Status adopted = chain.chain.ledger().adopt(all);
     ASSERT_TRUE(adopted) << describe(adopted.error());

@@ -9,7 +9,7 @@
 namespace holdfast::ledger {
 namespace {
 
-constexpr uint8_t continuation_area = 6;
+constexpr uint8_t recovery_area = 6;
 
 /// The next epoch takes its members from the candidates, so these need the new addresses too.
 void keep_addresses(StakingStore& staking, const chain::MemberSet& before,
@@ -27,24 +27,24 @@ void keep_addresses(StakingStore& staking, const chain::MemberSet& before,
 }  // namespace
 
 Hash32 recovery_slot(Height height) {
-    return slot_key(continuation_area, height.value, 0);
+    return slot_key(recovery_area, height.value, 0);
 }
 
-void seat_continuation(Host& host, const Rules& rules, const chain::Continuation& continuation) {
+void seat_recovered_members(Host& host, const Rules& rules, const chain::Recovery& recovery) {
     Meter meter(unlimited_gas);
     ValidatorsStore validators(host, meter);
     const chain::MemberSet before = validators.members();
-    const bool is_restart = chain::is_restart(continuation);
-    validators.replace_members(before, continuation.members);
+    const bool is_restart = chain::is_restart(recovery);
+    validators.replace_members(before, recovery.members);
     if (!is_restart) validators.set_pending({});
     validators.set_proposals({});
-    validators.storage().write(recovery_slot(continuation.height),
-                               number_of_bytes(continuation.name().view()));
+    validators.storage().write(recovery_slot(recovery.height),
+                               number_of_bytes(recovery.name().view()));
     if (!rules.has_stakes()) return;
     StakingStore staking(host, meter);
-    if (is_restart) keep_addresses(staking, before, continuation.members);
+    if (is_restart) keep_addresses(staking, before, recovery.members);
     const uint64_t epoch = rules.epoch_of(host.block().number);
-    for (const chain::Member& one : continuation.lost) {
+    for (const chain::Member& one : recovery.lost) {
         if (!staking.exists(one.id)) continue;
         jail(staking, rules, one.id, epoch);
         end_epoch_of_duty(staking, rules, one.id, epoch, true);

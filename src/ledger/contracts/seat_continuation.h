@@ -14,7 +14,7 @@ inline constexpr chain::RuleSet first_rules_seating_all{8};
 /// jail: otherwise the next epoch would seat them again. Approvals and approved changes that are
 /// not in force yet are void. A restart from a backup gives up no member, and approved changes
 /// still take effect.
-void seat_continuation(Host& host, const Rules& rules, const chain::Continuation& continuation);
+void seat_recovered_members(Host& host, const Rules& rules, const chain::Recovery& recovery);
 
 /// The slot of the validators contract with the name of a recovery, by the height of its block.
 Hash32 recovery_slot(Height height);

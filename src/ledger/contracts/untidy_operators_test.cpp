@@ -141,9 +141,9 @@ TEST(UntidyOperators, EachCountsOnceInAVoteForRulesAndInARecovery) {
     for_seeds(30, [](uint64_t seed) {
         Consortium it(seed, {2});
         const chain::Genesis& genesis = it.chain.chain.genesis();
-        chain::Continuation recovery{.instance = it.chain.genesis_hash,
-                                     .members = {.epoch = 1, .members = {make_member(1)}},
-                                     .lost = {make_member(2)}};
+        chain::Recovery recovery{.instance = it.chain.genesis_hash,
+                                 .members = {.epoch = 1, .members = {make_member(1)}},
+                                 .lost = {make_member(2)}};
         for (uint64_t round = 0; round < 3; ++round) {
             const chain::RuleSet before = it.chain.chain.ledger().next_rules(),
                                  next{before.number + 1};
@@ -153,8 +153,8 @@ TEST(UntidyOperators, EachCountsOnceInAVoteForRulesAndInARecovery) {
                     encode_rules_vote({.rules = next, .until = Height(99), .approvals = all}));
             EXPECT_EQ(it.chain.chain.ledger().next_rules(), is_enough ? next : before);
             std::tie(recovery.approvals, is_enough) = it.draw_approvals(recovery.text());
-            EXPECT_EQ(chain::check_continuation(recovery, recovery.instance, genesis.members,
-                                                genesis.quorum_rule())
+            EXPECT_EQ(chain::check_recovery(recovery, recovery.instance, genesis.members,
+                                            genesis.quorum_rule())
                           .has_value(),
                       is_enough);
         }

@@ -28,7 +28,7 @@ struct StateAtHead {
 /// Members that a recovery gave up. They may have been only cut off.
 std::vector<chain::Member> given_up(const Reader& reader) {
     std::vector<chain::Member> result;
-    for (const chain::Continuation& one : continuations(reader.view()))
+    for (const chain::Recovery& one : recoveries(reader.view()))
         for (const chain::Member& member : one.lost)
             if (result.size() < followers_max) result.push_back(member);
     return result;

@@ -65,29 +65,29 @@ Result<std::vector<StepAt>> member_steps(const Reader& reader, Height after) {
         steps.push_back({.height = height, .step = std::move(step)});
         members = next;
     };
-    const chain::Continuations all = continuations(reader.view());
+    const chain::Recoveries all = recoveries(reader.view());
     // No block is before a restart from block 0, so it comes with the first steps.
-    auto next = std::ranges::find_if(all, [after](const chain::Continuation& one) {
+    auto next = std::ranges::find_if(all, [after](const chain::Recovery& one) {
         return one.height > after || after == Height{};
     });
     if (next != all.end() && next->height == Height{})
         members = deciding_members(reader.view(), all, 0).value_or(*members);
-    const auto add_continuations = [&](Height below) {
+    const auto add_recoveries = [&](Height below) {
         for (; next != all.end() && next->height < below; ++next)
             add(next->height, {.members = *members, .next = *next}, next->members);
     };
     for (chain::MemberChange& change : changes) {
         const Height height = change.block.header.number;
         const chain::MemberSet changed = change.members;
-        add_continuations(height);
+        add_recoveries(height);
         add(height, {.members = *members, .next = std::move(change)}, changed);
     }
     // Changes that did not fit, or cannot be proven, may precede the next recovery.
     const Height last = changes.empty() ? after : steps.back().height;
     const auto later = member_changes_after(reader, last, reader.certified());
-    add_continuations(!later           ? last.next()
-                      : later->empty() ? reader.head()
-                                       : later->front().block.header.number);
+    add_recoveries(!later           ? last.next()
+                   : later->empty() ? reader.head()
+                                    : later->front().block.header.number);
     return steps;
 }
 
@@ -104,7 +104,7 @@ std::optional<Link> reopened_link(const Link& known, const Reader& reader) {
     std::vector<chain::MemberStep> steps;
     if (auto found = member_steps(reader, ask_steps_after(known.height)))
         for (StepAt& one : *found) steps.push_back(std::move(one.step));
-    return reopened_link(known, continuations(reader.view()), steps);
+    return reopened_link(known, recoveries(reader.view()), steps);
 }
 
 // The block in which a bundle became known has a log with its moves.

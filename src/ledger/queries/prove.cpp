@@ -93,12 +93,12 @@ using Sets = std::vector<std::pair<Height, chain::MemberSet>>;
 /// it.
 Result<std::optional<chain::MemberSet>> brought_by_block(const Reader& reader, Height height,
                                                          chain::MemberSet in_force) {
-    const chain::Continuations all = continuations(reader.view());
-    if (std::ranges::any_of(all, [height](const chain::Continuation& one) {
+    const chain::Recoveries all = recoveries(reader.view());
+    if (std::ranges::any_of(all, [height](const chain::Recovery& one) {
             return one.certified < height && height <= one.height;
         }))
         return std::nullopt;
-    const auto recovery = std::ranges::find(all, height, &chain::Continuation::height);
+    const auto recovery = std::ranges::find(all, height, &chain::Recovery::height);
     if (recovery == all.end()) return in_force;
     const auto before = height == Height(0) ? std::nullopt : reader.members(height.previous());
     if (!before) return std::nullopt;

@@ -53,9 +53,9 @@ void Replay::begin_ethereum(const ethereum::Forks& forks) {
 
 void Replay::begin_ledger_block() {
     const Reader& reader = reader_;
-    const chain::Continuations continuations = ledger::continuations(reader.view());
+    const chain::Recoveries recoveries = ledger::recoveries(reader.view());
     JournaledState first(state_, context_);
-    begin_block(first, block_.header, rules_, continuations);
+    begin_block(first, block_.header, rules_, recoveries);
     if (const auto given = overrides_at(reader.view(), block_.header.number); !given.empty())
         give(first, given);
     state_.lay(first);

@@ -38,10 +38,10 @@ inline constexpr std::string_view rules_after = "rules_after";  ///< see put_rul
 /// The block of another network that this ledger continues from: see forked_ledger.h.
 inline constexpr std::string_view forked_from = "forked_from";
 /// The recoveries after a lost quorum, and how many of them the head has reached.
-inline constexpr std::string_view continuations = "continuations";
-inline constexpr std::string_view continuations_held = "continuations_held";
+inline constexpr std::string_view recoveries = "continuations";
+inline constexpr std::string_view recoveries_reached = "continuations_held";
 /// number -> the members whose operators decide on that recovery
-inline constexpr std::string_view continuation_members = "continuation_members/";
+inline constexpr std::string_view recovery_members = "continuation_members/";
 inline constexpr std::string_view archived = "archived";  ///< blocks up to here are in the archive
 /// For this many ranges of the archive, blocks and transactions are found by their hashes, though
 /// the store begins with a snapshot.
@@ -95,7 +95,7 @@ inline Bytes members_at(Height height) {
     return numbered(members_prefix, ~height.value);
 }
 inline Bytes recovery_members_at(uint64_t number) {
-    return numbered(continuation_members, number);
+    return numbered(recovery_members, number);
 }
 inline Bytes import_piece_at(uint64_t number) {
     return numbered(import_piece, number);

@@ -65,8 +65,7 @@ class TestChain {
         chain::CertifiedHeader block{.header = now.header(height).value(), .signatures = {}};
         const Hash32 hash = chain::header_hash(block.header);
         const auto set = now.members(height.previous()).value();
-        const Hash32 instance =
-            chain::instance_at(continuations(now.view()), height, now.genesis());
+        const Hash32 instance = chain::instance_at(recoveries(now.view()), height, now.genesis());
         for (const chain::Member& member : set.members)
             block.signatures.emplace_back(
                 member.id, chain::attest(member_key(member.id.value), member.id, instance,

@@ -48,18 +48,17 @@ void check_above_head(const Reader& reader, VerifyReport& report) {
 }
 
 // Here operators approved, in place of a quorum's certificate.
-void check_continuations(const Reader& reader, const StoreFacts& facts, VerifyReport& report) {
-    const size_t held = continuations_held(reader.view());
-    for (size_t i = 0; i < std::min(held, facts.continuations.size()); ++i) {
-        const chain::Continuation& one = facts.continuations[i];
-        ++report.continuations;
-        const auto deciding = deciding_members(reader.view(), facts.continuations, i);
-        const Hash32 before = i == 0 ? facts.genesis_hash : facts.continuations[i - 1].name();
+void check_recoveries(const Reader& reader, const StoreFacts& facts, VerifyReport& report) {
+    const size_t held = recoveries_reached(reader.view());
+    for (size_t i = 0; i < std::min(held, facts.recoveries.size()); ++i) {
+        const chain::Recovery& one = facts.recoveries[i];
+        ++report.recoveries;
+        const auto deciding = deciding_members(reader.view(), facts.recoveries, i);
+        const Hash32 before = i == 0 ? facts.genesis_hash : facts.recoveries[i - 1].name();
         // For recoveries before a snapshot, the store lacks the deciding members. Its source had
         // them.
         if (deciding)
-            if (auto good = chain::check_continuation(one, before, *deciding, facts.quorum_rule);
-                !good)
+            if (auto good = chain::check_recovery(one, before, *deciding, facts.quorum_rule); !good)
                 add_problem(report, "block {}: {}", one.height, describe(good.error()));
         if (const auto hash = reader.block_hash(one.height); hash && *hash != one.block)
             add_problem(report, "block {}: the operators let the ledger go on after another one",
@@ -83,7 +82,7 @@ VerifyReport verify(const Reader& reader, const chain::Genesis& genesis, const R
                            .certified = reader.certified(),
                            .genesis_hash = chain::genesis_hash(genesis),
                            .quorum_rule = genesis.quorum_rule(),
-                           .continuations = continuations(reader.view()),
+                           .recoveries = recoveries(reader.view()),
                            .voting_keys = chain::voting_keys_of(
                                reader.members(reader.head()).value_or(chain::MemberSet{}))};
     const HashSum empty_sum(reader.view());
@@ -126,7 +125,7 @@ VerifyReport verify(const Reader& reader, const chain::Genesis& genesis, const R
         hashes += range.hashes;
     }
     check_above_head(reader, report);
-    check_continuations(reader, facts, report);
+    check_recoveries(reader, facts, report);
     if (stored_hashes != hashes) name_wrong_hashes(reader, report);
     add_problems(state, report);
     return report;

@@ -77,7 +77,7 @@ void RangeVerifier::check_header(Height height) {
     const auto extra = chain::extra_of(*header);
     if (height.value == 0 && (!extra || extra->payload_hash != facts_.genesis_hash))
         problem("block 0: was not made from this genesis");
-    const bool others_go_on = chain::last_before(facts_.continuations, height.next()) != nullptr;
+    const bool others_go_on = chain::last_before(facts_.recoveries, height.next()) != nullptr;
     if (members_ && !others_go_on && (!extra || extra->next_members_hash != members_->hash()))
         problem("block {}: the members kept here are not those that the header names", height);
     hashes_.add(*hash, height, HashSum::block_itself);
@@ -136,7 +136,7 @@ void RangeVerifier::check_certificate(Height height, const Hash32& hash) {
     if (!attesting_) return;
     const auto good = chain::verify_certificate(
         *certificate, *attesting_,
-        chain::instance_at(facts_.continuations, height, facts_.genesis_hash), facts_.quorum_rule,
+        chain::instance_at(facts_.recoveries, height, facts_.genesis_hash), facts_.quorum_rule,
         *facts_.voting_keys);
     if (!good) problem("block {}: {}", height, describe(good.error()));
 }

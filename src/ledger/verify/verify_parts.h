@@ -54,7 +54,7 @@ struct StoreFacts {
     Height head, lowest, certified;
     Hash32 genesis_hash;
     chain::QuorumRule quorum_rule;
-    chain::Continuations continuations;
+    chain::Recoveries recoveries;
     /// Of the newest members. Ranges share them: most are too short to be worth their own.
     std::shared_ptr<const crypto::KnownKeys> voting_keys;
 };

@@ -14,15 +14,15 @@ inline void restart_from(ledger::testing::TestChain& chain,
                          const std::shared_ptr<env::MemoryStore>& backup, uint8_t number) {
     chain.begin_again_from(env::copy_of(*backup));
     const ledger::Reader reader = chain.reader();
-    chain::Continuations all = ledger::continuations(reader.view());
-    chain::Continuation next{.instance = chain.ledger().instance(),
-                             .certified = reader.head(),
-                             .height = reader.head(),
-                             .block = reader.block_hash(reader.head()).value(),
-                             .between = {Hash32{{number}}},
-                             .members = chain.ledger().members(),
-                             .lost = {},
-                             .approvals = {}};
+    chain::Recoveries all = ledger::recoveries(reader.view());
+    chain::Recovery next{.instance = chain.ledger().instance(),
+                         .certified = reader.head(),
+                         .height = reader.head(),
+                         .block = reader.block_hash(reader.head()).value(),
+                         .between = {Hash32{{number}}},
+                         .members = chain.ledger().members(),
+                         .lost = {},
+                         .approvals = {}};
     ++next.members.epoch;
     for (const chain::Member& member : next.members.members)
         next.approvals.push_back(crypto::sign(chain::digest_of_text(next.text()),

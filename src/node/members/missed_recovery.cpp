@@ -16,19 +16,19 @@ constexpr size_t stories_max = 16;
 
 }  // namespace
 
-Status Turns::check(NodeId from, const chain::Continuations& all, size_t next) {
+Status Turns::check(NodeId from, const chain::Recoveries& all, size_t next) {
     const auto rule = context_.genesis.quorum_rule();
     const ledger::Reader reader = context_.reader();
     // This ledger has the blocks up to the recovery, and the members there.
-    const bool is_here = next == ledger::continuations_held(reader.view());
+    const bool is_here = next == ledger::recoveries_reached(reader.view());
     const bool is_near = is_here && all[next].certified <= reader.head();
     const auto deciding = is_near   ? ledger::deciding_members(reader.view(), all, next)
                           : is_here ? std::optional(context_.members)
                                     : std::optional(all[next - 1].members);
     const Hash32 before = is_here ? context_.instance : all[next - 1].name();
-    Status approved =
-        deciding ? chain::check_continuation(all[next], before, *deciding, rule)
-                 : fail(chain::errc::continuation_invalid, "nobody here knows who decided");
+    Status approved = deciding
+                          ? chain::check_recovery(all[next], before, *deciding, rule)
+                          : fail(chain::errc::recovery_invalid, "nobody here knows who decided");
     if (approved || is_near || hooks_.can_vote()) return approved;
     // The members may have changed on the way there.
     if (reporters_.size() >= stories_max) reporters_.clear();
@@ -43,7 +43,7 @@ Status Turns::check(NodeId from, const chain::Continuations& all, size_t next) {
     return approved;
 }
 
-void Turns::warn(NodeId from, const chain::Continuation& next, const Error& why) {
+void Turns::warn(NodeId from, const chain::Recovery& next, const Error& why) {
     if (!gate_.pass(context_.now())) return;
     context_.log().warn(
         "node",
@@ -53,15 +53,15 @@ void Turns::warn(NodeId from, const chain::Continuation& next, const Error& why)
         from, next.height, describe(why));
 }
 
-void Turns::on_announced(NodeId from, ByteView continuations) {
+void Turns::on_announced(NodeId from, ByteView recoveries) {
     if (context_.stopped() || !context_.traits.members_vote) return;
-    auto all = chain::decode_continuations(continuations);
+    auto all = chain::decode_recoveries(recoveries);
     if (!all) {
         ++context_.counters.messages_refused;
         return;
     }
     const ledger::Reader reader = context_.reader();
-    const chain::Continuations known = ledger::continuations(reader.view());
+    const chain::Recoveries known = ledger::recoveries(reader.view());
     if (all->size() <= known.size() && ledger::follows(known, *all))
         return;  // the peer learns it from this node
     if (ledger::follows(*all, known)) {

@@ -18,13 +18,13 @@ class Turns {
     };
     Turns(const Context& context, Hooks hooks) : context_(context), hooks_(std::move(hooks)) {}
 
-    /// A peer greeted with another instance, and sent these: chain::encode_continuations.
-    void on_announced(NodeId from, ByteView continuations);
+    /// A peer greeted with another instance, and sent these: chain::encode_recoveries.
+    void on_announced(NodeId from, ByteView recoveries);
 
   private:
     /// Whether the operators' approval of `all[next]` is valid here. Those before it are.
-    [[nodiscard]] Status check(NodeId from, const chain::Continuations& all, size_t next);
-    void warn(NodeId from, const chain::Continuation& next, const Error& why);
+    [[nodiscard]] Status check(NodeId from, const chain::Recoveries& all, size_t next);
+    void warn(NodeId from, const chain::Recovery& next, const Error& why);
 
     const Context& context_;
     Hooks hooks_;

@@ -99,7 +99,7 @@ void Readiness::look_at_seat() {
     } else if (outside_epoch_ != context_.members.epoch) {
         removed_at_ = removed_at(context_.reader(), context_.config.self);
         is_given_up_ = std::ranges::any_of(
-            ledger::continuations(context_.reader().view()), [this](const auto& one) {
+            ledger::recoveries(context_.reader().view()), [this](const auto& one) {
                 return std::ranges::find(one.lost, context_.config.self, &chain::Member::id) !=
                        one.lost.end();
             });

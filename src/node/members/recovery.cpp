@@ -43,18 +43,18 @@ ledger::OrderedPayload to_execute(const consensus::Ordered& ordered, Height heig
 }
 
 /// The recovery after the newest block, without its members.
-Result<chain::Continuation> continuation_at_head(const ledger::Ledger& ledger,
-                                                 const ledger::Reader& reader) {
-    if (ledger::continuations(reader.view()).size() == chain::continuations_max)
+Result<chain::Recovery> recovery_at_head(const ledger::Ledger& ledger,
+                                         const ledger::Reader& reader) {
+    if (ledger::recoveries(reader.view()).size() == chain::recoveries_max)
         return fail(errc::recovery_impossible, "the ledger has gone on too often");
-    chain::Continuation next{.instance = ledger.instance(),
-                             .certified = reader.certified(),
-                             .height = ledger.head(),
-                             .block = ledger.head_block().hash,
-                             .between = {},
-                             .members = {.epoch = ledger.members().epoch + 1, .members = {}},
-                             .lost = {},
-                             .approvals = {}};
+    chain::Recovery next{.instance = ledger.instance(),
+                         .certified = reader.certified(),
+                         .height = ledger.head(),
+                         .block = ledger.head_block().hash,
+                         .between = {},
+                         .members = {.epoch = ledger.members().epoch + 1, .members = {}},
+                         .lost = {},
+                         .approvals = {}};
     if (next.height - next.certified > chain::uncertified_max)
         return fail(errc::recovery_impossible, "nobody has certified a block for too long");
     for (Height height = next.certified.next(); height < next.height; ++height)
@@ -62,9 +62,9 @@ Result<chain::Continuation> continuation_at_head(const ledger::Ledger& ledger,
     return next;
 }
 
-void tail(auto& codec, auto& recovery, size_t payload_bytes_max) {
-    codec(recovery.tail_from);
-    codec.list(recovery.tail, tail_max, [&](auto& one) {
+void tail(auto& codec, auto& plan, size_t payload_bytes_max) {
+    codec(plan.tail_from);
+    codec.list(plan.tail, tail_max, [&](auto& one) {
         codec(one.origin);
         codec.bytes(one.payload, payload_bytes_max);
     });
@@ -72,10 +72,10 @@ void tail(auto& codec, auto& recovery, size_t payload_bytes_max) {
 
 }  // namespace
 
-Result<Recovery> plan_recovery(const env::StateView& store, const chain::Genesis& genesis,
-                               const consensus::Salvage& salvage,
-                               std::span<const consensus::JournalRecords> journals,
-                               std::span<const NodeId> lost, consensus::Gap gap) {
+Result<RecoveryPlan> plan_recovery(const env::StateView& store, const chain::Genesis& genesis,
+                                   const consensus::Salvage& salvage,
+                                   std::span<const consensus::JournalRecords> journals,
+                                   std::span<const NodeId> lost, consensus::Gap gap) {
     env::ScratchStore scratch(store);
     const auto opened = TRY(ledger::Ledger::open(scratch, genesis));
     ledger::Ledger& ledger = *opened;
@@ -97,11 +97,11 @@ Result<Recovery> plan_recovery(const env::StateView& store, const chain::Genesis
         std::ranges::move(ordered, std::back_inserter(tail));
     }
 
-    Recovery recovery{.continuations = ledger::continuations(scratch),
+    RecoveryPlan plan{.recoveries = ledger::recoveries(scratch),
                       .tail_from = head.next(),
                       .tail = std::move(tail)};
-    auto begun = TRY(continuation_at_head(ledger, reader));
-    chain::Continuation next = std::move(begun);
+    auto begun = TRY(recovery_at_head(ledger, reader));
+    chain::Recovery next = std::move(begun);
     for (const chain::Member& member : ledger.members().members)
         (std::ranges::find(lost, member.id) == lost.end() ? next.members.members : next.lost)
             .push_back(member);
@@ -109,20 +109,20 @@ Result<Recovery> plan_recovery(const env::StateView& store, const chain::Genesis
         return fail(errc::recovery_impossible, "whom you give up must be members, each named once");
     if (next.lost.empty()) return fail(errc::recovery_impossible, "nobody is given up");
     if (next.members.members.empty()) return fail(errc::recovery_impossible, "nobody is left");
-    recovery.continuations.push_back(std::move(next));
-    return recovery;
+    plan.recoveries.push_back(std::move(next));
+    return plan;
 }
 
-Result<Recovery> plan_restart(const env::StateView& store, const chain::Genesis& genesis,
-                              const std::map<NodeId, std::string>& endpoints,
-                              const Hash32& number) {
+Result<RecoveryPlan> plan_restart(const env::StateView& store, const chain::Genesis& genesis,
+                                  const std::map<NodeId, std::string>& endpoints,
+                                  const Hash32& number) {
     env::ScratchStore scratch(store);
     const auto opened = TRY(ledger::Ledger::open(scratch, genesis));
     const ledger::Ledger& ledger = *opened;
     if (ledger.awaited())
         return fail(errc::recovery_impossible,
                     "this store ends before the block of an earlier recovery: take a newer one");
-    auto next = TRY(continuation_at_head(ledger, ledger::reader_at_head(scratch)));
+    auto next = TRY(recovery_at_head(ledger, ledger::reader_at_head(scratch)));
     next.between.push_back(number);
     next.members.members = ledger.members().members;
     for (const auto& [id, endpoint] : endpoints) {
@@ -131,49 +131,46 @@ Result<Recovery> plan_restart(const env::StateView& store, const chain::Genesis&
             return fail(errc::recovery_impossible, fmt::format("{} is no member", id));
         member->endpoint = endpoint;
     }
-    Recovery recovery{.continuations = ledger::continuations(scratch),
-                      .tail_from = ledger.head().next(),
-                      .tail = {}};
-    recovery.continuations.push_back(std::move(next));
-    return recovery;
+    RecoveryPlan plan{
+        .recoveries = ledger::recoveries(scratch), .tail_from = ledger.head().next(), .tail = {}};
+    plan.recoveries.push_back(std::move(next));
+    return plan;
 }
 
-Status carry_out(env::StateStore& store, const chain::Genesis& genesis, const Recovery& recovery) {
+Status carry_out(env::StateStore& store, const chain::Genesis& genesis, const RecoveryPlan& plan) {
     const auto opened = TRY(ledger::Ledger::open(store, genesis));
     ledger::Ledger& ledger = *opened;
     // The payloads only fit a store that lacks just the newest recovery. Otherwise, blocks of
     // another instance come between.
-    const chain::Continuations known = ledger::continuations(store);
-    if (known.size() + 1 == recovery.continuations.size() && !ledger.awaited())
-        while (ledger.head() < recovery.newest().height &&
-               ledger.head().next() >= recovery.tail_from) {
-            const uint64_t index = ledger.head().next() - recovery.tail_from;
-            if (index >= recovery.tail.size()) break;
-            ledger.execute(to_execute(recovery.tail[index], ledger.head().next(), genesis));
+    const chain::Recoveries known = ledger::recoveries(store);
+    if (known.size() + 1 == plan.recoveries.size() && !ledger.awaited())
+        while (ledger.head() < plan.newest().height && ledger.head().next() >= plan.tail_from) {
+            const uint64_t index = ledger.head().next() - plan.tail_from;
+            if (index >= plan.tail.size()) break;
+            ledger.execute(to_execute(plan.tail[index], ledger.head().next(), genesis));
         }
-    return ledger.adopt(recovery.continuations);
+    return ledger.adopt(plan.recoveries);
 }
 
-Bytes encode(const Recovery& recovery) {
+Bytes encode(const RecoveryPlan& plan) {
     Writer out;
-    out.bytes(chain::encode_continuations(recovery.continuations));
-    tail(out, recovery, 0);
+    out.bytes(chain::encode_recoveries(plan.recoveries));
+    tail(out, plan, 0);
     return out.take();
 }
 
-Result<Recovery> decode_recovery(ByteView bytes) {
+Result<RecoveryPlan> decode_recovery_plan(ByteView bytes) {
     const auto malformed = [](const Error& why) {
         return fail(errc::recovery_malformed, describe(why));
     };
     holdfast::Reader in(bytes);
-    auto continuations = chain::decode_continuations(in.bytes(bytes.size()));
-    if (!continuations) return malformed(continuations.error());
-    Recovery recovery{.continuations = std::move(*continuations), .tail_from = {}, .tail = {}};
-    tail(in, recovery, bytes.size());
+    auto recoveries = chain::decode_recoveries(in.bytes(bytes.size()));
+    if (!recoveries) return malformed(recoveries.error());
+    RecoveryPlan plan{.recoveries = std::move(*recoveries), .tail_from = {}, .tail = {}};
+    tail(in, plan, bytes.size());
     if (auto whole = in.finish(); !whole) return malformed(whole.error());
-    if (recovery.continuations.empty())
-        return fail(errc::recovery_malformed, "it decides on nothing");
-    return recovery;
+    if (plan.recoveries.empty()) return fail(errc::recovery_malformed, "it decides on nothing");
+    return plan;
 }
 
 }  // namespace holdfast::node

@@ -18,26 +18,26 @@ inline constexpr Errc recovery_malformed{"recovery.malformed"};  ///< not a vali
 }  // namespace errc
 
 /// The plan that the operators approve, with the payloads that it needs.
-struct Recovery {
-    chain::Continuations continuations;    ///< all of this ledger; the newest is the one to approve
+struct RecoveryPlan {
+    chain::Recoveries recoveries;          ///< all of this ledger; the newest is the one to approve
     Height tail_from;                      ///< height of the first of...
     std::vector<consensus::Ordered> tail;  ///< ...the payloads that no store may hold yet
-    [[nodiscard]] chain::Continuation& newest() { return continuations.back(); }
-    [[nodiscard]] const chain::Continuation& newest() const { return continuations.back(); }
+    [[nodiscard]] chain::Recovery& newest() { return recoveries.back(); }
+    [[nodiscard]] const chain::Recovery& newest() const { return recoveries.back(); }
 };
 
 /// `store` has the newest block of all remaining stores, and is not changed. Errors:
 /// errc::recovery_impossible, consensus::errc::salvage_gap, those of Ledger::open.
-Result<Recovery> plan_recovery(const env::StateView& store, const chain::Genesis& genesis,
-                               const consensus::Salvage& salvage,
-                               std::span<const consensus::JournalRecords> journals,
-                               std::span<const NodeId> lost,
-                               consensus::Gap gap = consensus::Gap::refuse);
+Result<RecoveryPlan> plan_recovery(const env::StateView& store, const chain::Genesis& genesis,
+                                   const consensus::Salvage& salvage,
+                                   std::span<const consensus::JournalRecords> journals,
+                                   std::span<const NodeId> lost,
+                                   consensus::Gap gap = consensus::Gap::refuse);
 
 /// A stopped node's store adopts the plan, at once or when the node has reached its block. Set the
 /// old journal aside first. The next one must name the new instance. Errors: those of
 /// Ledger::adopt.
-Status carry_out(env::StateStore& store, const chain::Genesis& genesis, const Recovery& recovery);
+Status carry_out(env::StateStore& store, const chain::Genesis& genesis, const RecoveryPlan& plan);
 
 /// A node that never voted in the new instance starts there as a newborn. One that lost its journal
 /// may have voted.
@@ -45,8 +45,8 @@ inline journal::Birth birth_after(bool has_journal) {
     return has_journal ? journal::Birth::newborn : journal::Birth::rejoin;
 }
 
-Bytes encode(const Recovery& recovery);
+Bytes encode(const RecoveryPlan& plan);
 /// Errors: errc::recovery_malformed.
-Result<Recovery> decode_recovery(ByteView bytes);
+Result<RecoveryPlan> decode_recovery_plan(ByteView bytes);
 
 }  // namespace holdfast::node

@@ -12,7 +12,8 @@ namespace holdfast::node {
 /// From the last block in `store`, which stays as it is, with the members of that block.
 /// `endpoints`: of members that have moved. `number` is random, so that two restarts from one
 /// backup differ. Errors: errc::recovery_impossible, those of Ledger::open.
-Result<Recovery> plan_restart(const env::StateView& store, const chain::Genesis& genesis,
-                              const std::map<NodeId, std::string>& endpoints, const Hash32& number);
+Result<RecoveryPlan> plan_restart(const env::StateView& store, const chain::Genesis& genesis,
+                                  const std::map<NodeId, std::string>& endpoints,
+                                  const Hash32& number);
 
 }  // namespace holdfast::node

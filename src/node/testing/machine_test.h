@@ -64,7 +64,7 @@ struct Machine final : Events {
         membership = peers.members;
         followers = peers.followers;
     }
-    void on_turn(const chain::Continuations& /*all*/, journal::Birth /*birth*/) override {
+    void on_turn(const chain::Recoveries& /*all*/, journal::Birth /*birth*/) override {
         is_to_start_again = true;
     }
     void on_stopped(const Error& reason) override { stopped = reason; }

@@ -23,23 +23,22 @@ void fields(auto& codec, Like<PostedApproval> auto& it) {
 }
 
 /// After the newest block, with the same members. Not after block 0: no linked ledger could follow.
-std::optional<chain::Continuation> restart_at_head(const ledger::Reader& reader, Height certified,
-                                                   const Hash32& cause) {
+std::optional<chain::Recovery> restart_at_head(const ledger::Reader& reader, Height certified,
+                                               const Hash32& cause) {
     const Height head = reader.head();
-    const chain::Continuations before = ledger::continuations(reader.view());
+    const chain::Recoveries before = ledger::recoveries(reader.view());
     if (head == Height{} || certified > head || head - certified > chain::uncertified_max ||
-        before.size() >= chain::continuations_max ||
+        before.size() >= chain::recoveries_max ||
         (!before.empty() && certified < before.back().height))
         return std::nullopt;
-    chain::Continuation restart{
-        .instance = ledger::newest_instance(reader.view(), reader.genesis()),
-        .certified = certified,
-        .height = head,
-        .block = reader.block_hash(head).value(),
-        .between = {},
-        .members = reader.members(head).value(),
-        .lost = {},
-        .approvals = {}};
+    chain::Recovery restart{.instance = ledger::newest_instance(reader.view(), reader.genesis()),
+                            .certified = certified,
+                            .height = head,
+                            .block = reader.block_hash(head).value(),
+                            .between = {},
+                            .members = reader.members(head).value(),
+                            .lost = {},
+                            .approvals = {}};
     ++restart.members.epoch;
     for (Height height = certified.next(); height < head; ++height)
         restart.between.push_back(reader.block_hash(height).value());
@@ -59,17 +58,17 @@ Height before_uncertified_change(const ledger::Reader& reader) {
 
 }  // namespace
 
-Bytes encode_restart_approval(const chain::Continuation& restart,
+Bytes encode_restart_approval(const chain::Recovery& restart,
                               const crypto::RecoverableSignature& signature) {
     return encoded(PostedApproval{
         .certified = restart.certified, .cause = cause_of(restart), .signature = signature});
 }
 
-Hash32 cause_of(const chain::Continuation& restart) {
+Hash32 cause_of(const chain::Recovery& restart) {
     return restart.between.empty() ? Hash32{} : restart.between.back();
 }
 
-std::optional<chain::Continuations> Approvals::take(NodeId from, ByteView content) {
+std::optional<chain::Recoveries> Approvals::take(NodeId from, ByteView content) {
     const ledger::Reader reader = reader_();
     if (std::exchange(height_, reader.head()) != reader.head()) {
         open_.clear();
@@ -90,7 +89,7 @@ std::optional<chain::Continuations> Approvals::take(NodeId from, ByteView conten
     if (operators(signature, deciding).empty() && operators(signature, planned->members).empty())
         return std::nullopt;
     const Hash32 name = planned->name();
-    chain::Continuation& restart = open_.try_emplace(name, std::move(*planned)).first->second;
+    chain::Recovery& restart = open_.try_emplace(name, std::move(*planned)).first->second;
     std::vector approvals = restart.approvals;
     approvals.push_back(posted->signature);
     const auto is_new_in = [&](const chain::MemberSet& members) {
@@ -105,15 +104,14 @@ std::optional<chain::Continuations> Approvals::take(NodeId from, ByteView conten
                                  chain::QuorumRule::majority);
     };
     if (!are_enough_in(deciding) || !are_enough_in(restart.members)) return std::nullopt;
-    chain::Continuations all = ledger::continuations(reader.view());
+    chain::Recoveries all = ledger::recoveries(reader.view());
     all.push_back(restart);
     return all;
 }
 
 bool Approvals::has_just_restarted() const {
     const ledger::Reader reader = reader_();
-    return chain::last_before(ledger::continuations(reader.view()), reader.head().next()) !=
-           nullptr;
+    return chain::last_before(ledger::recoveries(reader.view()), reader.head().next()) != nullptr;
 }
 
 bool Approvals::has_unsigned_change() const {
@@ -122,7 +120,7 @@ bool Approvals::has_unsigned_change() const {
 }
 
 // If another member lacks the certificate of a change, its plan is the one that all can prove.
-std::optional<chain::Continuation> Approvals::plan(const Hash32& cause) const {
+std::optional<chain::Recovery> Approvals::plan(const Hash32& cause) const {
     const ledger::Reader reader = reader_();
     auto best = restart_at_head(reader, before_uncertified_change(reader), cause);
     if (!best || !are_open(reader.head())) return best;

@@ -12,10 +12,10 @@
 namespace holdfast::group {
 
 /// The content of a post. Each node builds the rest of the restart from its own ledger.
-Bytes encode_restart_approval(const chain::Continuation& restart,
+Bytes encode_restart_approval(const chain::Recovery& restart,
                               const crypto::RecoverableSignature& signature);
 /// The name of the shared ledger's newest restart when this one was planned. Zero: it had none.
-Hash32 cause_of(const chain::Continuation& restart);
+Hash32 cause_of(const chain::Recovery& restart);
 
 class Approvals {
   public:
@@ -23,7 +23,7 @@ class Approvals {
 
     /// All blocks before the post are executed. Returns all restarts of the ledger if this post
     /// completes another one. Anything but an approval of the newest block is ignored.
-    std::optional<chain::Continuations> take(NodeId from, ByteView content);
+    std::optional<chain::Recoveries> take(NodeId from, ByteView content);
     /// Whether an operator has approved a restart after this block, and others have yet to.
     [[nodiscard]] bool are_open(Height height) const { return !open_.empty() && height == height_; }
     /// Whether the ledger has no block after its newest restart. Then no mark shows whether the
@@ -34,12 +34,12 @@ class Approvals {
     [[nodiscard]] bool has_unsigned_change() const;
     /// What this member's operator should approve, with the approvals so far. Null: the ledger has
     /// no block yet, or has restarted too often.
-    [[nodiscard]] std::optional<chain::Continuation> plan(const Hash32& cause) const;
+    [[nodiscard]] std::optional<chain::Recovery> plan(const Hash32& cause) const;
 
   private:
     std::function<ledger::Reader()> reader_;
-    Height height_;                               ///< that the open ones are for
-    std::map<Hash32, chain::Continuation> open_;  ///< by name
+    Height height_;                           ///< that the open ones are for
+    std::map<Hash32, chain::Recovery> open_;  ///< by name
     std::map<NodeId, size_t> posted_;
 };
 

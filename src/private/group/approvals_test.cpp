@@ -24,8 +24,8 @@ class ApprovalsTest : public ::testing::Test {
         cause.bytes[0] = 7;
         blocks.execute({});
     }
-    chain::Continuation plan() const { return approvals.plan(cause).value(); }
-    std::optional<chain::Continuations> approve(uint64_t id, const chain::Continuation& restart) {
+    chain::Recovery plan() const { return approvals.plan(cause).value(); }
+    std::optional<chain::Recoveries> approve(uint64_t id, const chain::Recovery& restart) {
         const auto signature =
             crypto::sign(chain::digest_of_text(restart.text()), cast::secret_key(id));
         return approvals.take(NodeId(id), encode_restart_approval(restart, signature.value()));

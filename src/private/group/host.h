@@ -33,7 +33,7 @@ struct Post {
     [[nodiscard]] Place place() const { return {.block = block.number, .index = index}; }
 };
 
-/// A chain::Continuation of the shared ledger. Blocks after `height` are of a new instance.
+/// A chain::Recovery of the shared ledger. Blocks after `height` are of a new instance.
 struct HostRecovery {
     Hash32 name;
     uint64_t height = 0;

@@ -30,7 +30,7 @@ bool has_missed_restart(const ledger::Reader& reader, std::span<const HostRecove
                         const Records& records) {
     const Hash32 cause = newest_restart(all);
     const auto restart = std::ranges::find(all, cause, &HostRecovery::name);
-    const chain::Continuations own = ledger::continuations(reader.view());
+    const chain::Recoveries own = ledger::recoveries(reader.view());
     if (restart == all.end() || std::ranges::find(own, cause, cause_of) != own.end()) return false;
     if (const auto first = stored_mark(reader, Height(1)))
         return first->key.block <= restart->height;
@@ -50,8 +50,8 @@ bool needs_sync(const env::Batch& batch) {
            }) > 1;
 }
 
-bool Loss::is_settled_by(const chain::Continuations& restarts) const {
-    return std::ranges::any_of(restarts, [this](const chain::Continuation& one) {
+bool Loss::is_settled_by(const chain::Recoveries& restarts) const {
+    return std::ranges::any_of(restarts, [this](const chain::Recovery& one) {
         return one.height >= kept && cause_of(one) == cause &&
                std::ranges::find(earlier, one.name()) == earlier.end();
     });
@@ -67,7 +67,7 @@ Result<Damage> find_damage(const ledger::Reader& reader, NodeId self, const Reco
     const auto members = reader.members(reader.head());
     const chain::Member* member = members ? members->find(self) : nullptr;
     damage.is_auditor = member != nullptr && member->weight == 0;
-    const chain::Continuations restarts = ledger::continuations(reader.view());
+    const chain::Recoveries restarts = ledger::recoveries(reader.view());
     damage.needs_new_store =
         has_lost || chain::last_before(restarts, damage.kept.next()) != nullptr;
     if (damage.is_auditor ||
@@ -75,7 +75,7 @@ Result<Damage> find_damage(const ledger::Reader& reader, NodeId self, const Reco
         return damage;
     damage.loss = Loss{.kept = damage.kept, .cause = newest_restart(recoveries), .earlier = {}};
     // If the approvals of a restart without a block are still there, it counts again.
-    for (const chain::Continuation& one : restarts)
+    for (const chain::Recovery& one : restarts)
         if (one.height < reader.head()) damage.loss->earlier.push_back(one.name());
     const Height first = std::max(damage.kept.next(), reader.lowest_block());
     for (Height height = first; height <= reader.head(); ++height)
@@ -90,7 +90,7 @@ Result<std::optional<Height>> copy_kept_blocks(const ledger::Reader& old, Height
                                                const chain::Genesis& genesis,
                                                env::StateStore& store) {
     const auto copy = TRY(ledger::Ledger::open(store, genesis));
-    const chain::Continuations restarts = ledger::continuations(old.view());
+    const chain::Recoveries restarts = ledger::recoveries(old.view());
     for (Height height(1); height <= kept; ++height) {
         auto block = old.block(height);
         if (!block) break;  // pruned here: the node reads the rest from the shared ledger
@@ -111,7 +111,7 @@ Result<std::optional<Height>> copy_kept_blocks(const ledger::Reader& old, Height
     }
     // A restart that is left out may have covered a change of members without a certificate.
     Height certified = std::min(old.certified(), copy->head());
-    for (const chain::Continuation& one : restarts)
+    for (const chain::Recovery& one : restarts)
         if (one.height >= copy->head()) certified = std::min(certified, one.certified);
     ledger::vouch(store, certified);
     store.flush();

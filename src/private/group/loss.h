@@ -25,11 +25,11 @@ struct Loss {
     std::vector<Hash32> earlier;  ///< names of the restarts that the node had before
     bool was_linked = false;      ///< with the shared ledger, perhaps only in lost blocks
 
-    [[nodiscard]] bool is_settled_by(const chain::Continuations& restarts) const;
+    [[nodiscard]] bool is_settled_by(const chain::Recoveries& restarts) const;
 };
 void fields(auto& codec, Like<Loss> auto& it) {
     codec(it.kept, it.cause);
-    codec.list(it.earlier, chain::continuations_max);
+    codec.list(it.earlier, chain::recoveries_max);
     codec(it.was_linked);
 }
 

@@ -15,7 +15,7 @@ TEST(loss, needs_a_new_restart_with_its_cause_above_the_kept_blocks) {
     Hash32 cause;
     cause.bytes[0] = 1;
     const auto restart_after = [](uint64_t height, const Hash32& why) {
-        chain::Continuation restart;
+        chain::Recovery restart;
         restart.height = Height(height);
         restart.between = {why};
         return restart;

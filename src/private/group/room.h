@@ -50,7 +50,7 @@ class Room {
         std::optional<Error> stop;                        ///< the node must not go on
         std::optional<sealing::KeyRecord> key;            ///< in force, if it is a new one
         /// The ledger restarts: the node has to adopt these, and start again with a new room.
-        std::optional<chain::Continuations> restarts;
+        std::optional<chain::Recoveries> restarts;
         Duration pause{};  ///< until the next round, if nothing happens
     };
     /// `clock_s`: the time of day.

@@ -78,10 +78,10 @@ fs::path restart_plan_file(const Config& config) {
     return config.path(config.data) / "restart-plan";
 }
 
-std::optional<chain::Continuation> read_restart_plan(const Config& config) {
+std::optional<chain::Recovery> read_restart_plan(const Config& config) {
     const auto bytes = storage::read_file(restart_plan_file(config), again_file_bytes_max);
     if (!bytes) return std::nullopt;
-    auto plan = decoded<chain::Continuation>(*bytes);
+    auto plan = decoded<chain::Recovery>(*bytes);
     return plan ? std::optional(std::move(*plan)) : std::nullopt;
 }
 

@@ -41,7 +41,7 @@ void forget_loss(const Config& config);
 
 /// The restart that the operator can approve now. The running node writes it.
 std::filesystem::path restart_plan_file(const Config& config);
-std::optional<chain::Continuation> read_restart_plan(const Config& config);
+std::optional<chain::Recovery> read_restart_plan(const Config& config);
 /// The operator's approval. The node posts it, and removes the file.
 std::filesystem::path restart_approval_file(const Config& config);
 

@@ -57,7 +57,7 @@ Status send_as_stranger(RpcClient& node, const Address& to, Bytes data) {
 
 /// Approves what the node plans, until the ledger has restarted or other operators are needed.
 Status approve_restart(const Config& config, const std::string& key_source, RpcClient& node,
-                       const std::function<bool(const chain::Continuations&)>& is_done) {
+                       const std::function<bool(const chain::Recoveries&)>& is_done) {
     const auto key = TRY(read_account_key(key_source));
     if (TRY(ask_number(node, "eth_blockNumber")) == 0)
         TRY(send_as_stranger(node, account_of(key), {}));  // a restart needs a block before it
@@ -226,7 +226,7 @@ Result<SentAgain> send_again(const SendOptions& options) {
     const auto loss = TRY(read_loss(config));
     const auto before = TRY(ask_recoveries(calls_of(*node)));
     // A member that has lost nothing approves if another one asks for it.
-    const auto is_done = [&](const chain::Continuations& all) {
+    const auto is_done = [&](const chain::Recoveries& all) {
         return loss ? loss->is_settled_by(all) : all.size() > before.size();
     };
     SentAgain sent;

@@ -59,7 +59,7 @@ class InboxClaimsTest : public ::testing::Test {
         if (method == "holdfast_genesis") {
             boost::json::object answer;
             if (!recoveries.empty())
-                answer["continuations"] = to_hex0x(chain::encode_continuations(recoveries));
+                answer["continuations"] = to_hex0x(chain::encode_recoveries(recoveries));
             return answer;
         }
         const std::string_view address = params.at(0).as_string();
@@ -80,7 +80,7 @@ class InboxClaimsTest : public ::testing::Test {
     }
 
     chain::Genesis genesis;
-    chain::Continuations recoveries;
+    chain::Recoveries recoveries;
     std::vector<FoundPost> posts;
 };
 

@@ -22,8 +22,8 @@ class PrivateNetwork final : public net::Network {
         std::function<ledger::Reader()> reader;
         std::function<void()> flush;  ///< the store
         std::function<void(NodeId from, Buffer message)> received;
-        std::function<void(Error reason)> stop;             ///< ends the node
-        std::function<void(chain::Continuations)> restart;  ///< starts it again, with these
+        std::function<void(Error reason)> stop;          ///< ends the node
+        std::function<void(chain::Recoveries)> restart;  ///< starts it again, with these
     };
     struct Setup {
         group::Room::Setup room;
@@ -58,8 +58,8 @@ class PrivateNetwork final : public net::Network {
     std::shared_ptr<const group::Approvals> approvals_;
     group::Room room_;
     Logger logger_;
-    std::string logged_problem_;               ///< the last problem in the log
-    std::optional<chain::Continuation> plan_;  ///< in the file
+    std::string logged_problem_;           ///< the last problem in the log
+    std::optional<chain::Recovery> plan_;  ///< in the file
     Instant plan_again_at_;
 
     Mutex mutex_;

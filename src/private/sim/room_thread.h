@@ -22,7 +22,7 @@ class RoomThread : public std::enable_shared_from_this<RoomThread> {
 
     /// The room wants the node to stop. Empty: the node is notified.
     std::function<void(const Error&)> on_stop;
-    std::function<void(const chain::Continuations&)> on_restart;
+    std::function<void(const chain::Recoveries&)> on_restart;
 
   private:
     [[nodiscard]] Duration now() const;

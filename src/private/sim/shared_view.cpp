@@ -71,7 +71,7 @@ Result<group::HostBlock> SharedView::newest(bool surely) {
     while (!setup_.history.block(number)) --number;
     newest_ = *setup_.history.block(number);
     recoveries_.clear();
-    for (const chain::Continuation& one : ledger::continuations(node.store_disk()))
+    for (const chain::Recovery& one : ledger::recoveries(node.store_disk()))
         recoveries_.push_back(
             {.name = one.name(), .height = one.height.value, .is_restart = chain::is_restart(one)});
     return newest_;

@@ -49,7 +49,7 @@ void PrivateGroup::discard_posts(Height last) {
         last = last.previous();
     auto discarded = inbox_.forget_after(last);
     for (InboxHistory::Entry& one : discarded) discarded_posts_.insert(std::move(one.post.data));
-    const bool is_restart = chain::is_restart(ledger::continuations(reader.view()).back());
+    const bool is_restart = chain::is_restart(ledger::recoveries(reader.view()).back());
     for (auto& [id, member] : members_) {
         member.must_stop |= is_restart && records_of(member).recoveries().has_value();
         member.may_stop |= is_restart || !discarded.empty() ||
@@ -75,7 +75,7 @@ group::Records PrivateGroup::records_of(Member& member) {
 
 bool PrivateGroup::needs_restart(NodeId id) const {
     const auto& loss = members_.at(id).loss;
-    return loss && !loss->is_settled_by(ledger::continuations(site_.machine(id).store_disk()));
+    return loss && !loss->is_settled_by(ledger::recoveries(site_.machine(id).store_disk()));
 }
 
 void PrivateGroup::take_message(Machine& from, NodeId to, const Buffer& message) {
@@ -113,11 +113,11 @@ void PrivateGroup::start_room(Machine& machine, Member& member) {
         end_process(
             [this, &member] { member.stopped_until = script_.now() + script_.a_while(100ms, 2s); });
     };
-    member.thread->on_restart = [this, &machine, end_process](const chain::Continuations& all) {
+    member.thread->on_restart = [this, &machine, end_process](const chain::Recoveries& all) {
         end_process([this, &machine, all] {
             script_.note(fmt::format("private node {} restarts after block {}", machine.id(),
                                      all.back().height));
-            const Status done = machine.go_on({.continuations = all}, journal::Birth::newborn);
+            const Status done = machine.go_on({.recoveries = all}, journal::Birth::newborn);
             if (!done) script_.violate("restart", "private: " + describe(done.error()));
         });
     };

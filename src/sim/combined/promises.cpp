@@ -53,7 +53,7 @@ void Promises::read_certificates() {
 
 void Promises::read_certificates_of(const Machine& machine) {
     const ledger::Reader reader = ledger::reader_at_head(machine.store_disk());
-    const chain::Continuations recoveries = ledger::continuations(reader.view());
+    const chain::Recoveries recoveries = ledger::recoveries(reader.view());
     auto& [boot, upto] = read_[machine.id()];
     if (std::exchange(boot, machine.boots()) != machine.boots()) upto = {};
     for (Height height = upto.next(); height <= reader.head(); ++height) {

@@ -76,7 +76,7 @@ Hash32 Site::money() const {
 NodeId Site::newest_node() const {
     const auto place_of = [this](const auto& one) {
         const StoreDisk& store = machine(one.first).store_disk();
-        return std::tuple(may_start(one.first), ledger::continuations_held(store),
+        return std::tuple(may_start(one.first), ledger::recoveries_reached(store),
                           ledger::reader_at_head(store).head());
     };
     return std::ranges::max_element(running_, {}, place_of)->first;
@@ -100,7 +100,7 @@ chain::RuleSet Site::rules() const {
 }
 
 bool Site::has_gone_back() const {
-    return ledger::continuations_held(newest().view()) != 0;
+    return ledger::recoveries_reached(newest().view()) != 0;
 }
 
 bool Site::is_well() const {
@@ -281,7 +281,7 @@ bool Site::recover_with(const std::vector<NodeId>& left) {
     const Status done = cluster_.recover(left, lost);
     if (!done && done.error().code != node::errc::recovery_impossible)
         script_.violate("recovery", describe(done.error()));
-    if (done) continue_with(left, ledger::continuations(reader.view()).back().height);
+    if (done) continue_with(left, ledger::recoveries(reader.view()).back().height);
     return done.has_value();
 }
 

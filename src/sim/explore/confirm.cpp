@@ -9,7 +9,7 @@
 namespace holdfast::sim::explore {
 namespace {
 
-constexpr uint64_t continuations_max = 30'000, tries_in_a_continuation = 60;
+constexpr uint64_t playouts_max = 30'000, tries_in_a_playout = 60;
 constexpr size_t runs_in_a_group_max = 8;
 
 struct Drawn {
@@ -28,7 +28,7 @@ struct Confirmation {
         std::vector<std::vector<Drawn>> groups{{{RealRun(moves, histories, world.view_max()), {}}}};
         std::map<std::vector<uint32_t>, size_t> places;
         size_t turn = 0;
-        for (uint64_t i = 0; i < continuations_max; ++i, turn = (turn + 1) % groups.size()) {
+        for (uint64_t i = 0; i < playouts_max; ++i, turn = (turn + 1) % groups.size()) {
             Drawn next = groups[turn][random.below(groups[turn].size())];
             if (go_on(next, random) || stuck(next.run)) return next.schedule;
             const auto [place, is_new] = places.try_emplace(next.run.outcome(), groups.size());
@@ -46,7 +46,7 @@ struct Confirmation {
     /// Up to the next promise. True if a rule is broken.
     bool go_on(Drawn& drawn, Random& random) const {
         const uint64_t upsets_in = uint64_t{4} << random.below(5);
-        for (uint64_t i = 0; i < tries_in_a_continuation; ++i) {
+        for (uint64_t i = 0; i < tries_in_a_playout; ++i) {
             const Turn turn = draw_turn(drawn.run, upsets_in, random);
             const StepId step = drawn.run.step_of(turn);
             if (step == no_step) continue;

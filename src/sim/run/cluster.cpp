@@ -181,8 +181,8 @@ size_t Cluster::quorum() const {
     return plan_.engine == "bft" ? members_.size() * 2 / 3 + 1 : members_.size() / 2 + 1;
 }
 
-Result<node::Recovery> Cluster::plan_recovery(const std::vector<NodeId>& left,
-                                              const std::vector<NodeId>& lost) const {
+Result<node::RecoveryPlan> Cluster::plan_recovery(const std::vector<NodeId>& left,
+                                                  const std::vector<NodeId>& lost) const {
     const StoreDisk& store = machines_.at(left.front())->store_disk();
     const Hash32 name = ledger::newest_instance(store, id());
     std::vector<consensus::JournalRecords> journals;

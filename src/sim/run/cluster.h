@@ -75,8 +75,8 @@ class Cluster final : public Stage {
     void shuffle(std::vector<NodeId>& nodes);
     [[nodiscard]] Height head(NodeId node) const;
     [[nodiscard]] size_t quorum() const;
-    [[nodiscard]] Result<node::Recovery> plan_recovery(const std::vector<NodeId>& left,
-                                                       const std::vector<NodeId>& lost) const;
+    [[nodiscard]] Result<node::RecoveryPlan> plan_recovery(const std::vector<NodeId>& left,
+                                                           const std::vector<NodeId>& lost) const;
 
     const Plan plan_;
     const chain::Genesis genesis_;

@@ -87,8 +87,9 @@ class Drill final : public Stage {
     }
     [[nodiscard]] consensus::Salvage salvage(const Hash32& instance) const;
     [[nodiscard]] consensus::JournalRecords records_of(NodeId id);
-    std::optional<node::Recovery> plan_way_back(std::vector<NodeId>& consulted,
-                                                const std::vector<NodeId>& lost, bool is_everybody);
+    std::optional<node::RecoveryPlan> plan_way_back(std::vector<NodeId>& consulted,
+                                                    const std::vector<NodeId>& lost,
+                                                    bool is_everybody);
     void shuffle(std::vector<NodeId>& nodes);
     std::vector<NodeId> find_worst_instant();
     void cross_an_epochs_end();
@@ -114,7 +115,7 @@ class Drill final : public Stage {
     std::vector<NodeId> all_, members_, lost_;
     std::map<Height, Hash32> executed_;  ///< by the last node that executed it
     std::map<Height, Hash32> must_stay_;
-    chain::Continuations decided_;  ///< approved by the operators
+    chain::Recoveries decided_;     ///< approved by the operators
     size_t restarted_members_ = 0;  ///< members that started again since then
     std::map<NodeId, std::shared_ptr<env::MemoryStore>> stores_before_;  ///< an epoch's end
     Hash32 sent_;
@@ -182,9 +183,9 @@ void Drill::note_what_is_left(const std::vector<NodeId>& consulted) {
 }
 
 // Moves the node with the newest block to the front.
-std::optional<node::Recovery> Drill::plan_way_back(std::vector<NodeId>& consulted,
-                                                   const std::vector<NodeId>& lost,
-                                                   bool is_everybody) {
+std::optional<node::RecoveryPlan> Drill::plan_way_back(std::vector<NodeId>& consulted,
+                                                       const std::vector<NodeId>& lost,
+                                                       bool is_everybody) {
     std::ranges::stable_sort(consulted, std::greater(), [this](NodeId id) { return head(id); });
     std::vector<consensus::JournalRecords> journals;
     journals.reserve(consulted.size());
@@ -216,7 +217,7 @@ std::optional<node::Recovery> Drill::plan_way_back(std::vector<NodeId>& consulte
     outcome_.tail += made->tail.size();
     if (!made->tail.empty() && made->tail.front().origin.epoch != made->tail.back().origin.epoch)
         ++outcome_.tails_across_epochs;
-    auto read = node::decode_recovery(node::encode(*made));
+    auto read = node::decode_recovery_plan(node::encode(*made));
     if (!read || read->newest() != made->newest()) violated("a plan is not read as it was written");
     return std::move(*made);
 }
@@ -323,7 +324,7 @@ void Drill::lose_a_quorum() {
         recovery = plan_way_back(consulted, lost, true);
     }
     if (!recovery) return;
-    decided_ = recovery->continuations;
+    decided_ = recovery->recoveries;
     restarted_members_ = 0;
     // `attend` handles nodes that were not consulted and certified other blocks.
     size_t gone_on = 0;
@@ -360,7 +361,7 @@ void Drill::lose_a_quorum() {
 
 NodeId Drill::newest() const {
     return *std::ranges::max_element(members_, {}, [this](NodeId id) {
-        return std::pair(ledger::continuations_held(reader(id).view()), head(id));
+        return std::pair(ledger::recoveries_reached(reader(id).view()), head(id));
     });
 }
 
@@ -371,7 +372,7 @@ void Drill::attend() {
         const node::Node* node = machine(id).node();
         if (node == nullptr || node->status().state != node::NodeState::stopped) continue;
         const ledger::Reader store = reader(id);
-        const bool is_right = std::ranges::any_of(decided_, [&](const chain::Continuation& it) {
+        const bool is_right = std::ranges::any_of(decided_, [&](const chain::Recovery& it) {
             const Height certified = store.certified();
             return certified > it.certified &&
                    store.block_hash(certified) != it.block_at(certified);

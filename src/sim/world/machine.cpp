@@ -111,7 +111,7 @@ void Machine::lose_journal(bool with_store) {
     rejoin(with_store);
 }
 
-Status Machine::go_on(const node::Recovery& recovery, journal::Birth birth) {
+Status Machine::go_on(const node::RecoveryPlan& recovery, journal::Birth birth) {
     CHECK(!up(), "sim: a node is down while it recovers");
     TRY(node::carry_out(store_disk_, around_.genesis, recovery));
     store_disk_.flush();

@@ -63,7 +63,7 @@ Process::Process(Machine& machine, uint64_t boot)
           .genesis = ledger::newest_instance(machine.store_disk_, machine.around_.genesis_hash),
           .self = machine.id_,
           .incarnation = draw(machine.around_.plan.seed, "process", machine.number(), boot).next(),
-          .continuations = ledger::greeting(machine.store_disk_)},
+          .recoveries = ledger::greeting(machine.store_disk_)},
       miner_(machine, machine.around_) {
     if (is_selfish(around_.plan, machine.id_)) selfish_.emplace(machine.id_);
 }
@@ -307,16 +307,15 @@ void Process::on_peers(const node::PeerSet& peers) {
 }
 
 // As in production: closes the node, and opens it again.
-void Process::on_turn(const chain::Continuations& all, journal::Birth birth) {
+void Process::on_turn(const chain::Recoveries& all, journal::Birth birth) {
     if (!kill_switch_.allow_effect()) return;
-    const node::Recovery recovery{.continuations = all, .tail_from = {}, .tail = {}};
+    const node::RecoveryPlan recovery{.recoveries = all, .tail_from = {}, .tail = {}};
     around_.schedule.at(around_.schedule.now(), machine_.random("turn").next(),
                         [&machine = machine_, boot = boot_, recovery, birth] {
                             if (!machine.up() || machine.boots() != boot) return;
                             machine.die(Death::killed);
                             Status done;
-                            if (!recovery.continuations.empty())
-                                done = machine.go_on(recovery, birth);
+                            if (!recovery.recoveries.empty()) done = machine.go_on(recovery, birth);
                             if (!done)
                                 machine.around_.watch.stopped(machine.id(), done.error());
                             else if (!machine.up())
