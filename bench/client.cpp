@@ -79,7 +79,7 @@ struct Load::Impl {
     void on_message(std::string_view message);
     void on_nonce(Client& client, std::string_view message);
     void on_answer(Client& client, size_t index, std::string_view message);
-    void go_on(size_t index);
+    void send_next(size_t index);
     void ask(size_t index, Asked what);
     void on_tick();
     void finish();
@@ -118,7 +118,7 @@ void Load::Impl::on_closed(size_t link, const std::string& why) {
 }
 
 /// With the next transfer, when its time has come.
-void Load::Impl::go_on(size_t index) {
+void Load::Impl::send_next(size_t index) {
     if (options.per_second <= 0) return ask(index, Asked::transfer);
     Client& client = clients[index];
     const auto turn = static_cast<double>(client.done * clients.size() + index);
@@ -190,7 +190,7 @@ void Load::Impl::on_answer(Client& client, size_t index, std::string_view messag
             result.acknowledged_at_s.push_back(seconds_between(measure_from, now));
         client.done += 1;
         client.asked = Asked::nothing;
-        return go_on(index);
+        return send_next(index);
     }
     if (client.asked == Asked::receipt) {  // null: not there, or not yet
         result.sent_again += 1;
@@ -269,7 +269,7 @@ LoadResult Load::run(std::vector<SignedTransfers> transfers) {
     load.running = true;
     load.timer.cancel();
     boost::asio::post(load.context, [&load] {
-        for (size_t index = 0; index < load.clients.size(); ++index) load.go_on(index);
+        for (size_t index = 0; index < load.clients.size(); ++index) load.send_next(index);
         load.on_tick();
     });
     load.context.run();

@@ -12,7 +12,7 @@ Certificate certificate_of(const CertifiedHeader& block) {
 }
 
 // Applies the recoveries below a block, each approved by the operators before it.
-Status MemberHistory::go_on_to(Height height) {
+Status MemberHistory::apply_recoveries_before(Height height) {
     while (!ahead_.empty() && ahead_.front().height < height) {
         const Recovery next = std::move(ahead_.front());
         ahead_.erase(ahead_.begin());
@@ -45,11 +45,11 @@ const MemberSet& MemberHistory::members_at(Height height) const {
 Status MemberHistory::check(const CertifiedHeader& block) const {
     if (recovery_after(block.header) != nullptr) {
         MemberHistory there = *this;
-        return there.go_on_to(block.header.number.next());
+        return there.apply_recoveries_before(block.header.number.next());
     }
     if (ahead_.empty() || ahead_.front().height >= block.header.number) return check_here(block);
     MemberHistory there = *this;
-    TRY(there.go_on_to(block.header.number));
+    TRY(there.apply_recoveries_before(block.header.number));
     return there.check_here(block);
 }
 
@@ -61,7 +61,7 @@ Status MemberHistory::check_here(const CertifiedHeader& block) const {
 
 Status MemberHistory::follow(const MemberChange& change) {
     MemberHistory there = *this;
-    TRY(there.go_on_to(change.block.header.number));
+    TRY(there.apply_recoveries_before(change.block.header.number));
     TRY(there.check_here(change.block));
     const auto extra = TRY(extra_of(change.block.header));
     if (extra.next_members_hash != change.members.hash())

@@ -65,7 +65,7 @@ class MemberHistory {
     [[nodiscard]] Height at() const { return at_; }
 
   private:
-    Status go_on_to(Height height);
+    Status apply_recoveries_before(Height height);
     [[nodiscard]] Status check_here(const CertifiedHeader& block) const;
     /// The recovery that starts after this block; the last, if there are several.
     [[nodiscard]] const Recovery* recovery_after(const Header& header) const;

@@ -35,7 +35,7 @@ Groups groups_of(const MemberSet& members, const Zones& zones) {
 }
 
 /// Whether the remaining members can decide and certify.
-bool goes_on_without(uint64_t weight, uint64_t seats, const MemberSet& members, EngineKind engine) {
+bool is_live_without(uint64_t weight, uint64_t seats, const MemberSet& members, EngineKind engine) {
     const uint64_t total = members.total_weight(), all_seats = members.members.size();
     if (engine == EngineKind::hosted) return weight < total;  // one orders nothing for another
     const bool has_seats = engine == EngineKind::bft || (all_seats - seats) * 2 > all_seats;
@@ -51,7 +51,7 @@ Tolerance tolerance_of(const MemberSet& members, EngineKind engine, const Zones&
     for (size_t count = 1; count <= groups.weights.size(); ++count) {
         gone += groups.weights[count - 1];
         seats_gone += groups.seats[count - 1];
-        if (goes_on_without(gone, seats_gone, members, engine)) result.failing = count;
+        if (is_live_without(gone, seats_gone, members, engine)) result.failing = count;
         if (engine == EngineKind::bft && gone * 3 < members.total_weight()) result.lying = count;
     }
     return result;
@@ -63,20 +63,20 @@ size_t missing_members_max(const MemberSet& members, EngineKind engine) {
     size_t count = 0;
     for (auto weight = groups.weights.rbegin(); weight != groups.weights.rend(); ++weight) {
         gone += *weight;
-        if (!goes_on_without(gone, count + 1, members, engine)) break;
+        if (!is_live_without(gone, count + 1, members, engine)) break;
         ++count;
     }
     return count;
 }
 
-bool goes_on_without(const std::set<NodeId>& gone, const MemberSet& members, EngineKind engine) {
+bool is_live_without(const std::set<NodeId>& gone, const MemberSet& members, EngineKind engine) {
     uint64_t weight = 0, seats = 0;
     for (const Member& member : members.members) {
         if (!gone.contains(member.id)) continue;
         weight += member.weight;
         ++seats;
     }
-    return goes_on_without(weight, seats, members, engine);
+    return is_live_without(weight, seats, members, engine);
 }
 
 size_t count_zones(const MemberSet& members, const Zones& zones) {

@@ -23,7 +23,7 @@ Tolerance tolerance_of(const MemberSet& members, EngineKind engine, const Zones&
 /// For the lightest members: the most that may be missing while the others keep working.
 size_t missing_members_max(const MemberSet& members, EngineKind engine);
 /// Whether the remaining members can decide anything.
-bool goes_on_without(const std::set<NodeId>& gone, const MemberSet& members, EngineKind engine);
+bool is_live_without(const std::set<NodeId>& gone, const MemberSet& members, EngineKind engine);
 size_t count_zones(const MemberSet& members, const Zones& zones);
 
 }  // namespace holdfast::chain

@@ -49,18 +49,18 @@ TEST(Tolerance, OfWholeZonesIsLess) {
 }
 
 TEST(Tolerance, LooksAtWhoIsGone) {
-    const auto goes_on = [](size_t all, std::set<NodeId> gone, EngineKind engine) {
+    const auto survives = [](size_t all, std::set<NodeId> gone, EngineKind engine) {
         MemberSet set;
         for (uint64_t id = 1; id <= all; ++id)
             set.members.push_back({.id = NodeId(id), .endpoint = {}});
-        return goes_on_without(gone, set, engine);
+        return is_live_without(gone, set, engine);
     };
     const NodeId two(2), three(3), stranger(9);
-    EXPECT_TRUE(goes_on(4, {two}, EngineKind::bft));
-    EXPECT_FALSE(goes_on(3, {two}, EngineKind::bft));
-    EXPECT_TRUE(goes_on(3, {two}, EngineKind::raft));
-    EXPECT_FALSE(goes_on(3, {two, three}, EngineKind::raft));
-    EXPECT_TRUE(goes_on(1, {stranger}, EngineKind::bft)) << "it counts nowhere";
+    EXPECT_TRUE(survives(4, {two}, EngineKind::bft));
+    EXPECT_FALSE(survives(3, {two}, EngineKind::bft));
+    EXPECT_TRUE(survives(3, {two}, EngineKind::raft));
+    EXPECT_FALSE(survives(3, {two, three}, EngineKind::raft));
+    EXPECT_TRUE(survives(1, {stranger}, EngineKind::bft)) << "it counts nowhere";
 }
 
 }  // namespace

@@ -96,7 +96,7 @@ size_t more_losses(const chain::MemberSet& members, chain::EngineKind engine,
     size_t count = 0;
     for (const NodeId id : by_weight(members, true)) {
         if (!gone.insert(id).second) continue;
-        if (!chain::goes_on_without(gone, members, engine)) break;
+        if (!chain::is_live_without(gone, members, engine)) break;
         ++count;
     }
     return count;
@@ -106,7 +106,7 @@ size_t needed_back(const chain::MemberSet& members, chain::EngineKind engine,
                    std::set<NodeId> gone) {
     size_t count = 0;
     for (const NodeId id : by_weight(members, false)) {
-        if (chain::goes_on_without(gone, members, engine)) break;
+        if (chain::is_live_without(gone, members, engine)) break;
         count += gone.erase(id);
     }
     return count;
@@ -184,7 +184,7 @@ Overview overview_of(const node::NodeStatus& status, chain::EngineKind engine,
     all.is_watching =
         status.is_member && chain::traits_of(engine).members_vote && !all.members.empty();
     all.is_stopped_everywhere =
-        all.is_watching && !chain::goes_on_without(down, status.members, engine);
+        all.is_watching && !chain::is_live_without(down, status.members, engine);
     all.finding = find(status, all);
     all.level = level_of(all.finding);
     if (!all.is_watching) return all;

@@ -13,21 +13,21 @@ void ScratchStore::scan(Column column, ByteView from,
                         const std::function<bool(ByteView key, ByteView value)>& visit) const {
     const Table& table = tables_[static_cast<size_t>(column)];
     auto at = table.lower_bound(from);
-    bool goes_on = true;
+    bool wants_more = true;
     const auto visit_own = [&] {
-        if (at->second) goes_on = visit(at->first, *at->second);
+        if (at->second) wants_more = visit(at->first, *at->second);
         ++at;
     };
     below_.scan(column, from, [&](ByteView key, ByteView value) {
-        while (goes_on && at != table.end() && ByteOrder{}(at->first, key)) visit_own();
-        if (!goes_on) return false;
+        while (wants_more && at != table.end() && ByteOrder{}(at->first, key)) visit_own();
+        if (!wants_more) return false;
         if (at != table.end() && equal(at->first, key))
             visit_own();
         else
-            goes_on = visit(key, value);
-        return goes_on;
+            wants_more = visit(key, value);
+        return wants_more;
     });
-    while (goes_on && at != table.end()) visit_own();
+    while (wants_more && at != table.end()) visit_own();
 }
 
 void ScratchStore::write(Batch batch) {

@@ -135,11 +135,11 @@ TEST_F(RecoveryTest, NamesBothLedgersWhereBothWentOn) {
     const auto next = after(survivor_, {4, 5}, {1, 2, 3});
     ASSERT_TRUE(survivor_.ledger().adopt({next}));
     const Status refused = late_.ledger().adopt({next});
-    EXPECT_EQ(refused.error().code, errc::went_both_ways);
+    EXPECT_EQ(refused.error().code, errc::histories_conflict);
     EXPECT_EQ(late_.ledger().head(), Height(6));
     // Two approvals for one ledger: some operators must have signed both.
     const auto other = after(late_, {1, 2}, {3, 4, 5});
-    EXPECT_EQ(survivor_.ledger().adopt({other}).error().code, errc::went_both_ways);
+    EXPECT_EQ(survivor_.ledger().adopt({other}).error().code, errc::histories_conflict);
 }
 
 // The other members certified another block at that height, and continued from there.
@@ -151,7 +151,7 @@ TEST_F(RecoveryTest, NamesBothLedgersWhereAnOlderBlockDiffers) {
     grow(late_, 5, 2);
     certify(late_, 1, 5);
     const auto next = after(survivor_, {4, 5}, {1, 2, 3});
-    EXPECT_EQ(late_.ledger().adopt({next}).error().code, errc::went_both_ways);
+    EXPECT_EQ(late_.ledger().adopt({next}).error().code, errc::histories_conflict);
     EXPECT_EQ(late_.ledger().head(), Height(5));
 }
 
@@ -382,7 +382,7 @@ TEST_F(RestartTest, ANodeWithTheDiscardedBlocksStopsAndNamesTheWayToKeepThem) {
     certify(late_, 1, 8);
     restart(1);
     const Status refused = late_.ledger().adopt(decided_);
-    EXPECT_EQ(refused.error().code, errc::went_both_ways);
+    EXPECT_EQ(refused.error().code, errc::histories_conflict);
     EXPECT_NE(refused.error().detail.find("back it up"), std::string::npos);
     EXPECT_EQ(refused.error().detail.find("--discard"), std::string::npos);
     EXPECT_EQ(late_.ledger().head(), Height(8));

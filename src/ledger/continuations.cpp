@@ -61,7 +61,7 @@ std::string way_to_keep(const chain::Recovery& other) {
 
 Status check_way(const Reader& reader, const chain::Recoveries& all) {
     const auto both_ways = [](const std::string& what) {
-        return fail(errc::went_both_ways,
+        return fail(errc::histories_conflict,
                     what +
                         ". There are two ledgers now, and the operators have to decide which "
                         "one counts");

@@ -10,7 +10,7 @@ namespace holdfast::ledger {
 
 namespace errc {
 /// The old members and those of the recovery have each certified other blocks.
-inline constexpr Errc went_both_ways{"ledger.went_both_ways"};
+inline constexpr Errc histories_conflict{"ledger.went_both_ways"};
 }  // namespace errc
 
 /// All that this store knows.
@@ -27,7 +27,7 @@ Buffer greeting(const env::StateView& view);
 /// True if `all` starts with all of `known`.
 bool follows(const chain::Recoveries& all, const chain::Recoveries& known);
 /// Checks that a store can follow `all`, and has not followed other ones. Errors:
-/// errc::went_both_ways.
+/// errc::histories_conflict.
 Status check_way(const Reader& reader, const chain::Recoveries& all);
 
 /// In force in the state after `height`, until the next set.

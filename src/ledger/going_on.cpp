@@ -16,7 +16,7 @@ void put_members(env::Batch& batch, Height height, const chain::MemberSet& membe
 
 // The operators' approval takes effect at the last block of the old members. If a snapshot brought
 // later blocks, it already has.
-Status Ledger::go_on() {
+Status Ledger::apply_recoveries() {
     recoveries_ = recoveries(store_);
     size_t held = recoveries_reached(store_);
     for (; held < recoveries_.size() && recoveries_[held].height <= head(); ++held) {

@@ -227,7 +227,7 @@ Status Ledger::load_head() {
     // Once a store keeps old states, every program that opens it must continue: with a gap in them,
     // wrong values would be read.
     keep_past(keeps_past_ || past_from(store_));
-    TRY(go_on());
+    TRY(apply_recoveries());
     state_ = std::make_unique<LiveState>(store_, seed_from(head_.hash), cache_bytes_);
     state_->reset(head_.header.state_root);
     return {};

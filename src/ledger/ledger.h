@@ -107,7 +107,7 @@ class Ledger {
 
     /// Stores the recoveries after a lost quorum, from a peer or a file. `all` must be the complete
     /// list. Removes later blocks that no quorum has certified. The caller must remove all that
-    /// names the old instance, above all the engine's journal. Errors: errc::went_both_ways,
+    /// names the old instance, above all the engine's journal. Errors: errc::histories_conflict,
     /// chain::errc::continuation_*, errc::out_of_reach.
     Status adopt(const chain::Recoveries& all);
     /// The last block of the old members, while the recovery after it is not in force yet;
@@ -146,7 +146,7 @@ class Ledger {
     Ledger(env::StateStore& store, const chain::Genesis& genesis, const Hash32& genesis_hash,
            chain::RuleSet newest, size_t cache_bytes);
     Status load_head();
-    Status go_on();
+    Status apply_recoveries();
     bool take_terms();
     chain::Header begin_header(const OrderedPayload& payload) const;
     [[nodiscard]] Status check_reach(Height above) const;

@@ -50,7 +50,7 @@ class Wanderer {
             if (random_.chance(1, 5) && ledger().head() > Height(0))
                 turn_back();
             else
-                go_on();
+                extend_chain();
             if (random_.chance(1, 20)) chain_.chain.reopen();
             if (random_.chance(1, 60)) expect_what_a_replay_gives();
         }
@@ -63,7 +63,7 @@ class Wanderer {
 
   private:
     Ledger& ledger() { return chain_.chain.ledger(); }
-    void go_on() {
+    void extend_chain() {
         if (ledger().head() > Height(0) && random_.chance(3, 4)) chain_.chain.certify_head();
         then_.push_back(chain_.chain.store->snapshot());
         // Some arrive in another order, or depend on a missing one: those are left out.

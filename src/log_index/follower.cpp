@@ -31,9 +31,9 @@ void Follower::run(const std::stop_token& stop) {
 Status Follower::follow(const std::stop_token& stop) {
     if (auto opened = index_.open(read_()); !opened) return opened;
     while (!stop.stop_requested()) {
-        const auto went_on = index_.go_on(read_());
-        if (!went_on) return std::unexpected(went_on.error());
-        if (*went_on) continue;
+        const auto has_advanced = index_.index_next(read_());
+        if (!has_advanced) return std::unexpected(has_advanced.error());
+        if (*has_advanced) continue;
         UniqueLock lock(mutex_);
         waiting_.wait_for(lock.native(), stop, between_looks, [] { return false; });
     }

@@ -92,7 +92,7 @@ Status LogIndex::open(const ledger::Reader& reader) {
     return {};
 }
 
-Result<bool> LogIndex::go_on(const ledger::Reader& reader) {
+Result<bool> LogIndex::index_next(const ledger::Reader& reader) {
     const SectionPtr last = newest();
     const Height next = last == nullptr ? Height(1) : last->upto().next();
     const Height from = std::max(next, reader.lowest_block());

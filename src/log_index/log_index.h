@@ -25,7 +25,7 @@ class LogIndex final : public api::LogPlaces, public ledger::AccountIndex {
     /// Opens the files of this ledger, and removes all others. Errors: storage::errc::cannot_write.
     Status open(const ledger::Reader& reader);
     /// Adds the next few final blocks. False: there are not enough yet. Errors: those of `open`.
-    Result<bool> go_on(const ledger::Reader& reader);
+    Result<bool> index_next(const ledger::Reader& reader);
 
     // LogPlaces
     [[nodiscard]] std::optional<LogPlaces::Found> find(const api::LogFilter& filter,

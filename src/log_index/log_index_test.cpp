@@ -62,7 +62,7 @@ class LogIndexTest : public ::testing::Test {
     /// Extends the index to the end, and returns the number of steps.
     int follow(LogIndex& index) {
         for (int steps = 0;; ++steps)
-            if (!index.go_on(chain_.reader()).value()) return steps;
+            if (!index.index_next(chain_.reader()).value()) return steps;
     }
     void expect_all_is_found(const LogIndex& index, Height upto) {
         for (uint64_t first = 0; first <= 9; ++first)

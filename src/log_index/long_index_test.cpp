@@ -63,7 +63,7 @@ class LongIndex : public ::testing::Test {
     }
     void grow_to(uint64_t head) {
         blocks.head = head;
-        while (index->go_on(ledger::reader_at_head(blocks)).value()) {
+        while (index->index_next(ledger::reader_at_head(blocks)).value()) {
         }
     }
     /// Searches as eth_getLogs does. Returns how many blocks the index does not cover.

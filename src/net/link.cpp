@@ -356,8 +356,8 @@ void Link::apply(session::Output output) {
     if (shared_.callbacks.received)
         for (Buffer& message : output.messages)
             shared_.callbacks.received(peer_.id, std::move(message));
-    if (output.went_on && shared_.callbacks.went_on)
-        shared_.callbacks.went_on(peer_.id, std::move(output.went_on));
+    if (output.recovery_notice && shared_.callbacks.recovery_notice)
+        shared_.callbacks.recovery_notice(peer_.id, std::move(output.recovery_notice));
     if (!output.close || !current_) return;
     const std::string remote = current_->remote();
     current_->close();

@@ -370,7 +370,7 @@ TEST(Network, its_peers_are_known_while_it_stops) {
     const auto started = Network::start(b.config, {a.as_peer()},
                                         {.received = [](NodeId, const Buffer&) {},
                                          .link_changed = hold,
-                                         .went_on = {},
+                                         .recovery_notice = {},
                                          .own_key_seen = {},
                                          .own_endpoint_taken = {}},
                                         {});

@@ -66,7 +66,7 @@ class Network : public env::Transport {
         std::function<void(NodeId from, Buffer message)> received;
         std::function<void(NodeId peer, bool connected)> link_changed;
         /// The peer's ledger recovered after a lost quorum: session::RecoveryNotice.
-        std::function<void(NodeId from, Buffer recoveries)> went_on;
+        std::function<void(NodeId from, Buffer recoveries)> recovery_notice;
         /// Another process proved this node's own transport key: a second copy of this node runs.
         std::function<void(std::string where)> own_key_seen;
         /// A copy of this node answers at the endpoint that the ledger has for this node. The

@@ -46,7 +46,9 @@ class Node final : private EngineClient {
     [[nodiscard]] ArchiveStatus archive() const { return archive_.status(); }
     Status transfer_leadership(NodeId to);
     /// A peer greeted with another instance, and sent the recoveries that led to it.
-    void on_went_on(NodeId from, ByteView recoveries) { turns_.on_announced(from, recoveries); }
+    void on_recovery_notice(NodeId from, ByteView recoveries) {
+        turns_.on_announced(from, recoveries);
+    }
     /// All peers that this node can reach. Call it after opening, and after each change. Until the
     /// first call, all peers count as reachable.
     void on_neighbours(std::vector<NodeId> reachable);

@@ -11,7 +11,7 @@ constexpr size_t length_bytes = 4;
 
 static_assert(message_bytes_max == env::sent_bytes_max);
 
-enum class Kind : uint8_t { hello = 1, fragment = 2, ack = 3, keepalive = 4, went_on = 5 };
+enum class Kind : uint8_t { hello = 1, fragment = 2, ack = 3, keepalive = 4, recovery_notice = 5 };
 
 // The flags of a fragment: the priority, then whether it is the first and the last of its message.
 constexpr uint8_t priority_mask = 0x03;
@@ -90,9 +90,9 @@ Result<Frame> read_short(Reader in) {
 
 }  // namespace
 
-void write_frame(Bytes& to, const RecoveryNotice& went_on) {
-    put_header(to, 1 + went_on.recoveries.size(), Kind::went_on);
-    append(to, went_on.recoveries);
+void write_frame(Bytes& to, const RecoveryNotice& notice) {
+    put_header(to, 1 + notice.recoveries.size(), Kind::recovery_notice);
+    append(to, notice.recoveries);
 }
 
 void write_frame(Bytes& to, const Hello& hello) {
@@ -138,7 +138,7 @@ Result<Frame> read_frame(ByteView body) {
             return read_short<Ack>(in);
         case Kind::keepalive:
             return read_short<Keepalive>(in);
-        case Kind::went_on:
+        case Kind::recovery_notice:
             return RecoveryNotice{in.rest()};
     }
     return malformed("unknown kind");

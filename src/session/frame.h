@@ -69,7 +69,7 @@ struct Keepalive {
 
 using Frame = std::variant<RecoveryNotice, Hello, Fragment, Ack, Keepalive>;
 
-void write_frame(Bytes& to, const RecoveryNotice& went_on);
+void write_frame(Bytes& to, const RecoveryNotice& notice);
 void write_frame(Bytes& to, const Hello& hello);
 void write_frame(Bytes& to, const Fragment& fragment);
 void write_frame(Bytes& to, const Ack& ack);

@@ -98,9 +98,9 @@ Status Session::on_frame(Instant now, ByteView body, Output& out) {
     const bool greeting = state_ == State::greeting;
     if (const auto* hello = std::get_if<Hello>(&*frame))
         return greeting ? on_hello(*hello, out) : fail(errc::unexpected, "a second hello");
-    if (const auto* went_on = std::get_if<RecoveryNotice>(&*frame)) {
+    if (const auto* notice = std::get_if<RecoveryNotice>(&*frame)) {
         if (!greeting || peer_recoveries_) return fail(errc::unexpected, "a greeting out of place");
-        peer_recoveries_ = make_buffer(to_bytes(went_on->recoveries));
+        peer_recoveries_ = make_buffer(to_bytes(notice->recoveries));
         return {};
     }
     if (greeting) return fail(errc::unexpected, "a frame before the hello");
@@ -115,7 +115,8 @@ Status Session::on_frame(Instant now, ByteView body, Output& out) {
 
 Status Session::on_hello(const Hello& hello, Output& out) {
     splitter_.set_greeting(false);
-    if (hello.genesis != identity_.genesis) out.went_on = std::exchange(peer_recoveries_, nullptr);
+    if (hello.genesis != identity_.genesis)
+        out.recovery_notice = std::exchange(peer_recoveries_, nullptr);
     if (hello.genesis != identity_.genesis)
         return fail(errc::wrong_genesis,
                     fmt::format("the peer keeps {}, this node {}", to_hex0x(hello.genesis.view()),

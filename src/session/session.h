@@ -67,7 +67,7 @@ struct Output {
     std::vector<Buffer> frames;    ///< to write to the connection; each holds one or more frames
     std::vector<Buffer> messages;  ///< received once each, in the sender's order for each priority
     std::optional<Error> close;    ///< the connection must be closed, for this reason
-    Buffer went_on;                ///< recoveries of the peer's ledger; or null
+    Buffer recovery_notice;        ///< recoveries of the peer's ledger; or null
 };
 
 /// Complete messages sent, received and dropped; frames sent again and received again.

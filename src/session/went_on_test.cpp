@@ -19,7 +19,7 @@ Bytes greeting_of(Session& session) {
     return *session.connected(at_once).frames.front();
 }
 
-TEST(WentOnTest, who_was_away_is_told_how_the_ledger_went_on) {
+TEST(RecoveryNoticeTest, who_was_away_is_told_how_the_ledger_went_on) {
     Identity newer = member_of(1, 10);
     newer.recoveries = make_buffer(Bytes(200'000, 7));
     Session one(newer, NodeId(2), {}), away(member_of(2, 9), NodeId(1), {});
@@ -27,16 +27,16 @@ TEST(WentOnTest, who_was_away_is_told_how_the_ledger_went_on) {
     const Output after_greeting = away.received(at_once, greeting_of(one));
     ASSERT_TRUE(after_greeting.close);
     EXPECT_EQ(after_greeting.close->code, errc::wrong_genesis);
-    ASSERT_TRUE(after_greeting.went_on);
-    EXPECT_EQ(*after_greeting.went_on, *newer.recoveries);
+    ASSERT_TRUE(after_greeting.recovery_notice);
+    EXPECT_EQ(*after_greeting.recovery_notice, *newer.recoveries);
 }
 
-TEST(WentOnTest, among_those_who_know_nobody_needs_to_hear_of_it) {
+TEST(RecoveryNoticeTest, among_those_who_know_nobody_needs_to_hear_of_it) {
     Identity known = member_of(1, 10);
     known.recoveries = make_buffer(Bytes(200'000, 7));
     Session one(known, NodeId(2), {}), other(member_of(2, 10), NodeId(1), {});
     greeting_of(other);
-    EXPECT_FALSE(other.received(at_once, greeting_of(one)).went_on);
+    EXPECT_FALSE(other.received(at_once, greeting_of(one)).recovery_notice);
     ASSERT_TRUE(other.is_connected());
     Bytes late;
     write_frame(late, RecoveryNotice{*known.recoveries});

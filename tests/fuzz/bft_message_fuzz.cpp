@@ -268,7 +268,7 @@ class Maker {
 };
 
 /// What happens next to the engine.
-void go_on(Boot& boot, Reader& in) {
+void take_step(Boot& boot, Reader& in) {
     const uint8_t what = in.u8();
     const NodeId from(fuzz::tested.value + what % 4);
     const bool is_made = (what & 4) != 0, is_host_slow = (what & 8) != 0;
@@ -298,7 +298,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     Boot boot;
     Reader in(input);
     constexpr int steps_max = 300;
-    for (int i = 0; i < steps_max && in.left() > 0; ++i) go_on(boot, in);
+    for (int i = 0; i < steps_max && in.left() > 0; ++i) take_step(boot, in);
     boot.settle();
     return 0;
 }

@@ -181,8 +181,8 @@ void HttpSession::on_head(beast::error_code error) {
                                   beast::iequals(head[http::field::expect], "100-continue");
     if (!expects_continue) return read_body();
     if (auto refusal = rules().refuse_caller(head)) return refuse_head(std::move(*refusal));
-    static constexpr std::string_view go_on = "HTTP/1.1 100 Continue\r\n\r\n";
-    asio::async_write(stream_, asio::buffer(go_on),
+    static constexpr std::string_view continue_line = "HTTP/1.1 100 Continue\r\n\r\n";
+    asio::async_write(stream_, asio::buffer(continue_line),
                       [self = shared_from_this()](beast::error_code failed, size_t) {
                           if (!failed) self->read_body();
                       });

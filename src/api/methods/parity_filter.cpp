@@ -120,11 +120,11 @@ Answer parity_filter(Service& service, const Call& call, const ledger::Reader& r
         if (header->gas_used == 0 || height.value == 0) continue;
         const auto replay = ledger::Replay::begin(reader, service.backend().genesis(), height);
         if (!replay) return rpc_fail(replay.error());
-        const bool goes_on = trace_each(**replay, [&](const TracedCalls& traced) {
+        const bool is_complete = trace_each(**replay, [&](const TracedCalls& traced) {
             return search.look_at(traced) && !call.is_over();
         });
         if (call.is_over()) return rpc_fail(Error{node::errc::read_timeout, {}});
-        if (!goes_on && !search.is_done()) return trace_too_large();
+        if (!is_complete && !search.is_done()) return trace_too_large();
     }
     return out.end_array().take();
 }

@@ -200,7 +200,7 @@ Status check_remaining_quorum(const MemberChanges& changes, const ledger::Pendin
     std::vector<ledger::PendingChange> all = changes.decided.changes;
     all.push_back(proposed);
     const chain::MemberSet then = ledger::next_by_authority(changes.members, all).members;
-    if (chain::goes_on_without(away, then, engine)) return {};
+    if (chain::is_live_without(away, then, engine)) return {};
     std::string names;
     for (const chain::Member& member : then.members)
         if (away.contains(member.id))

@@ -98,7 +98,7 @@ Diagnosis diagnose_two_ledgers(const std::string& problem, const Config& config,
 Diagnosis diagnose_stopped(const std::string& problem, const Config& config,
                            const std::string& file, int pid, const json::value& status) {
     const std::string name = problem.substr(0, problem.find(':'));
-    if (name == ledger::errc::went_both_ways.name)
+    if (name == ledger::errc::histories_conflict.name)
         return diagnose_two_ledgers(problem, config, file, pid, status);
     const auto all = all_advice();
     const auto advice = std::ranges::find(all, name, &Advice::name);

@@ -127,7 +127,7 @@ class Running {
 /// Applies the recovery before the node starts again.
 Status take_turn(const Config& config, const RunningNode::Turn& turn) {
     if (turn.recovery.recoveries.empty()) return {};
-    return go_on(config, turn.recovery, turn.birth);
+    return apply_recovery(config, turn.recovery, turn.birth);
 }
 
 }  // namespace
@@ -167,10 +167,10 @@ ExitCode run_node(const std::string& config_file, const EngineMaker& maker) {
         logger.info("app", "node {} serves {}{}", shown.id,
                     shown.listen.api.empty() ? "no API" : shown.listen.api,
                     is_private ? "" : " and listens for peers at " + shown.listen.peers);
-        const bool goes_on = running.set(node->get());
+        const bool may_run = running.set(node->get());
         if (is_first) signals.start(on_signal);
         notify_service_manager("READY=1");
-        if (!goes_on) (*node)->stop();
+        if (!may_run) (*node)->stop();
         const auto reason = (*node)->run();
         const auto turn = (*node)->turn();
         const bool ends = !running.set(nullptr) || !turn;

@@ -243,7 +243,7 @@ Result<ExitCode> apply(const RecoverArguments& options) {
     }
     const auto config = TRY(read_config(options.config));
     const bool has_journal = storage::has_content(journal_folder(config.path(config.data)));
-    const auto done = go_on(config, file.recovery, node::birth_after(has_journal));
+    const auto done = apply_recovery(config, file.recovery, node::birth_after(has_journal));
     restore_owner(config);
     if (!done) return report_for(config, options.config, done.error());
     if (options.json) return print_json(to_json(file.recovery, options.file));

@@ -137,8 +137,8 @@ std::optional<Hash32> prepared_restart(const fs::path& data) {
     return note ? fixed_from_hex<Hash32>(text_of(*note)) : std::nullopt;
 }
 
-Status go_on(const Config& config, const node::RecoveryPlan& recovery,
-             std::optional<journal::Birth> birth) {
+Status apply_recovery(const Config& config, const node::RecoveryPlan& recovery,
+                      std::optional<journal::Birth> birth) {
     const chain::Genesis genesis =
         chain::without_accounts(TRY(read_genesis(config.path(config.genesis))));
     const fs::path data = config.path(config.data);
@@ -155,7 +155,7 @@ Status go_on(const Config& config, const node::RecoveryPlan& recovery,
                               *birth));
     {
         const auto store = TRY(storage::open_rocks_store(store_folder(data), {}));
-        if (auto ok = node::carry_out(*store, genesis, recovery); !ok) {
+        if (auto ok = node::apply_recovery(*store, genesis, recovery); !ok) {
             fs::remove_all(next_journal(data), ignored);
             return ok;
         }

@@ -40,9 +40,9 @@ Status set_aside_all_but_store(const std::filesystem::path& data);
 Hash32 instance_of(const std::filesystem::path& data, const chain::Genesis& genesis);
 
 /// Applies a recovery to a stopped node (node/members/recovery.h). Without `birth`, the node gets
-/// no journal, so it has no vote. Errors: those of node::carry_out, genesis and files.
-Status go_on(const Config& config, const node::RecoveryPlan& recovery,
-             std::optional<journal::Birth> birth);
+/// no journal, so it has no vote. Errors: those of node::apply_recovery, genesis and files.
+Status apply_recovery(const Config& config, const node::RecoveryPlan& recovery,
+                      std::optional<journal::Birth> birth);
 /// For a ledger that lost all disks: prepares this node to restart as `instance`. Until enough
 /// operators have approved that, its journal has no vote. Once other members report the restart,
 /// the node takes part in it as a newborn.

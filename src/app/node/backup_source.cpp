@@ -34,7 +34,7 @@ Result<std::shared_ptr<const env::StateView>> BackupSource::begin(uint64_t& copy
     return moment.view;
 }
 
-Result<std::shared_ptr<const env::StateView>> BackupSource::go_on(uint64_t copy) {
+Result<std::shared_ptr<const env::StateView>> BackupSource::resume(uint64_t copy) {
     const MutexLock lock(mutex_);
     const auto place = moments_.find(copy);
     if (place == moments_.end())
@@ -54,7 +54,7 @@ void BackupSource::piece(uint64_t copy, Bytes cursor, Done done) {
         env::Lane::bulk,
         [this, copy, cursor = std::move(cursor), done = std::move(done)]() mutable {
             api::StorePiece piece{.copy = copy, .store_bytes = 0, .records = {}, .next = {}};
-            const auto view = copy == 0 ? begin(piece.copy) : go_on(copy);
+            const auto view = copy == 0 ? begin(piece.copy) : resume(copy);
             if (!view) return done(std::unexpected(view.error()));
             if (copy == 0) piece.store_bytes = storage::store_bytes(folder_, log_bytes_max);
             piece.next = std::move(cursor);

@@ -45,7 +45,7 @@ class BackupSource {
         Instant used;
     };
     Result<std::shared_ptr<const env::StateView>> begin(uint64_t& copy);
-    Result<std::shared_ptr<const env::StateView>> go_on(uint64_t copy);
+    Result<std::shared_ptr<const env::StateView>> resume(uint64_t copy);
     void end(uint64_t copy);
 
     /// Fetched once, and sent in parts.

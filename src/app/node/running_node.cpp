@@ -287,10 +287,10 @@ Status RunningNode::open_network() {
                  core_->post(Source::inner,
                              [this, peer, connected] { on_link_changed(peer, connected); });
              },
-         .went_on =
+         .recovery_notice =
              [this](NodeId from, Buffer recoveries) {
                  core_->post(Source::inner, [this, from, recoveries = std::move(recoveries)] {
-                     node_->on_went_on(from, *recoveries);
+                     node_->on_recovery_notice(from, *recoveries);
                  });
              },
          // It is in the log already. The copy that called is the one that must stop, and does.

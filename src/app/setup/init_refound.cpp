@@ -257,7 +257,7 @@ Result<Refounded> refound(const Config& config, const RefoundOptions& options) {
         TRY(prepare_restart(data, identity, plan.decision().name()));
     } else {
         lock.reset();
-        TRY(go_on(config, plan.recovery, journal::Birth::newborn));
+        TRY(apply_recovery(config, plan.recovery, journal::Birth::newborn));
     }
     remove_manifest(data);
     return describe_restart(file, plan, identity.node, std::move(planned.missing));

@@ -40,7 +40,7 @@ bool run_share(const DrillOptions& options, size_t job) {
         ++boots;
         all.blocks += one.blocks;
         all.tail += one.tail;
-        all.went_another += one.went_another;
+        all.diverged += one.diverged;
         if (one.violation.empty()) continue;
         held = false;
         print_violation(options.engine, seed, "lost-quorum: " + one.violation);
@@ -49,7 +49,7 @@ bool run_share(const DrillOptions& options, size_t job) {
     fmt::print(
         "{} runs, {} blocks, {} payloads that only journals had, {} nodes with certified blocks of "
         "their own\n",
-        boots, all.blocks, all.tail, all.went_another);
+        boots, all.blocks, all.tail, all.diverged);
     std::fflush(stdout);
     return held;
 }

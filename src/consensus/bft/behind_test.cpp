@@ -43,7 +43,7 @@ class Behind : public testing::Test {
                 cluster.deliver_packet(0);
         }
     }
-    void others_go_on(size_t blocks) {
+    void advance_others(size_t blocks) {
         while (cluster.history().size() < blocks) {
             deliver_all(true);
             for (uint64_t id = 1; id < nodes; ++id) {
@@ -65,7 +65,7 @@ class Behind : public testing::Test {
 
 TEST_F(Behind, HasAHundredCandidatesWithinNoTime) {
     constexpr size_t blocks = 100;
-    others_go_on(blocks);
+    advance_others(blocks);
     Machine& machine = cluster.machine(behind);
     ASSERT_TRUE(machine.chain.empty());
     for (int rings = 0; machine.chain.empty() && rings < rings_max; ++rings) {
@@ -154,7 +154,7 @@ class ForgedMark : public Behind {
 };
 
 TEST_F(ForgedMark, IsNotBelievedAfterARestart) {
-    others_go_on(1);
+    advance_others(1);
     restart_with(far_ahead());
     EXPECT_LT(probe("final_view"), far);
     EXPECT_LT(probe("floor_view"), far);
@@ -163,7 +163,7 @@ TEST_F(ForgedMark, IsNotBelievedAfterARestart) {
 }
 
 TEST_F(ForgedMark, IsReplacedByThatOfAnotherPeer) {
-    others_go_on(1);
+    advance_others(1);
     restart_the_others();
     restart_with(far_ahead());
     expect_progress();
@@ -171,7 +171,7 @@ TEST_F(ForgedMark, IsReplacedByThatOfAnotherPeer) {
 
 // The node may know which proposal is final, while no peer can send it the proposal.
 TEST_F(ForgedMark, IsReplacedWhenTheCertificateIsKnown) {
-    others_go_on(1);
+    advance_others(1);
     const Mark mark = decoded<Mark>(cluster.machine(NodeId(1)).chain.back().mark).value();
     restart_the_others();
     restart_with(far_ahead());
@@ -186,7 +186,7 @@ TEST_F(ForgedMark, IsReplacedWhenTheCertificateIsKnown) {
 }
 
 TEST_F(ForgedMark, IsReplacedWhileTheNodeRuns) {
-    others_go_on(1);
+    advance_others(1);
     restart_the_others();
     learn_of(far_ahead());
     EXPECT_LT(probe("final_view"), far);
@@ -200,7 +200,7 @@ class MarkOfARival : public ForgedMark {
     MarkOfARival() {
         Mark mark;
         while (mark.proposal.place.view <= mark.proposal.parent_view + 1) {
-            others_go_on(cluster.history().size() + 1);
+            advance_others(cluster.history().size() + 1);
             mark = decoded<Mark>(cluster.machine(NodeId(1)).chain.back().mark).value();
         }
         --mark.proposal.place.view;
@@ -236,7 +236,7 @@ TEST_F(MarkOfARival, IsRefusedAsAnAnswer) {
 }
 
 TEST_F(MarkOfARival, GivesWayToThatOfALaterBlock) {
-    others_go_on(cluster.history().size() + 1);
+    advance_others(cluster.history().size() + 1);
     restart_the_others();
     restart_with(far_ahead());
     cluster.feed(behind, consensus::Received{NodeId(3), encode(Placed{*decoded<Mark>(rival)})});
@@ -246,7 +246,7 @@ TEST_F(MarkOfARival, GivesWayToThatOfALaterBlock) {
 // The same in a later view: the ledger's block is final only because a later one builds on it.
 // Nothing that follows the ledger builds on such a mark.
 TEST_F(ForgedMark, MayBeOfALaterViewThanWhatFollows) {
-    others_go_on(3);
+    advance_others(3);
     const auto& chain = cluster.machine(NodeId(1)).chain;
     ASSERT_GE(chain.size(), 3U);
     Mark mark = decoded<Mark>(chain.front().mark).value();
@@ -267,7 +267,7 @@ TEST_F(ForgedMark, MayBeOfALaterViewThanWhatFollows) {
 
 // A node that knows its place keeps it.
 TEST_F(ForgedMark, MovesNoNodeThatKnowsItsPlace) {
-    others_go_on(1);
+    advance_others(1);
     const Bytes good = cluster.machine(NodeId(1)).chain.back().mark;
     restart_with(good);
     const uint64_t place = probe("delivered_view");
@@ -283,7 +283,7 @@ TEST_F(ForgedMark, MovesNoNodeThatKnowsItsPlace) {
 
 // An empty mark means that the views start at this block.
 TEST_F(ForgedMark, MayBeEmpty) {
-    others_go_on(2);
+    advance_others(2);
     restart_the_others();
     restart_with({});
     expect_progress();
@@ -296,7 +296,7 @@ class ForgedMarkOfALaterEpoch : public ForgedMark {
 
 // The node learns from its ledger that an epoch has ended, but not how far the next one is.
 TEST_F(ForgedMarkOfALaterEpoch, IsReplacedWhileTheNodeRuns) {
-    others_go_on(5);
+    advance_others(5);
     ASSERT_NE(cluster.history().size() % 4, 0U);
     restart_the_others();
     learn_of(far_ahead());
@@ -322,7 +322,7 @@ class EndOfEpoch : public Behind {
 // The ledger synced the last block from a peer, and announced the next voters before the engine was
 // there. Then the engine got there by its peers' candidates, before it heard of the sync.
 TEST_F(EndOfEpoch, BeginsAlthoughTheLedgerWasThereFirst) {
-    others_go_on(boundary.value);
+    advance_others(boundary.value);
     Machine& machine = cluster.machine(behind);
     ASSERT_TRUE(machine.chain.empty());
     const consensus::Members next = cluster.members_at(boundary);

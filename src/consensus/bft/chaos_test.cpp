@@ -94,7 +94,7 @@ class Chaos : public consensus::Storm {
     }
 
     // A node that finds its key in other hands falls silent, but a dishonest one would not.
-    void go_on_lying() {
+    void keep_misbehaving() {
         for (const auto& [twin, original] : twins_) {
             for (const NodeId id : {twin, original}) {
                 const auto& engine = cluster_.machine(id).engine;
@@ -108,7 +108,7 @@ class Chaos : public consensus::Storm {
 
     void disturb() {
         const NodeId id = some_node();
-        go_on_lying();
+        keep_misbehaving();
         if (random_.chance(unrest_, 100)) return cluster_.ring(id);
         const uint64_t dice = random_.below(10'000);
         Machine& machine = cluster_.machine(id);

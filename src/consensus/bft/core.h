@@ -135,7 +135,7 @@ class Core final : public consensus::Engine {
     void serve_reads();
     void expire_reads();
     void remember();
-    void go_on_from(Place floor);
+    void resume_from(Place floor);
     void on_recollect(NodeId from, const Recollect& question);
     void on_recollected(NodeId from, const Recollected& answer);
     void recollect();

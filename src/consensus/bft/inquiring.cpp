@@ -194,7 +194,7 @@ void Core::remember() {
     std::vector<Statement> skips{skip_in(place(last + 1))};
     for (const View view : untouched) skips.push_back(skip_in(place(view)));
     if (!can_sign_all(skips)) return;
-    go_on_from(place(untouched.empty() ? last : untouched.front() - 1));
+    resume_from(place(untouched.empty() ? last : untouched.front() - 1));
     for (const View view : untouched) sign_and_broadcast(StatementKind::skip, view, Hash32{});
     if (!untouched.empty()) {
         HF_SOMETIMES("bft.skipped_what_nobody_notarized");
@@ -207,7 +207,7 @@ void Core::remember() {
     record_.closed = place(last + 1);
 }
 
-void Core::go_on_from(Place floor) {
+void Core::resume_from(Place floor) {
     gate_.raise_floor(floor);
     forgetful_ = false;
     record_.incarnation = incarnation_;

@@ -107,7 +107,7 @@ void Core::recollect() {
     }
     if (!can_sign_all(own)) return;
     HF_SOMETIMES("bft.recollected");
-    go_on_from(floor);
+    resume_from(floor);
     for (View view = floor.view + 1; view <= last; ++view) {
         const auto one = notarized.find(view);
         if (one == notarized.end()) {

@@ -4,9 +4,9 @@
 
 namespace holdfast::dev::stack_trace {
 
-bool CompiledCode::is_in(ByteView code, bool may_go_on) const {
+bool CompiledCode::is_in(ByteView code, bool allows_suffix) const {
     if (bytes.empty() || code.size() < bytes.size()) return false;
-    if (code.size() > bytes.size() && !may_go_on) return false;
+    if (code.size() > bytes.size() && !allows_suffix) return false;
     const auto is_same = [&](size_t begin, size_t end) {
         return begin >= end ||
                equal(ByteView(bytes).subspan(begin, end - begin), code.subspan(begin, end - begin));

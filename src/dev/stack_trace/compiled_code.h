@@ -18,8 +18,8 @@ struct CompiledCode {
     std::vector<Hole> holes;  ///< in ascending order, within the bytes
     std::string source_map;
 
-    /// Whether `code` is the same, except for the holes. `may_go_on`: arguments can follow.
-    [[nodiscard]] bool is_in(ByteView code, bool may_go_on) const;
+    /// Whether `code` is the same, except for the holes. `allows_suffix`: arguments can follow.
+    [[nodiscard]] bool is_in(ByteView code, bool allows_suffix) const;
     bool operator==(const CompiledCode&) const = default;
 };
 

@@ -125,7 +125,7 @@ Result<std::unique_ptr<Import>> Import::open(env::StateStore& store, const Genes
     env::Batch batch;
     const Block first = first_block(genesis, batch);
     if (store.get(Column::meta, view_of(ledger::keys::genesis))) {
-        if (auto ok = import->go_on(first.hash); !ok) return std::unexpected(ok.error());
+        if (auto ok = import->resume(first.hash); !ok) return std::unexpected(ok.error());
         return import;
     }
     batch.push_back({Column::meta, to_bytes(ledger::keys::genesis), to_bytes(first.hash.view())});
@@ -143,7 +143,7 @@ Result<std::unique_ptr<Import>> Import::open(env::StateStore& store, const Genes
 }
 
 // Future forks may be added once they are agreed on. Past ones must be the same.
-Status Import::go_on(const Hash32& genesis) {
+Status Import::resume(const Hash32& genesis) {
     const ledger::Reader reader = ledger::reader_at_head(store_);
     const auto head = reader.header(reader.head());
     const auto hash = reader.block_hash(reader.head());

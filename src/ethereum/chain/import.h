@@ -24,7 +24,7 @@ class Import {
 
   private:
     Import(env::StateStore& store, const Genesis& genesis);
-    Status go_on(const Hash32& genesis);
+    Status resume(const Hash32& genesis);
 
     env::StateStore& store_;
     Forks forks_;

@@ -77,8 +77,8 @@ void RangeVerifier::check_header(Height height) {
     const auto extra = chain::extra_of(*header);
     if (height.value == 0 && (!extra || extra->payload_hash != facts_.genesis_hash))
         problem("block 0: was not made from this genesis");
-    const bool others_go_on = chain::last_before(facts_.recoveries, height.next()) != nullptr;
-    if (members_ && !others_go_on && (!extra || extra->next_members_hash != members_->hash()))
+    const bool is_recovery_next = chain::last_before(facts_.recoveries, height.next()) != nullptr;
+    if (members_ && !is_recovery_next && (!extra || extra->next_members_hash != members_->hash()))
         problem("block {}: the members kept here are not those that the header names", height);
     hashes_.add(*hash, height, HashSum::block_itself);
     check_body(height, *header);

@@ -36,14 +36,14 @@ void Sealer::on_look() {
     }
     // A node that keeps a fixed number of blocks cannot promise to have these.
     const bool is_outdated = own_ && own_epoch_ != context_.members.epoch;
-    if ((!own_ || is_outdated) && context_.config.blocks_kept == 0) go_on();
+    if ((!own_ || is_outdated) && context_.config.blocks_kept == 0) seal_next();
     if (own_) broadcast_vote();
     if (own_) bring_due();
     place_anew();
 }
 
 // All nodes cut in the same way, whenever they start.
-void Sealer::go_on() {
+void Sealer::seal_next() {
     if (is_busy_) return;
     const uint64_t next = map_.ranges().size();
     if (builder_ == nullptr || builder_->number() != next)

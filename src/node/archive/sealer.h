@@ -20,7 +20,7 @@ class Sealer {
     [[nodiscard]] bool is_at_work() const { return own_.has_value(); }
 
   private:
-    void go_on();
+    void seal_next();
     void broadcast_vote();
     void bring_due();
     void place_anew();

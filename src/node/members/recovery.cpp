@@ -137,7 +137,8 @@ Result<RecoveryPlan> plan_restart(const env::StateView& store, const chain::Gene
     return plan;
 }
 
-Status carry_out(env::StateStore& store, const chain::Genesis& genesis, const RecoveryPlan& plan) {
+Status apply_recovery(env::StateStore& store, const chain::Genesis& genesis,
+                      const RecoveryPlan& plan) {
     const auto opened = TRY(ledger::Ledger::open(store, genesis));
     ledger::Ledger& ledger = *opened;
     // The payloads only fit a store that lacks just the newest recovery. Otherwise, blocks of

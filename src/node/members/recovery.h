@@ -37,7 +37,8 @@ Result<RecoveryPlan> plan_recovery(const env::StateView& store, const chain::Gen
 /// A stopped node's store adopts the plan, at once or when the node has reached its block. Set the
 /// old journal aside first. The next one must name the new instance. Errors: those of
 /// Ledger::adopt.
-Status carry_out(env::StateStore& store, const chain::Genesis& genesis, const RecoveryPlan& plan);
+Status apply_recovery(env::StateStore& store, const chain::Genesis& genesis,
+                      const RecoveryPlan& plan);
 
 /// A node that never voted in the new instance starts there as a newborn. One that lost its journal
 /// may have voted.

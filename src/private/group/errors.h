@@ -9,7 +9,7 @@ namespace holdfast::group::errc {
 inline constexpr Errc other_ledger{"shared.other_ledger"};
 /// The shared ledger lacks a post that it had. It began again from a backup, or lost its end with
 /// a quorum of its members.
-inline constexpr Errc went_back{"shared.went_back"};
+inline constexpr Errc rolled_back{"shared.went_back"};
 /// Another transaction of the account has this nonce: seal the post again for the next one.
 inline constexpr Errc nonce_used{"shared.nonce_used"};
 /// Its node no longer has the blocks that come next.

@@ -14,7 +14,7 @@ uint64_t newest_of(const TestGroup& group) {
 }
 
 bool has_gone_back(const TestMember& member) {
-    return member.stopped && member.stopped->code == errc::went_back;
+    return member.stopped && member.stopped->code == errc::rolled_back;
 }
 
 TEST(going_back, stops_a_node_before_the_shared_ledger_has_its_old_height) {

@@ -78,7 +78,7 @@ Result<Post> Room::key_post_at(const Place& place) {
     if (auto kept = setup_.records.key_post(place)) return std::move(*kept);
     const auto posts = TRY(host_.posts(before(place), place.block));
     if (posts.empty() || posts.front().place() != place)
-        return fail(errc::went_back, "the post with the group key is gone");
+        return fail(errc::rolled_back, "the post with the group key is gone");
     TRY(setup_.records.keep_key_post(posts.front()));
     return posts.front();
 }
@@ -94,14 +94,14 @@ Status Room::check_recoveries(const HostBlock& last) {
     for (const HostRecovery& one : all) {
         if (is_new_node || (accepted_ && accepted_->contains(one.name))) continue;
         has_news = true;
-        bool went_back = one.is_restart;
+        bool rolled_back = one.is_restart;
         if (one.height < last.number) {
             const auto there = TRY(host_.block(last.number));
-            went_back = !there || there->hash != last.hash;
+            rolled_back = !there || there->hash != last.hash;
         }
         const bool may_lack_approvals = setup_.approvals && setup_.approvals->has_just_restarted();
-        if (went_back || (accepted_ && may_lack_approvals))
-            return fail(errc::went_back,
+        if (rolled_back || (accepted_ && may_lack_approvals))
+            return fail(errc::rolled_back,
                         fmt::format("it {} after its block {}",
                                     one.is_restart ? "restarted from a backup" : "was recovered",
                                     one.height));
@@ -129,7 +129,7 @@ Result<bool> Room::is_history_the_same() {
     const HostBlock& last = last_->block;
     const auto there = TRY(host_.block(last.number));
     if (there && there->hash != last.hash)
-        return fail(errc::went_back,
+        return fail(errc::rolled_back,
                     fmt::format("its block {} is another one than before", last.number));
     return false;
 }

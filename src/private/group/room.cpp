@@ -52,7 +52,7 @@ void Room::on_engine(hosted::ToHost message) {
 
 Room::Round Room::work(Instant now, uint64_t clock_s) {
     Round round;
-    const Status done = go_on(now, clock_s, round);
+    const Status done = run_round(now, clock_s, round);
     if (done && is_all_read_)
         for (const consensus::ReadId read : std::exchange(reads_, {}))
             round.to_engine.emplace_back(hosted::Reached{.read = read, .mark = mark_});
@@ -75,7 +75,7 @@ Duration Room::pause(Instant now) const {
     return std::clamp((now - sent_->at) / 8, busy_pause, idle_pause);
 }
 
-Status Room::go_on(Instant now, uint64_t clock_s, Round& round) {
+Status Room::run_round(Instant now, uint64_t clock_s, Round& round) {
     auto newest = host_.newest(!reads_.empty());
     if (!newest && !reads_.empty()) {
         // With proof of work, no node can be sure. The engine lets these reads fail.
@@ -101,7 +101,7 @@ void Room::report_condition(Instant now, const Status& done, Round& round) {
         const Error& why = done.error();
         condition.state = State::silent;
         condition.note = describe(why);
-        if (why.code == errc::went_back || why.code == errc::other_ledger) round.stop = why;
+        if (why.code == errc::rolled_back || why.code == errc::other_ledger) round.stop = why;
     } else if (!is_all_read_) {
         condition.state = State::behind;
         condition.note =

@@ -77,15 +77,15 @@ class Room {
     };
 
     [[nodiscard]] Duration pause(Instant now) const;
-    Status go_on(Instant now, uint64_t clock_s, Round& round);
+    Status run_round(Instant now, uint64_t clock_s, Round& round);
     void report_condition(Instant now, const Status& done, Round& round);
 
     // reading.cpp
     Status find_place(Instant now);
     Result<Post> key_post_at(const Place& place);
-    /// `last`: the block of the last post that was taken. Errors: errc::went_back.
+    /// `last`: the block of the last post that was taken. Errors: errc::rolled_back.
     Status check_recoveries(const HostBlock& last);
-    /// Errors: errc::went_back, if the last post that was taken is gone.
+    /// Errors: errc::rolled_back, if the last post that was taken is gone.
     Result<bool> is_history_the_same();
     Status read(Instant now, Round& round);
     /// False: this post has to be offered again.

@@ -336,7 +336,7 @@ TEST(room, stops_if_the_shared_ledger_went_back) {
     group.shared.go_back(1);
     group.run(15);
     ASSERT_TRUE(group[1].stopped);
-    EXPECT_EQ(group[1].stopped->code, errc::went_back);
+    EXPECT_EQ(group[1].stopped->code, errc::rolled_back);
 }
 
 // Its node there was restored from a backup, or proof of work chose other blocks.

@@ -67,7 +67,7 @@ void RoomThread::begin() {
 void RoomThread::confirm() {
     is_waiting_ = true;
     const uint64_t question = ++question_;
-    const auto go_on = [self = weak_from_this(), question](bool is_confirmed, Duration when) {
+    const auto proceed = [self = weak_from_this(), question](bool is_confirmed, Duration when) {
         const auto it = self.lock();
         if (!it || it->question_ != question || !it->is_waiting_) return;
         it->at(when, [question, is_confirmed](RoomThread& thread) {
@@ -78,8 +78,8 @@ void RoomThread::confirm() {
             thread.shared_.set_confirmed(false);
         });
     };
-    go_on(false, now() + request_timeout);
-    shared_.confirm(go_on);
+    proceed(false, now() + request_timeout);
+    shared_.confirm(proceed);
 }
 
 void RoomThread::work() {

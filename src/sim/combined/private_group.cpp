@@ -44,7 +44,7 @@ PrivateGroup::PrivateGroup(const Setup& setup)
 // A backup can be of blocks that an earlier restart had discarded. Their posts are back then.
 void PrivateGroup::discard_posts(Height last) {
     const ledger::Reader reader = shared_.newest();
-    went_back_to_ = last;
+    rolled_back_to_ = last;
     while (!inbox_.block(last.value) || inbox_.block(last.value)->hash != reader.block_hash(last))
         last = last.previous();
     auto discarded = inbox_.forget_after(last);
@@ -59,7 +59,7 @@ void PrivateGroup::discard_posts(Height last) {
     inbox_.read(reader);
     for (const InboxHistory::Entry& one : std::span(inbox_.all()).subspan(kept))
         discarded_posts_.erase(one.post.data);
-    went_back_at_ = script_.now();
+    rolled_back_at_ = script_.now();
 }
 
 group::Records PrivateGroup::records_of(Member& member) {
@@ -106,7 +106,7 @@ void PrivateGroup::start_room(Machine& machine, Member& member) {
         });
     };
     member.thread->on_stop = [this, id, &member, end_process](const Error& why) {
-        if (why.code != group::errc::went_back)
+        if (why.code != group::errc::rolled_back)
             script_.violate("stopped", fmt::format("private node {}: {}", id, describe(why)));
         if (!member.may_stop)
             script_.violate("went-back", fmt::format("private node {} stops for nothing", id));
@@ -117,7 +117,8 @@ void PrivateGroup::start_room(Machine& machine, Member& member) {
         end_process([this, &machine, all] {
             script_.note(fmt::format("private node {} restarts after block {}", machine.id(),
                                      all.back().height));
-            const Status done = machine.go_on({.recoveries = all}, journal::Birth::newborn);
+            const Status done =
+                machine.apply_recovery({.recoveries = all}, journal::Birth::newborn);
             if (!done) script_.violate("restart", "private: " + describe(done.error()));
         });
     };
@@ -171,7 +172,7 @@ void PrivateGroup::take_block(NodeId node, const ledger::Executed& executed) {
     const auto mark = group::stored_mark(reader, height);
     const auto block = mark ? inbox_.block(mark->place.block) : std::nullopt;
     if (!block || block->hash != mark->block_hash) return;
-    if (members_.at(node).must_stop && block->number > went_back_to_.value)
+    if (members_.at(node).must_stop && block->number > rolled_back_to_.value)
         script_.violate("went-back", fmt::format("private node {} misses a restart", node));
     const auto rules = group::rules_after(reader, height.previous());
     if (!rules || !rules->binds_posts_to_restarts()) return;
@@ -225,7 +226,7 @@ void PrivateGroup::lose_folder(NodeId id) {
 // A node notices within a round of its room, once a node of the shared ledger answers.
 bool PrivateGroup::is_settled() const {
     constexpr Duration to_notice = 3s;
-    return script_.now() > went_back_at_ + to_notice &&
+    return script_.now() > rolled_back_at_ + to_notice &&
            std::ranges::none_of(site_.members(), [this](NodeId id) {
                const Member& member = members_.at(id);
                return member.stopped_until || member.unsent || needs_restart(id);

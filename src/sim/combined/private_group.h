@@ -92,8 +92,8 @@ class PrivateGroup {
     std::set<Bytes> discarded_posts_;
     std::map<Hash32, std::set<NodeId>> acknowledged_;  ///< and not listed as lost since
     Duration found_at_{};
-    Duration went_back_at_{};
-    Height went_back_to_;
+    Duration rolled_back_at_{};
+    Height rolled_back_to_;
     bool are_clients_paused_ = false;
 };
 

@@ -30,7 +30,7 @@ struct Confirmation {
         size_t turn = 0;
         for (uint64_t i = 0; i < playouts_max; ++i, turn = (turn + 1) % groups.size()) {
             Drawn next = groups[turn][random.below(groups[turn].size())];
-            if (go_on(next, random) || stuck(next.run)) return next.schedule;
+            if (play_out(next, random) || stuck(next.run)) return next.schedule;
             const auto [place, is_new] = places.try_emplace(next.run.outcome(), groups.size());
             if (is_new) groups.emplace_back();
             std::vector<Drawn>& group = groups[place->second];
@@ -44,7 +44,7 @@ struct Confirmation {
     }
 
     /// Up to the next promise. True if a rule is broken.
-    bool go_on(Drawn& drawn, Random& random) const {
+    bool play_out(Drawn& drawn, Random& random) const {
         const uint64_t upsets_in = uint64_t{4} << random.below(5);
         for (uint64_t i = 0; i < tries_in_a_playout; ++i) {
             const Turn turn = draw_turn(drawn.run, upsets_in, random);

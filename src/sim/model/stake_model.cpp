@@ -337,8 +337,8 @@ bool StakeModel::is_absent(const Candidate& it, const BlockEnd& block) const {
 
 U256 StakeModel::close(const BlockEnd& block) {
     const auto& [height, time, by, origin, parent] = block;
-    const bool goes_on = height.value > 1 && parent.epoch == origin.epoch;
-    const uint64_t first = goes_on ? parent.view + 1 : 1;
+    const bool is_same_epoch = height.value > 1 && parent.epoch == origin.epoch;
+    const uint64_t first = is_same_epoch ? parent.view + 1 : 1;
     const uint64_t upto = std::min(origin.view, first + turns_counted_max);
     for (uint64_t view = first; view < upto; ++view) turn(leader(origin.epoch, view), block, true);
     U256 issued;

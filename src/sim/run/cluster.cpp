@@ -227,7 +227,7 @@ Status Cluster::recover(std::vector<NodeId> left, const std::vector<NodeId>& los
     std::ranges::sort(left);
     members_ = left;
     for (const NodeId id : left)
-        if (auto done = machines_.at(id)->go_on(recovery, journal::Birth::newborn); !done)
+        if (auto done = machines_.at(id)->apply_recovery(recovery, journal::Birth::newborn); !done)
             watch_.violation("recovery",
                              fmt::format("node {} cannot recover: {}", id, describe(done.error())));
     return {};

@@ -26,7 +26,7 @@ class Course {
     Course& operator=(const Course&) = delete;
 
     /// Continues to the next wait; false once nothing is left to do.
-    bool go_on() {
+    bool resume() {
         handle_.resume();
         return !handle_.done();
     }

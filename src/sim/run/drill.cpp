@@ -19,7 +19,7 @@
 namespace holdfast::sim {
 namespace {
 
-constexpr Duration time_to_go_on = 90s;
+constexpr Duration time_to_recover = 90s;
 
 Plan plan_of(const std::string& engine, uint64_t seed) {
     Random dice = draw(seed, "drill");
@@ -327,11 +327,11 @@ void Drill::lose_a_quorum() {
     decided_ = recovery->recoveries;
     restarted_members_ = 0;
     // `attend` handles nodes that were not consulted and certified other blocks.
-    size_t gone_on = 0;
+    size_t recovered_count = 0;
     for (const NodeId id : consulted) {
         if (id == consulted.front() || dice_.chance(1, 2)) {
-            ++gone_on;
-            if (auto done = machine(id).go_on(*recovery, journal::Birth::newborn); !done)
+            ++recovered_count;
+            if (auto done = machine(id).apply_recovery(*recovery, journal::Birth::newborn); !done)
                 violated(fmt::format("node {} cannot go on: {}", id, describe(done.error())));
         }
         come_back(id);
@@ -346,7 +346,7 @@ void Drill::lose_a_quorum() {
         come_back(remaining[i]);
     }
     // Only while members that do not know of the recovery are no quorum of the old ones.
-    size_t unaware = left - gone_on;
+    size_t unaware = left - recovered_count;
     for (const NodeId id : lost)
         if (!is_loss_accepted_ && unaware + 1 < quorum && dice_.chance(1, 2)) {
             ++unaware;
@@ -378,7 +378,7 @@ void Drill::attend() {
                    store.block_hash(certified) != it.block_at(certified);
         });
         if (!is_right) violated(fmt::format("node {} has stopped: {}", id, node->status().problem));
-        ++outcome_.went_another;
+        ++outcome_.diverged;
         restore_old_backup(id);
         machine(id).start();
         if (std::ranges::find(members_, id) != members_.end()) ++restarted_members_;
@@ -446,7 +446,7 @@ DrillOutcome Drill::run() {
         play(10s);
         is_done_ = false;
         goal_ = {};
-        if (outcome_.violation.empty()) play(time_to_go_on, [this] { return is_settled(); });
+        if (outcome_.violation.empty()) play(time_to_recover, [this] { return is_settled(); });
         if (outcome_.violation.empty() && !is_settled()) {
             std::string picture;
             for (const NodeId id : all_) {
@@ -460,7 +460,7 @@ DrillOutcome Drill::run() {
     }
     if (outcome_.violation.empty()) compare();
     for (const Violation& one : watch_.violations())
-        if (one.what.find(ledger::errc::went_both_ways.name) == std::string::npos)
+        if (one.what.find(ledger::errc::histories_conflict.name) == std::string::npos)
             violated(one.checker + ": " + one.what);
     return outcome_;
 }

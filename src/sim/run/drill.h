@@ -13,7 +13,7 @@ struct DrillOutcome {
     uint64_t blocks = 0;               ///< in the end
     uint64_t tail = 0;                 ///< payloads that no store had, and journals did
     uint64_t tails_across_epochs = 0;  ///< recoveries whose payloads are of several epochs
-    uint64_t went_another = 0;  ///< nodes that stopped because they had certified other blocks
+    uint64_t diverged = 0;  ///< nodes that stopped because they had certified other blocks
 };
 
 /// Each seed is the whole history of a cluster. `engine`: raft, paxos, bft.

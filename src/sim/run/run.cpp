@@ -121,7 +121,7 @@ void Run::set_the_stage() {
     }
     if (plan_.byzantine != 0) {
         clients_.stay_with(nodes());
-        go_on_lying();
+        keep_misbehaving();
     }
     if (is_third_dishonest(plan_)) split_honest_nodes();
     for (size_t i = 0; i < plan_.faults.size(); ++i)
@@ -186,7 +186,7 @@ void Run::split_honest_nodes() {
 
 // A node that finds its key used elsewhere becomes silent, which a dishonest member would not do.
 // So such nodes are restarted, and those that died, too.
-void Run::go_on_lying() {
+void Run::keep_misbehaving() {
     constexpr Duration now_and_then = 500ms;
     killing_ = true;
     for (const auto& [id, set] : twins_)
@@ -196,11 +196,11 @@ void Run::go_on_lying() {
             if (!machine->up() && schedule_.now() > now_and_then) machine->start();
         }
     killing_ = false;
-    schedule_.at(schedule_.now() + now_and_then, 0, [this] { go_on_lying(); });
+    schedule_.at(schedule_.now() + now_and_then, 0, [this] { keep_misbehaving(); });
 }
 
 void Run::on_dying(const Machine& machine) {
-    if (machine.twin() != Machine::Twin::none) return;  // `go_on_lying` restarts it
+    if (machine.twin() != Machine::Twin::none) return;  // `keep_misbehaving` restarts it
     atlas_->remember(machine);
     if (killing_) return;
     // It failed, or its disk did: its operator restarts it.
@@ -300,7 +300,7 @@ bool Run::step() {
     portion_factor = plan_.portions;
     if (schedule_.next()) handle_next();
     while (is_wait_over())
-        if (!course_.go_on()) return false;
+        if (!course_.resume()) return false;
     return true;
 }
 

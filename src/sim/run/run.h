@@ -62,7 +62,7 @@ class Run final : public Stage {
     void set_the_stage();
     void add_twin(NodeId byzantine_node);
     void split_honest_nodes();
-    void go_on_lying();
+    void keep_misbehaving();
 
     // course.cpp
     Course course();

@@ -160,11 +160,11 @@ void BundlesObserver::audit(const ledger::Reader& reader) {
                                         ? difference_text(all_.issued[here_ - 1], contract->balance)
                                         : tokens.to_decimal()));
         for (const Hash32& other : all_.ledgers) {
-            const U256 went = ask(reader, ledger::encode_money_with(other, asset));
-            const U256 came =
+            const U256 outflow = ask(reader, ledger::encode_money_with(other, asset));
+            const U256 inflow =
                 other == asset ? ask(reader, ledger::encode_supply_of(asset)) : U256{};
             sent.push_back(fmt::format("({}, {}) -> {}", all_.ledger_numbers.of(other), number,
-                                       difference_text(went, came)));
+                                       difference_text(outflow, inflow)));
         }
     }
     std::string books = fmt::format("{{purse: Map({}), sent: Map({})}}", fmt::join(purse, ", "),

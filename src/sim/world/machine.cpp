@@ -111,9 +111,9 @@ void Machine::lose_journal(bool with_store) {
     rejoin(with_store);
 }
 
-Status Machine::go_on(const node::RecoveryPlan& recovery, journal::Birth birth) {
+Status Machine::apply_recovery(const node::RecoveryPlan& recovery, journal::Birth birth) {
     CHECK(!up(), "sim: a node is down while it recovers");
-    TRY(node::carry_out(store_disk_, around_.genesis, recovery));
+    TRY(node::apply_recovery(store_disk_, around_.genesis, recovery));
     store_disk_.flush();
     journal_disk_.clear();
     const auto made =
@@ -188,7 +188,7 @@ void Machine::die_within(uint64_t effects, Death why) {
 
 void Machine::spare() {
     planned_death_.reset();
-    if (up()) process_->kill_switch().go_on();
+    if (up()) process_->kill_switch().cancel_end();
 }
 
 void Machine::pause() {

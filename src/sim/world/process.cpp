@@ -315,7 +315,8 @@ void Process::on_turn(const chain::Recoveries& all, journal::Birth birth) {
                             if (!machine.up() || machine.boots() != boot) return;
                             machine.die(Death::killed);
                             Status done;
-                            if (!recovery.recoveries.empty()) done = machine.go_on(recovery, birth);
+                            if (!recovery.recoveries.empty())
+                                done = machine.apply_recovery(recovery, birth);
                             if (!done)
                                 machine.around_.watch.stopped(machine.id(), done.error());
                             else if (!machine.up())
@@ -438,7 +439,7 @@ void Process::apply(NodeId peer, Link& link, session::Output output) {
     if (link.connection)
         for (const Buffer& frames : output.frames)
             around_.network.write(*link.connection, machine_.address_for(peer), frames);
-    if (output.went_on) node_->on_went_on(peer, *output.went_on);
+    if (output.recovery_notice) node_->on_recovery_notice(peer, *output.recovery_notice);
     if (output.close && link.connection) {
         around_.watch.line(machine_.id_, fmt::format("closes the connection to node {}: {}", peer,
                                                      describe(*output.close)));

@@ -26,7 +26,7 @@ class KillSwitch {
         why_then_ = why;
     }
     /// Cancels `end_after`.
-    void go_on() { left_.reset(); }
+    void cancel_end() { left_.reset(); }
     [[nodiscard]] const std::optional<Death>& ended() const { return end_; }
 
   private:
