@@ -26,20 +26,20 @@ class ByteDevice {
     /// Creates a missing file, and makes its name durable before it writes the first byte. The
     /// bytes are durable after `sync`.
     virtual void append(uint64_t file, ByteView bytes) = 0;
-    /// Makes the bytes of this file durable, but no other file and not the mark.
+    /// Makes the bytes of this file durable, but no other file and not the superblock.
     virtual void sync(uint64_t file) = 0;
     /// Durable after `sync`.
     virtual void truncate(uint64_t file, uint64_t size_bytes) = 0;
     /// Durable when it returns. Before that, a power failure may restore the file.
     virtual void remove(uint64_t file) = 0;
     /// Moves all files out of the way, durably, and keeps them for inspection. The removal of the
-    /// mark is durable before the first of the other files is moved.
+    /// superblock is durable before the first of the other files is moved.
     virtual void quarantine() = 0;
     /// A small file, written in place and only where it changed: unchanged bytes cannot tear.
-    [[nodiscard]] virtual Bytes read_mark() const = 0;
-    virtual void write_mark(ByteView bytes) = 0;
-    /// Makes the mark durable, with its name.
-    virtual void sync_mark() = 0;
+    [[nodiscard]] virtual Bytes read_superblock() const = 0;
+    virtual void write_superblock(ByteView bytes) = 0;
+    /// Makes the superblock durable, with its name.
+    virtual void sync_superblock() = 0;
 };
 
 }  // namespace holdfast::env

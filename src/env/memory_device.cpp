@@ -11,8 +11,9 @@ namespace {
 
 /// What most disks write as a unit.
 constexpr size_t sector_bytes = 512;
-/// A power failure could not distinguish more versions of the mark, so older ones are dropped.
-constexpr size_t mark_versions_max = 8;
+/// A power failure could not distinguish more versions of the superblock, so older ones are
+/// dropped.
+constexpr size_t superblock_versions_max = 8;
 
 /// One sector that was being written: all of it, nothing, or sometimes only its beginning reached
 /// the platter.
@@ -65,13 +66,14 @@ void MemoryDevice::File::tear(Random& random) {
     sync();
 }
 
-void MemoryDevice::Mark::write(ByteView bytes) {
+void MemoryDevice::Superblock::write(ByteView bytes) {
     // The oldest and the newest versions show most, so a middle one is dropped.
-    if (older.size() == mark_versions_max) older.erase(older.begin() + mark_versions_max / 2);
+    if (older.size() == superblock_versions_max)
+        older.erase(older.begin() + superblock_versions_max / 2);
     older.push_back(std::exchange(written, to_bytes(bytes)));
 }
 
-void MemoryDevice::Mark::tear(Random& random) {
+void MemoryDevice::Superblock::tear(Random& random) {
     if (older.empty()) return;
     older.push_back(written);
     const auto any = [&]() -> const Bytes& { return older[random.below(older.size())]; };
@@ -94,9 +96,9 @@ bool MemoryDevice::alive() {
 
 void MemoryDevice::sync_names() {
     removed_.clear();
-    removed_mark_.reset();
+    removed_superblock_.reset();
     for (auto& [number, file] : files_) file.is_named = true;
-    mark_.is_named = mark_.is_there;
+    superblock_.is_named = superblock_.is_there;
 }
 
 std::vector<uint64_t> MemoryDevice::list() const {
@@ -150,8 +152,8 @@ void MemoryDevice::remove(uint64_t file) {
 
 void MemoryDevice::quarantine() {
     if (!alive()) return;
-    if (mark_.is_named) removed_mark_ = std::move(mark_);
-    mark_ = {};
+    if (superblock_.is_named) removed_superblock_ = std::move(superblock_);
+    superblock_ = {};
     if (!alive()) return;
     sync_names();
     while (!files_.empty()) {
@@ -163,20 +165,20 @@ void MemoryDevice::quarantine() {
     sync_names();
 }
 
-Bytes MemoryDevice::read_mark() const {
-    return mark_.written;
+Bytes MemoryDevice::read_superblock() const {
+    return superblock_.written;
 }
 
-void MemoryDevice::write_mark(ByteView bytes) {
+void MemoryDevice::write_superblock(ByteView bytes) {
     if (!alive()) return;
-    mark_.is_there = true;
-    mark_.write(bytes);
+    superblock_.is_there = true;
+    superblock_.write(bytes);
 }
 
-void MemoryDevice::sync_mark() {
+void MemoryDevice::sync_superblock() {
     if (!alive()) return;
-    mark_.older.clear();
-    if (mark_.is_named) return;
+    superblock_.older.clear();
+    if (superblock_.is_named) return;
     if (!alive()) return;
     sync_names();
 }
@@ -185,7 +187,7 @@ void MemoryDevice::lose_power(Random& random) {
     left_.reset();
     restore_names(random);
     for (auto& [number, file] : files_) file.tear(random);
-    mark_.tear(random);
+    superblock_.tear(random);
 }
 
 void MemoryDevice::restore_names(Random& random) {
@@ -194,8 +196,9 @@ void MemoryDevice::restore_names(Random& random) {
     // If a number was used again, either file may have the name.
     for (auto& [number, file] : removed_)
         if (random.chance(1, 2)) files_.try_emplace(number, std::move(file));
-    if (!mark_.is_named && random.chance(1, 2)) mark_ = {};
-    if (removed_mark_ && !mark_.is_there && random.chance(1, 2)) mark_ = std::move(*removed_mark_);
+    if (!superblock_.is_named && random.chance(1, 2)) superblock_ = {};
+    if (removed_superblock_ && !superblock_.is_there && random.chance(1, 2))
+        superblock_ = std::move(*removed_superblock_);
     sync_names();
 }
 
@@ -224,9 +227,9 @@ size_t MemoryDevice::size_bytes(uint64_t file) const {
     return at == files_.end() ? 0 : at->second.written.size();
 }
 
-void MemoryDevice::flip_mark_bit(uint64_t bit) {
-    mark_.written.at(bit / 8) ^= static_cast<uint8_t>(1U << (bit % 8));
-    mark_.older.clear();
+void MemoryDevice::flip_superblock_bit(uint64_t bit) {
+    superblock_.written.at(bit / 8) ^= static_cast<uint8_t>(1U << (bit % 8));
+    superblock_.older.clear();
 }
 
 void MemoryDevice::cut(uint64_t file, uint64_t size_bytes) {
@@ -239,8 +242,8 @@ void MemoryDevice::lose_file(uint64_t file) {
     files_.erase(file);
 }
 
-void MemoryDevice::lose_mark() {
-    mark_ = {};
+void MemoryDevice::lose_superblock() {
+    superblock_ = {};
 }
 
 void MemoryDevice::pad(uint64_t file, uint64_t zeros) {

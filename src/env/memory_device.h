@@ -20,9 +20,9 @@ class MemoryDevice final : public ByteDevice {
     void truncate(uint64_t file, uint64_t size_bytes) override;
     void remove(uint64_t file) override;
     void quarantine() override;
-    [[nodiscard]] Bytes read_mark() const override;
-    void write_mark(ByteView bytes) override;
-    void sync_mark() override;
+    [[nodiscard]] Bytes read_superblock() const override;
+    void write_superblock(ByteView bytes) override;
+    void sync_superblock() override;
 
     /// After `operations` more operations, nothing has an effect: the process died. The test checks
     /// dead() after each call, and then revives the device.
@@ -39,12 +39,12 @@ class MemoryDevice final : public ByteDevice {
 
     /// Bit rot and mistakes of operators: durable at once.
     void flip_bit(uint64_t file, uint64_t bit);
-    void flip_mark_bit(uint64_t bit);
+    void flip_superblock_bit(uint64_t bit);
     /// A misdirected write. `bytes` must fit into the file.
     void overwrite(uint64_t file, uint64_t offset, ByteView bytes);
     void cut(uint64_t file, uint64_t size_bytes);
     void lose_file(uint64_t file);
-    void lose_mark();
+    void lose_superblock();
     /// Adds zeros at the end, as preallocation does.
     void pad(uint64_t file, uint64_t zeros);
 
@@ -69,7 +69,7 @@ class MemoryDevice final : public ByteDevice {
         void diverge(size_t at);
         void tear(Random& random);
     };
-    struct Mark {
+    struct Superblock {
         Bytes written;
         std::vector<Bytes> older;  ///< versions since the last sync, the synced one first
         bool is_there = false, is_named = false;
@@ -84,10 +84,10 @@ class MemoryDevice final : public ByteDevice {
     void restore_names(Random& random);
 
     std::map<uint64_t, File> files_;
-    Mark mark_;
+    Superblock superblock_;
     /// Removed, but still named on the platter.
     std::map<uint64_t, File> removed_;
-    std::optional<Mark> removed_mark_;
+    std::optional<Superblock> removed_superblock_;
     size_t quarantined_ = 0;
     uint64_t operations_ = 0;
     std::optional<uint64_t> left_;

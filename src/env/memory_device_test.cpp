@@ -15,39 +15,39 @@ TEST(MemoryDevice, KeepsWhatWasSyncedThroughAPowerLoss) {
         Random random(seed);
         device.append(1, Bytes(1000, 'a'));
         device.sync(1);
-        device.write_mark(Bytes(100, 'm'));
-        device.sync_mark();
+        device.write_superblock(Bytes(100, 'm'));
+        device.sync_superblock();
         device.append(1, Bytes(5000, 'b'));
         device.lose_power(random);
         const Bytes left = device.read(1);
         ASSERT_GE(left.size(), 1000u);
         EXPECT_TRUE(equal(ByteView(left).first(1000), Bytes(1000, 'a')));
-        EXPECT_EQ(device.read_mark(), Bytes(100, 'm'));
+        EXPECT_EQ(device.read_superblock(), Bytes(100, 'm'));
     }
 }
 
 // As on a copy-on-write file system: each file returns in its own version.
 TEST(MemoryDevice, SyncOfAFilePromisesNothingAboutTheMarkOrOtherFiles) {
-    std::set<Bytes> marks;
+    std::set<Bytes> superblocks;
     std::set<size_t> sizes;
     for (uint64_t seed = 0; seed < 200; ++seed) {
         MemoryDevice device;
         Random random(seed);
         device.append(1, Bytes(10, 'a'));
-        device.write_mark(Bytes(100, '0'));
-        device.sync_mark();
+        device.write_superblock(Bytes(100, '0'));
+        device.sync_superblock();
         for (const char version : {'1', '2', '3'}) {
-            device.write_mark(Bytes(100, static_cast<uint8_t>(version)));
+            device.write_superblock(Bytes(100, static_cast<uint8_t>(version)));
             device.append(2, Bytes(10, 'b'));
             device.sync(2);
         }
         device.lose_power(random);
         EXPECT_EQ(device.read(2), Bytes(30, 'b'));
-        marks.insert(device.read_mark());
+        superblocks.insert(device.read_superblock());
         sizes.insert(device.read(1).size());
     }
     for (const char version : {'0', '1', '2', '3'})
-        EXPECT_TRUE(marks.contains(Bytes(100, static_cast<uint8_t>(version)))) << version;
+        EXPECT_TRUE(superblocks.contains(Bytes(100, static_cast<uint8_t>(version)))) << version;
     EXPECT_TRUE(sizes.contains(0) && sizes.contains(10));
 }
 
@@ -135,12 +135,12 @@ TEST(MemoryDevice, QuarantineTakesTheMarkFirst) {
     MemoryDevice device;
     device.append(1, Bytes(1, 'a'));
     device.append(2, Bytes(1, 'a'));
-    device.write_mark(Bytes(1, 'm'));
+    device.write_superblock(Bytes(1, 'm'));
     device.die_after(3);
     device.quarantine();
     Random random(1);
     device.lose_power(random);
-    EXPECT_TRUE(device.read_mark().empty()) << "durably removed before any other file";
+    EXPECT_TRUE(device.read_superblock().empty()) << "durably removed before any other file";
     EXPECT_TRUE(std::ranges::binary_search(device.list(), 2));
 }
 

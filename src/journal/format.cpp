@@ -1,4 +1,4 @@
-// Encoding and decoding of headers, records and marks. Decoders accept any input.
+// Encoding and decoding of headers, records and superblocks. Decoders accept any input.
 #include "journal/format.h"
 
 #include <isa-l/crc.h>
@@ -9,10 +9,10 @@
 namespace holdfast::journal {
 namespace {
 
-constexpr uint64_t header_magic = 0x314c4e524a464448;  // "HDFJRNL1"
-constexpr uint64_t mark_magic = 0x314b524d4a464448;    // "HDFJMRK1"
-constexpr size_t mark_body_bytes = 8 + 4 + 8 + 8 + 8 + 8;
-static_assert(mark_body_bytes <= mark_slot_bytes);
+constexpr uint64_t header_magic = 0x314c4e524a464448;      // "HDFJRNL1"
+constexpr uint64_t superblock_magic = 0x314b524d4a464448;  // "HDFJMRK1"
+constexpr size_t superblock_body_bytes = 8 + 4 + 8 + 8 + 8 + 8;
+static_assert(superblock_body_bytes <= superblock_slot_bytes);
 
 void put_u32(Bytes& out, size_t at, uint32_t value) {
     for (size_t i = 0; i < 4; ++i) out[at + i] = static_cast<uint8_t>(value >> (8 * i));
@@ -22,19 +22,19 @@ size_t padding_bytes(size_t size) {
     return (record_align_bytes - size % record_align_bytes) % record_align_bytes;
 }
 
-std::optional<Mark> read_slot(ByteView slot) {
-    if (slot.size() < mark_body_bytes) return std::nullopt;
-    Reader in(slot.first(mark_body_bytes));
+std::optional<Superblock> read_slot(ByteView slot) {
+    if (slot.size() < superblock_body_bytes) return std::nullopt;
+    Reader in(slot.first(superblock_body_bytes));
     const uint64_t magic = in.u64();
     const uint32_t crc = in.u32();
-    if (magic != mark_magic || crc != crc32c(slot.subspan(12, mark_body_bytes - 12)))
+    if (magic != superblock_magic || crc != crc32c(slot.subspan(12, superblock_body_bytes - 12)))
         return std::nullopt;
-    Mark mark;
-    mark.incarnation = in.u64();
-    mark.sequence = in.u64();
-    mark.durable = in.ordinal<consensus::Token>();
-    mark.oldest_segment = in.u64();
-    return mark;
+    Superblock superblock;
+    superblock.incarnation = in.u64();
+    superblock.sequence = in.u64();
+    superblock.durable = in.ordinal<consensus::Token>();
+    superblock.oldest_segment = in.u64();
+    return superblock;
 }
 
 }  // namespace
@@ -138,25 +138,26 @@ std::optional<RecordView> read_record(ByteView in, uint32_t seed) {
     return record;
 }
 
-void put_mark(Bytes& file, const Mark& mark) {
-    file.resize(2 * mark_slot_bytes);
-    Writer writer(mark_body_bytes);
-    writer.u64(mark_magic);
+void put_superblock(Bytes& file, const Superblock& superblock) {
+    file.resize(2 * superblock_slot_bytes);
+    Writer writer(superblock_body_bytes);
+    writer.u64(superblock_magic);
     writer.u32(0);
-    writer.u64(mark.incarnation);
-    writer.u64(mark.sequence);
-    writer.ordinal(mark.durable);
-    writer.u64(mark.oldest_segment);
+    writer.u64(superblock.incarnation);
+    writer.u64(superblock.sequence);
+    writer.ordinal(superblock.durable);
+    writer.u64(superblock.oldest_segment);
     Bytes body = writer.take();
     put_u32(body, 8, crc32c(ByteView(body).subspan(12)));
-    std::memcpy(file.data() + (mark.sequence % 2) * mark_slot_bytes, body.data(), body.size());
+    std::memcpy(file.data() + (superblock.sequence % 2) * superblock_slot_bytes, body.data(),
+                body.size());
 }
 
-std::optional<Mark> read_marks(ByteView file) {
-    std::optional<Mark> best;
-    for (size_t slot = 0; slot < 2 && slot * mark_slot_bytes < file.size(); ++slot) {
-        const auto mark = read_slot(file.subspan(slot * mark_slot_bytes));
-        if (mark && (!best || mark->sequence > best->sequence)) best = mark;
+std::optional<Superblock> newest_superblock(ByteView file) {
+    std::optional<Superblock> best;
+    for (size_t slot = 0; slot < 2 && slot * superblock_slot_bytes < file.size(); ++slot) {
+        const auto superblock = read_slot(file.subspan(slot * superblock_slot_bytes));
+        if (superblock && (!best || superblock->sequence > best->sequence)) best = superblock;
     }
     return best;
 }

@@ -1,5 +1,5 @@
-// The journal's format on disk: segment headers, records and marks, encoded and decoded. Pure:
-// recovery.h decides what they mean together.
+// The journal's format on disk: segment headers, records and superblocks, encoded and decoded.
+// Pure: recovery.h decides what they mean together.
 //
 // Header: magic, CRC-32C of the rest, version, genesis, node, incarnation, birth, number of the
 // segment, the token before it. Record: length u32, CRC-32C u32 over all the rest, token u64, u64
@@ -39,7 +39,7 @@ inline constexpr size_t record_overhead_bytes = 24;
 struct RecordView {
     consensus::Token token;
     /// Everything up to here was synced before this record was written. So a later record proves
-    /// that an earlier one was durable, even if the mark itself was lost.
+    /// that an earlier one was durable, even if the superblock itself was lost.
     consensus::Token synced;
     ByteView bytes;
     size_t size_bytes = 0;  ///< on disk, padding included
@@ -54,19 +54,20 @@ void append_record(Bytes& out, uint32_t seed, consensus::Token token, consensus:
 /// Null unless `in` starts with a complete and correct record.
 std::optional<RecordView> read_record(ByteView in, uint32_t seed);
 
-/// The content of the mark file. It has two slots, each in its own page. They are never both
+/// The content of the file `mark`. It has two slots, each in its own page. They are never both
 /// unsynced, so an incomplete write leaves the other.
-struct Mark {
+struct Superblock {
     uint64_t incarnation = 0;
     uint64_t sequence = 0;        ///< the higher of two valid slots counts
     consensus::Token durable;     ///< everything up to here was synced
     uint64_t oldest_segment = 0;  ///< number of the first file; earlier ones were deleted
 };
-inline constexpr size_t mark_slot_bytes = 4096;
+inline constexpr size_t superblock_slot_bytes = 4096;
 
-/// Writes `mark` into its slot, which follows from its sequence. `file` has the earlier content.
-void put_mark(Bytes& file, const Mark& mark);
+/// Writes `superblock` into its slot, which follows from its sequence. `file` has the earlier
+/// content.
+void put_superblock(Bytes& file, const Superblock& superblock);
 /// The newest valid slot; null if neither is valid.
-std::optional<Mark> read_marks(ByteView file);
+std::optional<Superblock> newest_superblock(ByteView file);
 
 }  // namespace holdfast::journal

@@ -56,7 +56,7 @@ Status Journal::create(env::ByteDevice& device, const Identity& identity, Birth 
                     "there is a journal here already, and a second birth would forget what it "
                     "promised; start the node, or, to give the journal up, run `holdfast init "
                     "--rejoin`");
-    if (begun || !device.read_mark().empty()) device.quarantine();
+    if (begun || !device.read_superblock().empty()) device.quarantine();
     Journal(device).begin(identity, birth, incarnation);
     return {};
 }
@@ -69,8 +69,8 @@ void Journal::begin(const Identity& identity, Birth birth, uint64_t incarnation)
     seed_ = record_seed(incarnation);
     segments_.clear();
     durable_ = {};
-    mark_file_.clear();
-    mark_sequence_ = 0;
+    superblock_file_.clear();
+    superblock_sequence_ = 0;
 
     // Only empty files are left here. They may have the number of the first segment.
     const auto files = device_.list();
@@ -78,8 +78,9 @@ void Journal::begin(const Identity& identity, Birth birth, uint64_t incarnation)
     Bytes header;
     start_segment(header);
     segments_.back().size_bytes = header.size();
-    // The mark comes first: a journal without a mark counts as damaged, a mark alone as missing.
-    settle_mark();
+    // The superblock comes first: a journal without a superblock counts as damaged, a superblock
+    // alone as missing.
+    commit_superblock();
     device_.append(segments_.back().file, header);
     sync(segments_.back().file);
 }
@@ -131,18 +132,18 @@ Result<Recovered> Journal::open(const Identity& identity, uint64_t fresh_incarna
     incarnation_ = found.newest_header.incarnation;
     seed_ = record_seed(incarnation_);
     durable_ = found.last;
-    mark_file_ = device_.read_mark();
-    mark_sequence_ = found.mark->sequence;
+    superblock_file_ = device_.read_superblock();
+    superblock_sequence_ = found.superblock->sequence;
     for (const auto& segment : found.segments)
         segments_.push_back({segment.file, segment.last, segment.good_bytes});
 
     // Appending continues right after the last valid record. A process that died before its sync
     // may have left that record in memory only. The engine will rely on it, so it must be synced.
-    // The mark must be durable too, before the files that it no longer counts are deleted.
+    // The superblock must be durable too, before the files that it no longer counts are deleted.
     const auto& newest = found.segments.back();
     if (newest.found_bytes > newest.good_bytes) device_.truncate(newest.file, newest.good_bytes);
     sync(newest.file);
-    settle_mark();
+    commit_superblock();
     for (const uint64_t file : found.leftovers) device_.remove(file);
 
     // This never changes: the journal cannot know when the engine is past the lost promises. The
@@ -182,10 +183,10 @@ Token Journal::append_group(const std::vector<consensus::Persist>& group) {
     segment.size_bytes += group_bytes_.size();
     segment.last = last;
     durable_ = last;
-    // Only now, after the sync: a mark ahead of the journal would call an honest tear damage.
-    move_mark();
+    // Only now, after the sync: a superblock ahead of the journal would call an honest tear damage.
+    advance_superblock();
     // Once a segment, so that the newest file cannot go missing unnoticed.
-    if (turns) sync_mark();
+    if (turns) sync_superblock();
     return durable_;
 }
 
@@ -199,35 +200,35 @@ void Journal::forget(Token upto) {
         segments_.pop_front();
     }
     // Durable before a file goes: else its absence would look like damage.
-    settle_mark();
+    commit_superblock();
     for (const uint64_t file : files) device_.remove(file);
 }
 
-void Journal::write_mark(uint64_t sequence) {
-    mark_sequence_ = sequence;
-    put_mark(mark_file_, {.incarnation = incarnation_,
-                          .sequence = sequence,
-                          .durable = durable_,
-                          .oldest_segment = segments_.front().file});
-    device_.write_mark(mark_file_);
+void Journal::write_superblock(uint64_t sequence) {
+    superblock_sequence_ = sequence;
+    put_superblock(superblock_file_, {.incarnation = incarnation_,
+                                      .sequence = sequence,
+                                      .durable = durable_,
+                                      .oldest_segment = segments_.front().file});
+    device_.write_superblock(superblock_file_);
 }
 
-void Journal::move_mark() {
+void Journal::advance_superblock() {
     // By two, so it writes the same slot: a power failure may damage it, but not the other one.
-    write_mark(mark_sequence_ + 2);
+    write_superblock(superblock_sequence_ + 2);
 }
 
-void Journal::settle_mark() {
+void Journal::commit_superblock() {
     // Both slots are never unsynced at the same time: the newest one is synced first.
-    sync_mark();
+    sync_superblock();
     for (int slot = 0; slot < 2; ++slot) {
-        write_mark(mark_sequence_ + 1);
-        sync_mark();
+        write_superblock(superblock_sequence_ + 1);
+        sync_superblock();
     }
 }
 
-void Journal::sync_mark() {
-    device_.sync_mark();
+void Journal::sync_superblock() {
+    device_.sync_superblock();
     ++syncs_;
 }
 

@@ -3,10 +3,11 @@
 // explains the operator's side.
 //
 // Each segment file starts with a header that names ledger, node, birth, incarnation and the token
-// before it. format.h has the format, and recovery.h reads it. The mark (two checksummed copies in
-// a small file) names the last durable token and the oldest segment. It is written after the sync
-// of each group, so it is never ahead of the journal. It is synced when something depends on it:
-// before a segment is deleted, and once for each segment. README.md explains why each step is safe.
+// before it. format.h has the format, and recovery.h reads it. The superblock (two checksummed
+// copies in a small file) names the last durable token and the oldest segment. It is written after
+// the sync of each group, so it is never ahead of the journal. It is synced when something depends
+// on it: before a segment is deleted, and once for each segment. README.md explains why each step
+// is safe.
 #pragma once
 
 #include <deque>
@@ -76,8 +77,8 @@ class Journal {
     static Status create(env::ByteDevice& device, const Identity& identity, Birth birth,
                          uint64_t incarnation);
 
-    /// Reads everything. It drops an incomplete write after the mark, and reports damage before it.
-    /// After damage, it quarantines the old files and starts a rejoin journal with
+    /// Reads everything. It drops an incomplete write after the superblock, and reports damage
+    /// before it. After damage, it quarantines the old files and starts a rejoin journal with
     /// `fresh_incarnation`. Then health is `damaged`, and the records are those before the damage,
     /// or none, as `salvage` says. A journal that ends before `known` is handled in the same way:
     /// an older copy has replaced it. Errors: errc::missing, wrong_node, wrong_genesis,
@@ -85,9 +86,9 @@ class Journal {
     Result<Recovered> open(const Identity& identity, uint64_t fresh_incarnation,
                            Salvage salvage = Salvage::nothing, const Ending& known = {});
 
-    /// Blocking. Appends the group with one write and one sync, then moves the mark. Returns the
-    /// last token, now durable. Groups must come in token order. (The first group of a segment
-    /// takes a second sync, of the mark.)
+    /// Blocking. Appends the group with one write and one sync, then advances the superblock.
+    /// Returns the last token, now durable. Groups must come in token order. (The first group of a
+    /// segment takes a second sync, of the superblock.)
     consensus::Token append_group(const std::vector<consensus::Persist>& group);
 
     /// Blocking. Deletes segments without records after `upto`, but never the newest one.
@@ -106,12 +107,12 @@ class Journal {
     Recovered begin_after_damage(const Identity& identity, uint64_t fresh_incarnation, Scan found,
                                  Salvage salvage);
     void start_segment(Bytes& out);
-    void write_mark(uint64_t sequence);
+    void write_superblock(uint64_t sequence);
     /// After a group: evidence for recovery, which becomes durable when the system writes it.
-    void move_mark();
+    void advance_superblock();
     /// Writes the present state to both slots, durably.
-    void settle_mark();
-    void sync_mark();
+    void commit_superblock();
+    void sync_superblock();
     void sync(uint64_t file);
 
     env::ByteDevice& device_;
@@ -122,8 +123,8 @@ class Journal {
     uint32_t seed_ = 0;  ///< of the records' checksums
     std::deque<Segment> segments_;
     consensus::Token durable_;
-    uint64_t mark_sequence_ = 0;  ///< of the newest slot
-    Bytes mark_file_;
+    uint64_t superblock_sequence_ = 0;  ///< of the newest slot
+    Bytes superblock_file_;
     Bytes group_bytes_;  ///< kept for its capacity
     uint64_t syncs_ = 0;
 };

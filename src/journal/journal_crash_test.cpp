@@ -199,8 +199,8 @@ TEST(JournalCrash, DuringBirthNeverGivesAJournalThatVotesWrongly) {
     }
 }
 
-// The removal of a segment is durable at once, so the mark without it must be durable before. A
-// copy-on-write file system may otherwise return a much older mark.
+// The removal of a segment is durable at once, so the superblock without it must be durable before.
+// A copy-on-write file system may otherwise return a much older superblock.
 TEST(JournalCrash, AfterForgettingTheMarkThatSaysSoIsThere) {
     for (uint64_t seed = 1; seed <= 200; ++seed) {
         MemoryDevice device;
@@ -222,8 +222,8 @@ TEST(JournalCrash, AfterForgettingTheMarkThatSaysSoIsThere) {
     }
 }
 
-// A mark from before the segment would fit the remaining files, and the node would vote without the
-// promises of that segment.
+// A superblock from before the segment would fit the remaining files, and the node would vote
+// without the promises of that segment.
 TEST(JournalCrash, ANewSegmentThatIsLostAfterAPowerFailureIsMissed) {
     for (uint64_t seed = 1; seed <= 200; ++seed) {
         MemoryDevice device;
@@ -244,14 +244,14 @@ TEST(JournalCrash, ANewSegmentThatIsLostAfterAPowerFailureIsMissed) {
     }
 }
 
-// An unsynced slot of the mark may be torn like any other data, but never both slots.
+// An unsynced slot of the superblock may be torn like any other data, but never both slots.
 TEST(JournalCrash, TheMarkIsReadableAfterAnyPowerFailure) {
     for (uint64_t seed = 1; seed <= 500; ++seed) {
         MemoryDevice device;
         Random random(seed);
         filled(device, upto(random.between(1, 30)), 400);
         device.lose_power(random);
-        ASSERT_TRUE(read_marks(device.read_mark())) << seed;
+        ASSERT_TRUE(newest_superblock(device.read_superblock())) << seed;
     }
 }
 
@@ -277,30 +277,30 @@ TEST(JournalCrash, WhileSettingDamageAsideNeverEndsIntact) {
     }
 }
 
-/// A journal of a few segments whose mark is exactly one group behind: it covers the tokens up to
-/// `marked`, but not the last group.
-struct TrailingMark {
+/// A journal of a few segments whose superblock is exactly one group behind: it covers the tokens
+/// up to `in_superblock`, but not the last group.
+struct TrailingSuperblock {
     static constexpr size_t rotate_bytes = 400;
 
     MemoryDevice device;
-    uint64_t marked = 0;
+    uint64_t in_superblock = 0;
     Texts all;
-    /// The file and the offset at which the group after the mark starts.
+    /// The file and the offset at which the group after the superblock starts.
     uint64_t last_file = 0;
     size_t last_good = 0;
     size_t last_end = 0;
 
-    explicit TrailingMark(bool new_segment) {
+    explicit TrailingSuperblock(bool new_segment) {
         CHECK(Journal::create(device, me(), Birth::newborn, 7), "an empty device");
         Journal journal(device, rotate_bytes);
         CHECK(journal.open(me(), 8), "a new journal opens");
         for (uint64_t token = 1; token <= 9; token += 3) append(journal, token, 3, 30);
-        marked = 9;
+        in_superblock = 9;
         last_file = device.list().back();
         last_good = device.read(last_file).size();
         const size_t bytes = new_segment ? 300 : 1;
         // One append (which may have to create its file first) and one sync, then a crash before
-        // the mark moves.
+        // the superblock advances.
         device.die_after(new_segment ? 4 : 2);
         append(journal, 10, 3, bytes);
         device.revive();
@@ -329,7 +329,7 @@ struct TrailingMark {
             return;
         }
         ASSERT_EQ(opened.health, JournalHealth::intact) << opened.note;
-        ASSERT_GE(opened.records.size(), marked);
+        ASSERT_GE(opened.records.size(), in_superblock);
         ASSERT_LE(opened.records.size(), all.size());
         for (size_t i = 0; i < opened.records.size(); ++i)
             EXPECT_EQ(text_of(*opened.records[i].bytes), all[i].second);
@@ -342,7 +342,7 @@ struct TrailingMark {
 class JournalRot : public testing::TestWithParam<bool> {};
 
 TEST_P(JournalRot, EveryBitBelowTheMarkIsDamageAndEveryBitBeyondIsDropped) {
-    const TrailingMark original(GetParam());
+    const TrailingSuperblock original(GetParam());
     ASSERT_GE(original.device.list().size(), 2u);
     for (const uint64_t file : original.device.list()) {
         const size_t bits = original.device.read(file).size() * 8;
@@ -350,7 +350,7 @@ TEST_P(JournalRot, EveryBitBelowTheMarkIsDamageAndEveryBitBeyondIsDropped) {
             MemoryDevice device = original.device;
             device.flip_bit(file, bit);
             SCOPED_TRACE(fmt::format("file {} bit {}", file, bit));
-            const auto opened = Journal(device, TrailingMark::rotate_bytes).open(me(), 8);
+            const auto opened = Journal(device, TrailingSuperblock::rotate_bytes).open(me(), 8);
             ASSERT_TRUE(opened) << describe(opened.error());
             original.expect(*opened, file, bit / 8);
             if (HasFailure()) return;
@@ -359,14 +359,14 @@ TEST_P(JournalRot, EveryBitBelowTheMarkIsDamageAndEveryBitBeyondIsDropped) {
 }
 
 TEST_P(JournalRot, EveryCutBelowTheMarkIsDamageAndEveryCutBeyondIsDropped) {
-    const TrailingMark original(GetParam());
+    const TrailingSuperblock original(GetParam());
     for (const uint64_t file : original.device.list()) {
         const size_t size = original.device.read(file).size();
         for (size_t at = 0; at < size; ++at) {
             MemoryDevice device = original.device;
             device.cut(file, at);
             SCOPED_TRACE(fmt::format("file {} cut at {}", file, at));
-            const auto opened = Journal(device, TrailingMark::rotate_bytes).open(me(), 8);
+            const auto opened = Journal(device, TrailingSuperblock::rotate_bytes).open(me(), 8);
             ASSERT_TRUE(opened) << describe(opened.error());
             original.expect(*opened, file, at);
             if (HasFailure()) return;

@@ -277,11 +277,11 @@ INSTANTIATE_TEST_SUITE_P(
         DamageCase{"first_segment_lost", [](MemoryDevice& d) { d.lose_file(1); }},
         DamageCase{"middle_segment_lost", [](MemoryDevice& d) { d.lose_file(3); }},
         DamageCase{"last_segment_lost", [](MemoryDevice& d) { d.lose_file(d.list().back()); }},
-        DamageCase{"mark_lost", [](MemoryDevice& d) { d.lose_mark(); }},
+        DamageCase{"mark_lost", [](MemoryDevice& d) { d.lose_superblock(); }},
         DamageCase{"both_marks_flipped",
                    [](MemoryDevice& d) {
-                       d.flip_mark_bit(100);
-                       d.flip_mark_bit(100 + 8 * mark_slot_bytes);
+                       d.flip_superblock_bit(100);
+                       d.flip_superblock_bit(100 + 8 * superblock_slot_bytes);
                    }},
         DamageCase{"middle_segment_empty", [](MemoryDevice& d) { d.cut(3, 0); }},
         DamageCase{"middle_header_flipped", [](MemoryDevice& d) { d.flip_bit(3, 200); }},
@@ -321,8 +321,8 @@ INSTANTIATE_TEST_SUITE_P(
                    }},
         DamageCase{"a_hole_before_later_records",
                    [](MemoryDevice& d) {
-                       // The last record proves, without the mark, that the bytes before it were
-                       // synced.
+                       // The last record proves, without the superblock, that the bytes before it
+                       // were synced.
                        Bytes later;
                        later.resize(4096);
                        append_record(later, record_seed(7), Token(60), Token(55), view_of("r60"));
@@ -387,11 +387,11 @@ TEST(JournalTear, SegmentTornAtBirthIsRemoved) {
     }
 }
 
-TEST(JournalMark, OneGoodSlotIsEnough) {
-    for (const uint64_t bit : {uint64_t{100}, 100 + 8 * mark_slot_bytes}) {
+TEST(JournalSuperblock, OneGoodSlotIsEnough) {
+    for (const uint64_t bit : {uint64_t{100}, 100 + 8 * superblock_slot_bytes}) {
         MemoryDevice device;
         filled(device, {1, 2, 3});
-        device.flip_mark_bit(bit);
+        device.flip_superblock_bit(bit);
         const auto opened = Journal(device).open(me(), 8);
         ASSERT_TRUE(opened);
         EXPECT_EQ(opened->health, JournalHealth::intact);

@@ -1,8 +1,9 @@
 // Recovery reads every file once, from start to end, and decides. Damage and a torn write look
 // alike in the place itself. The difference is evidence that the bytes there were once durable: the
-// mark, the `synced` field of a later record, or the header of a later segment. A loss without such
-// evidence is a torn write. [CTRL FAST'18] All this evidence is as old as the journal, so an older
-// copy of a whole journal looks whole. Only `known`, which is stored elsewhere, exposes it.
+// superblock, the `synced` field of a later record, or the header of a later segment. A loss
+// without such evidence is a torn write. [CTRL FAST'18] All this evidence is as old as the journal,
+// so an older copy of a whole journal looks whole. Only `known`, which is stored elsewhere, exposes
+// it.
 #include "journal/recovery.h"
 
 #include <fmt/format.h>
@@ -24,7 +25,7 @@ class Scanner {
         : device_(device), identity_(identity), known_(known) {}
 
     Scan run() {
-        result_.mark = read_marks(device_.read_mark());
+        result_.superblock = newest_superblock(device_.read_superblock());
         const auto files = kept_files();
         for (size_t i = 0; i < files.size() && !decided_; ++i)
             segment(files[i], i + 1 == files.size());
@@ -40,7 +41,7 @@ class Scanner {
     std::vector<uint64_t> kept_files() {
         std::vector<uint64_t> files;
         for (const uint64_t file : device_.list()) {
-            if (result_.mark && file < result_.mark->oldest_segment)
+            if (result_.superblock && file < result_.superblock->oldest_segment)
                 result_.leftovers.push_back(file);
             else
                 files.push_back(file);
@@ -146,15 +147,15 @@ class Scanner {
             return;
         }
         if (result_.segments.empty()) return damaged("the only segment has no readable header");
-        if (!result_.mark) return damaged("no readable mark beside the journal");
-        const Mark& mark = *result_.mark;
-        if (mark.incarnation != result_.newest_header.incarnation)
+        if (!result_.superblock) return damaged("no readable mark beside the journal");
+        const Superblock& superblock = *result_.superblock;
+        if (superblock.incarnation != result_.newest_header.incarnation)
             return damaged("the mark is of another birth than the journal");
-        if (mark.oldest_segment != result_.segments.front().file)
-            return damaged(fmt::format("segment {} is missing", mark.oldest_segment));
-        if (mark.durable > last_)
+        if (superblock.oldest_segment != result_.segments.front().file)
+            return damaged(fmt::format("segment {} is missing", superblock.oldest_segment));
+        if (superblock.durable > last_)
             return damaged(fmt::format("token {} was durable, but the good records end at {}",
-                                       mark.durable, last_));
+                                       superblock.durable, last_));
         if (durable_ > last_)
             return damaged(
                 fmt::format("a bad record follows token {}, and a later one shows that "

@@ -27,7 +27,7 @@ struct Scan {
     std::string note;          ///< the finding, in one line; empty if nothing unusual
     bool is_old_copy = false;  ///< complete, but `damaged`: it lacks later records
     SegmentHeader newest_header;
-    std::optional<Mark> mark;
+    std::optional<Superblock> superblock;
     std::vector<ScannedSegment> segments;  ///< the ones to keep, in order
     std::vector<uint64_t> leftovers;       ///< files to remove: forgotten, or without a header
     consensus::Token last;                 ///< the last good record's

@@ -19,8 +19,8 @@ inline constexpr Errc damaged{"storage.damaged"};  ///< synced data is lost
 
 enum class Use : uint8_t { write, read };
 
-/// Files `NNNNNNNN.journal` and `mark` in `folder`, which must exist. For reading, it may be on a
-/// read-only file system.
+/// Files `NNNNNNNN.journal` and the superblock `mark` in `folder`, which must exist. For reading,
+/// it may be on a read-only file system.
 Result<std::unique_ptr<env::ByteDevice>> open_journal_folder(const std::filesystem::path& folder,
                                                              Use use = Use::write);
 

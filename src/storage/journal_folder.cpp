@@ -26,8 +26,8 @@ constexpr uint64_t room_bytes = 4 << 20;
 constexpr uint64_t zeros_bytes = 32 << 10;
 /// A larger append grows the file itself; zeros below it would only be written twice.
 constexpr uint64_t small_append_bytes = 256 << 10;
-constexpr size_t mark_page_bytes = 4096;
-constexpr size_t mark_bytes_max = 64 << 10;
+constexpr size_t superblock_page_bytes = 4096;
+constexpr size_t superblock_bytes_max = 64 << 10;
 constexpr std::string_view suffix = ".journal";
 constexpr int quarantines_max = 1'000'000;
 
@@ -93,12 +93,13 @@ class JournalFolder final : public env::ByteDevice {
 
     void quarantine() override {
         files_.clear();
-        mark_ = {};
+        superblock_ = {};
         const auto corner = make_quarantine_folder();
         sync_names(folder_);
-        // First the mark is removed, durably: after a crash halfway, the rest counts as damaged,
-        // not as whole. New names are synced before old ones, so no file is ever without a name.
-        if (std::filesystem::exists(mark_path())) move(mark_path(), corner / "mark");
+        // First the superblock is removed, durably: after a crash halfway, the rest counts as
+        // damaged, not as whole. New names are synced before old ones, so no file is ever without a
+        // name.
+        if (std::filesystem::exists(superblock_path())) move(superblock_path(), corner / "mark");
         sync_names(corner);
         sync_names(folder_);
         for (const uint64_t file : list()) move(path_of(file), corner / name_of(file));
@@ -106,28 +107,29 @@ class JournalFolder final : public env::ByteDevice {
         sync_names(folder_);
     }
 
-    [[nodiscard]] Bytes read_mark() const override { return read_all(mark_path()); }
+    [[nodiscard]] Bytes read_superblock() const override { return read_all(superblock_path()); }
 
-    void write_mark(ByteView bytes) override {
-        CHECK(bytes.size() <= mark_bytes_max, "a mark is small");
-        open_mark();
-        const bool resized = mark_.bytes.size() != bytes.size();
-        if (resized && ::ftruncate(mark_.file.fd(), static_cast<off_t>(bytes.size())) != 0)
-            machine_failed("resize", mark_path());
-        mark_.bytes.resize(bytes.size());
-        for (size_t at = 0; at < bytes.size(); at += mark_page_bytes) {
-            const size_t size = std::min(mark_page_bytes, bytes.size() - at);
+    void write_superblock(ByteView bytes) override {
+        CHECK(bytes.size() <= superblock_bytes_max, "a mark is small");
+        open_superblock();
+        const bool resized = superblock_.bytes.size() != bytes.size();
+        if (resized && ::ftruncate(superblock_.file.fd(), static_cast<off_t>(bytes.size())) != 0)
+            machine_failed("resize", superblock_path());
+        superblock_.bytes.resize(bytes.size());
+        for (size_t at = 0; at < bytes.size(); at += superblock_page_bytes) {
+            const size_t size = std::min(superblock_page_bytes, bytes.size() - at);
             const ByteView page = bytes.subspan(at, size);
-            if (!resized && equal(page, ByteView(mark_.bytes).subspan(at, size))) continue;
-            if (!write_all(mark_.file.fd(), page, at)) machine_failed("write to", mark_path());
-            std::ranges::copy(page, mark_.bytes.begin() + static_cast<ptrdiff_t>(at));
+            if (!resized && equal(page, ByteView(superblock_.bytes).subspan(at, size))) continue;
+            if (!write_all(superblock_.file.fd(), page, at))
+                machine_failed("write to", superblock_path());
+            std::ranges::copy(page, superblock_.bytes.begin() + static_cast<ptrdiff_t>(at));
         }
     }
 
-    void sync_mark() override {
-        open_mark();
-        if (::fdatasync(mark_.file.fd()) != 0) machine_failed("sync", mark_path());
-        if (!std::exchange(mark_.is_named, true)) sync_names(folder_);
+    void sync_superblock() override {
+        open_superblock();
+        if (::fdatasync(superblock_.file.fd()) != 0) machine_failed("sync", superblock_path());
+        if (!std::exchange(superblock_.is_named, true)) sync_names(folder_);
     }
 
   private:
@@ -136,7 +138,7 @@ class JournalFolder final : public env::ByteDevice {
         uint64_t end = 0;   ///< where the next append goes
         uint64_t size = 0;  ///< of the file, with the zeros at its end
     };
-    struct OpenMark {
+    struct OpenSuperblock {
         FileHandle file;
         Bytes bytes;            ///< as last written or read
         bool is_named = false;  ///< its name is durable
@@ -155,7 +157,7 @@ class JournalFolder final : public env::ByteDevice {
     [[nodiscard]] std::filesystem::path path_of(uint64_t file) const {
         return folder_ / name_of(file);
     }
-    [[nodiscard]] std::filesystem::path mark_path() const { return folder_ / "mark"; }
+    [[nodiscard]] std::filesystem::path superblock_path() const { return folder_ / "mark"; }
 
     static void sync_names(const std::filesystem::path& folder) {
         if (!sync_folder(folder)) machine_failed("sync the folder", folder);
@@ -228,17 +230,17 @@ class JournalFolder final : public env::ByteDevice {
         open.size = from + room_bytes;
     }
 
-    void open_mark() {
-        if (mark_.file) return;
-        const auto path = mark_path();
-        mark_.bytes = read_all(path);
-        mark_.file = FileHandle(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
-        if (!mark_.file) machine_failed("open", path);
+    void open_superblock() {
+        if (superblock_.file) return;
+        const auto path = superblock_path();
+        superblock_.bytes = read_all(path);
+        superblock_.file = FileHandle(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+        if (!superblock_.file) machine_failed("open", path);
     }
 
     std::filesystem::path folder_;
     std::map<uint64_t, Open> files_;
-    OpenMark mark_;
+    OpenSuperblock superblock_;
 };
 
 }  // namespace

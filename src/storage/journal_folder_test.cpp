@@ -1,4 +1,5 @@
-// The journal's real files: appends, space in advance, marks, quarantine, and errors of the disk.
+// The journal's real files: appends, space in advance, superblocks, quarantine, and errors of the
+// disk.
 #include <csignal>
 #include <fstream>
 
@@ -87,25 +88,25 @@ TEST(JournalFolder, RemovesDurably) {
 TEST(JournalFolder, MarkIsReplacedInPlace) {
     const TemporaryFolder folder;
     const auto device = device_in(folder);
-    EXPECT_TRUE(device->read_mark().empty());
-    Bytes mark(8192, 'a');
-    device->write_mark(mark);
+    EXPECT_TRUE(device->read_superblock().empty());
+    Bytes superblock(8192, 'a');
+    device->write_superblock(superblock);
     struct stat before{};
     ASSERT_EQ(::stat((folder.path() / "mark").c_str(), &before), 0);
-    mark[5000] = 'b';
-    device->write_mark(mark);
-    device->sync_mark();
-    EXPECT_EQ(device->read_mark(), mark);
+    superblock[5000] = 'b';
+    device->write_superblock(superblock);
+    device->sync_superblock();
+    EXPECT_EQ(device->read_superblock(), superblock);
     struct stat after{};
     ASSERT_EQ(::stat((folder.path() / "mark").c_str(), &after), 0);
     EXPECT_EQ(before.st_ino, after.st_ino);
-    // Another process, or a restart of this one, reads the same mark and continues from it.
+    // Another process, or a restart of this one, reads the same superblock and continues from it.
     const auto again = device_in(folder);
-    EXPECT_EQ(again->read_mark(), mark);
-    mark[1] = 'c';
-    again->write_mark(mark);
-    EXPECT_EQ(again->read_mark(), mark);
-    EXPECT_EQ(fs::file_size(folder.path() / "mark"), mark.size());
+    EXPECT_EQ(again->read_superblock(), superblock);
+    superblock[1] = 'c';
+    again->write_superblock(superblock);
+    EXPECT_EQ(again->read_superblock(), superblock);
+    EXPECT_EQ(fs::file_size(folder.path() / "mark"), superblock.size());
 }
 
 TEST(JournalFolder, QuarantineKeepsEverything) {
@@ -114,10 +115,10 @@ TEST(JournalFolder, QuarantineKeepsEverything) {
     for (int round = 1; round <= 2; ++round) {
         device->append(1, Bytes(10, 1));
         device->append(2, Bytes(10, 2));
-        device->write_mark(Bytes(8, 'm'));
+        device->write_superblock(Bytes(8, 'm'));
         device->quarantine();
         EXPECT_TRUE(device->list().empty());
-        EXPECT_TRUE(device->read_mark().empty());
+        EXPECT_TRUE(device->read_superblock().empty());
         const auto corner = folder.path() / ("quarantine-" + std::to_string(round));
         for (const auto* name : {"00000001.journal", "00000002.journal", "mark"})
             EXPECT_TRUE(fs::exists(corner / name)) << corner << name;
@@ -128,7 +129,7 @@ TEST(JournalFolder, FilesArePrivate) {
     const TemporaryFolder folder;
     const auto device = device_in(folder);
     device->append(1, Bytes(10, 1));
-    device->write_mark(Bytes(8, 'm'));
+    device->write_superblock(Bytes(8, 'm'));
     for (const auto* name : {"00000001.journal", "mark"}) {
         struct stat about{};
         ASSERT_EQ(::stat((folder.path() / name).c_str(), &about), 0);

@@ -1,9 +1,10 @@
-// Journal recovery: any bytes as mark and segments give an answer, and whatever it is, a second
-// opening gives no worse one; any bytes written over a good journal never give wrong records back
-// as intact.
+// Journal recovery: any bytes as superblock and segments give an answer, and whatever it is, a
+// second opening gives no worse one; any bytes written over a good journal never give wrong records
+// back as intact.
 //
-// Input: 'r', mark length u16, first segment length u16, mark, first segment, second segment; or
-// 'h', then harms of four bytes: file (0 is the mark), offset u16, value to xor.
+// Input: 'r', superblock length u16, first segment length u16, superblock, first segment, second
+// segment; or
+// 'h', then harms of four bytes: file (0 is the superblock), offset u16, value to xor.
 #include <cstdint>
 
 #include "base/check.h"
@@ -33,10 +34,10 @@ consensus::Persist record(uint64_t token) {
 }
 
 void open_raw(Reader in) {
-    const size_t mark_size = in.u16();
+    const size_t superblock_size = in.u16();
     const size_t first_size = in.u16();
     MemoryDevice device;
-    device.write_mark(in.raw(std::min(mark_size, in.left())));
+    device.write_superblock(in.raw(std::min(superblock_size, in.left())));
     device.append(1, in.raw(std::min(first_size, in.left())));
     if (in.left() > 0) device.append(2, in.rest());
 
@@ -66,19 +67,19 @@ void open_harmed(Reader in) {
         const uint64_t file = in.u8();
         const uint64_t offset = in.u16();
         const uint8_t harm = in.u8();
-        const size_t size = file == 0 ? device.read_mark().size() : device.read(file).size();
+        const size_t size = file == 0 ? device.read_superblock().size() : device.read(file).size();
         for (uint64_t bit = 0; size > 0 && bit < 8; ++bit) {
             if ((harm >> bit & 1) == 0) continue;
             const uint64_t at = (offset % size) * 8 + bit;
             if (file == 0)
-                device.flip_mark_bit(at);
+                device.flip_superblock_bit(at);
             else
                 device.flip_bit(file, at);
         }
     }
     const auto opened = Journal(device, rotate_bytes).open(identity(), 9);
     if (!opened || opened->health != JournalHealth::intact) return;
-    // The mark's older slot trails by one group; all else must be there.
+    // The superblock's older slot trails by one group; all else must be there.
     CHECK(opened->records.size() + 2 >= last_token, "nothing durable is missing");
     CHECK(opened->records.size() <= last_token, "nothing was made up");
     uint64_t token = 0;

@@ -48,8 +48,8 @@ void JournalDisk::sync(uint64_t file) {
         written_.pop_front();
     }
     if (reached == consensus::Token{}) return;
-    // Each record states how much was durable when it was written, as the mark did.
-    vouched_ = marked_;
+    // Each record states how much was durable when it was written, as the superblock did.
+    vouched_ = in_superblock_;
     if (listener_) listener_(reached);
 }
 
@@ -57,7 +57,7 @@ void JournalDisk::truncate(uint64_t file, uint64_t size_bytes) {
     HF_SOMETIMES("sim.journal_cut");
     if (!allow_effect()) return;
     device_.truncate(file, size_bytes);
-    for (auto* sizes : {&synced_, &marked_, &vouched_}) {
+    for (auto* sizes : {&synced_, &in_superblock_, &vouched_}) {
         const auto at = sizes->find(file);
         if (at != sizes->end()) at->second = std::min<size_t>(at->second, size_bytes);
     }
@@ -67,26 +67,26 @@ void JournalDisk::remove(uint64_t file) {
     HF_SOMETIMES("sim.journal_remove");
     if (!allow_effect()) return;
     device_.remove(file);
-    for (auto* sizes : {&synced_, &marked_, &vouched_}) sizes->erase(file);
+    for (auto* sizes : {&synced_, &in_superblock_, &vouched_}) sizes->erase(file);
 }
 
 void JournalDisk::quarantine() {
     HF_SOMETIMES("sim.journal_set_aside");
     if (!allow_effect()) return;
     device_.quarantine();
-    for (auto* sizes : {&synced_, &marked_, &vouched_}) sizes->clear();
+    for (auto* sizes : {&synced_, &in_superblock_, &vouched_}) sizes->clear();
 }
 
-void JournalDisk::write_mark(ByteView bytes) {
+void JournalDisk::write_superblock(ByteView bytes) {
     if (!allow_effect()) return;
-    device_.write_mark(bytes);
-    marked_ = synced_;
+    device_.write_superblock(bytes);
+    in_superblock_ = synced_;
 }
 
-void JournalDisk::sync_mark() {
+void JournalDisk::sync_superblock() {
     if (!allow_effect() || sync_fails()) return;
-    device_.sync_mark();
-    vouched_ = marked_;
+    device_.sync_superblock();
+    vouched_ = in_superblock_;
 }
 
 void JournalDisk::process_ended() {
@@ -97,12 +97,12 @@ void JournalDisk::process_ended() {
 
 void JournalDisk::lose_power(Random& random) {
     device_.lose_power(random);
-    marked_ = vouched_;
+    in_superblock_ = vouched_;
 }
 
 void JournalDisk::clear() {
     device_ = env::MemoryDevice();
-    for (auto* sizes : {&synced_, &marked_, &vouched_}) sizes->clear();
+    for (auto* sizes : {&synced_, &in_superblock_, &vouched_}) sizes->clear();
 }
 
 std::optional<std::pair<uint64_t, size_t>> JournalDisk::vouched_for(Random& random) const {
@@ -135,7 +135,8 @@ bool JournalDisk::misdirect_a_write(Random& random) {
 }
 
 // A write of several steps has steps that look like no usual block. So ambushes find them by their
-// shape, without a mark in the code: the columns, and the names of notes that are set or deleted.
+// shape, without a coverage point in the code: the columns, and the names of notes that are set or
+// deleted.
 void StoreDisk::write(env::Batch batch) {
     constexpr size_t name_bytes = 5;
     constexpr unsigned rare_times = 3;

@@ -39,16 +39,16 @@ class JournalDisk final : public env::ByteDevice {
     void truncate(uint64_t file, uint64_t size_bytes) override;
     void remove(uint64_t file) override;
     void quarantine() override;
-    [[nodiscard]] Bytes read_mark() const override { return device_.read_mark(); }
-    void write_mark(ByteView bytes) override;
-    void sync_mark() override;
+    [[nodiscard]] Bytes read_superblock() const override { return device_.read_superblock(); }
+    void write_superblock(ByteView bytes) override;
+    void sync_superblock() override;
 
     /// The process has ended; the machine still runs.
     void process_ended();
     void lose_power(Random& random);
     void clear();
-    /// False if no durable mark or record confirms any data yet. Damage to unconfirmed data looks
-    /// like a torn write, which no journal survives.
+    /// False if no durable superblock or record confirms any data yet. Damage to unconfirmed data
+    /// looks like a torn write, which no journal survives.
     bool flip_a_bit(Random& random);
     bool misdirect_a_write(Random& random);
 
@@ -61,7 +61,7 @@ class JournalDisk final : public env::ByteDevice {
     bool allow_effect() { return kill_switch_ == nullptr || kill_switch_->allow_effect(); }
     bool sync_fails();
     void locate(uint64_t file, size_t begin, ByteView bytes);
-    /// A file, and how much of it the newest durable mark or record confirms.
+    /// A file, and how much of it the newest durable superblock or record confirms.
     [[nodiscard]] std::optional<std::pair<uint64_t, size_t>> vouched_for(Random& random) const;
 
     env::MemoryDevice device_;
@@ -70,9 +70,9 @@ class JournalDisk final : public env::ByteDevice {
     std::function<void(consensus::Token)> listener_;
     std::deque<consensus::Persist> expected_;
     std::deque<Place> written_;  ///< located, not yet synced
-    /// Sizes at the last sync; in the last written mark; and confirmed by something durable: a
-    /// mark, or a later record.
-    std::map<uint64_t, size_t> synced_, marked_, vouched_;
+    /// Sizes at the last sync; in the last written superblock; and confirmed by something durable:
+    /// a superblock, or a later record.
+    std::map<uint64_t, size_t> synced_, in_superblock_, vouched_;
 };
 
 /// The ledger's store behind the kill switch. What a process writes after its end, it can still
