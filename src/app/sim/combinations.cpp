@@ -16,11 +16,11 @@ void print_combinations(const sim::Tally& tally) {
     std::erase_if(rows, [&](const sim::TallyRow& row) {
         return row.name.starts_with("marks") || not_counted.contains(row.name);
     });
-    const std::vector<std::string> missed = sim::missed_pairs(tally.marks);
+    const std::vector<std::string> missed = sim::missed_pairs(tally.coverage);
     rows.push_back({"pairs never reached",
                     missed.empty() ? "none" : fmt::format("{}", fmt::join(missed, ", "))});
     fmt::print("{}\nSeeds that reached each pair:\n\n{}", sim::table(rows),
-               sim::table_of_pairs(tally.marks));
+               sim::table_of_pairs(tally.coverage));
 }
 
 }  // namespace holdfast::app

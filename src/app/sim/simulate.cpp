@@ -289,21 +289,21 @@ class Simulation {
     void print_table() {
         if (options_.quiet) return;
         if (options_.combinations) return print_combinations(summary_.tally);
-        fmt::print("{}", sim::table(sim::rows(summary_.tally, marks_to_pass())));
+        fmt::print("{}", sim::table(sim::rows(summary_.tally, points_to_pass())));
     }
-    /// All marks except those of other engines.
-    [[nodiscard]] std::vector<std::string> marks_to_pass() const {
-        std::vector<std::string> marks = SometimesMark::all();
+    /// All coverage points except those of other engines.
+    [[nodiscard]] std::vector<std::string> points_to_pass() const {
+        std::vector<std::string> coverage = CoveragePoint::all();
         const std::string& ours = scenario_ ? scenario_->engine : options_.plan.engine;
-        std::erase_if(marks, [&](const std::string& mark) {
+        std::erase_if(coverage, [&](const std::string& point) {
             if (options_.ledgers > 1) return false;
-            if (mark.starts_with("links.")) return true;
-            const auto engine = chain::engine_kind_from(mark.substr(0, mark.find('.')));
-            if (!engine) return has_no_private_ledgers() && mark.starts_with("group.");
+            if (point.starts_with("links.")) return true;
+            const auto engine = chain::engine_kind_from(point.substr(0, point.find('.')));
+            if (!engine) return has_no_private_ledgers() && point.starts_with("group.");
             if (*engine == chain::EngineKind::hosted) return has_no_private_ledgers();
             return chain::to_string(*engine) != ours;
         });
-        return marks;
+        return coverage;
     }
 
     [[nodiscard]] bool has_no_private_ledgers() const {
@@ -321,7 +321,7 @@ class Simulation {
                          .version = version_line,
                          .command = command_of_shown(),
                          .minimized = minimized_};
-        if (options_.seeds > 1) page.campaign = sim::rows(summary_.tally, marks_to_pass());
+        if (options_.seeds > 1) page.campaign = sim::rows(summary_.tally, points_to_pass());
         TRY(write_file(options_.report, sim::html(page)));
         fmt::print("report: {}\n", options_.report);
         return {};

@@ -280,7 +280,7 @@ class Chaos : public consensus::Storm {
 
 TEST(Chaos, ManySeeds) {
     const auto [first, seeds] = consensus::seeds_or(100);
-    SometimesMark::forget();
+    CoveragePoint::forget();
     size_t blocks = 0, finals = 0, losses = 0, catch_ups = 0;
     uint64_t reverts = 0;
     for (uint64_t seed = first; seed < first + seeds; ++seed) {
@@ -303,7 +303,7 @@ TEST(Chaos, ManySeeds) {
     EXPECT_GT(reverts, seeds);
     EXPECT_GT(losses, seeds / 2);
     EXPECT_GT(catch_ups, 0U);
-    for (const std::string& mark : SometimesMark::passed()) fmt::print("passed {}\n", mark);
+    for (const std::string& point : CoveragePoint::passed()) fmt::print("passed {}\n", point);
 }
 
 }  // namespace

@@ -141,11 +141,11 @@ void Tally::add(const Outcome& outcome) {
     reads_answered += outcome.reads_answered;
     if (outcome.unrecoverable) ++unrecoverable;
     for (const auto& [kind, count] : outcome.faults) faults[kind] += count;
-    for (const std::string& mark : outcome.marks) ++marks[mark];
+    for (const std::string& point : outcome.coverage) ++coverage[point];
     if (!outcome.violations.empty()) ++violated[outcome.violations.front().checker];
 }
 
-std::vector<TallyRow> rows(const Tally& tally, const std::vector<std::string>& known_marks) {
+std::vector<TallyRow> rows(const Tally& tally, const std::vector<std::string>& known_points) {
     const auto ms = static_cast<uint64_t>(std::max<int64_t>(1, tally.took.count()));
     const auto per_second = [&](uint64_t count) {
         return fmt::format("{} ({} a second)", grouped(count), grouped(count * 1000 / ms));
@@ -169,9 +169,9 @@ std::vector<TallyRow> rows(const Tally& tally, const std::vector<std::string>& k
         {"faults", listed(tally.faults)},
     };
     std::vector<std::string> missed;
-    for (const std::string& mark : known_marks)
-        if (!tally.marks.contains(mark)) missed.push_back(mark);
-    made.push_back({"marks passed, in how many seeds", listed(tally.marks)});
+    for (const std::string& point : known_points)
+        if (!tally.coverage.contains(point)) missed.push_back(point);
+    made.push_back({"marks passed, in how many seeds", listed(tally.coverage)});
     made.push_back({"marks never passed", fmt::format("{}", fmt::join(missed, ", "))});
     if (missed.empty()) made.back().value = "none";
     return made;

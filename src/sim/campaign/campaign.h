@@ -15,18 +15,19 @@ struct Tally {
     uint64_t transfers_acknowledged = 0, transfers_unknown = 0, reads_answered = 0;
     uint64_t unrecoverable = 0;                ///< seeds for which no progress was demanded
     std::map<std::string, uint64_t> faults;    ///< that took effect, by kind
-    std::map<std::string, uint64_t> marks;     ///< seeds that passed each
+    std::map<std::string, uint64_t> coverage;  ///< seeds that passed each
     std::map<std::string, uint64_t> violated;  ///< seeds by the checker of their first violation
     std::chrono::milliseconds took{};          ///< of real time
 
     void add(const Outcome& outcome);
 };
 
-/// The tally as lines of a table: name and value. `known_marks` are all marks of the program.
+/// The tally as lines of a table: name and value. `known_points` are all coverage points of the
+/// program.
 struct TallyRow {
     std::string name, value;
 };
-std::vector<TallyRow> rows(const Tally& tally, const std::vector<std::string>& known_marks);
+std::vector<TallyRow> rows(const Tally& tally, const std::vector<std::string>& known_points);
 std::string table(const std::vector<TallyRow>& rows);
 
 struct CampaignOptions {

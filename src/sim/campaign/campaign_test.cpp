@@ -25,8 +25,8 @@ Outcome fake(const Plan& plan, const RunOptions& /*options*/) {
                     .elections = 1};
     outcome.unrecoverable = plan.seed % 4 == 0;
     outcome.faults = {{"kill", 2}, {plan.seed % 2 == 0 ? "loss" : "power", 1}};
-    outcome.marks = {"common"};
-    if (plan.seed == 3) outcome.marks.emplace_back("rare");
+    outcome.coverage = {"common"};
+    if (plan.seed == 3) outcome.coverage.emplace_back("rare");
     if (plan.nodes == 5 && plan.seed % 10 == 7) {
         outcome.verdict = Verdict::safety;
         outcome.violations = {{.checker = "agreement", .what = "no", .at = 1s}};
@@ -69,8 +69,8 @@ TEST(Campaign, AddsUp) {
     EXPECT_EQ(tally.unrecoverable, 25U);
     EXPECT_EQ(tally.faults,
               (std::map<std::string, uint64_t>{{"kill", 200}, {"loss", 50}, {"power", 50}}));
-    EXPECT_EQ(tally.marks.at("common"), 100U);
-    EXPECT_EQ(tally.marks.at("rare"), 1U);
+    EXPECT_EQ(tally.coverage.at("common"), 100U);
+    EXPECT_EQ(tally.coverage.at("rare"), 1U);
     EXPECT_TRUE(result->violated.empty());
     EXPECT_EQ(result->last->seed, 100U);
 }
@@ -116,7 +116,7 @@ TEST(Campaign, APlanThatCannotBeDrawnIsAnError) {
 TEST(Campaign, TheTableSaysWhatWasNeverReached) {
     Tally tally;
     tally.add({.simulated = 3600s, .events = 1'234'567});
-    tally.marks = {{"common", 1}};
+    tally.coverage = {{"common", 1}};
     tally.took = 2s;
     const std::string text = table(rows(tally, {"common", "never"}));
     EXPECT_NE(text.find("marks never passed"), std::string::npos);

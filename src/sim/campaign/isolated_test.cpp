@@ -179,7 +179,7 @@ TEST(Isolated, PlansAndOutcomesSurviveTheWire) {
     recorder.healed_at = 9s;
     Outcome outcome{.seed = 3, .verdict = Verdict::liveness, .unrecoverable = true};
     outcome.faults = {{"kill", 3}, {"loss", 1}};
-    outcome.marks = {"raft.a", "raft.b"};
+    outcome.coverage = {"raft.a", "raft.b"};
     Writer out;
     out(recorder, outcome);
     const Bytes bytes = out.take();
@@ -195,7 +195,7 @@ TEST(Isolated, PlansAndOutcomesSurviveTheWire) {
     EXPECT_EQ(back.progress[0].height, Height(77));
     EXPECT_EQ(back.healed_at, Duration(9s));
     EXPECT_EQ(outcome_back.faults, outcome.faults);
-    EXPECT_EQ(outcome_back.marks, outcome.marks);
+    EXPECT_EQ(outcome_back.coverage, outcome.coverage);
     EXPECT_TRUE(outcome_back.unrecoverable);
     EXPECT_EQ(outcome_back.verdict, Verdict::liveness);
 }

@@ -24,7 +24,7 @@ void fields(auto& codec, Like<Fault> auto& it) {
     codec(it.at);
     codec.one_of(it.kind, FaultKind{}, FaultKind(fault_kind_count - 1));
     codec(it.lasts, it.node, it.peer, it.amount, it.ambush, it.wait);
-    text(codec, it.mark);
+    text(codec, it.point);
 }
 void fields(auto& codec, Like<Operation> auto& it) {
     codec(it.at);
@@ -65,7 +65,7 @@ void fields(auto& codec, Like<Outcome> auto& it) {
         codec(one.second);
     });
     if constexpr (requires { it.faults.clear(); }) it.faults = {faults.begin(), faults.end()};
-    codec.list(it.marks, count_max, [&](auto& one) { text(codec, one); });
+    codec.list(it.coverage, count_max, [&](auto& one) { text(codec, one); });
 }
 
 void fields(auto& codec, Like<Recorder::Boot> auto& it) {

@@ -47,10 +47,10 @@ class Aspects {
     std::bitset<aspect_count> bits_;
 };
 
-/// Adds a mark for each two of them.
-void mark_pairs(const Aspects& together, std::set<std::string>& marks);
+/// Adds a coverage point for each two of them.
+void cover_pairs(const Aspects& together, std::set<std::string>& coverage);
 
-/// `seeds`: how many have passed each mark, here and below.
+/// `seeds`: how many have passed each coverage point, here and below.
 std::vector<std::string> missed_pairs(const std::map<std::string, uint64_t>& seeds);
 /// In Markdown.
 std::string table_of_pairs(const std::map<std::string, uint64_t>& seeds);

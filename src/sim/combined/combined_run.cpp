@@ -205,8 +205,8 @@ void CombinedRun::strike(Party& party) {
     script_.count(to_string(event));
     victim.events.set(event);
     met.set(event);
-    mark_pairs(met, pairs_);
-    mark_pairs(victim.events, pairs_);
+    cover_pairs(met, pairs_);
+    cover_pairs(victim.events, pairs_);
 }
 
 bool CombinedRun::carry_out(Aspect event, Party& party) {
@@ -370,7 +370,7 @@ Outcome CombinedRun::run() {
         group_->check_acknowledged();
     }
     Outcome outcome = script_.outcome();
-    outcome.marks.assign(pairs_.begin(), pairs_.end());
+    outcome.coverage.assign(pairs_.begin(), pairs_.end());
     for (const Party& party : parties_) {
         outcome.blocks += party.site.newest().head().value;
         outcome.transfers_acknowledged += party.promises.transactions();

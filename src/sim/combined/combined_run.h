@@ -5,7 +5,7 @@
 
 namespace holdfast::sim {
 
-/// The marks of the result are the pairs that were reached (aspects.h).
+/// The coverage points of the result are the pairs that were reached (aspects.h).
 Outcome run_combination(uint64_t seed);
 
 }  // namespace holdfast::sim

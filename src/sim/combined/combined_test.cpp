@@ -14,7 +14,7 @@ TEST_P(Combination, BreaksNoRule) {
     const Outcome outcome = run_combination(GetParam());
     for (const Violation& one : outcome.violations)
         ADD_FAILURE() << one.checker << ": " << one.what;
-    EXPECT_FALSE(outcome.marks.empty());
+    EXPECT_FALSE(outcome.coverage.empty());
     EXPECT_GT(outcome.transfers_acknowledged, 100U);
 }
 INSTANTIATE_TEST_SUITE_P(Seeds, Combination, ::testing::Range<uint64_t>(1, 13));
@@ -22,12 +22,12 @@ INSTANTIATE_TEST_SUITE_P(Seeds, Combination, ::testing::Range<uint64_t>(1, 13));
 TEST(Pairs, AreMissedUntilBothHaveMet) {
     Aspects together;
     for (const Aspect one : {Aspect::links, Aspect::pruning, Aspect::restart}) together.set(one);
-    std::set<std::string> marks;
-    mark_pairs(together, marks);
-    EXPECT_EQ(marks, (std::set<std::string>{"links with pruning", "links with restart",
-                                            "pruning with restart"}));
+    std::set<std::string> coverage;
+    cover_pairs(together, coverage);
+    EXPECT_EQ(coverage, (std::set<std::string>{"links with pruning", "links with restart",
+                                               "pruning with restart"}));
     std::map<std::string, uint64_t> seeds;
-    for (const std::string& mark : marks) seeds[mark] = 7;
+    for (const std::string& point : coverage) seeds[point] = 7;
     EXPECT_EQ(missed_pairs(seeds).size(), aspect_count * (aspect_count - 1) / 2 - 3);
     EXPECT_TRUE(table_of_pairs(seeds).contains("| pruning | 7 | **0** |"));
 }

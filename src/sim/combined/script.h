@@ -41,7 +41,7 @@ class Script {
     void note(std::string_view text);
     /// For the report: how often something has happened.
     void count(std::string_view what) { ++counts_[std::string(what)]; }
-    /// Without marks and blocks.
+    /// Without coverage points and blocks.
     [[nodiscard]] Outcome outcome() const;
 
   private:

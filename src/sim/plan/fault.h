@@ -77,10 +77,10 @@ struct Fault {
     NodeId node;       ///< 0: all
     NodeId peer;       ///< of `cut` and single links; 0: all
     uint64_t amount = 0;
-    std::string mark = {};  ///< from `at` on, it waits until a node passes this HF_SOMETIMES
+    std::string point = {};  ///< from `at` on, it waits until a node passes this HF_SOMETIMES
     /// Faults with one number are a chain: each waits until the one before has struck. 0: none.
     uint64_t ambush = 0;
-    Duration wait{};  ///< between its mark, or its turn in the ambush, and the fault
+    Duration wait{};  ///< between its coverage point, or its turn in the ambush, and the fault
     bool operator==(const Fault&) const = default;
 };
 

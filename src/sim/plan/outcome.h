@@ -32,7 +32,7 @@ struct Outcome {
     uint64_t elections = 0;      ///< views that had a leader
     bool unrecoverable = false;  ///< no progress was demanded: the fault atlas found it impossible
     std::map<std::string, uint64_t> faults;  ///< that took effect, by kind
-    std::vector<std::string> marks;          ///< coverage marks hit, sorted
+    std::vector<std::string> coverage;       ///< coverage points hit, sorted
 };
 
 /// "held", "crash", "safety", "liveness".

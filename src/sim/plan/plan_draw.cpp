@@ -270,18 +270,18 @@ void draw_cut_off(Plan& plan, const Mask& mask) {
 }
 
 /// A fault at a random time hardly ever hits a state that lasts for one effect or a millisecond. So
-/// some faults wait at the marks of rare paths for the first node that passes.
-void draw_faults_at_marks(Plan& plan, const Mask& mask) {
+/// some faults wait at the coverage points of rare paths for the first node that passes.
+void draw_faults_at_points(Plan& plan, const Mask& mask) {
     constexpr std::array<FaultKind, 4> kinds{FaultKind::kill_within, FaultKind::kill_within,
                                              FaultKind::disconnect, FaultKind::disk_slow};
     constexpr uint64_t effects_max = 12, slow_ms = 200, away_ms = 1000;
-    for (const std::string& mark : SometimesMark::all()) {
-        const std::string_view room = std::string_view(mark).substr(0, mark.find('.'));
+    for (const std::string& point : CoveragePoint::all()) {
+        const std::string_view room = std::string_view(point).substr(0, point.find('.'));
         const bool is_of_others = chain::engine_kind_from(room).has_value() || room == "group" ||
                                   room == "sim" || room == "links";
         const bool is_ours = room == plan.engine || (room == "group" && plan.is_hosted());
         if (is_of_others && !is_ours) continue;
-        Random random = draw(plan.seed, "ambush", name_hash(mark));
+        Random random = draw(plan.seed, "ambush", name_hash(point));
         const FaultKind kind = kinds.at(random.below(kinds.size()));
         const bool possible = mask[kind == FaultKind::kill_within ? crash
                                    : kind == FaultKind::disk_slow ? disk
@@ -289,7 +289,7 @@ void draw_faults_at_marks(Plan& plan, const Mask& mask) {
         const auto lasts = static_cast<uint64_t>(plan.lasts.count());
         const Duration at(static_cast<int64_t>(random.below(lasts)));
         if (!possible || !random.chance(1, 6)) continue;
-        Fault fault{.at = at, .kind = kind, .mark = mark};
+        Fault fault{.at = at, .kind = kind, .point = point};
         if (kind == FaultKind::kill_within) fault.amount = random.below(effects_max);
         if (kind == FaultKind::disk_slow) fault.amount = random.between(2, slow_ms);
         if (kind == FaultKind::disk_slow) fault.lasts = std::chrono::milliseconds(away_ms);
@@ -335,7 +335,7 @@ void draw_faults(Plan& plan, const Mask& mask) {
     draw_cut_off(plan, mask);
     draw_final_power_cut(plan, mask);
     draw_early_loss(plan, mask);
-    draw_faults_at_marks(plan, mask);
+    draw_faults_at_points(plan, mask);
     // Faults that follow others, or have a fixed distance from the end, may be outside the run.
     std::erase_if(plan.faults,
                   [&](const Fault& it) { return it.at < Duration{} || it.at >= plan.lasts; });

@@ -1,5 +1,6 @@
 // Three rare things hardly ever coincide by chance. In an ambush, each fault brings about a moment,
-// and the next one waits for it. The marks `sim.*` are moments that the virtual world reports.
+// and the next one waits for it. The coverage points `sim.*` are moments that the virtual world
+// reports.
 #include <algorithm>
 #include <array>
 
@@ -14,7 +15,7 @@ namespace {
 struct Blow {
     FaultKind kind;
     NodeId node;
-    std::string_view mark = {};
+    std::string_view point = {};
     env::Lane lane = env::Lane::journal;
 };
 using Pattern = std::vector<Blow>;
@@ -125,7 +126,7 @@ bool is_allowed(const Plan& plan, const Allowed& allowed, FaultKind kind) {
 
 Fault drawn_blow(const Blow& blow, Random& random) {
     using std::chrono::milliseconds;
-    Fault fault{.kind = blow.kind, .node = blow.node, .mark = std::string(blow.mark)};
+    Fault fault{.kind = blow.kind, .node = blow.node, .point = std::string(blow.point)};
     if (blow.kind == dies) {
         if (random.chance(1, 3)) fault.kind = FaultKind::die_within;
         fault.amount = random.below(random.chance(2, 3) ? 6 : 40);
@@ -134,10 +135,10 @@ Fault drawn_blow(const Blow& blow, Random& random) {
         fault.lasts = milliseconds(random.between(900, 3'000));
     } else if (blow.kind <= FaultKind::wipe) {
         // Long enough for an election; or for the others to delete what the node lacks.
-        const bool is_long = !is_role(blow.node) && blow.mark.empty();
+        const bool is_long = !is_role(blow.node) && blow.point.empty();
         fault.lasts =
             milliseconds(is_long ? random.between(2'000, 9'000) : random.between(400, 1'200));
-        if (blow.mark.empty()) fault.wait = milliseconds(random.below(100));
+        if (blow.point.empty()) fault.wait = milliseconds(random.below(100));
     } else {
         fault.wait = milliseconds(random.below(random.chance(1, 2) ? 20 : 1'500));
     }

@@ -122,7 +122,7 @@ std::string fault_line(const Fault& fault) {
         text += fmt::format(" amount {}", fault.amount);
     if (fault.lasts != Duration{})
         text += " for " + exact_time(static_cast<uint64_t>(fault.lasts.count()));
-    if (!fault.mark.empty()) text += " upon " + fault.mark;
+    if (!fault.point.empty()) text += " upon " + fault.point;
     if (fault.wait != Duration{})
         text += " after " + exact_time(static_cast<uint64_t>(fault.wait.count()));
     if (fault.ambush != 0) text += fmt::format(" ambush {}", fault.ambush);
@@ -378,8 +378,8 @@ class Parser {
         if (!time_after("for", made.lasts)) return false;
         if (peek() == "upon") {
             word();
-            made.mark = word();
-            if (made.mark.empty()) return refuse("upon", "a mark, as raft.joint_entered");
+            made.point = word();
+            if (made.point.empty()) return refuse("upon", "a mark, as raft.joint_entered");
         }
         if (!time_after("after", made.wait) || !number_after("ambush", 1, 1'000'000, made.ambush))
             return false;

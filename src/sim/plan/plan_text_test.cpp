@@ -92,7 +92,7 @@ Plan random_plan(uint64_t seed) {
                                .node = random_target(machines, random),
                                .peer = random_target(machines, random),
                                .amount = random_amount(row, machines, random)});
-        if (random.chance(1, 4)) plan.faults.back().mark = "raft.joint_entered";
+        if (random.chance(1, 4)) plan.faults.back().point = "raft.joint_entered";
     }
     for (uint64_t i = random.below(60); i > 0; --i) {
         const Duration at = us(random.below(last));
@@ -318,7 +318,7 @@ TEST(PlanText, SaysEachFaultInASentence) {
     within.node = current_leader;
     EXPECT_EQ(describe(within), "at 0 s whoever leads loses power, 5 effects into what it does");
     within.node = {};
-    within.mark = "raft.joint_entered";
+    within.point = "raft.joint_entered";
     EXPECT_EQ(describe(within),
               "at 0 s who passes there loses power, 5 effects into what it does, upon "
               "raft.joint_entered");

@@ -21,7 +21,7 @@ std::string whom(NodeId node) {
     return node == NodeId{} ? "every node" : fmt::format("node {}", node);
 }
 std::string whom(const Fault& fault) {
-    return fault.mark.empty() || fault.node != NodeId{} ? whom(fault.node) : "who passes there";
+    return fault.point.empty() || fault.node != NodeId{} ? whom(fault.node) : "who passes there";
 }
 
 /// For faults of links.
@@ -80,7 +80,7 @@ std::string describe(const Fault& fault) {
     replace(text, "{amount}", amount_text(row.unit, fault.amount));
     text = "at " + rough_time(fault.at) + " " + text;
     if (fault.lasts != Duration{}) text += " for " + rough_time(fault.lasts);
-    if (!fault.mark.empty()) text += ", upon " + fault.mark;
+    if (!fault.point.empty()) text += ", upon " + fault.point;
     if (fault.wait != Duration{}) text += ", after " + rough_time(fault.wait);
     if (fault.ambush != 0) text += fmt::format(", in ambush {}", fault.ambush);
     return text;

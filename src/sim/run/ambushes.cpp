@@ -1,4 +1,4 @@
-// When a fault strikes, and where: at its time, at a mark, or in its turn in an ambush.
+// When a fault strikes, and where: at its time, at a coverage point, or in its turn in an ambush.
 #include "base/sometimes.h"
 #include "sim/plan/draw.h"
 #include "sim/plan/fault_table.h"
@@ -7,7 +7,7 @@
 namespace holdfast::sim {
 namespace {
 
-/// An operator acts for the member that the ambush names, whichever node passes the mark.
+/// An operator acts for the member that the ambush names, whichever node passes the coverage point.
 bool keeps_its_target(const Fault& fault) {
     return fault.ambush != 0 && fault.kind >= FaultKind::transfer_leadership &&
            fault.kind <= FaultKind::change_parameters;
@@ -23,7 +23,7 @@ void Run::begin(const Fault& planned) {
 }
 
 void Run::lie_in_wait(const Fault& fault) {
-    if (!fault.mark.empty()) return faults_at_marks_.push_back(fault);
+    if (!fault.point.empty()) return faults_at_points_.push_back(fault);
     if (fault.ambush == 0 && fault.wait == Duration{}) return carry_out(fault);
     later(fault.wait, [this, fault] { carry_out(fault); });
 }
@@ -38,19 +38,19 @@ bool Run::waits_for(const Fault& fault, const Machine& machine) const {
     return is_victim == (fault.node == same_node);
 }
 
-// This runs in the middle of a node's step, so a fault that counts effects does so from the mark
-// on. All other faults start when the event is over.
-void Run::on_mark(std::string_view mark) {
+// This runs in the middle of a node's step, so a fault that counts effects does so from the
+// coverage point on. All other faults start when the event is over.
+void Run::on_coverage_point(std::string_view point) {
     Machine* machine = around_.acting;
     if (machine == nullptr || machine->twin() != Machine::Twin::none) return;
     // Dishonest members with a third of the weight can make a node distrust its journal.
-    if (mark == "node.older_copy_found" && is_third_dishonest(plan_)) machine->note_harm();
-    const auto at = std::ranges::find_if(faults_at_marks_, [&](const Fault& it) {
-        return it.mark == mark && waits_for(it, *machine);
+    if (point == "node.older_copy_found" && is_third_dishonest(plan_)) machine->note_harm();
+    const auto at = std::ranges::find_if(faults_at_points_, [&](const Fault& it) {
+        return it.point == point && waits_for(it, *machine);
     });
-    if (calm_ || at == faults_at_marks_.end()) return;
+    if (calm_ || at == faults_at_points_.end()) return;
     Fault fault = std::move(*at);
-    faults_at_marks_.erase(at);
+    faults_at_points_.erase(at);
     if (!keeps_its_target(fault)) fault.node = machine->id();
     const bool is_done = ends_within(fault.kind) && fault.wait == Duration{};
     if (is_done)
@@ -61,7 +61,7 @@ void Run::on_mark(std::string_view mark) {
             watch_.fault(fault, {});
             return continue_ambush(fault);
         }
-        fault.mark.clear();
+        fault.point.clear();
         carry_out(fault);
     });
 }
@@ -93,7 +93,7 @@ void Run::continue_ambush(const Fault& struck) {
     ambush.left.pop_front();
     if (ambush.left.empty()) return;
     const Fault& next = ambush.left.front();
-    if (!next.mark.empty()) return faults_at_marks_.push_back(next);
+    if (!next.point.empty()) return faults_at_points_.push_back(next);
     later(next.wait, [this, next] { carry_out(next); });
 }
 

@@ -23,12 +23,13 @@ Plan busy(const std::string& text) {
     return *plan;
 }
 
-void expect_marks(const std::string& scenario, std::initializer_list<std::string_view> marks) {
+void expect_coverage(const std::string& scenario,
+                     std::initializer_list<std::string_view> coverage) {
     const Outcome outcome = run_plan(busy(scenario));
     for (const Violation& it : outcome.violations) ADD_FAILURE() << it.checker << ": " << it.what;
     EXPECT_FALSE(outcome.unrecoverable);
-    for (const std::string_view mark : marks)
-        EXPECT_EQ(std::ranges::count(outcome.marks, mark), 1) << mark;
+    for (const std::string_view point : coverage)
+        EXPECT_EQ(std::ranges::count(outcome.coverage, point), 1) << point;
 }
 
 TEST(Ambushes, EachFaultWaitsForTheOneBefore) {
@@ -58,19 +59,20 @@ TEST(Ambushes, EachFaultWaitsForTheOneBefore) {
 }
 
 TEST(Ambushes, PlansWaitOnlyForMarksThatExist) {
-    const std::vector<std::string> known = SometimesMark::all();
+    const std::vector<std::string> known = CoveragePoint::all();
     std::set<std::string> awaited;
     for (uint64_t seed = 1; seed <= 200; ++seed) {
         const auto plan = draw_plan({.profile = "all", .seed = seed, .load_per_second = 1});
         for (const Fault& fault : plan.value().faults)
-            if (fault.ambush != 0 && !fault.mark.empty()) awaited.insert(fault.mark);
+            if (fault.ambush != 0 && !fault.point.empty()) awaited.insert(fault.point);
     }
     EXPECT_GE(awaited.size(), 20U);
-    for (const std::string& mark : awaited) EXPECT_EQ(std::ranges::count(known, mark), 1) << mark;
+    for (const std::string& point : awaited)
+        EXPECT_EQ(std::ranges::count(known, point), 1) << point;
 }
 
 TEST(Habits, SmallPortionsCutASnapshotIntoChunks) {
-    expect_marks(
+    expect_coverage(
         "rules 7\nportions 1\nblocks-kept 8\nlog-bytes-retained 0\nslate-percent 30\nlasts 8s\n"
         "4s wipe 3 for 200ms ambush 1\n"
         "4s power-within same effects 8 upon sim.last_chunk ambush 1\n"
@@ -80,18 +82,18 @@ TEST(Habits, SmallPortionsCutASnapshotIntoChunks) {
 }
 
 TEST(Habits, ADishonestMemberAttestsSeveralBlocksToOneNode) {
-    expect_marks("engine bft\nnodes 4\nrules 7\nliars 2\nmore-lies 2\nlasts 2s\n",
-                 {"sim.second_false_attestation"});
+    expect_coverage("engine bft\nnodes 4\nrules 7\nliars 2\nmore-lies 2\nlasts 2s\n",
+                    {"sim.second_false_attestation"});
 }
 
 TEST(Habits, AnOperatorOfSeveralMembersHasOneVote) {
     std::string scenario = "seed 1\nnodes 3\nrules 7\noperators 2\nlasts 3s\n";
     for (int i = 1; i <= 6; ++i) scenario += std::to_string(400 * i) + "ms change-parameters all\n";
-    expect_marks(scenario, {"sim.lone_vote"});
+    expect_coverage(scenario, {"sim.lone_vote"});
 }
 
 TEST(Habits, PatientClientsLoseNothingWithABlock) {
-    expect_marks(
+    expect_coverage(
         "engine pow\nnodes 4\nrules 7\nblock-interval 200ms\nfinal-depth 30\n"
         "patient-percent 100\nslate-percent 50\nlasts 4s\n1s split off 1,2 for 2s\n",
         {"sim.transaction_rolled_back", "sim.slot_cleared"});
@@ -103,7 +105,7 @@ TEST(Habits, ADishonestThirdMayEndAJournal) {
         "engine bft\nseed 930053\nnodes 4\nweight-max 4\nliars 2\nstreams no\nlasts 2s\n");
     const Outcome outcome = run_plan(plan.value());
     EXPECT_EQ(outcome.verdict, Verdict::held);
-    EXPECT_EQ(std::ranges::count(outcome.marks, "node.older_copy_found"), 1);
+    EXPECT_EQ(std::ranges::count(outcome.coverage, "node.older_copy_found"), 1);
 }
 
 class Calendar final : public Checker {

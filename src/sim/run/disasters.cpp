@@ -87,7 +87,7 @@ Disasters::Disasters(std::span<const Plan> plans)
       victim_(dice_.below(plans.size())),
       lasts_(std::min(plans.front().lasts, strikes_within)) {
     crypto::remember_verdicts();
-    SometimesMark::forget();
+    CoveragePoint::forget();
     constexpr std::array among_parts{Disaster::none, Disaster::none, Disaster::backup,
                                      Disaster::quorum};
     constexpr std::array among_others{Disaster::backup, Disaster::backup, Disaster::quorum,
@@ -331,7 +331,7 @@ Outcome Disasters::outcome() {
         sum.verdict =
             sum.violations.front().checker == "liveness" ? Verdict::liveness : Verdict::safety;
     if (disaster_ != Disaster::none) ++sum.faults[std::string(name_of(disaster_))];
-    sum.marks = SometimesMark::passed();
+    sum.coverage = CoveragePoint::passed();
     return sum;
 }
 

@@ -67,7 +67,7 @@ void add_outcome(Outcome& sum, Outcome one, std::string_view ledger) {
     sum.elections += one.elections;
     sum.unrecoverable = sum.unrecoverable || one.unrecoverable;
     for (const auto& [kind, times] : one.faults) sum.faults[kind] += times;
-    sum.marks = std::move(one.marks);  // those of all
+    sum.coverage = std::move(one.coverage);  // those of all
 }
 
 Outcome link_and_run(std::vector<Run*> runs, BundleEnds* ends) {

@@ -33,7 +33,7 @@ TEST(Linked, EveryRuleHoldsAndAllComesToRest) {
         EXPECT_EQ(story_of(outcome), "") << profile;
         EXPECT_FALSE(outcome.unrecoverable);
         EXPECT_EQ(ends.open, 0U);
-        EXPECT_EQ(std::ranges::count(outcome.marks, "links.paid_with_proof_of_work"),
+        EXPECT_EQ(std::ranges::count(outcome.coverage, "links.paid_with_proof_of_work"),
                   profile == "none" ? 0 : 1);
         all.committed += ends.committed;
         all.aborted += ends.aborted;
@@ -46,8 +46,8 @@ TEST(Linked, MoversBringAllMoneyHome) {
     constexpr uint64_t parts_without_disaster = 3;
     const Outcome outcome = linked("swarm", parts_without_disaster);
     EXPECT_EQ(story_of(outcome), "");
-    for (const std::string_view mark : {"links.account_moved", "links.relayer_restarted"})
-        EXPECT_EQ(std::ranges::count(outcome.marks, mark), 1) << mark;
+    for (const std::string_view point : {"links.account_moved", "links.relayer_restarted"})
+        EXPECT_EQ(std::ranges::count(outcome.coverage, point), 1) << point;
 }
 
 TEST(Linked, TheSameSeedIsTheSameRun) {

@@ -75,14 +75,14 @@ TEST(Ambush, BefallsWhoeverPassesTheMarkOnce) {
         return dead;
     };
     const Fault power{
-        .at = 2s, .kind = FaultKind::kill_within, .amount = 1, .mark = "journal.segment_begun"};
+        .at = 2s, .kind = FaultKind::kill_within, .amount = 1, .point = "journal.segment_begun"};
     EXPECT_EQ(deaths_with({}).size(), 0U);
     EXPECT_EQ(deaths_with({power}).size(), 1U);
     Fault of_two = power;
     of_two.node = NodeId(2);
     EXPECT_EQ(deaths_with({of_two, of_two}), (std::vector{NodeId(2), NodeId(2)}));
     Fault elsewhere = power;
-    elsewhere.mark = "no.such_mark";
+    elsewhere.point = "no.such_mark";
     EXPECT_EQ(deaths_with({elsewhere}).size(), 0U);
 }
 

@@ -19,15 +19,15 @@
 namespace holdfast::sim {
 namespace {
 
-/// The run that marks and a failing CHECK belong to.
+/// The run that coverage points and a failing CHECK belong to.
 Run* running = nullptr;
 
 void on_fatal(std::string_view message) {
     if (running != nullptr) running->check_failed(message);
 }
 
-void on_mark(std::string_view mark) {
-    if (running != nullptr) running->on_mark(mark);
+void on_coverage_point(std::string_view point) {
+    if (running != nullptr) running->on_coverage_point(point);
 }
 
 chain::Genesis whole_genesis(const Plan& plan, Outside* outside) {
@@ -85,12 +85,12 @@ Run::Run(const Plan& plan, const RunOptions& options)
         };
     set_fatal_handler(on_fatal);
     crypto::remember_verdicts();
-    SometimesMark::forget();
-    SometimesMark::watch(sim::on_mark);
+    CoveragePoint::forget();
+    CoveragePoint::watch(sim::on_coverage_point);
 }
 
 Run::~Run() {
-    SometimesMark::watch(nullptr);
+    CoveragePoint::watch(nullptr);
     set_fatal_handler(nullptr);
     running = nullptr;
     portion_factor = 0;
@@ -282,7 +282,7 @@ Outcome Run::outcome() const {
     outcome.elections = watch_.views_led();
     outcome.unrecoverable = unrecoverable_;
     outcome.faults = watch_.faults;
-    outcome.marks = SometimesMark::passed();
+    outcome.coverage = CoveragePoint::passed();
     return outcome;
 }
 

@@ -24,8 +24,8 @@ class Run final : public Stage {
     [[nodiscard]] Outcome outcome() const;
     /// Reports a failed CHECK of production code as a violation.
     void check_failed(std::string_view message);
-    /// A node passed the mark (HF_SOMETIMES).
-    void on_mark(std::string_view mark);
+    /// A node passed the coverage point (HF_SOMETIMES).
+    void on_coverage_point(std::string_view point);
 
     // For linked ledgers (linked.h).
     void add(std::unique_ptr<Checker> checker) { watch_.add(std::move(checker)); }
@@ -93,7 +93,7 @@ class Run final : public Stage {
 
     // ambushes.cpp
     void begin(const Fault& planned);
-    /// From now on it waits for its mark, or for its time.
+    /// From now on it waits for its coverage point, or for its time.
     void lie_in_wait(const Fault& fault);
     [[nodiscard]] bool waits_for(const Fault& fault, const Machine& machine) const;
     void carry_out(Fault fault);
@@ -137,7 +137,7 @@ class Run final : public Stage {
     std::vector<std::function<bool()>> ends_;
     bool is_outlasting_ = false;
     bool is_done_ = false;  ///< the last wait ended before its time
-    std::vector<Fault> faults_at_marks_;
+    std::vector<Fault> faults_at_points_;
     struct Ambush {
         std::deque<Fault> left;  ///< the first one lies in wait
         NodeId victim{1};

@@ -27,7 +27,7 @@ struct RunOptions {
 Outcome run_plan(const Plan& plan, const RunOptions& options = {});
 
 /// Several ledgers at once, each in a world of its own and all with one time, so that what happens
-/// in one can act on another. Marks are those of all.
+/// in one can act on another. Coverage points are those of all.
 std::vector<Outcome> run_plans(std::span<const Plan> plans, const RunOptions& options = {});
 
 }  // namespace holdfast::sim
