@@ -19,7 +19,7 @@ constexpr size_t log_bytes_retained = 1 << 20;
 }  // namespace
 
 Engines::Engines(uint64_t nodes, uint64_t seed) : nodes_(nodes), random_(seed) {
-    Base base{.applied = {}, .mark = {}, .members = {.epoch = 1, .voters = {}}};
+    Base base{.applied = {}, .checkpoint = {}, .members = {.epoch = 1, .voters = {}}};
     for (uint64_t id = 1; id <= nodes; ++id)
         base.members.voters.push_back({.id = NodeId(id), .weight = 1, .voting_key = {}});
     for (size_t at = 0; at < nodes; ++at) {

@@ -1,6 +1,6 @@
 // Blocks that leave the store together, as one byte string that depends on them alone: for each its
 // header, transactions with their senders, and receipts, as records of the store
-// (ledger/block_records.h). Marks and certificates differ between nodes and are not included.
+// (ledger/block_records.h). Checkpoints and certificates differ between nodes and are not included.
 #pragma once
 
 #include <map>

@@ -4,7 +4,7 @@
 namespace holdfast {
 namespace {
 
-constexpr std::string_view utf8_mark = "\xef\xbb\xbf";
+constexpr std::string_view utf8_bom = "\xef\xbb\xbf";
 
 /// Empty for UTF-8, and for unknown content: there, the parser reports what is wrong.
 std::string_view other_encoding(std::string_view file) {
@@ -29,7 +29,7 @@ Result<std::string_view> saved_text(std::string_view file, Errc code) {
     if (const std::string_view encoding = other_encoding(file); !encoding.empty())
         return fail(code, "saved as " + std::string(encoding) + ": save it as UTF-8");
     // A program may add a mark in front of the mark of another one.
-    while (file.starts_with(utf8_mark)) file.remove_prefix(utf8_mark.size());
+    while (file.starts_with(utf8_bom)) file.remove_prefix(utf8_bom.size());
     return file;
 }
 

@@ -41,18 +41,18 @@ struct ReceiptClaim {
 };
 using Claim = std::variant<AccountClaim, SlotClaim, ReceiptClaim>;
 
-/// The work on a block: the engine's marks of it, of the next block, whose payload contains its
-/// hash, and of those on top.
+/// The work on a block: the engine's checkpoints of it, of the next block, whose payload contains
+/// its hash, and of those on top.
 struct Burial {
     Hash32 payload;  ///< SHA-256 of the next block's payload after that hash
-    std::vector<Bytes> marks;
+    std::vector<Bytes> checkpoints;
     bool operator==(const Burial&) const = default;
 };
 struct ProvenWork {
     uint64_t blocks = 0;  ///< on top of the one in question
     U256 hashes;          ///< that these took on average, all together
 };
-/// Only the engine can read its marks. Errors: errc::proof_invalid.
+/// Only the engine can read its checkpoints. Errors: errc::proof_invalid.
 using CheckBurial =
     std::function<Result<ProvenWork>(const Genesis&, const Header& block, const Burial&)>;
 
@@ -114,7 +114,7 @@ inline constexpr size_t proof_bytes_max = 32 * 1024 * 1024;
 /// Of one path: a key has 64 nibbles.
 inline constexpr size_t proof_nodes_max = 65;
 /// More blocks on top of one than any genesis can require.
-inline constexpr size_t proof_marks_max = 1100;
+inline constexpr size_t proof_checkpoints_max = 1100;
 
 std::string proof_to_json(const Proof& proof);
 std::string to_json(const CertifiedHeader& block);

@@ -170,7 +170,7 @@ class ProofReader {
         want_fields(json, "work", {"payload", "marks"});
         Burial result;
         result.payload = fixed<Hash32>(bytes_of(json, "payload"), "payload");
-        result.marks = path(json, "marks", proof_marks_max);
+        result.checkpoints = path(json, "marks", proof_checkpoints_max);
         return result;
     }
     TriePath path(const Json& json, std::string_view name, size_t items_max = proof_nodes_max) {
@@ -235,7 +235,7 @@ std::string to_json(const CertifiedHeader& block) {
 
 std::string to_json(const Burial& work) {
     return fmt::format("{{\"payload\": {},\n \"marks\": {}}}", hex_text(work.payload.view()),
-                       path_text(work.marks));
+                       path_text(work.checkpoints));
 }
 
 std::string to_json(const MemberChange& change) {

@@ -5,7 +5,7 @@ namespace holdfast::chain {
 namespace {
 
 constexpr size_t trie_node_bytes_max = 1024;
-constexpr size_t mark_bytes_max = 512;
+constexpr size_t checkpoint_bytes_max = 512;
 
 void path(auto& codec, auto& nodes) {
     codec.list(nodes, proof_nodes_max, [&](auto& node) { codec.bytes(node, trie_node_bytes_max); });
@@ -15,7 +15,7 @@ void path(auto& codec, auto& nodes) {
 
 void fields(auto& codec, Like<NextBlock> auto& it) {
     codec(it.payload);
-    codec.bytes(it.mark, mark_bytes_max);
+    codec.bytes(it.checkpoint, checkpoint_bytes_max);
 }
 
 Bytes encode(const StorageProof& proof) {

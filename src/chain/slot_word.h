@@ -8,8 +8,8 @@ namespace holdfast::chain {
 
 /// With proof of work, there are no signatures. The next block's payload starts with this hash.
 struct NextBlock {
-    Hash32 payload;  ///< SHA-256 of the payload after that hash
-    Bytes mark;      ///< the engine's
+    Hash32 payload;    ///< SHA-256 of the payload after that hash
+    Bytes checkpoint;  ///< the engine's
     bool operator==(const NextBlock&) const = default;
 };
 

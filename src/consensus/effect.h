@@ -56,12 +56,12 @@ struct Cancel {
     AskId ask;
 };
 /// In order, without gaps. `position` is the block height; no-ops and configuration entries have
-/// none. `mark` is opaque to the host and stored with the block: an engine restarts from it.
+/// none. `checkpoint` is opaque to the host and stored with the block: an engine restarts from it.
 struct Deliver {
     Height position;
     Buffer payload;
     Origin origin;
-    Bytes mark;
+    Bytes checkpoint;
 };
 /// Never decreases: everything delivered up to here is permanent.
 struct Final {

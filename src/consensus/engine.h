@@ -22,24 +22,24 @@ namespace holdfast::consensus {
 /// safely past everything that it may have promised.
 enum class JournalHealth : uint8_t {
     intact,
-    damaged,  ///< a record at or below the durable mark is gone or wrong
+    damaged,  ///< a record at or below what was durable is gone or wrong
     lost,     ///< a new journal, for a member that may have had one
 };
 
 struct Base {
-    Height applied;   ///< what the ledger's store holds; delivery resumes at applied + 1
-    Bytes mark;       ///< the mark stored with that block; empty at genesis
-    Members members;  ///< in force in the state after that block
-    /// From that block's header; null at genesis. The mark has to match it.
+    Height applied;    ///< what the ledger's store holds; delivery resumes at applied + 1
+    Bytes checkpoint;  ///< the checkpoint stored with that block; empty at genesis
+    Members members;   ///< in force in the state after that block
+    /// From that block's header; null at genesis. The checkpoint has to match it.
     std::optional<Origin> origin = {};
-    /// For engines that revert: marks of the blocks before it, oldest first, starting at the final
-    /// block or earlier (none if only genesis is final). Otherwise empty.
+    /// For engines that revert: checkpoints of the blocks before it, oldest first, starting at the
+    /// final block or earlier (none if only genesis is final). Otherwise empty.
     std::vector<Bytes> earlier = {};
     /// Also for them: the store was told that blocks up to here are never rolled back.
     Height final = {};
 };
 
-/// What the mark of a block proves.
+/// What the checkpoint of a block proves.
 struct Proven {
     Hash32 payload;  ///< payload_digest (proof_of_work.h) of its payload
     U256 work;       ///< of the chain up to it
@@ -76,10 +76,10 @@ class Engine {
     /// and the new set.
     [[nodiscard]] virtual std::vector<NodeId> counted() const { return {}; }
     [[nodiscard]] virtual Probe probe() const = 0;
-    /// For engines that revert, to check fetched blocks: null if the block of `mark` cannot follow
-    /// the block of `parent`. An empty `parent` is genesis.
+    /// For engines that revert, to check fetched blocks: null if the block of `checkpoint` cannot
+    /// follow the block of `parent`. An empty `parent` is genesis.
     [[nodiscard]] virtual std::optional<Proven> prove(ByteView /*parent*/,
-                                                      ByteView /*mark*/) const {
+                                                      ByteView /*checkpoint*/) const {
         return std::nullopt;
     }
 };

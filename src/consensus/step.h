@@ -68,7 +68,7 @@ struct Signed {
 /// The node caught up outside the engine: the ledger now stands at `position`.
 struct Synced {
     Height position;
-    Bytes mark;
+    Bytes checkpoint;
     Members members;
     std::optional<Origin> origin = {};  ///< as in Base
     std::vector<Bytes> earlier = {};    ///< as in Base

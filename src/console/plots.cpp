@@ -211,8 +211,8 @@ const PlotRange& plot_range(std::string_view name) {
 
 std::string plots_of(std::span<const Sample> steps, WallMillis until_ms, const Texts& texts,
                      const Links& links) {
-    const std::string mark = std::to_string(until_ms / sample_ms);
-    if (links.drawn() == mark) return R"(<section id="plots" data-same></section>)";
+    const std::string version = std::to_string(until_ms / sample_ms);
+    if (links.drawn() == version) return R"(<section id="plots" data-same></section>)";
     const PlotRange& range = plot_range(links.range());
     const bool is_shortest = &range == &plot_ranges.front();
     // A young node would have all its past at the right edge.
@@ -221,7 +221,7 @@ std::string plots_of(std::span<const Sample> steps, WallMillis until_ms, const T
         steps = steps.subspan(1);
     std::string html = fmt::format(
         R"(<section id="plots" data-drawn="{}"><div class="heading"><h2>{}</h2><nav aria-label="{}">)",
-        mark, texts.translate("plots"), texts.translate("plots.range"));
+        version, texts.translate("plots"), texts.translate("plots.range"));
     const std::string here = links.to("/console");
     for (const PlotRange& one : plot_ranges)
         html += fmt::format(R"(<a href="{}{}range={}#plots"{}>{}</a>)", here,

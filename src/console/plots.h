@@ -24,8 +24,8 @@ inline constexpr std::array plot_ranges{
 /// The first one, if none has this name.
 const PlotRange& plot_range(std::string_view name);
 
-/// As HTML. `steps`: those of `range`. live.js sends a mark of the plots that it has, and while
-/// that is still right, they are left out.
+/// As HTML. `steps`: those of `range`. live.js sends the version of the plots that it has, and
+/// while that is still right, they are left out.
 std::string plots_of(std::span<const Sample> steps, WallMillis until_ms, const Texts& texts,
                      const Links& links);
 

@@ -234,7 +234,7 @@ std::shared_ptr<const ledger::Executed> Chain::execute_next() {
                           .fee_recipient = settings_.coinbase,
                           .payload_hash = {},
                           .origin = {},
-                          .mark = {},
+                          .checkpoint = {},
                           .transactions = chosen.transactions,
                           .given = given}));
     if (!fork::has_failed()) return executed;

@@ -84,7 +84,7 @@ std::optional<Bytes> EmptyBlocks::record(Column column, ByteView key) const {
             return ledger::encode_body({});
         case BlockPart::receipts:
             return ledger::encode_receipts({});
-        case BlockPart::mark:
+        case BlockPart::checkpoint:
             return Bytes{};
         case BlockPart::given:
             return std::nullopt;

@@ -57,7 +57,7 @@ std::string transaction_text(const chain::RecoveredTransaction& transaction,
 
 /// What moves the cursor, colours text or turns its direction: C1 controls, and marks for text from
 /// right to left. All are two or three bytes of UTF-8.
-bool is_mark(std::string_view rest) {
+bool is_hidden_control(std::string_view rest) {
     const auto byte = [&](size_t i) { return i < rest.size() ? static_cast<uint8_t>(rest[i]) : 0; };
     if (byte(0) == 0xc2) return byte(1) < 0xa0;
     if (byte(0) != 0xe2) return false;
@@ -87,7 +87,8 @@ std::string printable(std::string_view text) {
     size_t hidden = 0;  // bytes of a mark that are still to come
     for (size_t i = 0; i < text.size(); ++i) {
         const auto byte = static_cast<uint8_t>(text[i]);
-        if (hidden == 0 && is_text && is_mark(text.substr(i))) hidden = byte == 0xc2 ? 2 : 3;
+        if (hidden == 0 && is_text && is_hidden_control(text.substr(i)))
+            hidden = byte == 0xc2 ? 2 : 3;
         const bool is_control = (byte < 0x20 && byte != '\n') || byte == 0x7f;
         if (byte == '\t')
             out += "    ";

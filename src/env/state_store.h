@@ -12,7 +12,7 @@ namespace holdfast::env {
 
 enum class Column : uint8_t {
     meta,          ///< heights, hashes, birth record, genesis
-    blocks,        ///< height -> header, body, receipts, mark
+    blocks,        ///< height -> header, body, receipts, checkpoint
     hashes,        ///< block hash -> height; transaction hash -> height and index
     certificates,  ///< height -> certificate
     accounts,      ///< Keccak(address) -> account: the flat state

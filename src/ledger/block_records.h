@@ -19,7 +19,7 @@ struct Head {
     Hash32 hash;
 };
 
-/// The parts that are the same on every node. Marks and certificates differ between nodes.
+/// The parts that are the same on every node. Checkpoints and certificates differ between nodes.
 struct BlockRecords {
     Bytes header, body, receipts;
 };

@@ -73,7 +73,7 @@ void create_forked(env::StateStore& store, const chain::Genesis& genesis, const 
     put_part(BlockPart::header, encode_header_record(point.hash, header));
     put_part(BlockPart::body, encode_body({}));
     put_part(BlockPart::receipts, encode_receipts({}));
-    put_part(BlockPart::mark, {});
+    put_part(BlockPart::checkpoint, {});
     batch.push_back({Column::hashes, to_bytes(point.hash.view()), encode_number(height.value)});
     put_members(batch, height, genesis.members);
     const auto put_meta = [&](std::string_view key, Bytes value) {

@@ -40,7 +40,7 @@ Status Ledger::apply_recoveries() {
             // the shared one.
             if (!genesis_.traits().is_private)
                 batch.push_back(
-                    {Column::blocks, keys::block_part(BlockPart::mark, head()), Bytes{}});
+                    {Column::blocks, keys::block_part(BlockPart::checkpoint, head()), Bytes{}});
             members_ = next.members;
             vouch(store_, head());
         }

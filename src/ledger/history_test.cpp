@@ -247,7 +247,7 @@ TEST(Blocks, AreReadBackAsTheyWereMade) {
         }
         EXPECT_EQ(reader.receipts(height), executed.receipts);
         EXPECT_EQ(reader.height_of(executed.block.hash), height);
-        EXPECT_EQ(reader.mark(height), (Bytes{1, 2, 3}));
+        EXPECT_EQ(reader.checkpoint(height), (Bytes{1, 2, 3}));
     }
 }
 

@@ -42,7 +42,7 @@ void put(env::Batch& batch, Column column, ByteView key, Bytes value) {
 }
 
 void put_block(env::Batch& batch, const chain::Block& block,
-               const std::vector<chain::Receipt>& receipts, ByteView mark) {
+               const std::vector<chain::Receipt>& receipts, ByteView checkpoint) {
     const Height height = block.header.number;
     batch.push_back({Column::blocks, keys::block_part(BlockPart::header, height),
                      encode_header_record(block.hash, block.header)});
@@ -50,7 +50,8 @@ void put_block(env::Batch& batch, const chain::Block& block,
                      encode_body(block.transactions)});
     batch.push_back(
         {Column::blocks, keys::block_part(BlockPart::receipts, height), encode_receipts(receipts)});
-    batch.push_back({Column::blocks, keys::block_part(BlockPart::mark, height), to_bytes(mark)});
+    batch.push_back(
+        {Column::blocks, keys::block_part(BlockPart::checkpoint, height), to_bytes(checkpoint)});
     put(batch, Column::hashes, block.hash.view(), encode_number(height.value));
     for (uint32_t index = 0; index < block.transactions.size(); ++index) {
         put(batch, Column::hashes, block.transactions[index]->hash.view(),
@@ -377,7 +378,7 @@ void Ledger::seal(const OrderedPayload& payload, JournaledState& state, const U2
     UndoRecorder undo(keeps_past_);
     header.state_root = state_->commit(state, &undo, batch);
     executed.block.hash = chain::header_hash(header);
-    put_block(batch, executed.block, executed.receipts, payload.mark);
+    put_block(batch, executed.block, executed.receipts, payload.checkpoint);
     if (payload.given) put_given(batch, payload.height, payload.given->accounts);
     if (executed.members_changed) put_members(batch, payload.height, executed.members);
     const U256 lost = burnt_here + counted_here(state, slashed_slot());
@@ -413,7 +414,7 @@ void Ledger::seal(const OrderedPayload& payload, JournaledState& state, const U2
 void Ledger::prune(Height keep_from) {
     Height upto = std::min(keep_from, head());
     // Blocks that may be rolled back must stay: their transactions become pending again, and the
-    // engine continues from the mark of the new head.
+    // engine continues from the checkpoint of the new head.
     if (genesis_.traits().may_roll_back) upto = std::min(upto, reader_at_head(store_).final());
     prune_bodies(store_, upto);
 }
@@ -456,11 +457,11 @@ Status Ledger::import_chunk(ByteView chunk) {
 }
 
 Status Ledger::finish_import(const chain::CertifiedHeader& block, const chain::MemberSet& members,
-                             ByteView mark) {
+                             ByteView checkpoint) {
     if (import_ == nullptr) return fail(errc::bad_snapshot, "no import has begun");
     const std::unique_ptr<SnapshotImport> import = std::move(import_);
     if (block.header.number <= head()) return fail(errc::bad_snapshot, "not above the head");
-    TRY(import->finish(block, members, mark));
+    TRY(import->finish(block, members, checkpoint));
     return load_head();
 }
 

@@ -38,7 +38,7 @@ struct OrderedPayload {
     Address fee_recipient;
     Hash32 payload_hash;  ///< SHA-256 of the payload's bytes, as ordered
     chain::Origin origin;
-    Bytes mark;  ///< from the engine, stored with the block, not part of any hash
+    Bytes checkpoint;  ///< from the engine, stored with the block, not part of any hash
     std::vector<TransactionPtr> transactions;
     std::shared_ptr<const Given> given;  ///< null in all ledgers with an engine: see dev_state.h
 };
@@ -140,7 +140,7 @@ class Ledger {
     Status import_chunk(ByteView chunk);
     /// `members` are in force after the block. Errors: bad_snapshot, and those of `check_attested`.
     Status finish_import(const chain::CertifiedHeader& block, const chain::MemberSet& members,
-                         ByteView mark);
+                         ByteView checkpoint);
 
   private:
     Ledger(env::StateStore& store, const chain::Genesis& genesis, const Hash32& genesis_hash,

@@ -42,7 +42,7 @@ void prune_bodies(env::StateStore& store, Height keep_from, Places places) {
             batch.push_back({Column::hashes, to_bytes(hash.view()), std::nullopt});
         if (!batch.empty()) store.write(std::move(batch));
     }
-    for (const BlockPart part : {BlockPart::body, BlockPart::receipts, BlockPart::mark}) {
+    for (const BlockPart part : {BlockPart::body, BlockPart::receipts, BlockPart::checkpoint}) {
         store.erase_range(Column::blocks, keys::block_part(part, Height(pruned)),
                           keys::block_part(part, keep_from));
     }

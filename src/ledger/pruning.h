@@ -9,8 +9,8 @@ namespace holdfast::ledger {
 /// For which deleted blocks the entries that find transactions by hash stay.
 enum class Places : uint8_t { of_archived, stay };
 
-/// Erases bodies, receipts, marks and places of transactions below `keep_from`. Places in archived
-/// blocks stay, so that transactions can be found there. Safe to interrupt.
+/// Erases bodies, receipts, checkpoints and places of transactions below `keep_from`. Places in
+/// archived blocks stay, so that transactions can be found there. Safe to interrupt.
 void prune_bodies(env::StateStore& store, Height keep_from, Places places = Places::of_archived);
 
 /// How far to prune at once, on the way to `keep_from`: a fraction of a second of work.

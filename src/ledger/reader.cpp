@@ -98,8 +98,8 @@ std::optional<std::vector<chain::Receipt>> Reader::receipts(Height height) const
     return record ? decode_receipts(*record) : std::nullopt;
 }
 
-std::optional<Bytes> Reader::mark(Height height) const {
-    return view_->get(Column::blocks, keys::block_part(BlockPart::mark, height));
+std::optional<Bytes> Reader::checkpoint(Height height) const {
+    return view_->get(Column::blocks, keys::block_part(BlockPart::checkpoint, height));
 }
 
 std::optional<Height> Reader::height_of(const Hash32& block_hash) const {

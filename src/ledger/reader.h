@@ -51,7 +51,7 @@ class Reader {
     [[nodiscard]] std::optional<Hash32> block_hash(Height height) const;
     [[nodiscard]] std::optional<chain::Block> block(Height height) const;
     [[nodiscard]] std::optional<std::vector<chain::Receipt>> receipts(Height height) const;
-    [[nodiscard]] std::optional<Bytes> mark(Height height) const;
+    [[nodiscard]] std::optional<Bytes> checkpoint(Height height) const;
     [[nodiscard]] std::optional<Height> height_of(const Hash32& block_hash) const;
     [[nodiscard]] std::optional<TransactionPlace> place_of(const Hash32& transaction_hash) const;
     [[nodiscard]] std::optional<chain::Certificate> certificate(Height height) const;

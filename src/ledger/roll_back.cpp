@@ -27,7 +27,7 @@ void erase_if_there(const env::StateView& store, Column column, Bytes key, env::
 void erase_block(const env::StateView& store, const chain::Block& block, env::Batch& batch) {
     const Height height = block.header.number;
     for (const BlockPart part :
-         {BlockPart::header, BlockPart::body, BlockPart::receipts, BlockPart::mark})
+         {BlockPart::header, BlockPart::body, BlockPart::receipts, BlockPart::checkpoint})
         batch.push_back({Column::blocks, keys::block_part(part, height), std::nullopt});
     batch.push_back({Column::hashes, to_bytes(block.hash.view()), std::nullopt});
     for (const auto& transaction : block.transactions)
@@ -56,16 +56,17 @@ std::vector<OrderedPayload> payloads_above(const Reader& reader, Height height) 
     while (height < reader.head()) {
         ++height;
         auto block = reader.block(height);
-        auto mark = reader.mark(height);
+        auto checkpoint = reader.checkpoint(height);
         const auto extra = chain::extra_of(block ? block->header : chain::Header{});
-        if (!block || !mark || !extra || !chain::is_all_ordered(block->header, raw_of(*block)))
+        if (!block || !checkpoint || !extra ||
+            !chain::is_all_ordered(block->header, raw_of(*block)))
             break;
         payloads.push_back({.height = height,
                             .time_ms = extra->time_ms,
                             .fee_recipient = block->header.beneficiary,
                             .payload_hash = extra->payload_hash,
                             .origin = extra->origin,
-                            .mark = std::move(*mark),
+                            .checkpoint = std::move(*checkpoint),
                             .transactions = std::move(block->transactions)});
     }
     return payloads;
@@ -82,8 +83,8 @@ Status Ledger::check_reach(Height above) const {
         return fail(errc::out_of_reach, fmt::format("back to block {}, but what later blocks "
                                                     "overwrote is kept from {} on",
                                                     above, undo_from_));
-    // The engine continues from the mark of the new head.
-    if (above.next() < reader.lowest_block() || !reader.mark(above))
+    // The engine continues from the checkpoint of the new head.
+    if (above.next() < reader.lowest_block() || !reader.checkpoint(above))
         return fail(errc::out_of_reach, fmt::format("back to block {}, but blocks are kept from {}",
                                                     above, reader.lowest_block()));
     return {};

@@ -25,7 +25,7 @@ OrderedPayload payload_of(const chain::Block& block) {
             .fee_recipient = block.header.beneficiary,
             .payload_hash = extra->payload_hash,
             .origin = extra->origin,
-            .mark = {1, 2, 3},
+            .checkpoint = {1, 2, 3},
             .transactions = block.transactions};
 }
 
@@ -302,7 +302,7 @@ TEST(TakeBack, PruningKeepsWhatMayBeTakenBack) {
     EXPECT_EQ(chain.reader().lowest_block(), Height(5));
     ASSERT_TRUE(chain.ledger().roll_back(Height(5)));
     EXPECT_TRUE(chain.reader().block(Height(5)));
-    EXPECT_EQ(chain.reader().mark(Height(5)), (Bytes{1, 2, 3}));
+    EXPECT_EQ(chain.reader().checkpoint(Height(5)), (Bytes{1, 2, 3}));
     pay(chain, 1);
     chain.expect_sound();
 }

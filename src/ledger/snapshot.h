@@ -79,7 +79,7 @@ class SnapshotImport {
     Status add(ByteView piece);
     /// Checks the result, then replaces the old state with the new one, and keeps the history.
     Status finish(const chain::CertifiedHeader& block, const chain::MemberSet& members,
-                  ByteView mark);
+                  ByteView checkpoint);
     /// At start: finishes an interrupted installation, and deletes what other imports left.
     static void recover(env::StateStore& store);
 

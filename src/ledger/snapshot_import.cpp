@@ -32,14 +32,14 @@ void erase_staged(env::StateStore& store) {
 struct Plan {
     chain::CertifiedHeader block;
     chain::MemberSet members;  ///< after it
-    Bytes mark;
+    Bytes checkpoint;
     U256 burnt, issued;
     uint64_t pieces = 0, changes = 0;
 };
 
 void fields(auto& codec, Like<Plan> auto& it) {
     codec(it.block, it.members);
-    codec.bytes(it.mark, SIZE_MAX);
+    codec.bytes(it.checkpoint, SIZE_MAX);
     codec(it.burnt, it.issued, it.pieces, it.changes);
 }
 
@@ -151,7 +151,7 @@ void install(env::StateStore& store, const Plan& plan) {
         return env::BatchItem{Column::meta, to_bytes(key), std::move(value)};
     };
     env::Batch batch{
-        {Column::blocks, keys::block_part(BlockPart::mark, height), plan.mark},
+        {Column::blocks, keys::block_part(BlockPart::checkpoint, height), plan.checkpoint},
         meta(keys::head, encode_head({height, chain::header_hash(plan.block.header)})),
         meta(keys::burnt, encode_amount(plan.burnt)),
         meta(keys::issued,
@@ -208,7 +208,7 @@ Status SnapshotImport::add(ByteView piece) {
 }
 
 Status SnapshotImport::finish(const chain::CertifiedHeader& block, const chain::MemberSet& members,
-                              ByteView mark) {
+                              ByteView checkpoint) {
     const chain::Header& header = block.header;
     const auto root = stream_.finish();
     const auto supply = meta_amount(store_, keys::supply);
@@ -233,7 +233,7 @@ Status SnapshotImport::finish(const chain::CertifiedHeader& block, const chain::
     }
     const Plan plan{.block = block,
                     .members = members,
-                    .mark = to_bytes(mark),
+                    .checkpoint = to_bytes(checkpoint),
                     .burnt = *burnt,
                     .issued = issued_,
                     .pieces = pieces_,

@@ -167,7 +167,7 @@ TEST(Snapshot, BringsAnEmptyLedgerToTheHead) {
         const Reader reader = fresh.reader();
         EXPECT_EQ(reader.lowest_block(), Height(13));
         EXPECT_EQ(reader.certified(), Height(12));
-        EXPECT_EQ(reader.mark(Height(12)), (Bytes{9, 9}));
+        EXPECT_EQ(reader.checkpoint(Height(12)), (Bytes{9, 9}));
         EXPECT_EQ(reader.account(plain_address(0), Height(11)).error().code, errc::unknown_height);
         fresh.expect_sound();
     }
@@ -344,10 +344,10 @@ TEST(Verify, FindsDamage) {
     std::map<Column, size_t> tried;
     for (const auto& [place, value] : all) {
         const auto& [column, key] = place;
-        // No hash covers undo records and engine marks, and parts of meta are only for
+        // No hash covers undo records and engine checkpoints, and parts of meta are only for
         // housekeeping.
         if (column == Column::undo || column == Column::meta || value.empty()) continue;
-        if (column == Column::blocks && key[0] == static_cast<uint8_t>(keys::BlockPart::mark))
+        if (column == Column::blocks && key[0] == static_cast<uint8_t>(keys::BlockPart::checkpoint))
             continue;
         Bytes damaged = value;
         damaged[random.below(damaged.size())] ^= 0x10;

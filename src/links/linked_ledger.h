@@ -44,7 +44,7 @@ struct NewBundles {
 
 /// The work on top of a block.
 struct WorkOnTop {
-    Hash32 mark;  ///< of that block, as milestones name it
+    Hash32 checkpoint;  ///< of that block, as milestones name it
     Height head;
     U256 work;  ///< up to the head
     Bytes run;  ///< the headers, as `follow` takes them; empty: none was asked for

@@ -57,7 +57,7 @@ std::map<Hash32, Followed> followed_by(const ledger::Reader& reader) {
             followed.trail->settle(newest->timestamp);
             const ledger::Milestone& final = followed.trail->milestones[followed.trail->final];
             followed.link.height = final.height;
-            followed.link.members = final.mark;
+            followed.link.members = final.checkpoint;
         }
         all.emplace(ledger, std::move(followed));
     }
@@ -145,7 +145,7 @@ Result<Bytes> LocalLedger::encoded_genesis() {
 Result<WorkOnTop> LocalLedger::work_on_top(Height height, uint64_t headers_max) {
     const auto reader = TRY(read());
     const auto found = TRY(ledger::work_on_top(reader, height, headers_max));
-    return WorkOnTop{.mark = found.block,
+    return WorkOnTop{.checkpoint = found.block,
                      .head = found.head,
                      .work = found.work,
                      .run = found.run.headers.empty() ? Bytes() : encode(found.run)};

@@ -75,7 +75,7 @@ Result<std::optional<Bytes>> WorkRelayer::next_call(LinkedLedger& at, LinkedLedg
     do {
         --place;
         found = other.work_on_top(trail.milestones[place].height, 0);
-        if (found && found->mark == trail.milestones[place].mark) break;
+        if (found && found->checkpoint == trail.milestones[place].checkpoint) break;
         if (place == trail.final)
             return found
                        ? fail(errc::other_work,

@@ -14,9 +14,9 @@ namespace {
 constexpr std::string_view extension = ".logs";
 
 void add(std::vector<uint64_t>& entries, const chain::Log& log, uint64_t place) {
-    entries.push_back(mark_of(0, log.address.view()) << place_bits | place);
+    entries.push_back(fingerprint_of(0, log.address.view()) << place_bits | place);
     for (size_t i = 0; i < log.topics.size(); ++i)
-        entries.push_back(mark_of(i + 1, log.topics[i].view()) << place_bits | place);
+        entries.push_back(fingerprint_of(i + 1, log.topics[i].view()) << place_bits | place);
 }
 
 void sort_unique(std::vector<uint64_t>& entries) {
@@ -39,7 +39,7 @@ std::optional<IndexedRange> read(const ledger::Reader& reader, Height from, Heig
         std::vector<uint64_t> block_entries;
         block_entries.reserve(accounts.size());
         for (const Address& account : accounts)
-            block_entries.push_back(mark_of(account) << place_bits | (height - from));
+            block_entries.push_back(fingerprint_of(account) << place_bits | (height - from));
         for (const chain::Receipt& receipt : *receipts)
             for (const chain::Log& log : receipt.logs) add(block_entries, log, height - from);
         sort_unique(block_entries);
@@ -139,7 +139,7 @@ std::optional<api::LogPlaces::Found> LogIndex::find(const api::LogFilter& filter
     const auto add_group = [&](size_t place, const auto& values) {
         if (values.empty()) return;
         auto& group = groups.emplace_back();
-        for (const auto& value : values) group.push_back(mark_of(place, value.view()));
+        for (const auto& value : values) group.push_back(fingerprint_of(place, value.view()));
     };
     add_group(0, filter.addresses);
     for (size_t i = 0; i < filter.topics.size(); ++i) add_group(i + 1, filter.topics[i]);
@@ -153,8 +153,8 @@ std::optional<ledger::AccountIndex::Found> LogIndex::blocks_of(const Address& ac
                                                                Height height) const {
     const SectionPtr section = section_with(height);
     if (section == nullptr || !section->has_accounts()) return std::nullopt;
-    const std::vector<uint64_t> marks{mark_of(account)};
-    return AccountIndex::Found{section->from(), section->upto(), section->find({&marks, 1})};
+    const std::vector<uint64_t> fingerprints{fingerprint_of(account)};
+    return AccountIndex::Found{section->from(), section->upto(), section->find({&fingerprints, 1})};
 }
 
 std::vector<Height> LogIndex::blocks_with(const Prefix& prefix, size_t count_max) const {
@@ -166,17 +166,18 @@ std::vector<Height> LogIndex::blocks_with(const Prefix& prefix, size_t count_max
     }
     Address first;
     std::ranges::copy(prefix, first.bytes.begin());
-    const uint64_t start = mark_of(first) >> half_mark_bits;
-    constexpr unsigned below_start = half_mark_bits + place_bits;
-    std::set<uint64_t> marks;
+    const uint64_t start = fingerprint_of(first) >> half_fingerprint_bits;
+    constexpr unsigned below_start = half_fingerprint_bits + place_bits;
+    std::set<uint64_t> fingerprints;
     std::vector<Height> blocks;
     for (const SectionPtr& section : std::views::reverse(sections)) {
         auto rest = section->entries();
         auto entry = std::ranges::lower_bound(rest, start << below_start);
-        while (entry != rest.end() && *entry >> below_start == start && marks.size() < count_max) {
+        while (entry != rest.end() && *entry >> below_start == start &&
+               fingerprints.size() < count_max) {
             entry = std::upper_bound(entry, rest.end(), *entry | (blocks_max - 1));
             const uint64_t newest = *std::prev(entry);
-            if (marks.insert(newest >> place_bits).second)
+            if (fingerprints.insert(newest >> place_bits).second)
                 blocks.push_back(section->from() + newest % blocks_max);
         }
     }

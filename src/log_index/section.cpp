@@ -31,17 +31,19 @@ Hash32 sum_of(ByteView head, ByteView entries) {
 
 }  // namespace
 
-uint64_t mark_of(size_t place, ByteView value) {
+uint64_t fingerprint_of(size_t place, ByteView value) {
     Bytes named{static_cast<uint8_t>(place)};
     append(named, value);
     return Reader(crypto::sha256(named).view()).u64() >> place_bits;
 }
 
-uint64_t mark_of(const Address& account) {
+uint64_t fingerprint_of(const Address& account) {
     constexpr size_t account_place = 0xff;
     uint64_t start = 0;
-    for (const uint8_t byte : account.view().first(half_mark_bits / 8)) start = start << 8 | byte;
-    return start << half_mark_bits | mark_of(account_place, account.view()) >> half_mark_bits;
+    for (const uint8_t byte : account.view().first(half_fingerprint_bits / 8))
+        start = start << 8 | byte;
+    return start << half_fingerprint_bits |
+           fingerprint_of(account_place, account.view()) >> half_fingerprint_bits;
 }
 
 Status Section::write(const std::filesystem::path& file, const IndexedRange& stretch) {
@@ -95,9 +97,9 @@ std::vector<Height> Section::find(std::span<const std::vector<uint64_t>> groups)
     std::vector<uint64_t> places;
     for (size_t i = 0; i < groups.size() && (i == 0 || !places.empty()); ++i) {
         std::vector<uint64_t> group_places;
-        for (const uint64_t mark : groups[i]) {
-            auto entry = std::ranges::lower_bound(entries_, mark << place_bits);
-            for (; entry != entries_.end() && *entry >> place_bits == mark; ++entry)
+        for (const uint64_t fingerprint : groups[i]) {
+            auto entry = std::ranges::lower_bound(entries_, fingerprint << place_bits);
+            for (; entry != entries_.end() && *entry >> place_bits == fingerprint; ++entry)
                 group_places.push_back(*entry % blocks_max);
         }
         if (groups[i].size() > 1) {

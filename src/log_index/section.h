@@ -1,5 +1,5 @@
 // A file of the index: the accounts of a range of blocks, and the addresses and topics in its logs,
-// as sorted numbers. Each has a mark of 48 bits, then the block's place in the range.
+// as sorted numbers. Each has a fingerprint of 48 bits, then the block's place in the range.
 #pragma once
 
 #include <filesystem>
@@ -13,17 +13,17 @@
 
 namespace holdfast::log_index {
 
-/// The mark of a log's address, at place 0, or of a topic, from place 1 on.
-uint64_t mark_of(size_t place, ByteView value);
-/// The mark of an account. Its upper half is the start of the address, so that a part of an address
-/// can be searched.
-uint64_t mark_of(const Address& account);
-inline constexpr unsigned half_mark_bits = 24;
+/// The fingerprint of a log's address, at place 0, or of a topic, from place 1 on.
+uint64_t fingerprint_of(size_t place, ByteView value);
+/// The fingerprint of an account. Its upper half is the start of the address, so that a part of an
+/// address can be searched.
+uint64_t fingerprint_of(const Address& account);
+inline constexpr unsigned half_fingerprint_bits = 24;
 
 struct IndexedRange {
     Height from, upto;
     Hash32 last;  ///< hash of the last block
-    /// For block `from` + n and mark m: m << place_bits | n. Ascending, without duplicates.
+    /// For block `from` + n and fingerprint m: m << place_bits | n. Ascending, without duplicates.
     std::vector<uint64_t> entries;
 };
 inline constexpr unsigned place_bits = 16;
@@ -44,7 +44,8 @@ class Section {
     /// False: an earlier release wrote the file, with logs only.
     [[nodiscard]] bool has_accounts() const { return has_accounts_; }
     [[nodiscard]] std::span<const uint64_t> entries() const { return entries_; }
-    /// The blocks with at least one mark of each group, ascending. A few may be false positives.
+    /// The blocks with at least one fingerprint of each group, ascending. A few may be false
+    /// positives.
     [[nodiscard]] std::vector<Height> find(std::span<const std::vector<uint64_t>> groups) const;
 
   private:

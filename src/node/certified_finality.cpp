@@ -39,7 +39,7 @@ consensus::Base CertifiedFinality::base() {
         members_ahead_ = {.boundary = context_.head.number,
                           .members = engine_members(context_.members)};
     return {.applied = applied,
-            .mark = reader.mark(applied).value_or(Bytes{}),
+            .checkpoint = reader.checkpoint(applied).value_or(Bytes{}),
             .members = engine_members(reader.members(applied).value_or(context_.members)),
             .origin = engine_origin(reader, applied),
             .earlier = {},
@@ -184,11 +184,11 @@ void CertifiedFinality::on_caught_up() {
     if (position.value == 0) return;
     context_.once_flushed([this, position] {
         const ledger::Reader reader = context_.reader();
-        const auto mark = reader.mark(position);
+        const auto checkpoint = reader.checkpoint(position);
         const auto members = reader.members(position);
-        CHECK(mark && members, "node: the block just synced is not in the store");
+        CHECK(checkpoint && members, "node: the block just synced is not in the store");
         parts_.host.step(consensus::Synced{.position = position,
-                                           .mark = *mark,
+                                           .checkpoint = *checkpoint,
                                            .members = engine_members(*members),
                                            .origin = engine_origin(reader, position)});
     });

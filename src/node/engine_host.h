@@ -49,8 +49,9 @@ class EngineHost {
     [[nodiscard]] NodeId leader() const { return engine_->leader(); }
     [[nodiscard]] std::vector<NodeId> counted() const { return engine_->counted(); }
     [[nodiscard]] consensus::Probe probe() const { return engine_->probe(); }
-    [[nodiscard]] std::optional<consensus::Proven> prove(ByteView parent, ByteView mark) const {
-        return engine_->prove(parent, mark);
+    [[nodiscard]] std::optional<consensus::Proven> prove(ByteView parent,
+                                                         ByteView checkpoint) const {
+        return engine_->prove(parent, checkpoint);
     }
     [[nodiscard]] Height final() const { return final_; }
     /// The last token that is synced, of those written since the start.

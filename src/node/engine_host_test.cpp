@@ -69,7 +69,10 @@ class EngineHostTest : public ::testing::Test {
     }
     static Send send(uint64_t to) { return {.to = NodeId(to), .bytes = make_buffer({})}; }
     static Deliver deliver(uint64_t position) {
-        return {.position = Height(position), .payload = make_buffer({}), .origin = {}, .mark = {}};
+        return {.position = Height(position),
+                .payload = make_buffer({}),
+                .origin = {},
+                .checkpoint = {}};
     }
 
     env::MemoryDevice device_;
@@ -166,7 +169,7 @@ TEST_F(EngineHostTest, WhileTheLedgerMovesWithoutItAnEngineHearsNothing) {
     lanes_.run_one(env::Lane::journal);
     host_.step(consensus::Received{.from = NodeId(2), .bytes = make_buffer({})});
     EXPECT_EQ(take(), Seen{"send 2"});
-    host_.resume({.position = Height(5), .mark = {}, .members = {}});
+    host_.resume({.position = Height(5), .checkpoint = {}, .members = {}});
     EXPECT_EQ(take(), (Seen{"synced", "durable 1"}));
     tick();
     EXPECT_EQ(take(), Seen{"deliver 6"});

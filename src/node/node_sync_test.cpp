@@ -126,7 +126,7 @@ TEST_F(NodeTest, ASnapshotIsToBeHadFromWhoHasNothingElse) {
     pass(10s);
     ASSERT_EQ(machine(2).status().counters.snapshots_synced, 1U);
     const Height head = machine(2).status().head;
-    ASSERT_FALSE(ledger::Reader(machine(2).store.snapshot()).mark(head.previous()));
+    ASSERT_FALSE(ledger::Reader(machine(2).store.snapshot()).checkpoint(head.previous()));
     // Node 3 comes back without anything.
     machine(1).crash();
     machine(3).crash();

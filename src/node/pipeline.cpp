@@ -30,7 +30,7 @@ void Pipeline::deliver(const consensus::Deliver& delivered) {
     item->ordered.fee_recipient = item->payload->fee_recipient;
     item->ordered.payload_hash = crypto::sha256(payloads_.body_of(*delivered.payload));
     item->ordered.origin = to_chain(delivered.origin);
-    item->ordered.mark = delivered.mark;
+    item->ordered.checkpoint = delivered.checkpoint;
     push(item);
 }
 
@@ -52,7 +52,7 @@ void Pipeline::deliver_synced(const SyncBlock& block) {
     item->ordered.fee_recipient = block.header.beneficiary;
     item->ordered.payload_hash = extra.payload_hash;
     item->ordered.origin = extra.origin;
-    item->ordered.mark = block.mark;
+    item->ordered.checkpoint = block.checkpoint;
     item->expected_hash = chain::header_hash(block.header);
     item->by_first_rules = block.header.extra_preimage.empty();
     item->certificate = block.certificate;

@@ -7,7 +7,7 @@ namespace holdfast::node {
 namespace {
 
 TEST(ReaderEngine, SaysNothingAndKnowsWhereItIs) {
-    const consensus::Base base{.applied = Height(7), .mark = {}, .members = {}};
+    const consensus::Base base{.applied = Height(7), .checkpoint = {}, .members = {}};
     const std::vector<consensus::JournalRecord> records;
     consensus::Effects effects;
     const auto engine = reader_engine()({.base = base,
@@ -21,7 +21,8 @@ TEST(ReaderEngine, SaysNothingAndKnowsWhereItIs) {
         consensus::Received{.from = NodeId(2), .bytes = make_buffer(Bytes{1, 2, 3})},
         consensus::Admin{.action = consensus::AdminAction::transfer_leadership, .target = {}},
         consensus::MembersChanged{.boundary = Height(8), .members = {.epoch = 3, .voters = {}}},
-        consensus::Synced{.position = Height(9), .mark = {}, .members = {.epoch = 4, .voters = {}}},
+        consensus::Synced{
+            .position = Height(9), .checkpoint = {}, .members = {.epoch = 4, .voters = {}}},
     };
     for (const consensus::Input& input : inputs) engine->step(Instant{}, input, effects);
     EXPECT_TRUE(effects.empty());

@@ -221,7 +221,8 @@ void SnapshotFetch::finish_import() {
         [this, job, save = hooks_.saving(offer_.block->header.number)] {
             job->is_saved = save();
             if (job->is_saved)
-                job->status = ledger_.finish_import(*offer_.block, offer_.members, offer_.mark);
+                job->status =
+                    ledger_.finish_import(*offer_.block, offer_.members, offer_.checkpoint);
         },
         [this, job] {
             if (job->is_saved) return import_finished(job->status);

@@ -26,7 +26,7 @@ constexpr size_t framing_bytes = 128;
 constexpr size_t signer_bytes = sizeof(uint64_t) + crypto::NodeSignature::size_bytes;
 
 // The largest block fits into a reply of its own, and the other answers fit too.
-static_assert(2 * framing_bytes + chain::header_bytes_max + mark_bytes_max +
+static_assert(2 * framing_bytes + chain::header_bytes_max + checkpoint_bytes_max +
                   chain::members_max * signer_bytes + chain::payload_bytes_max <=
               env::sent_bytes_max);
 static_assert(framing_bytes + history_bytes_max <= env::sent_bytes_max);
@@ -34,18 +34,19 @@ static_assert(2 * chunk_bytes + chain::code_bytes_most <= env::sent_bytes_max);
 
 /// At least the size of its encoding.
 size_t bytes_in_reply(const SyncBlock& block) {
-    size_t bytes = framing_bytes + chain::header_bytes_max + block.mark.size();
+    size_t bytes = framing_bytes + chain::header_bytes_max + block.checkpoint.size();
     if (block.certificate) bytes += block.certificate->signatures.size() * signer_bytes;
     for (const Bytes& raw : block.transactions)
         bytes += chain::payload_transaction_overhead_bytes + raw.size();
     return bytes;
 }
 
-/// The first block from which a peer can continue. Old blocks that were fetched later have no mark.
+/// The first block from which a peer can continue. Old blocks that were fetched later have no
+/// checkpoint.
 Height lowest_served(const ledger::Reader& reader) {
     Height lowest = reader.head().next();
-    const Bytes from = keys::block_part(keys::BlockPart::mark, reader.lowest_block());
-    reader.view().scan(env::Column::blocks, from, [&](ByteView key, ByteView /*mark*/) {
+    const Bytes from = keys::block_part(keys::BlockPart::checkpoint, reader.lowest_block());
+    reader.view().scan(env::Column::blocks, from, [&](ByteView key, ByteView /*checkpoint*/) {
         if (key.front() == from.front()) lowest = Height(keys::read_big_endian(key.subspan(1)));
         return false;
     });
@@ -58,10 +59,10 @@ std::optional<SyncBlock> read_sync_block(const ledger::Reader& reader, Height he
     const auto body = reader.view().get(env::Column::blocks, key);
     const auto transactions = body ? ledger::body_transactions(*body) : std::nullopt;
     auto header = reader.header(height);
-    auto mark = reader.mark(height);
-    if (!transactions || !header || !mark) return std::nullopt;
+    auto checkpoint = reader.checkpoint(height);
+    if (!transactions || !header || !checkpoint) return std::nullopt;
     SyncBlock result{.header = std::move(*header),
-                     .mark = std::move(*mark),
+                     .checkpoint = std::move(*checkpoint),
                      .certificate = reader.certificate(height)};
     for (const ByteView raw : *transactions) result.transactions.push_back(to_bytes(raw));
     return result;
@@ -101,10 +102,10 @@ SnapshotOffer make_offer(const ledger::Reader& reader, const chain::Genesis& gen
     auto certificate = reader.certificate(height);
     auto members = reader.members(height);
     auto header = reader.header(height);
-    auto mark = reader.mark(height);
+    auto checkpoint = reader.checkpoint(height);
     // The last block before a recovery needs none: the operators have named it.
     if (!certificate && reader.vouched_for(height)) certificate.emplace();
-    if (!certificate || !members || !header || !mark) return offer;
+    if (!certificate || !members || !header || !checkpoint) return offer;
     // Headers of the first rules do not name the rules of the next block. If the block has a vote
     // for newer rules, a node that takes its state needs the body to see the vote. A node that
     // knows no other rules knows no votes either.
@@ -114,7 +115,7 @@ SnapshotOffer make_offer(const ledger::Reader& reader, const chain::Genesis& gen
         return offer;
     offer.block = {.header = std::move(*header), .signatures = std::move(certificate->signatures)};
     offer.members = std::move(*members);
-    offer.mark = std::move(*mark);
+    offer.checkpoint = std::move(*checkpoint);
     return offer;
 }
 

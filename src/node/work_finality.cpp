@@ -9,20 +9,21 @@ namespace holdfast::node {
 
 WorkFinality::WorkFinality(Parts parts)
     : Finality(std::move(parts)),
-      work_sync_(context_, parts_.pipeline,
-                 {.prove = [this](ByteView parent,
-                                  ByteView mark) { return parts_.host.prove(parent, mark); },
-                  .is_level = [this] { return is_level(); },
-                  .pause = [this] { parts_.host.pause(); },
-                  .resume = [this] { resume_engine(); }}) {}
+      work_sync_(
+          context_, parts_.pipeline,
+          {.prove = [this](ByteView parent,
+                           ByteView checkpoint) { return parts_.host.prove(parent, checkpoint); },
+           .is_level = [this] { return is_level(); },
+           .pause = [this] { parts_.host.pause(); },
+           .resume = [this] { resume_engine(); }}) {}
 
 consensus::Base WorkFinality::base() {
     const ledger::Reader reader = context_.reader();
     const Height applied = context_.head.number;
     return {.applied = applied,
-            .mark = reader.mark(applied).value_or(Bytes{}),
+            .checkpoint = reader.checkpoint(applied).value_or(Bytes{}),
             .members = engine_members(reader.members(applied).value_or(context_.members)),
-            .earlier = earlier_marks(),
+            .earlier = earlier_checkpoints(),
             .final = reader.final()};
 }
 
@@ -115,25 +116,25 @@ void WorkFinality::on_rolled_back(PipelineItem& item) {
         std::make_shared<const ledger::RolledBack>(std::move(*item.taken)));
 }
 
-/// The marks of all blocks that may be rolled back, and of the one below them.
-std::vector<Bytes> WorkFinality::earlier_marks() const {
-    std::vector<Bytes> marks;
+/// The checkpoints of all blocks that may be rolled back, and of the one below them.
+std::vector<Bytes> WorkFinality::earlier_checkpoints() const {
+    std::vector<Bytes> checkpoints;
     const ledger::Reader reader = context_.reader();
     for (Height height = std::max(reader.final(), Height(1)); height < context_.head.number;
          ++height) {
-        auto mark = reader.mark(height);
-        CHECK(mark.has_value(), "node: what is not final has its marks");
-        marks.push_back(std::move(*mark));
+        auto checkpoint = reader.checkpoint(height);
+        CHECK(checkpoint.has_value(), "node: what is not final has its marks");
+        checkpoints.push_back(std::move(*checkpoint));
     }
-    return marks;
+    return checkpoints;
 }
 
 void WorkFinality::resume_engine() {
     const Height position = context_.head.number;
     parts_.host.resume({.position = position,
-                        .mark = context_.reader().mark(position).value_or(Bytes{}),
+                        .checkpoint = context_.reader().checkpoint(position).value_or(Bytes{}),
                         .members = engine_members(context_.members),
-                        .earlier = earlier_marks()});
+                        .earlier = earlier_checkpoints()});
 }
 
 Status WorkFinality::set_mining(bool on) {

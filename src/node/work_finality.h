@@ -41,7 +41,7 @@ class WorkFinality final : public Finality {
     void on_level();
     void on_block(PipelineItem& item);
     void on_rolled_back(PipelineItem& item);
-    [[nodiscard]] std::vector<Bytes> earlier_marks() const;
+    [[nodiscard]] std::vector<Bytes> earlier_checkpoints() const;
     void resume_engine();
 
     WorkSync work_sync_;

@@ -42,12 +42,12 @@ void WorkSync::begin() {
     const ledger::Reader reader = context_.reader();
     const Height base = from_.previous();
     const auto hash = reader.block_hash(base);
-    const auto mark = reader.mark(base);
-    if (!hash || !mark) return finish("what is final here was pruned");
+    const auto checkpoint = reader.checkpoint(base);
+    if (!hash || !checkpoint) return finish("what is final here was pruned");
     chain_.clear();
     chain_bytes_ = 0;
     parent_hash_ = *hash;
-    parent_mark_ = *mark;
+    parent_checkpoint_ = *checkpoint;
     next_ = from_;
     request();
 }
@@ -85,7 +85,7 @@ bool WorkSync::step_back() {
     const Height from(from_.value > distance ? from_.value - distance : 1);
     const ledger::Reader reader = context_.reader();
     const Height base = from.previous();
-    if (from == from_ || !reader.block_hash(base) || !reader.mark(base)) return false;
+    if (from == from_ || !reader.block_hash(base) || !reader.checkpoint(base)) return false;
     from_ = from;
     begin();
     return true;
@@ -135,14 +135,14 @@ std::string_view WorkSync::take(SyncBlock& block) {
     const auto extra = chain::extra_of(block.header);
     if (!extra || block.header.number != next_) return "it sends blocks out of order";
     if (block.header.parent_hash != parent_hash_) return parted;
-    const auto proven = hooks_.prove(parent_mark_, block.mark);
+    const auto proven = hooks_.prove(parent_checkpoint_, block.checkpoint);
     if (!proven) return "it sends a block that nobody worked for";
     // The payload starts with the result of the block before. So this block's work confirms that
     // one, and the next block's work confirms this one.
     if (proven->payload != consensus::payload_digest(parent_hash_.view(), extra->payload_hash))
         return "it sends work that was done for another block";
     parent_hash_ = chain::header_hash(block.header);
-    parent_mark_ = block.mark;
+    parent_checkpoint_ = block.checkpoint;
     ++next_;
     for (const Bytes& raw : block.transactions) chain_bytes_ += raw.size();
     chain_.push_back({.block = std::move(block), .hash = parent_hash_, .work = proven->work});
@@ -154,10 +154,10 @@ U256 WorkSync::work_here() const {
     const ledger::Reader reader = context_.reader();
     const Height head = reader.head();
     if (head.value == 0) return {};
-    const auto parent = reader.mark(head.previous());
-    const auto mark = reader.mark(head);
-    CHECK(parent && mark, "node: what is not final has its marks");
-    const auto proven = hooks_.prove(*parent, *mark);
+    const auto parent = reader.checkpoint(head.previous());
+    const auto checkpoint = reader.checkpoint(head);
+    CHECK(parent && checkpoint, "node: what is not final has its marks");
+    const auto proven = hooks_.prove(*parent, *checkpoint);
     CHECK(proven, "node: the head's mark follows its parent's");
     return proven->work;
 }

@@ -14,7 +14,7 @@ namespace holdfast::node {
 class WorkSync {
   public:
     struct Hooks {
-        std::function<std::optional<consensus::Proven>(ByteView parent, ByteView mark)> prove;
+        std::function<std::optional<consensus::Proven>(ByteView parent, ByteView checkpoint)> prove;
         /// The ledger has reached the engine's newest block.
         std::function<bool()> is_level;
         /// The engine must wait...
@@ -88,7 +88,7 @@ class WorkSync {
     std::deque<Fetched> chain_;
     size_t chain_bytes_ = 0;
     Hash32 parent_hash_;  ///< of the next block
-    Bytes parent_mark_;
+    Bytes parent_checkpoint_;
     Height next_;
     Height head_there_;
     std::optional<Instant> retry_at_;

@@ -71,7 +71,7 @@ Status sync_names(const fs::path& folder) {
     return cannot_move(folder, {errno, std::generic_category()});
 }
 
-/// The mark is durable before any file moves, and each file before the mark goes.
+/// The marker is durable before any file moves, and each file before the marker goes.
 Status move_files(const fs::path& from, const fs::path& to, const fs::path& top,
                   std::string_view kind) {
     TRY(sync_names(top));

@@ -29,7 +29,7 @@ crypto::NodeSeed seed_of(uint64_t id) {
 class Validators {
   public:
     Validators(uint64_t count, uint64_t dead) : nodes_(count) {
-        Base base{.applied = {}, .mark = {}, .members = {.epoch = 1, .voters = {}}};
+        Base base{.applied = {}, .checkpoint = {}, .members = {.epoch = 1, .voters = {}}};
         for (uint64_t id = 1; id <= count; ++id)
             base.members.voters.push_back(
                 {.id = NodeId(id),

@@ -60,8 +60,9 @@ class Boot {
         waiting_.clear();
         delivered_ = Height{};
         consensus::Effects effects;
-        engine_ = bft::restore(config(), {.applied = Height{}, .mark = {}, .members = founders()},
-                               journal_, consensus::JournalHealth::intact, now_, effects);
+        engine_ =
+            bft::restore(config(), {.applied = Height{}, .checkpoint = {}, .members = founders()},
+                         journal_, consensus::JournalHealth::intact, now_, effects);
         take(std::move(effects));
     }
     void pass(Duration time) {
@@ -156,10 +157,11 @@ class Boot {
     void carry_out(const consensus::Deliver& block) {
         CHECK(block.position == delivered_.next(), "blocks come in order, without gaps");
         delivered_ = block.position;
-        const auto mark = decoded<bft::Mark>(block.mark);
-        CHECK(mark && voters_.is_certified(mark->certificate.statement), "a quorum has agreed");
-        if (chain_.size() < delivered_.value) chain_.push_back(mark->proposal);
-        CHECK(chain_[delivered_.value - 1] == mark->proposal, "what is final stays");
+        const auto checkpoint = decoded<bft::Checkpoint>(block.checkpoint);
+        CHECK(checkpoint && voters_.is_certified(checkpoint->certificate.statement),
+              "a quorum has agreed");
+        if (chain_.size() < delivered_.value) chain_.push_back(checkpoint->proposal);
+        CHECK(chain_[delivered_.value - 1] == checkpoint->proposal, "what is final stays");
         if (chain::is_boundary(delivered_, config().epoch_blocks))
             step(consensus::MembersChanged{delivered_, founders()});
     }

@@ -40,8 +40,9 @@ void run(ByteView input, Restore restore, CheckDecoder check_decoder, Broken bro
     config.self = NodeId(1);
     Instant now{Duration(1'000'000)};
     consensus::Effects effects;
-    const auto engine = restore(config, {.applied = Height{}, .mark = {}, .members = founders()},
-                                {}, consensus::JournalHealth::intact, now, effects);
+    const auto engine =
+        restore(config, {.applied = Height{}, .checkpoint = {}, .members = founders()}, {},
+                consensus::JournalHealth::intact, now, effects);
     settle(*engine, now, std::move(effects));
 
     ByteView rest = input;

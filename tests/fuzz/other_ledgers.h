@@ -115,12 +115,12 @@ class MinedLedger {
         for (size_t i = 0; i < blocks; ++i) {
             pow::Sealed next{.payload = {},
                              .miner = NodeId(ends_.size()),
-                             .time_ms = climber.mark().header.time_ms + 1000,
+                             .time_ms = climber.checkpoint().header.time_ms + 1000,
                              .nonce = 0};
             while (!climber.climb(next)) ++next.nonce;
             run.headers.push_back(next);
         }
-        ends_.emplace_back(climber.mark());
+        ends_.emplace_back(climber.checkpoint());
         return run;
     }
 
@@ -129,7 +129,7 @@ class MinedLedger {
 
   private:
     pow::Rules rules_;
-    std::vector<std::optional<pow::Mark>> ends_{std::nullopt};
+    std::vector<std::optional<pow::Checkpoint>> ends_{std::nullopt};
 };
 
 }  // namespace holdfast::fuzz

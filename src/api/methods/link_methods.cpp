@@ -58,7 +58,7 @@ void put_trail(JsonOut& out, const ledger::Trail& trail) {
             .key("since")
             .number(one.since)
             .key("mark")
-            .data(one.mark)
+            .data(one.checkpoint)
             .end_object();
     out.end_array();
 }

@@ -45,7 +45,7 @@ class SecondExecution {
                                           .fee_recipient = block->header.beneficiary,
                                           .payload_hash = extra.payload_hash,
                                           .origin = extra.origin,
-                                          .mark = {},
+                                          .checkpoint = {},
                                           .transactions = std::move(block->transactions),
                                           .given = {}});
         if (executed.block.hash != block->hash)

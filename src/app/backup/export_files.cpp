@@ -83,7 +83,7 @@ std::string history_line(const ledger::Reader& source, const ledger::Executed& e
             signatures[std::to_string(signer.value)] = to_hex0x(signature.view());
     }
     if (source.is_final_by_work())
-        line["mark"] = to_hex0x(source.mark(header.number).value_or(Bytes{}));
+        line["mark"] = to_hex0x(source.checkpoint(header.number).value_or(Bytes{}));
     if (executed.members_changed) line["members"] = to_hex0x(encoded(executed.members));
     json::array transactions, receipts;
     for (const auto& one : executed.block.transactions)

@@ -79,7 +79,7 @@ Result<std::optional<VaultBackup>> find_known(storage::Objects& vault,
 }
 
 /// Whether the next backup can be written to a vault with this newest one. An encrypted vault
-/// starts with its mark: even after an interruption, no other backup is written there.
+/// starts with its marker: even after an interruption, no other backup is written there.
 Status prepare(storage::Objects& vault, const VaultBackup* newest, const PartCipher* cipher) {
     const bool is_encrypted =
         newest != nullptr ? newest->encrypted.has_value() : TRY(is_encrypted_vault(vault));
@@ -91,7 +91,7 @@ Status prepare(storage::Objects& vault, const VaultBackup* newest, const PartCip
     const auto begun = TRY(vault.get(std::string(unfinished_parts)));
     if (newest != nullptr || (parts && !parts->empty()) || (begun && !begun->empty()))
         return fail(errc::backup_not_empty, "the backups there are not encrypted");
-    return vault.put(std::string(encrypted_mark), view_of(encryption_notice));
+    return vault.put(std::string(encrypted_marker), view_of(encryption_notice));
 }
 
 /// Fails unless the place has the backup's list, as `text`, and an encrypted one's own list too.
@@ -279,7 +279,7 @@ Status check_backup(storage::Objects& vault, const VaultBackup& backup,
 }
 
 Result<bool> is_encrypted_vault(storage::Objects& vault) {
-    return TRY(vault.get(std::string(encrypted_mark))).has_value();
+    return TRY(vault.get(std::string(encrypted_marker))).has_value();
 }
 
 Error of_backup(Error error) {

@@ -28,7 +28,7 @@ inline constexpr Errc no_recipient{"backup.no_recipient"};
 }  // namespace errc
 
 /// The object that marks a vault with encrypted backups.
-inline constexpr std::string_view encrypted_mark = "encrypted.txt";
+inline constexpr std::string_view encrypted_marker = "encrypted.txt";
 
 /// Like storage::open_objects. Earlier programs put the name of a bucket's folder into the URL
 /// unchanged, so their users wrote "a%20b" for "a b". Such a name still means the decoded folder,

@@ -39,7 +39,8 @@ std::string_view to_string(journal::Finding finding) {
 Result<Config> read_settings_of_data(const std::filesystem::path& file) {
     const auto folder = file.has_parent_path() ? file.parent_path() : std::filesystem::path(".");
     std::error_code error;
-    if (is_backup_file(folder.string()) || std::filesystem::exists(folder / encrypted_mark, error))
+    if (is_backup_file(folder.string()) ||
+        std::filesystem::exists(folder / encrypted_marker, error))
         return fail(app::errc::backup_locked, folder.string());
     if (is_unfinished(folder))
         return fail(app::errc::backup_unfinished,

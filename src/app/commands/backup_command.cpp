@@ -241,7 +241,7 @@ bool is_vault(const BackupArguments& options) {
     const std::filesystem::path folder = options.folder;
     return options.increments || storage::is_bucket(options.folder) ||
            std::filesystem::exists(folder / "latest", error) ||
-           std::filesystem::exists(folder / encrypted_mark, error);
+           std::filesystem::exists(folder / encrypted_marker, error);
 }
 
 /// Null if the program that made the backup did not record it.

@@ -70,10 +70,10 @@ class LabConnection : public std::enable_shared_from_this<LabConnection> {
     void handle() {
         auto message = parser_->release();
         const std::string target(message.target());
-        const size_t mark = std::min(target.find('?'), target.size());
+        const size_t query_at = std::min(target.find('?'), target.size());
         const LabRequest request{.method = message.method_string(),
-                                 .path = target.substr(0, mark),
-                                 .query = target.substr(std::min(mark + 1, target.size())),
+                                 .path = target.substr(0, query_at),
+                                 .query = target.substr(std::min(query_at + 1, target.size())),
                                  .host = message[http::field::host],
                                  .origin = message[http::field::origin],
                                  .fetch_site = message["Sec-Fetch-Site"],

@@ -67,7 +67,7 @@ Result<std::vector<links::Difference>> differences_between(LinkedNode& one, Link
 namespace {
 
 /// Proof of work names no restarts. It has had one if it has another final block where `followed`
-/// has its newest final one. That block's mark then names the restart.
+/// has its newest final one. That block's checkpoint then names the restart.
 Result<std::optional<ClosedLink>> closed_work_link(const links::Followed& followed,
                                                    LinkedNode& other) {
     const ledger::Link& known = followed.link;
@@ -76,11 +76,11 @@ Result<std::optional<ClosedLink>> closed_work_link(const links::Followed& follow
     if (!there && there.error().code == errc::rpc_unreachable)
         return std::unexpected(there.error());
     // The node may be behind, or may have deleted that block.
-    if (!there || there->mark == known.members ||
+    if (!there || there->checkpoint == known.members ||
         there->head < known.height + followed.trail->pow.final_depth)
         return std::nullopt;
     ClosedLink link{.known = known, .reopened = known};
-    link.reopened.members = link.reopened.instance = there->mark;
+    link.reopened.members = link.reopened.instance = there->checkpoint;
     return link;
 }
 

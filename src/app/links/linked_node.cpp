@@ -82,7 +82,7 @@ ledger::Trail trail_in(const json::value& link, const json::array& milestones) {
     for (const json::value& one : milestones) {
         trail.milestones.push_back({.height = Height(number_at(one, "/height")),
                                     .since = number_at(one, "/since"),
-                                    .mark = hash_at(one, "/mark")});
+                                    .checkpoint = hash_at(one, "/mark")});
         if (trail.milestones.back().height.value <= number_at(link, "/height"))
             trail.final = trail.milestones.size() - 1;
     }
@@ -309,7 +309,7 @@ Result<links::WorkOnTop> LinkedNode::work_on_top(Height height, uint64_t headers
     const auto answer =
         TRY(client_.call("holdfast_workOnTop", {U256(height.value).to_hex_quantity(),
                                                 U256(headers_max).to_hex_quantity()}));
-    return links::WorkOnTop{.mark = hash_at(answer, "/mark"),
+    return links::WorkOnTop{.checkpoint = hash_at(answer, "/mark"),
                             .head = Height(number_at(answer, "/head")),
                             .work = amount_at(answer, "/work"),
                             .run = from_hex(text_at(answer, "/run")).value_or(Bytes())};

@@ -76,21 +76,23 @@ TEST_F(Behind, HasAHundredCandidatesWithinNoTime) {
     EXPECT_TRUE(cluster.problems().empty());
 }
 
-/// The node behind has taken the others' blocks from a dishonest peer, which forged the mark of the
-/// newest.
-class ForgedMark : public Behind {
+/// The node behind has taken the others' blocks from a dishonest peer, which forged the checkpoint
+/// of the newest.
+class ForgedCheckpoint : public Behind {
   protected:
     static constexpr View far = 1'000;
     static constexpr size_t more = 3;
     static constexpr int rounds_max = 200;
 
-    explicit ForgedMark(std::map<std::string, uint64_t, std::less<>> options = {})
+    explicit ForgedCheckpoint(std::map<std::string, uint64_t, std::less<>> options = {})
         : Behind(std::move(options)) {}
     [[nodiscard]] Bytes far_ahead() {
-        Mark mark = decoded<Mark>(cluster.machine(NodeId(1)).chain.back().mark).value();
-        mark.proposal.place.view = mark.certificate.statement.view = far;
-        mark.certificate.statement.digest = mark.proposal.digest();  // which no member has signed
-        return encoded(mark);
+        Checkpoint checkpoint =
+            decoded<Checkpoint>(cluster.machine(NodeId(1)).chain.back().checkpoint).value();
+        checkpoint.proposal.place.view = checkpoint.certificate.statement.view = far;
+        checkpoint.certificate.statement.digest =
+            checkpoint.proposal.digest();  // which no member has signed
+        return encoded(checkpoint);
     }
     static Certificate signed_by_three(const Statement& statement) {
         Certificate certificate{.statement = statement, .signatures = {}};
@@ -105,20 +107,20 @@ class ForgedMark : public Behind {
         machine.flushed = machine.chain.size();
         return machine;
     }
-    void restart_with(const Bytes& mark) {
+    void restart_with(const Bytes& checkpoint) {
         cluster.crash(behind);
-        take_blocks().chain.back().mark = mark;
+        take_blocks().chain.back().checkpoint = checkpoint;
         cluster.restart(behind);
     }
-    void learn_of(const Bytes& mark) {
+    void learn_of(const Bytes& checkpoint) {
         const Height position(take_blocks().chain.size());
         cluster.feed(behind, consensus::Synced{.position = position,
-                                               .mark = mark,
+                                               .checkpoint = checkpoint,
                                                .members = cluster.machine(behind).founding,
                                                .origin = take_blocks().chain.back().origin});
     }
     /// One is gone permanently, so the others need the node behind. They know no more than the
-    /// marks in their own ledgers.
+    /// checkpoints in their own ledgers.
     void restart_the_others() {
         for (uint64_t id = 1; id < nodes; ++id) cluster.crash(NodeId(id));
         cluster.restart(NodeId(1));
@@ -153,7 +155,7 @@ class ForgedMark : public Behind {
     }
 };
 
-TEST_F(ForgedMark, IsNotBelievedAfterARestart) {
+TEST_F(ForgedCheckpoint, IsNotBelievedAfterARestart) {
     advance_others(1);
     restart_with(far_ahead());
     EXPECT_LT(probe("final_view"), far);
@@ -162,7 +164,7 @@ TEST_F(ForgedMark, IsNotBelievedAfterARestart) {
     expect_progress();
 }
 
-TEST_F(ForgedMark, IsReplacedByThatOfAnotherPeer) {
+TEST_F(ForgedCheckpoint, IsReplacedByThatOfAnotherPeer) {
     advance_others(1);
     restart_the_others();
     restart_with(far_ahead());
@@ -170,22 +172,25 @@ TEST_F(ForgedMark, IsReplacedByThatOfAnotherPeer) {
 }
 
 // The node may know which proposal is final, while no peer can send it the proposal.
-TEST_F(ForgedMark, IsReplacedWhenTheCertificateIsKnown) {
+TEST_F(ForgedCheckpoint, IsReplacedWhenTheCertificateIsKnown) {
     advance_others(1);
-    const Mark mark = decoded<Mark>(cluster.machine(NodeId(1)).chain.back().mark).value();
+    const Checkpoint checkpoint =
+        decoded<Checkpoint>(cluster.machine(NodeId(1)).chain.back().checkpoint).value();
     restart_the_others();
     restart_with(far_ahead());
-    cluster.feed(behind, consensus::Received{NodeId(3), encode(Certified{signed_by_three(
-                                                            {.kind = StatementKind::finalize,
-                                                             .epoch = 0,
-                                                             .view = mark.proposal.place.view,
-                                                             .digest = mark.proposal.digest()})})});
+    cluster.feed(behind,
+                 consensus::Received{
+                     NodeId(3),
+                     encode(Certified{signed_by_three({.kind = StatementKind::finalize,
+                                                       .epoch = 0,
+                                                       .view = checkpoint.proposal.place.view,
+                                                       .digest = checkpoint.proposal.digest()})})});
     cluster.packets().clear();  // sent before it knew the certificate
-    EXPECT_EQ(probe("final_view"), mark.proposal.place.view);
+    EXPECT_EQ(probe("final_view"), checkpoint.proposal.place.view);
     expect_progress();
 }
 
-TEST_F(ForgedMark, IsReplacedWhileTheNodeRuns) {
+TEST_F(ForgedCheckpoint, IsReplacedWhileTheNodeRuns) {
     advance_others(1);
     restart_the_others();
     learn_of(far_ahead());
@@ -195,83 +200,87 @@ TEST_F(ForgedMark, IsReplacedWhileTheNodeRuns) {
 }
 
 // A quorum notarized another proposal at this height, in a view that was skipped.
-class MarkOfARival : public ForgedMark {
+class CheckpointOfARival : public ForgedCheckpoint {
   protected:
-    MarkOfARival() {
-        Mark mark;
-        while (mark.proposal.place.view <= mark.proposal.parent_view + 1) {
+    CheckpointOfARival() {
+        Checkpoint checkpoint;
+        while (checkpoint.proposal.place.view <= checkpoint.proposal.parent_view + 1) {
             advance_others(cluster.history().size() + 1);
-            mark = decoded<Mark>(cluster.machine(NodeId(1)).chain.back().mark).value();
+            checkpoint =
+                decoded<Checkpoint>(cluster.machine(NodeId(1)).chain.back().checkpoint).value();
         }
-        --mark.proposal.place.view;
-        mark.proposal.payload_hash.bytes[0] ^= 1;
-        mark.certificate = signed_by_three({.kind = StatementKind::notarize,
-                                            .epoch = 0,
-                                            .view = mark.proposal.place.view,
-                                            .digest = mark.proposal.digest()});
-        rival = encoded(mark);
+        --checkpoint.proposal.place.view;
+        checkpoint.proposal.payload_hash.bytes[0] ^= 1;
+        checkpoint.certificate = signed_by_three({.kind = StatementKind::notarize,
+                                                  .epoch = 0,
+                                                  .view = checkpoint.proposal.place.view,
+                                                  .digest = checkpoint.proposal.digest()});
+        rival = encoded(checkpoint);
     }
     Bytes rival;
 };
 
-TEST_F(MarkOfARival, IsRefusedAfterARestart) {
+TEST_F(CheckpointOfARival, IsRefusedAfterARestart) {
     restart_the_others();
     restart_with(rival);
     expect_progress();
 }
 
-TEST_F(MarkOfARival, IsRefusedWhileTheNodeRuns) {
+TEST_F(CheckpointOfARival, IsRefusedWhileTheNodeRuns) {
     restart_the_others();
     learn_of(rival);
     expect_progress();
 }
 
 // The dishonest member answers first.
-TEST_F(MarkOfARival, IsRefusedAsAnAnswer) {
+TEST_F(CheckpointOfARival, IsRefusedAsAnAnswer) {
     restart_the_others();
     restart_with(far_ahead());
-    cluster.feed(behind, consensus::Received{NodeId(3), encode(Placed{*decoded<Mark>(rival)})});
+    cluster.feed(behind,
+                 consensus::Received{NodeId(3), encode(Placed{*decoded<Checkpoint>(rival)})});
     EXPECT_NE(note(), "");
     expect_progress();
 }
 
-TEST_F(MarkOfARival, GivesWayToThatOfALaterBlock) {
+TEST_F(CheckpointOfARival, GivesWayToThatOfALaterBlock) {
     advance_others(cluster.history().size() + 1);
     restart_the_others();
     restart_with(far_ahead());
-    cluster.feed(behind, consensus::Received{NodeId(3), encode(Placed{*decoded<Mark>(rival)})});
+    cluster.feed(behind,
+                 consensus::Received{NodeId(3), encode(Placed{*decoded<Checkpoint>(rival)})});
     expect_progress();
 }
 
 // The same in a later view: the ledger's block is final only because a later one builds on it.
-// Nothing that follows the ledger builds on such a mark.
-TEST_F(ForgedMark, MayBeOfALaterViewThanWhatFollows) {
+// Nothing that follows the ledger builds on such a checkpoint.
+TEST_F(ForgedCheckpoint, MayBeOfALaterViewThanWhatFollows) {
     advance_others(3);
     const auto& chain = cluster.machine(NodeId(1)).chain;
     ASSERT_GE(chain.size(), 3U);
-    Mark mark = decoded<Mark>(chain.front().mark).value();
-    mark.proposal.place.view = decoded<Mark>(chain[1].mark).value().proposal.place.view;
-    mark.proposal.payload_hash.bytes[0] ^= 1;
-    mark.certificate = signed_by_three({.kind = StatementKind::notarize,
-                                        .epoch = 0,
-                                        .view = mark.proposal.place.view,
-                                        .digest = mark.proposal.digest()});
+    Checkpoint checkpoint = decoded<Checkpoint>(chain.front().checkpoint).value();
+    checkpoint.proposal.place.view =
+        decoded<Checkpoint>(chain[1].checkpoint).value().proposal.place.view;
+    checkpoint.proposal.payload_hash.bytes[0] ^= 1;
+    checkpoint.certificate = signed_by_three({.kind = StatementKind::notarize,
+                                              .epoch = 0,
+                                              .view = checkpoint.proposal.place.view,
+                                              .digest = checkpoint.proposal.digest()});
     cluster.crash(behind);
     Machine& machine = cluster.machine(behind);
     machine.chain = {chain.front()};
-    machine.chain.front().mark = encoded(mark);
+    machine.chain.front().checkpoint = encoded(checkpoint);
     machine.flushed = 1;
     cluster.restart(behind);
     expect_progress();
 }
 
 // A node that knows its place keeps it.
-TEST_F(ForgedMark, MovesNoNodeThatKnowsItsPlace) {
+TEST_F(ForgedCheckpoint, MovesNoNodeThatKnowsItsPlace) {
     advance_others(1);
-    const Bytes good = cluster.machine(NodeId(1)).chain.back().mark;
+    const Bytes good = cluster.machine(NodeId(1)).chain.back().checkpoint;
     restart_with(good);
     const uint64_t place = probe("delivered_view");
-    Mark rival = decoded<Mark>(good).value();
+    Checkpoint rival = decoded<Checkpoint>(good).value();
     ++rival.proposal.place.view;
     rival.certificate = signed_by_three({.kind = StatementKind::notarize,
                                          .epoch = 0,
@@ -281,21 +290,21 @@ TEST_F(ForgedMark, MovesNoNodeThatKnowsItsPlace) {
     EXPECT_EQ(probe("delivered_view"), place);
 }
 
-// An empty mark means that the views start at this block.
-TEST_F(ForgedMark, MayBeEmpty) {
+// An empty checkpoint means that the views start at this block.
+TEST_F(ForgedCheckpoint, MayBeEmpty) {
     advance_others(2);
     restart_the_others();
     restart_with({});
     expect_progress();
 }
 
-class ForgedMarkOfALaterEpoch : public ForgedMark {
+class ForgedCheckpointOfALaterEpoch : public ForgedCheckpoint {
   protected:
-    ForgedMarkOfALaterEpoch() : ForgedMark({{"epoch", 4}}) {}
+    ForgedCheckpointOfALaterEpoch() : ForgedCheckpoint({{"epoch", 4}}) {}
 };
 
 // The node learns from its ledger that an epoch has ended, but not how far the next one is.
-TEST_F(ForgedMarkOfALaterEpoch, IsReplacedWhileTheNodeRuns) {
+TEST_F(ForgedCheckpointOfALaterEpoch, IsReplacedWhileTheNodeRuns) {
     advance_others(5);
     ASSERT_NE(cluster.history().size() % 4, 0U);
     restart_the_others();
@@ -335,9 +344,9 @@ TEST_F(EndOfEpoch, BeginsAlthoughTheLedgerWasThereFirst) {
     }
     ASSERT_EQ(machine.chain.size(), boundary.value);
     ASSERT_EQ(number(), 0U);
-    cluster.feed(behind,
-                 consensus::Synced{
-                     .position = boundary, .mark = machine.chain.back().mark, .members = next});
+    cluster.feed(behind, consensus::Synced{.position = boundary,
+                                           .checkpoint = machine.chain.back().checkpoint,
+                                           .members = next});
     EXPECT_EQ(number(), 1U);
     EXPECT_TRUE(cluster.problems().empty());
 }
@@ -415,7 +424,7 @@ class Latecomer : public testing::Test {
         machine.chain.assign(chain.begin(), chain.begin() + epoch_blocks);
         cluster.feed(behind,
                      consensus::Synced{.position = Height(epoch_blocks),
-                                       .mark = machine.chain.back().mark,
+                                       .checkpoint = machine.chain.back().checkpoint,
                                        .members = cluster.members_at(Height(epoch_blocks))});
     }
     [[nodiscard]] bool has_voted() {

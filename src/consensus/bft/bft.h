@@ -35,8 +35,8 @@ struct Config {
 /// The parameters from genesis. The caller adds keys, seeds and incarnation.
 Config config_for(const chain::Genesis& genesis);
 
-/// The only constructor, also after a crash. `base.mark` must be of `base.applied`, as delivered or
-/// synced.
+/// The only constructor, also after a crash. `base.checkpoint` must be of `base.applied`, as
+/// delivered or synced.
 std::unique_ptr<consensus::Engine> restore(const Config& config, const consensus::Base& base,
                                            const std::vector<consensus::JournalRecord>& records,
                                            consensus::JournalHealth health, Instant now,

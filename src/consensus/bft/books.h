@@ -56,8 +56,9 @@ struct PayloadAsk {
 
 /// What this node knows from its ledger alone about its place in the sequence of views.
 struct LedgerPlace {
-    std::optional<Mark> mark;  ///< it continued from there, and has delivered nothing since
-    bool is_lost = false;      ///< the newest block came with a mark that was refused
+    std::optional<Checkpoint>
+        checkpoint;        ///< it continued from there, and has delivered nothing since
+    bool is_lost = false;  ///< the newest block came with a checkpoint that was refused
 };
 
 enum class Validity : uint8_t { unknown, asked, later, good, bad };
@@ -68,7 +69,7 @@ struct Known {
     Trust signature = Trust::unchecked;
     Validity validity = Validity::unknown;
     Instant ask_again_at;                    ///< if `validity` is later
-    std::optional<Certificate> certificate;  ///< once delivered: what went into its mark
+    std::optional<Certificate> certificate;  ///< once delivered: what went into its checkpoint
 };
 
 struct VoteCheck {
@@ -85,11 +86,12 @@ struct ProposalCheck {
 struct EvidenceCheck {
     chain::Evidence evidence;
 };
-struct MarkCheck {
-    MarkedBlock block;
-    Mark mark;
+struct CheckpointCheck {
+    CheckpointBlock block;
+    Checkpoint checkpoint;
 };
-using Asked = std::variant<VoteCheck, CertificateCheck, ProposalCheck, EvidenceCheck, MarkCheck>;
+using Asked =
+    std::variant<VoteCheck, CertificateCheck, ProposalCheck, EvidenceCheck, CheckpointCheck>;
 
 /// A peer that reported its progress, and got what it lacked.
 struct LastHelp {

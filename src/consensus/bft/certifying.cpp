@@ -207,8 +207,9 @@ void Core::on_verified(const consensus::Verified& verified) {
     const Asked asked = std::move(at->second);
     verifying_.erase(at);
     const bool all = std::ranges::all_of(verified.valid, [](bool valid) { return valid; });
-    if (const auto* mark = std::get_if<MarkCheck>(&asked); mark != nullptr && !all)
-        return refuse_mark(mark->block);
+    if (const auto* checkpoint = std::get_if<CheckpointCheck>(&asked);
+        checkpoint != nullptr && !all)
+        return refuse_checkpoint(checkpoint->block);
     if (const auto* votes = std::get_if<VoteCheck>(&asked)) {
         on_votes_verified(*votes, verified.valid);
     } else if (const auto* proposal = std::get_if<ProposalCheck>(&asked)) {
@@ -226,8 +227,8 @@ void Core::on_verified(const consensus::Verified& verified) {
     } else if (const auto* accusation = std::get_if<EvidenceCheck>(&asked)) {
         deliveries_.emplace_back(consensus::Accuse{chain::encode(accusation->evidence)});
         HF_SOMETIMES("bft.accused");
-    } else if (const auto* mark = std::get_if<MarkCheck>(&asked)) {
-        finish_sync(mark->block.position, mark->block.members, mark->mark);
+    } else if (const auto* checkpoint = std::get_if<CheckpointCheck>(&asked)) {
+        finish_sync(checkpoint->block.position, checkpoint->block.members, checkpoint->checkpoint);
     }
 }
 

@@ -33,15 +33,15 @@ Core::Core(const Config& config, const consensus::Base& base, Recalled recalled,
         record_.incarnation = incarnation_;
         record_.forgetful = forgetful_;
     }
-    // The ledger may have its newest block, and so the mark, from a peer.
+    // The ledger may have its newest block, and so the checkpoint, from a peer.
     const bool begins_here = begins_epoch(base, config);
-    const auto mark = begins_here ? std::nullopt : signed_mark(base, config);
-    const bool is_placed = begins_here || mark;
+    const auto checkpoint = begins_here ? std::nullopt : signed_checkpoint(base, config);
+    const bool is_placed = begins_here || checkpoint;
     const uint64_t epoch = epoch_after(base.applied);
     start_epoch(epoch, base.members,
                 is_placed ? base.applied : Height(epoch * config.epoch_blocks));
-    if (mark) finish_sync(base.applied, base.members, *mark);
-    if (!is_placed) refuse_mark({base.applied, base.members, base.origin});
+    if (checkpoint) finish_sync(base.applied, base.members, *checkpoint);
+    if (!is_placed) refuse_checkpoint({base.applied, base.members, base.origin});
 }
 
 void Core::begin(consensus::Effects& out) {
@@ -174,7 +174,7 @@ void Core::flush(consensus::Effects& out) {
         const bool full =
             journaled_bytes_ > config_.journal_bytes_max && final_view_ != checkpoint_view_;
         const consensus::Token before = next_token_.previous();
-        for (const Record& part : split(full ? checkpoint() : std::move(record_))) {
+        for (const Record& part : split(full ? full_record() : std::move(record_))) {
             Buffer bytes = encode(part);
             journaled_bytes_ += bytes->size();
             out.emplace_back(consensus::Persist{.token = next_token_, .record = std::move(bytes)});
@@ -201,7 +201,7 @@ void Core::flush(consensus::Effects& out) {
 
 // Everything that still binds, and that may be needed to deliver what is final. This includes what
 // this step would have written anyway.
-Record Core::checkpoint() const {
+Record Core::full_record() const {
     Record record{.incarnation = incarnation_,
                   .forgetful = forgetful_,
                   .floor = gate_.floor(),
@@ -219,8 +219,8 @@ Record Core::checkpoint() const {
     for (const Certificate& one : record_.certificates)
         if (one.statement.epoch != epoch_.number || slot(one.statement.view) == nullptr)
             record.certificates.push_back(one);
-    // Below the floor, no member can help to certify anything again. A final block has its mark in
-    // the ledger. A filler has none, so the journal keeps the newest one.
+    // Below the floor, no member can help to certify anything again. A final block has its
+    // checkpoint in the ledger. A filler has none, so the journal keeps the newest one.
     const Known* newest = candidates_.find(final_digest_);
     if (newest != nullptr && newest->candidate.proposal.is_filler() &&
         !candidates_.open().contains(final_digest_))

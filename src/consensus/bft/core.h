@@ -42,7 +42,7 @@ class Core final : public consensus::Engine {
     void broadcast_after_persist(const Body& body) { send_to_others(body, sends_after_, {}); }
     void flush(consensus::Effects& out);
     void flush_timer(consensus::Effects& out);
-    [[nodiscard]] Record checkpoint() const;
+    [[nodiscard]] Record full_record() const;
     [[nodiscard]] const Slot* slot(View view) const;
     [[nodiscard]] uint64_t epoch_after(Height height) const;
     [[nodiscard]] bool is_closed() const;
@@ -106,8 +106,9 @@ class Core final : public consensus::Engine {
     void on_members(const consensus::MembersChanged& change);
     void on_synced(const consensus::Synced& synced);
     void on_placed(const Placed& placed);
-    void refuse_mark(const MarkedBlock& block);
-    void finish_sync(Height position, const consensus::Members& members, const Mark& mark);
+    void refuse_checkpoint(const CheckpointBlock& block);
+    void finish_sync(Height position, const consensus::Members& members,
+                     const Checkpoint& checkpoint);
     void start_epoch(uint64_t number, const consensus::Members& members, Height root);
     void recall_epoch();
 
@@ -189,7 +190,7 @@ class Core final : public consensus::Engine {
     std::vector<PendingRead> reads_pending_;     ///< know their target, wait for finality
     consensus::Token next_token_, durable_;
     std::deque<Unsynced> unsynced_;  ///< own statements that do not count yet
-    size_t journaled_bytes_ = 0;     ///< since the last checkpoint
+    size_t journaled_bytes_ = 0;     ///< since the last full record
     // output of one step
     bool changed_ = false;
     Record record_;

@@ -83,8 +83,8 @@ std::string describe_message(ByteView bytes) {
                 return text;
             },
             [](const Placed& m) {
-                return fmt::format("Placed {} [{}]", describe(m.mark.proposal),
-                                   describe(m.mark.certificate));
+                return fmt::format("Placed {} [{}]", describe(m.checkpoint.proposal),
+                                   describe(m.checkpoint.certificate));
             },
         },
         *body);

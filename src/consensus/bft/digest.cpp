@@ -45,8 +45,8 @@ void Core::digest(consensus::Digest& digest) const {
     Writer& out = digest.out;
     const auto is_recent = [this](Instant at) { return consensus::is_recent(at, now_); };
     out(config_.self, forgetful_, silenced_, epoch_.number, current_, final_view_, final_digest_,
-        delivered_view_, delivered_digest_, delivered_, ledger_, ledger_place_.mark.has_value(),
-        ledger_place_.is_lost, gate_.floor(), gate_.closed());
+        delivered_view_, delivered_digest_, delivered_, ledger_,
+        ledger_place_.checkpoint.has_value(), ledger_place_.is_lost, gate_.floor(), gate_.closed());
     put(out, final_certificate_);
     out(skip_at().transform(is_recent), proposal_at_.has_value(), is_recent(announce_at_),
         digest.may_catch_up && catch_up_again_at_ && is_recent(*catch_up_again_at_),

@@ -51,8 +51,8 @@ void Core::help(NodeId peer, const Standing& standing) {
         else
             send(peer, InLedger{delivered_});
         // A candidate from this node could show the peer the place of its ledger, but after a
-        // restart there is only the mark.
-        if (ledger_place_.mark) send(peer, Placed{*ledger_place_.mark});
+        // restart there is only the checkpoint.
+        if (ledger_place_.checkpoint) send(peer, Placed{*ledger_place_.checkpoint});
     }
     size_t helped = 0;
     for (const auto& [view, slot] : slots_) {
@@ -140,8 +140,8 @@ NodeId Core::some_peer() {
 void Core::on_fetch(NodeId from, const Fetch& fetch) {
     const Known* known = candidates_.find(fetch.digest);
     if (known == nullptr) {
-        if (ledger_place_.mark && fetch.digest == delivered_digest_)
-            send(from, Placed{*ledger_place_.mark});
+        if (ledger_place_.checkpoint && fetch.digest == delivered_digest_)
+            send(from, Placed{*ledger_place_.checkpoint});
         if (delivered_ > Height{}) send(from, InLedger{delivered_});
         return;
     }

@@ -66,7 +66,7 @@ consensus::Family family() {
             .sign = [](NodeId id, ByteView message) { return key_of(id).sign(message); },
             .describe_evidence = describe_evidence,
             .view_label = "view",
-            .marks_differ = true};
+            .checkpoints_differ = true};
 }
 
 }  // namespace holdfast::bft

@@ -52,12 +52,12 @@ std::optional<std::vector<const Known*>> Core::path_to_final() {
         const Proposal& proposal = known->candidate.proposal;
         const bool passes_by =
             proposal.parent_view <= delivered_view_ && proposal.parent != delivered_digest_;
-        // A mark may be of a proposal that was notarized at this height, but did not become final.
-        // Then this node does not know its place.
-        const bool is_mark_final =
-            !ledger_place_.mark ||
-            ledger_place_.mark->certificate.statement.kind == StatementKind::finalize;
-        if (!is_mark_final && (passes_by || proposal.place.view <= delivered_view_)) {
+        // A checkpoint may be of a proposal that was notarized at this height, but did not become
+        // final. Then this node does not know its place.
+        const bool is_checkpoint_final =
+            !ledger_place_.checkpoint ||
+            ledger_place_.checkpoint->certificate.statement.kind == StatementKind::finalize;
+        if (!is_checkpoint_final && (passes_by || proposal.place.view <= delivered_view_)) {
             HF_SOMETIMES("bft.mark_was_not_of_the_final_proposal");
             ledger_place_ = {};
             delivered_ = Height(epoch_.number * config_.epoch_blocks);
@@ -128,7 +128,7 @@ void Core::settle(const Known& known) {
         .origin = {.proposer = epoch_.leader_of(proposal.place.view),
                    .epoch = epoch_.number,
                    .view = proposal.place.view},
-        .mark = encoded(Mark{.proposal = proposal, .certificate = certificate})});
+        .checkpoint = encoded(Checkpoint{.proposal = proposal, .certificate = certificate})});
     deliveries_.emplace_back(consensus::Final{delivered_});
 }
 
@@ -235,16 +235,16 @@ void Core::on_synced(const consensus::Synced& synced) {
         start_epoch(epoch_after(synced.position), synced.members, synced.position);
         return announce();
     }
-    const MarkedBlock block{synced.position, synced.members, synced.origin};
-    const auto mark = decoded<Mark>(synced.mark);
-    auto items = mark ? signatures_of(*mark, block, config_) : std::nullopt;
-    if (!items) return refuse_mark(block);
-    verify(MarkCheck{block, *mark}, std::move(*items));
+    const CheckpointBlock block{synced.position, synced.members, synced.origin};
+    const auto checkpoint = decoded<Checkpoint>(synced.checkpoint);
+    auto items = checkpoint ? signatures_of(*checkpoint, block, config_) : std::nullopt;
+    if (!items) return refuse_checkpoint(block);
+    verify(CheckpointCheck{block, *checkpoint}, std::move(*items));
 }
 
 // The others know the block's place. They answer when this node reports that it makes no progress,
 // and in which epoch.
-void Core::refuse_mark(const MarkedBlock& block) {
+void Core::refuse_checkpoint(const CheckpointBlock& block) {
     const uint64_t epoch = epoch_after(block.position);
     if (epoch > epoch_.number)
         start_epoch(epoch, block.members, Height(epoch * config_.epoch_blocks));
@@ -255,27 +255,28 @@ void Core::refuse_mark(const MarkedBlock& block) {
 }
 
 void Core::on_placed(const Placed& placed) {
-    const Proposal& proposal = placed.mark.proposal;
+    const Proposal& proposal = placed.checkpoint.proposal;
     const bool is_needed = delivered_view_ == 0 || delivered_ < ledger_;
     if (!is_needed || is_closed() || proposal.place.epoch != epoch_.number ||
         proposal.place.view <= delivered_view_ || proposal.height > ledger_ ||
         verifying_.size() >= verifying_max)
         return;
-    MarkedBlock block{proposal.height, epoch_.members, std::nullopt};
+    CheckpointBlock block{proposal.height, epoch_.members, std::nullopt};
     if (proposal.height == ledger_) block.origin = ledger_origin_;
-    if (auto items = signatures_of(placed.mark, block, config_))
-        verify(MarkCheck{std::move(block), placed.mark}, std::move(*items));
+    if (auto items = signatures_of(placed.checkpoint, block, config_))
+        verify(CheckpointCheck{std::move(block), placed.checkpoint}, std::move(*items));
 }
 
-void Core::finish_sync(Height position, const consensus::Members& members, const Mark& mark) {
-    const Proposal& proposal = mark.proposal;
+void Core::finish_sync(Height position, const consensus::Members& members,
+                       const Checkpoint& checkpoint) {
+    const Proposal& proposal = checkpoint.proposal;
     if (proposal.place.epoch != epoch_.number) start_epoch(proposal.place.epoch, members, position);
     if (proposal.place.view <= delivered_view_) return;
     HF_SOMETIMES("bft.went_on_from_a_mark");
     delivered_ = position;
     delivered_view_ = proposal.place.view;
     delivered_digest_ = proposal.digest();
-    ledger_place_ = {.mark = mark};
+    ledger_place_ = {.checkpoint = checkpoint};
     if (delivered_view_ > final_view_) {
         final_view_ = delivered_view_;
         final_digest_ = delivered_digest_;
@@ -283,8 +284,8 @@ void Core::finish_sync(Height position, const consensus::Members& members, const
         gate_.raise_floor(place(final_view_));
     }
     if (delivered_view_ == final_view_ &&
-        mark.certificate.statement.kind == StatementKind::finalize)
-        final_certificate_ = mark.certificate;
+        checkpoint.certificate.statement.kind == StatementKind::finalize)
+        final_certificate_ = checkpoint.certificate;
     prune();
     changed_ = true;
 }

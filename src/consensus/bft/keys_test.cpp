@@ -20,7 +20,7 @@ TEST(VotingKeys, AreThoseOfTheEpoch) {
     config.voting_key = crypto::VotingKey(filled_with(2));
     config.other_voting_keys = {crypto::VotingKey(filled_with(1))};
     config.incarnation = 1;
-    consensus::Base base{.applied = {}, .mark = {}, .members = {.epoch = 1, .voters = {}}};
+    consensus::Base base{.applied = {}, .checkpoint = {}, .members = {.epoch = 1, .voters = {}}};
     base.members.voters = {{.id = config.self,
                             .weight = 1,
                             .voting_key = crypto::NodeKey(filled_with(1)).public_key()}};

@@ -1,4 +1,4 @@
-// Marks are checked with the members of the block's epoch.
+// Checkpoints are checked with the members of the block's epoch.
 #include "consensus/bft/marks.h"
 
 #include <algorithm>
@@ -8,10 +8,10 @@
 
 namespace holdfast::bft {
 
-std::optional<std::vector<consensus::VerifyItem>> signatures_of(const Mark& mark,
-                                                                const MarkedBlock& block,
+std::optional<std::vector<consensus::VerifyItem>> signatures_of(const Checkpoint& checkpoint,
+                                                                const CheckpointBlock& block,
                                                                 const Config& config) {
-    const Proposal& proposal = mark.proposal;
+    const Proposal& proposal = checkpoint.proposal;
     // A filler that was notarized has the height of a block, and need not become final.
     if (proposal.height != block.position || proposal.is_filler() ||
         proposal.place.epoch != chain::epoch_after(block.position, config.epoch_blocks))
@@ -19,13 +19,13 @@ std::optional<std::vector<consensus::VerifyItem>> signatures_of(const Mark& mark
     if (block.origin && block.origin->view != proposal.place.view) return std::nullopt;
     std::vector<consensus::VerifyItem> items;
     consensus::Weight weight = 0;
-    for (const auto& [signer, signature] : mark.certificate.signatures) {
+    for (const auto& [signer, signature] : checkpoint.certificate.signatures) {
         const auto at = std::ranges::find(block.members.voters, signer, &consensus::Voter::id);
         if (at == block.members.voters.end()) continue;
         weight += at->weight;
         items.push_back(
             {.key = at->voting_key,
-             .message = chain::statement_bytes(config.genesis, mark.certificate.statement),
+             .message = chain::statement_bytes(config.genesis, checkpoint.certificate.statement),
              .signature = signature});
     }
     if (!consensus::more_than_two_thirds(weight, consensus::total_weight(block.members)))
@@ -33,19 +33,20 @@ std::optional<std::vector<consensus::VerifyItem>> signatures_of(const Mark& mark
     return items;
 }
 
-std::optional<Mark> signed_mark(const consensus::Base& base, const Config& config) {
-    const auto mark = decoded<Mark>(base.mark);
-    if (!mark) return std::nullopt;
-    const auto items = signatures_of(*mark, {base.applied, base.members, base.origin}, config);
+std::optional<Checkpoint> signed_checkpoint(const consensus::Base& base, const Config& config) {
+    const auto checkpoint = decoded<Checkpoint>(base.checkpoint);
+    if (!checkpoint) return std::nullopt;
+    const auto items =
+        signatures_of(*checkpoint, {base.applied, base.members, base.origin}, config);
     const auto is_good = [](const consensus::VerifyItem& item) {
         return crypto::verify(item.key, item.message, item.signature);
     };
     if (!items || !std::ranges::all_of(*items, is_good)) return std::nullopt;
-    return *mark;
+    return *checkpoint;
 }
 
 bool begins_epoch(const consensus::Base& base, const Config& config) {
-    return base.mark.empty() || chain::is_boundary(base.applied, config.epoch_blocks);
+    return base.checkpoint.empty() || chain::is_boundary(base.applied, config.epoch_blocks);
 }
 
 }  // namespace holdfast::bft

@@ -1,5 +1,5 @@
-// Checks the mark of a block. The ledger stores it, and no hash covers it: a peer may have sent a
-// good block with a forged mark.
+// Checks the checkpoint of a block. The ledger stores it, and no hash covers it: a peer may have
+// sent a good block with a forged checkpoint.
 #pragma once
 
 #include "consensus/bft/bft.h"
@@ -7,24 +7,24 @@
 
 namespace holdfast::bft {
 
-/// What the ledger knows of a block without its mark.
-struct MarkedBlock {
+/// What the ledger knows of a block without its checkpoint.
+struct CheckpointBlock {
     Height position;
     consensus::Members members;  ///< of its epoch
     /// From its header; null if only its height is known. A quorum may have notarized several
-    /// proposals for one height, and only this distinguishes their marks.
+    /// proposals for one height, and only this distinguishes their checkpoints.
     std::optional<consensus::Origin> origin;
 };
 
-/// The signatures that must all be good if `mark` is that of `block`. Null if it cannot be,
+/// The signatures that must all be good if `checkpoint` is that of `block`. Null if it cannot be,
 /// whatever its signatures.
-std::optional<std::vector<consensus::VerifyItem>> signatures_of(const Mark& mark,
-                                                                const MarkedBlock& block,
+std::optional<std::vector<consensus::VerifyItem>> signatures_of(const Checkpoint& checkpoint,
+                                                                const CheckpointBlock& block,
                                                                 const Config& config);
 
-/// The mark of the newest block, if a quorum has signed it. Checks the signatures itself, since
-/// this happens only once for each start.
-std::optional<Mark> signed_mark(const consensus::Base& base, const Config& config);
+/// The checkpoint of the newest block, if a quorum has signed it. Checks the signatures itself,
+/// since this happens only once for each start.
+std::optional<Checkpoint> signed_checkpoint(const consensus::Base& base, const Config& config);
 
 /// Do the views of an epoch start after the newest block? They do at the end of the epoch before,
 /// and where the ledger was recovered after a lost quorum.

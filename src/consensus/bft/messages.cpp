@@ -56,7 +56,7 @@ void fields(auto& codec, Like<Recollected> auto& it) {
     });
 }
 void fields(auto& codec, Like<Placed> auto& it) {
-    codec(it.mark);
+    codec(it.checkpoint);
 }
 
 Buffer encode(const Body& body) {

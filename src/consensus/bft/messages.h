@@ -77,7 +77,7 @@ struct Recollected {
 /// The place of the receiver's newest block in the sequence of views: from a node that has
 /// continued from there itself, and has no later certificate.
 struct Placed {
-    Mark mark;
+    Checkpoint checkpoint;
 };
 
 /// New kinds come last: an older program drops what it does not know.

@@ -108,7 +108,7 @@ Result<Recalled> recall(const std::vector<consensus::JournalRecord>& records) {
             recalled.forgetful = record->forgetful;
         }
         for (const SignedStatement& signed_statement : record->statements) {
-            // A checkpoint repeats the content of earlier records, which may still be here.
+            // A full record repeats the content of earlier records, which may still be here.
             if (place_of(signed_statement.statement) <= recalled.gate.floor()) continue;
             if (!recalled.gate.allows(signed_statement.statement))
                 return fail(codec_errc::bad_value, "statements that contradict each other");

@@ -66,7 +66,7 @@ TEST(Records, StayForgetfulIfTheLastPartIsTorn) {
     EXPECT_EQ(whole->gate.floor(), *found.floor);
 }
 
-// Finality is late, so several full blocks are open when a node writes a checkpoint.
+// Finality is late, so several full blocks are open when a node writes a full record.
 TEST(Records, HoldFullBlocksWhileFinalityIsLate) {
     constexpr uint64_t nodes = 4;
     consensus::Cluster cluster(family(), {{"journal", 1}, {"payload", payload_bytes}}, {});

@@ -51,21 +51,22 @@ struct Root {
     View view = 0;
     Hash32 digest;
     Height height;
-    bool is_placed = true;  ///< else the mark was forged, and only the height is known
+    bool is_placed = true;  ///< else the checkpoint was forged, and only the height is known
 };
 
 Root root_of(const Config& config, const consensus::Base& base) {
     const uint64_t epoch = chain::epoch_after(base.applied, config.epoch_blocks);
-    const auto mark = begins_epoch(base, config) ? std::nullopt : signed_mark(base, config);
-    if (!mark)
+    const auto checkpoint =
+        begins_epoch(base, config) ? std::nullopt : signed_checkpoint(base, config);
+    if (!checkpoint)
         return {.epoch = epoch,
                 .view = 0,
                 .digest = root_digest(config.genesis, epoch),
                 .height = base.applied,
                 .is_placed = begins_epoch(base, config)};
     return {.epoch = epoch,
-            .view = mark->proposal.place.view,
-            .digest = mark->proposal.digest(),
+            .view = checkpoint->proposal.place.view,
+            .digest = checkpoint->proposal.digest(),
             .height = base.applied};
 }
 

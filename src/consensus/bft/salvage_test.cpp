@@ -51,13 +51,13 @@ TEST(BftSalvage, ContinuesFromTheNewestProposalWithAVote) {
               "ab");
 }
 
-// A checkpoint keeps no votes below a final view, even if that block is still missing.
+// A full record keeps no votes below a final view, even if that block is still missing.
 TEST(BftSalvage, NeedsNoVoteForAProposalWithoutRival) {
     const Candidate a = lettered('a');
-    Record checkpoint;
-    checkpoint.keep(a);
-    checkpoint.keep(lettered('b', &a));
-    EXPECT_EQ(salvaged({{{consensus::Token(1), encode(checkpoint)}}}), "ab");
+    Record full_record;
+    full_record.keep(a);
+    full_record.keep(lettered('b', &a));
+    EXPECT_EQ(salvaged({{{consensus::Token(1), encode(full_record)}}}), "ab");
 }
 
 // The first leader has sent one proposal to the next leader, and another to the other members.

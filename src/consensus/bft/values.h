@@ -1,5 +1,5 @@
 // The values of the protocol: proposals, candidates, certificates and places. Their encoding is the
-// same in messages, in the journal and in a block's mark.
+// same in messages, in the journal and in a block's checkpoint.
 #pragma once
 
 #include <optional>
@@ -92,10 +92,10 @@ struct Certificate {
 };
 
 /// Stored with a block, so that an engine can continue from it.
-struct Mark {
+struct Checkpoint {
     Proposal proposal;
     Certificate certificate;  ///< of the proposal's notarization or finality
-    bool operator==(const Mark&) const = default;
+    bool operator==(const Checkpoint&) const = default;
 };
 
 /// Refuses a payload that does not match the proposal.
@@ -111,7 +111,7 @@ void fields(auto& codec, Like<Certificate> auto& it) {
     });
 }
 /// Refuses a certificate for anything but the proposal.
-void fields(auto& codec, Like<Mark> auto& it) {
+void fields(auto& codec, Like<Checkpoint> auto& it) {
     codec(it.proposal, it.certificate);
     codec.expect([&] {
         const Statement& statement = it.certificate.statement;

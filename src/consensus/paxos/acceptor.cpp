@@ -34,7 +34,7 @@ void Core::on_prepare(NodeId from, const Header& header, const Prepare& prepare)
 // Everything accepted from `first` on, each with its ballot; in several messages if necessary. A
 // part sent later is as good: nothing is accepted below the promised ballot any more. [PMMC §2.2]
 void Core::send_promise(NodeId to, Slot first, bool granted) {
-    const Mark& start = slots_.start();
+    const Checkpoint& start = slots_.start();
     Promise promise{.granted = granted,
                     .first = first,
                     .start = start.slot,
@@ -230,7 +230,7 @@ void Core::deliver() {
         out_.deliver({.position = cell->position,
                       .payload = cell->value.data,
                       .origin = cell->value.origin,
-                      .mark = encoded(slots_.mark_at(delivered_))});
+                      .checkpoint = encoded(slots_.checkpoint_at(delivered_))});
     }
     compact();
 }

@@ -83,8 +83,9 @@ class Chaos final : public consensus::CrashStorm {
         if (!machine.journal.empty())
             chosen = decode_record(*machine.journal.back().bytes).value().chosen;
         if (machine.flushed == 0) return chosen;
-        return std::max(chosen,
-                        decoded<Mark>(machine.chain[machine.flushed - 1].mark).value().slot);
+        return std::max(
+            chosen,
+            decoded<Checkpoint>(machine.chain[machine.flushed - 1].checkpoint).value().slot);
     }
 
     std::string describe_engine(const consensus::Engine& engine) override {

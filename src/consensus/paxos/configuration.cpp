@@ -1,4 +1,4 @@
-// Configurations, schedules and marks: look-up.
+// Configurations, schedules and checkpoints: look-up.
 #include "consensus/paxos/configuration.h"
 
 #include "base/check.h"
@@ -45,8 +45,8 @@ std::vector<const Configuration*> Schedule::open_at(Slot slot) const {
     return open;
 }
 
-Mark mark_of(const consensus::Base& base) {
-    if (auto mark = decoded<Mark>(base.mark)) return *mark;
+Checkpoint checkpoint_of(const consensus::Base& base) {
+    if (auto checkpoint = decoded<Checkpoint>(base.checkpoint)) return *checkpoint;
     return {.slot = Slot{},
             .position = base.applied,
             .terms = {{Slot{}, Configuration::founding(base.members)}}};

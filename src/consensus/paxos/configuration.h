@@ -70,19 +70,19 @@ inline constexpr size_t terms_max = 1024;
 
 /// Everything up to `slot` is chosen, with this result: stored with each block, and the start of a
 /// journal's slots.
-struct Mark {
+struct Checkpoint {
     Slot slot;
     Height position;  ///< of the last payload at or before `slot`
     std::vector<Term> terms;
-    bool operator==(const Mark&) const = default;
+    bool operator==(const Checkpoint&) const = default;
 };
 
-void fields(auto& codec, Like<Mark> auto& it) {
+void fields(auto& codec, Like<Checkpoint> auto& it) {
     codec(it.slot, it.position);
     codec.list(it.terms, terms_max);
     codec.expect([&] { return !it.terms.empty() && is_ascending(it.terms, &Term::from); });
 }
-/// Without a mark, the slots start there with the present voters.
-Mark mark_of(const consensus::Base& base);
+/// Without a checkpoint, the slots start there with the present voters.
+Checkpoint checkpoint_of(const consensus::Base& base);
 
 }  // namespace holdfast::paxos

@@ -18,8 +18,8 @@ Core::Core(const Config& config, const consensus::Base& base, Recalled recalled,
     CHECK(config.payload_bytes_max <= value_bytes_max, "a payload must fit into a value");
     CHECK(config.record_values_bytes_max <= value_bytes_max, "the journal limits its records");
     CHECK(config.alpha > 0, "a leader that may not go ahead at all never begins");
-    // Without a mark the store is at genesis, which may be far before the start of the slots.
-    delivered_ = decoded<Mark>(base.mark).value_or(Mark{}).slot;
+    // Without a checkpoint the store is at genesis, which may be far before the start of the slots.
+    delivered_ = decoded<Checkpoint>(base.checkpoint).value_or(Checkpoint{}).slot;
     start_changed_ = start_leaps_ = recalled.start_is_new;
     // There is no other voter to wait for.
     if (now_in_force().voters.size() == 1) self_.election_at = self_.now;
@@ -107,27 +107,29 @@ void Core::on_payload(const consensus::PayloadReady& ready) {
     propose(own_value(Kind::payload, ready.payload), ready.notice_delay);
 }
 
-// The ledger now stands where the mark says, by other means than these slots.
+// The ledger now stands where the checkpoint says, by other means than these slots.
 void Core::on_synced(const consensus::Synced& synced) {
     learn_members(synced.members);
-    auto mark = decoded<Mark>(synced.mark);
+    auto checkpoint = decoded<Checkpoint>(synced.checkpoint);
     // Only forward: what was delivered is never rolled back, however late a sync reports.
-    if (!mark || mark->position != synced.position || mark->slot <= delivered_) return;
-    const bool inside = mark->slot >= slots_.start().slot && mark->slot <= slots_.chosen();
-    if (inside && slots_.position_at(mark->slot) != mark->position) {
+    if (!checkpoint || checkpoint->position != synced.position || checkpoint->slot <= delivered_)
+        return;
+    const bool inside =
+        checkpoint->slot >= slots_.start().slot && checkpoint->slot <= slots_.chosen();
+    if (inside && slots_.position_at(checkpoint->slot) != checkpoint->position) {
         self_.note =
             "a synced block contradicts what was chosen: compare this ledger with its peers";
         return;
     }
-    delivered_ = mark->slot;
+    delivered_ = checkpoint->slot;
     out_.on_synced(synced.position);
-    if (mark->slot > slots_.chosen()) {
-        // What was accepted here up to the mark may be older than the chosen values.
-        slots_.restart_at(std::move(*mark));
+    if (checkpoint->slot > slots_.chosen()) {
+        // What was accepted here up to the checkpoint may be older than the chosen values.
+        slots_.restart_at(std::move(*checkpoint));
         start_changed_ = start_leaps_ = true;
     }
     learn();
-    // Only now: a candidate may have learnt slots after the mark too.
+    // Only now: a candidate may have learnt slots after the checkpoint too.
     next_slot_ = std::max(next_slot_, slots_.chosen().next());
     std::erase_if(recovered_, [&](const auto& one) { return one.first <= slots_.chosen(); });
     if (self_.leader != NodeId{} && self_.leader != self_.id)

@@ -82,7 +82,7 @@ void Core::on_poll(NodeId from, const Poll& poll) {
     // are forgotten here must catch up before it leads.
     const bool loyal = self_.has_live_leader() && from != self_.leader;
     if (loyal) HF_SOMETIMES("paxos.poll_refused_by_stickiness");
-    const Mark& start = slots_.start();
+    const Checkpoint& start = slots_.start();
     send(from, PollReply{.granted = !loyal && poll.chosen >= start.slot,
                          .start = start.slot,
                          .start_position = start.position});

@@ -1,4 +1,4 @@
-// Messages, marks, configurations and journal records: decoding returns what was encoded, and
+// Messages, checkpoints, configurations and journal records: decoding returns what was encoded, and
 // refuses everything else. And how a journal is combined with the ledger's store.
 #include <gtest/gtest.h>
 
@@ -14,7 +14,7 @@ Configuration some_configuration() {
     return {.epoch = 7, .voters = {{NodeId(1), 11}, {NodeId(2), 0}, {NodeId(5), 55}}};
 }
 
-Mark some_mark(uint64_t slot, uint64_t position) {
+Checkpoint some_checkpoint(uint64_t slot, uint64_t position) {
     return {.slot = Slot(slot),
             .position = Height(position),
             .terms = {{Slot(1), some_configuration()}, {Slot(9), some_configuration()}}};
@@ -113,15 +113,15 @@ TEST(Encoding, ConfigurationsAreAscendingAndNotEmpty) {
 }
 
 TEST(Encoding, MarksComeBackUnchanged) {
-    Mark mark = some_mark(5, 3);
-    EXPECT_EQ(*decoded<Mark>(encoded(mark)), mark);
-    Bytes bytes = encoded(mark);
+    Checkpoint checkpoint = some_checkpoint(5, 3);
+    EXPECT_EQ(*decoded<Checkpoint>(encoded(checkpoint)), checkpoint);
+    Bytes bytes = encoded(checkpoint);
     bytes.pop_back();
-    EXPECT_FALSE(decoded<Mark>(bytes).has_value());
-    mark.terms[1].from = Slot(1);
-    EXPECT_FALSE(decoded<Mark>(encoded(mark)).has_value());
-    mark.terms.clear();
-    EXPECT_FALSE(decoded<Mark>(encoded(mark)).has_value());
+    EXPECT_FALSE(decoded<Checkpoint>(bytes).has_value());
+    checkpoint.terms[1].from = Slot(1);
+    EXPECT_FALSE(decoded<Checkpoint>(encoded(checkpoint)).has_value());
+    checkpoint.terms.clear();
+    EXPECT_FALSE(decoded<Checkpoint>(encoded(checkpoint)).has_value());
 }
 
 TEST(Encoding, RecordsComeBackUnchanged) {
@@ -130,7 +130,7 @@ TEST(Encoding, RecordsComeBackUnchanged) {
         Record record{.chosen = Slot(3)};
         if ((parts & 1) != 0)
             record.hard_state = HardState{ballot, 3, {.incarnation = 9, .rejoined = true}};
-        if ((parts & 2) != 0) record.start = some_mark(2, 1);
+        if ((parts & 2) != 0) record.start = some_checkpoint(2, 1);
         if ((parts & 4) != 0) record.accepted = some_acceptances();
         record.leaps = (parts & 8) != 0;
         const Buffer bytes = encode(record);
@@ -151,13 +151,13 @@ constexpr size_t alpha = 4;
 
 std::vector<consensus::JournalRecord> some_journal(uint64_t chosen) {
     const Record first{.hard_state = HardState{ballot, 1, {.incarnation = 9}},
-                       .start = some_mark(3, 1)};
+                       .start = some_checkpoint(3, 1)};
     const Record second{.chosen = Slot(chosen), .accepted = some_acceptances()};
     return {{consensus::Token(1), encode(first)}, {consensus::Token(2), encode(second)}};
 }
 
 TEST(Recall, WhatTheJournalKnowsToBeChosenIsDelivered) {
-    const auto recalled = recall(some_mark(3, 1), some_journal(5), alpha);
+    const auto recalled = recall(some_checkpoint(3, 1), some_journal(5), alpha);
     ASSERT_TRUE(recalled.has_value());
     EXPECT_EQ(recalled->slots.start().slot, Slot(3));
     EXPECT_EQ(recalled->slots.chosen(), Slot(5));
@@ -169,7 +169,7 @@ TEST(Recall, WhatTheJournalKnowsToBeChosenIsDelivered) {
 
 // The store is ahead of what the journal knows: the journal's values up to there may be stale.
 TEST(Recall, StoreAheadOfTheJournal) {
-    const auto recalled = recall(some_mark(5, 2), some_journal(4), alpha);
+    const auto recalled = recall(some_checkpoint(5, 2), some_journal(4), alpha);
     ASSERT_TRUE(recalled.has_value());
     EXPECT_EQ(recalled->slots.start().slot, Slot(5));
     EXPECT_TRUE(recalled->start_is_new);
@@ -181,31 +181,32 @@ TEST(Recall, StoreAheadOfTheJournal) {
 // After a leap, they show what was accepted, but not what was chosen.
 TEST(Recall, StoreBehindTheStart) {
     auto journal = some_journal(6);
-    Record later{.start = some_mark(5, 2), .chosen = Slot(6)};
+    Record later{.start = some_checkpoint(5, 2), .chosen = Slot(6)};
     journal.push_back({consensus::Token(3), encode(later)});
-    EXPECT_EQ(recall(some_mark(3, 1), journal, alpha)->slots.start().slot, Slot(3));
-    EXPECT_EQ(recall(some_mark(3, 1), journal, alpha)->slots.chosen(), Slot(6));
+    EXPECT_EQ(recall(some_checkpoint(3, 1), journal, alpha)->slots.start().slot, Slot(3));
+    EXPECT_EQ(recall(some_checkpoint(3, 1), journal, alpha)->slots.chosen(), Slot(6));
     auto leaping = some_journal(4);
     later.leaps = true;
     leaping.push_back({consensus::Token(3), encode(later)});
-    const auto leapt = recall(some_mark(3, 1), leaping, alpha);
+    const auto leapt = recall(some_checkpoint(3, 1), leaping, alpha);
     EXPECT_EQ(leapt->slots.start().slot, Slot(3));
     EXPECT_EQ(leapt->slots.chosen(), Slot(4));
     EXPECT_NE(leapt->slots.find(Slot(5)), nullptr);
     journal.erase(journal.begin() + 1);
     later.leaps = false;
     journal.back().bytes = encode(later);
-    EXPECT_EQ(recall(some_mark(3, 1), journal, alpha)->slots.start().slot, Slot(5)) << "forgotten";
+    EXPECT_EQ(recall(some_checkpoint(3, 1), journal, alpha)->slots.start().slot, Slot(5))
+        << "forgotten";
 }
 
 TEST(Recall, AnotherLedgersStoreIsNoticed) {
-    EXPECT_FALSE(recall(some_mark(4, 1), some_journal(5), alpha).has_value());
+    EXPECT_FALSE(recall(some_checkpoint(4, 1), some_journal(5), alpha).has_value());
 }
 
 TEST(Recall, AJournalWithoutItsBeginningIsRefused) {
     auto journal = some_journal(5);
     journal.erase(journal.begin());
-    EXPECT_FALSE(recall(some_mark(3, 1), journal, alpha).has_value());
+    EXPECT_FALSE(recall(some_checkpoint(3, 1), journal, alpha).has_value());
 }
 
 // The newest value of a slot counts.
@@ -215,7 +216,7 @@ TEST(Recall, LaterWordsReplaceEarlierOnes) {
     ++higher.round;
     const Record later{.accepted = {{Slot(4), higher, some_value(Kind::filler)}}};
     journal.push_back({consensus::Token(3), encode(later)});
-    const auto recalled = recall(some_mark(3, 1), journal, alpha);
+    const auto recalled = recall(some_checkpoint(3, 1), journal, alpha);
     EXPECT_EQ(recalled->slots.find(Slot(4))->ballot, higher);
     EXPECT_EQ(recalled->slots.find(Slot(4))->value.kind, Kind::filler);
     EXPECT_EQ(recalled->slots.find(Slot(5))->ballot, ballot);

@@ -25,8 +25,8 @@ struct Kept {
 
 /// The content of the records: the newest value of each slot.
 struct Replay {
-    std::optional<Mark> start;  ///< the newest
-    Slot forgotten;             ///< records up to here may be gone
+    std::optional<Checkpoint> start;  ///< the newest
+    Slot forgotten;                   ///< records up to here may be gone
     std::map<Slot, Kept> accepted;
     Slot sure;    ///< the values up to here, from the oldest on, are the chosen ones...
     Slot leapt;   ///< ...and so are those after this...
@@ -106,8 +106,8 @@ Result<Record> decode_record(ByteView bytes) {
     return record;
 }
 
-Result<Recalled> recall(const Mark& applied, const std::vector<consensus::JournalRecord>& records,
-                        size_t alpha) {
+Result<Recalled> recall(const Checkpoint& applied,
+                        const std::vector<consensus::JournalRecord>& records, size_t alpha) {
     Replay replay;
     HardState hard_state;
     Token last;
@@ -122,8 +122,8 @@ Result<Recalled> recall(const Mark& applied, const std::vector<consensus::Journa
     // repeated it.
     if (!replay.start) return fail(codec_errc::bad_value, "no record tells where the slots start");
     // The store is trusted: what it holds is chosen. For the slots up to there, this journal may
-    // hold older values if its disk was slower than the ledger's. So it starts at the store's mark,
-    // unless the journal itself says that its values up to there are the chosen ones.
+    // hold older values if its disk was slower than the ledger's. So it starts at the store's
+    // checkpoint, unless the journal itself says that its values up to there are the chosen ones.
     const bool ahead = applied.slot > std::max(replay.chosen, replay.start->slot);
     // A store that was not flushed in time may be behind a start that was taken from it, or written
     // for it. Until it has caught up, no record of what comes after it is dropped.

@@ -18,7 +18,7 @@ struct HardState {
 struct Record {
     std::optional<HardState> hard_state;
     /// Everything up to here is chosen, and may be missing from the journal.
-    std::optional<Mark> start;
+    std::optional<Checkpoint> start;
     /// The start came from the ledger: values up to there in older records were accepted, but may
     /// not be the chosen ones.
     bool leaps = false;
@@ -45,8 +45,8 @@ struct Recalled {
     consensus::Token last;      ///< 0 if the journal is empty
 };
 
-/// `applied` is the store's mark. Errors: codec_errc, if the records do not fit together.
-Result<Recalled> recall(const Mark& applied, const std::vector<consensus::JournalRecord>& records,
-                        size_t alpha);
+/// `applied` is the store's checkpoint. Errors: codec_errc, if the records do not fit together.
+Result<Recalled> recall(const Checkpoint& applied,
+                        const std::vector<consensus::JournalRecord>& records, size_t alpha);
 
 }  // namespace holdfast::paxos

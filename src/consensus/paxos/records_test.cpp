@@ -22,7 +22,7 @@ Acceptance accepted(uint64_t slot, uint64_t round, uint8_t payload) {
 
 // Two of three slots are learnt from others, while the journal still holds older values for them.
 TEST(Records, ThatAreSplitClaimNoMoreThanTheyHold) {
-    const Mark genesis = mark_of({.applied = {}, .mark = {}, .members = members});
+    const Checkpoint genesis = checkpoint_of({.applied = {}, .checkpoint = {}, .members = members});
     const Record before{.hard_state = HardState{},
                         .start = genesis,
                         .chosen = {},

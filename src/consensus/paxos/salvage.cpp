@@ -24,7 +24,7 @@ bool prevails(const Salvaged& one, const Salvaged& other) {
 Result<std::vector<consensus::Ordered>> salvage(const consensus::Base& base,
                                                 std::span<const consensus::JournalRecords> journals,
                                                 consensus::Gap gap) {
-    const Mark applied = mark_of(base);
+    const Checkpoint applied = checkpoint_of(base);
     std::map<Slot, Salvaged> accepted;
     for (const consensus::JournalRecords& records : journals) {
         if (records.empty()) continue;

@@ -16,11 +16,11 @@ struct Vote {
 
 const consensus::Base base{
     .applied = Height(0),
-    .mark = {},
+    .checkpoint = {},
     .members = {.epoch = 0, .voters = {{.id = NodeId(1)}, {.id = NodeId(2)}, {.id = NodeId(3)}}}};
 
 consensus::JournalRecords journal(const std::vector<Vote>& votes) {
-    Record record{.start = mark_of(base)};
+    Record record{.start = checkpoint_of(base)};
     for (const Vote& vote : votes)
         record.accepted.push_back(
             {Slot(vote.slot),

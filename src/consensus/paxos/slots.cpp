@@ -5,7 +5,7 @@
 
 namespace holdfast::paxos {
 
-Slots::Slots(Mark start, size_t alpha)
+Slots::Slots(Checkpoint start, size_t alpha)
     : alpha_(alpha), start_(std::move(start)), chosen_(start_.slot), schedule_(start_.terms) {}
 
 const Slots::Cell* Slots::find(Slot slot) const {
@@ -22,7 +22,7 @@ Height Slots::position_at(Slot slot) const {
     return cell->position;
 }
 
-Mark Slots::mark_at(Slot slot) const {
+Checkpoint Slots::checkpoint_at(Slot slot) const {
     return {slot, position_at(slot), schedule_.as_of(slot, alpha_)};
 }
 
@@ -56,17 +56,17 @@ void Slots::choose() {
     schedule_.add({slot + alpha_, std::move(*configuration)});
 }
 
-void Slots::restart_at(Mark mark) {
-    CHECK(mark.slot >= chosen_, "what is chosen stays");
-    const uint64_t gone = std::min<uint64_t>(mark.slot - start_.slot, cells_.size());
+void Slots::restart_at(Checkpoint checkpoint) {
+    CHECK(checkpoint.slot >= chosen_, "what is chosen stays");
+    const uint64_t gone = std::min<uint64_t>(checkpoint.slot - start_.slot, cells_.size());
     cells_.erase(cells_.begin(), cells_.begin() + static_cast<std::ptrdiff_t>(gone));
-    start_ = std::move(mark);
+    start_ = std::move(checkpoint);
     chosen_ = start_.slot;
     schedule_ = Schedule(start_.terms);
 }
 
 void Slots::drop_through(Slot slot) {
-    Mark start = mark_at(slot);
+    Checkpoint start = checkpoint_at(slot);
     const uint64_t bytes = bytes_start_ + bytes_through(slot);
     cells_.erase(cells_.begin(), cells_.begin() + static_cast<std::ptrdiff_t>(slot - start_.slot));
     bytes_start_ = bytes;

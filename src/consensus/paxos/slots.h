@@ -32,10 +32,10 @@ using consensus::Token;
 
 class Slots {
   public:
-    Slots(Mark start, size_t alpha);
+    Slots(Checkpoint start, size_t alpha);
 
     /// Everything up to here is chosen, in the ledger, and perhaps no longer remembered.
-    [[nodiscard]] const Mark& start() const { return start_; }
+    [[nodiscard]] const Checkpoint& start() const { return start_; }
     /// Everything up to here is known to be chosen.
     [[nodiscard]] Slot chosen() const { return chosen_; }
     [[nodiscard]] Height chosen_position() const { return position_at(chosen_); }
@@ -57,7 +57,7 @@ class Slots {
     [[nodiscard]] const Cell* find(Slot slot) const;
     /// `slot` must be inside [start, chosen].
     [[nodiscard]] Height position_at(Slot slot) const;
-    [[nodiscard]] Mark mark_at(Slot slot) const;
+    [[nodiscard]] Checkpoint checkpoint_at(Slot slot) const;
 
     /// Replaces what was accepted before; `slot` must be above `chosen`.
     void accept(Slot slot, const Ballot& ballot, Value value, Token token);
@@ -66,7 +66,7 @@ class Slots {
     /// The value accepted in the slot after `chosen` is chosen.
     void choose();
     /// The ledger stands at a chosen slot at or above `chosen`: earlier slots are forgotten.
-    void restart_at(Mark mark);
+    void restart_at(Checkpoint checkpoint);
     /// Forgets what is at or before a chosen slot.
     void drop_through(Slot slot);
 
@@ -77,7 +77,7 @@ class Slots {
 
   private:
     size_t alpha_;
-    Mark start_;
+    Checkpoint start_;
     Slot chosen_;
     Schedule schedule_;
     std::deque<std::optional<Cell>> cells_;  ///< from the slot after the start

@@ -34,14 +34,14 @@ class Attack {
         deliver(true);
         const size_t fork = length(honest) - 1;
         const size_t payment = fork + 1;
-        const Bytes paid = cluster_.machine(honest).chain[fork].mark;
+        const Bytes paid = cluster_.machine(honest).chain[fork].checkpoint;
         // The adversary leaves the payment out: its own chain starts one block earlier.
         size_t secret = fork;
         size_t open = payment;
         while (open < payment + depth - 1 || (secret <= open && secret + give_up_behind > open))
             ++(random_.chance(percent, 100) ? secret : open);
         show(secret - fork, open - payment);
-        return cluster_.machine(honest).chain[fork].mark != paid;
+        return cluster_.machine(honest).chain[fork].checkpoint != paid;
     }
     [[nodiscard]] const std::vector<std::string>& problems() const { return cluster_.problems(); }
     [[nodiscard]] std::string note(NodeId id) { return cluster_.machine(id).engine->status().note; }

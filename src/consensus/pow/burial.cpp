@@ -1,4 +1,4 @@
-// Follows a chain of marks from the block in question upwards.
+// Follows a chain of checkpoints from the block in question upwards.
 #include "consensus/pow/burial.h"
 
 #include "chain/errors.h"
@@ -13,26 +13,29 @@ Result<chain::ProvenWork> check_burial(const chain::Genesis& genesis, const chai
     const auto bad = [](std::string what) {
         return fail(chain::errc::proof_invalid, "the work: " + std::move(what));
     };
-    if (work.marks.size() <= rules.final_depth)
+    if (work.checkpoints.size() <= rules.final_depth)
         return bad(fmt::format("{} blocks on top, {} are asked for",
-                               work.marks.empty() ? 0 : work.marks.size() - 1, rules.final_depth));
+                               work.checkpoints.empty() ? 0 : work.checkpoints.size() - 1,
+                               rules.final_depth));
     // The payload of the next block begins with the result of executing this one.
     const Hash32 names_it =
         consensus::payload_digest(chain::header_hash(block).view(), work.payload);
-    std::optional<Mark> before;
+    std::optional<Checkpoint> before;
     U256 hashes;
-    for (const Bytes& bytes : work.marks) {
-        auto mark = decoded<Mark>(bytes);
-        if (!mark) return bad("a mark is malformed");
-        if (before && !follows(rules, before, *mark))
-            return bad(fmt::format("nobody worked for block {}", mark->header.height));
-        if (!before && mark->header.height != block.number) return bad("it is of another block");
-        if (before && before->header.height == block.number && mark->header.payload != names_it)
+    for (const Bytes& bytes : work.checkpoints) {
+        auto checkpoint = decoded<Checkpoint>(bytes);
+        if (!checkpoint) return bad("a mark is malformed");
+        if (before && !follows(rules, before, *checkpoint))
+            return bad(fmt::format("nobody worked for block {}", checkpoint->header.height));
+        if (!before && checkpoint->header.height != block.number)
+            return bad("it is of another block");
+        if (before && before->header.height == block.number &&
+            checkpoint->header.payload != names_it)
             return bad("it was done on top of another block");
-        if (before) hashes += mark->work - before->work;
-        before = std::move(*mark);
+        if (before) hashes += checkpoint->work - before->work;
+        before = std::move(*checkpoint);
     }
-    return chain::ProvenWork{.blocks = work.marks.size() - 1, .hashes = hashes};
+    return chain::ProvenWork{.blocks = work.checkpoints.size() - 1, .hashes = hashes};
 }
 
 }  // namespace holdfast::pow

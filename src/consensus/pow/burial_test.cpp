@@ -28,19 +28,19 @@ class BurialTest : public ::testing::Test {
         names_it.insert(names_it.end(), rest.begin(), rest.end());
 
         const Rules rules = config_for(genesis_).rules;
-        Mark mark{.header = genesis_header(rules), .work = {}, .times = {}};
+        Checkpoint checkpoint{.header = genesis_header(rules), .work = {}, .times = {}};
         Hash32 parent = rules.genesis;
         for (uint64_t height = 1; height <= 8; ++height) {
-            Mark next{.header = sealed_header(rules, parent, mark.header, 900,
-                                              height == 3 ? names_it : rest, [](Header&) {}),
-                      .work = mark.work,
-                      .times = mark.times};
+            Checkpoint next{.header = sealed_header(rules, parent, checkpoint.header, 900,
+                                                    height == 3 ? names_it : rest, [](Header&) {}),
+                            .work = checkpoint.work,
+                            .times = checkpoint.times};
             next.work += work_of(next.header.target);
-            next.times.push_back(mark.header.time_ms);
+            next.times.push_back(checkpoint.header.time_ms);
             if (next.times.size() >= median_blocks) next.times.erase(next.times.begin());
-            mark = std::move(next);
-            parent = hash_of(mark.header);
-            if (height >= 2) work_.marks.push_back(encoded(mark));
+            checkpoint = std::move(next);
+            parent = hash_of(checkpoint.header);
+            if (height >= 2) work_.checkpoints.push_back(encoded(checkpoint));
         }
     }
     void expect_refused(std::string_view expected_text) {
@@ -72,17 +72,17 @@ TEST_F(BurialTest, NorWithAnotherPayload) {
 }
 
 TEST_F(BurialTest, ItMustBeDeepEnough) {
-    work_.marks.resize(depth);
+    work_.checkpoints.resize(depth);
     expect_refused("3 are asked for");
 }
 
 TEST_F(BurialTest, AndHangTogether) {
-    work_.marks.erase(work_.marks.begin() + 2);
+    work_.checkpoints.erase(work_.checkpoints.begin() + 2);
     expect_refused("nobody worked for");
 }
 
 TEST_F(BurialTest, ItIsOfTheBlockInQuestion) {
-    work_.marks.erase(work_.marks.begin());
+    work_.checkpoints.erase(work_.checkpoints.begin());
     expect_refused("of another block");
 }
 

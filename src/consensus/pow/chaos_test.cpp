@@ -258,7 +258,8 @@ class Chaos : public consensus::Storm {
         for (auto& [id, machine] : cluster_.machines()) {
             text += fmt::format("{} chain {} final {}", id, machine.chain.size(), machine.final);
             if (!machine.chain.empty())
-                text += " " + describe(decoded<Mark>(machine.chain.back().mark)->header);
+                text +=
+                    " " + describe(decoded<Checkpoint>(machine.chain.back().checkpoint)->header);
             if (machine.engine) {
                 for (const auto& [name, value] : machine.engine->probe())
                     text += fmt::format(" {}={}", name, value);

@@ -155,7 +155,7 @@ void Core::deliver(Block& block) {
         consensus::Deliver{.position = block.height(),
                            .payload = block.payload,
                            .origin = {.proposer = block.header.miner, .epoch = 0, .view = 0},
-                           .mark = encoded(tree_.mark_of(block))});
+                           .checkpoint = encoded(tree_.checkpoint_of(block))});
     delivered_ = &block;
     delivered_at_ = now_;
 }

@@ -100,11 +100,11 @@ void Core::on_durable(consensus::Token token) {
     }
 }
 
-// The ledger now stands where the mark says, by other means than these blocks: that is a fact,
-// whatever this engine would have chosen. The host has checked that each fetched block follows the
-// one before. Here, the marks since the final one are checked again.
+// The ledger now stands where the checkpoint says, by other means than these blocks: that is a
+// fact, whatever this engine would have chosen. The host has checked that each fetched block
+// follows the one before. Here, the checkpoints since the final one are checked again.
 void Core::on_synced(const consensus::Synced& synced) {
-    auto stored = recall_store(config_.rules, synced.position, synced.mark, synced.earlier,
+    auto stored = recall_store(config_.rules, synced.position, synced.checkpoint, synced.earlier,
                                config_.headers_max);
     CHECK(stored, "the host stored blocks whose marks it had not checked");
     catch_up_again_at_.reset();
@@ -219,9 +219,10 @@ std::string Core::note() const {
     return journal_note_;
 }
 
-std::optional<consensus::Proven> Core::prove(ByteView parent, ByteView mark) const {
-    const auto before = parent.empty() ? Result<Mark>(Mark{}) : decoded<Mark>(parent);
-    const auto next = decoded<Mark>(mark);
+std::optional<consensus::Proven> Core::prove(ByteView parent, ByteView checkpoint) const {
+    const auto before =
+        parent.empty() ? Result<Checkpoint>(Checkpoint{}) : decoded<Checkpoint>(parent);
+    const auto next = decoded<Checkpoint>(checkpoint);
     if (!before || !next) return std::nullopt;
     if (!follows(config_.rules, parent.empty() ? std::nullopt : std::optional(*before), *next))
         return std::nullopt;

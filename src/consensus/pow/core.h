@@ -20,7 +20,7 @@ class Core final : public consensus::Engine {
     [[nodiscard]] NodeId leader() const override { return NodeId{}; }
     [[nodiscard]] consensus::Probe probe() const override;
     [[nodiscard]] std::optional<consensus::Proven> prove(ByteView parent,
-                                                         ByteView mark) const override;
+                                                         ByteView checkpoint) const override;
     [[nodiscard]] std::vector<std::string> broken_invariants() const;  // invariants.cpp
     [[nodiscard]] const Tree& tree() const { return tree_; }
     [[nodiscard]] const Block& delivered() const { return *delivered_; }

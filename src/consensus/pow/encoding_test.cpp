@@ -1,4 +1,4 @@
-// Headers, marks, messages and records: decoding reverses encoding, and refuses all else.
+// Headers, checkpoints, messages and records: decoding reverses encoding, and refuses all else.
 #include <gtest/gtest.h>
 
 #include "consensus/pow/records.h"
@@ -16,8 +16,8 @@ struct Frame {
 Buffer encode(Frame, const Message& message) {
     return encode(message);
 }
-Buffer encode(Frame, const Mark& mark) {
-    return make_buffer(encoded(mark));
+Buffer encode(Frame, const Checkpoint& checkpoint) {
+    return make_buffer(encoded(checkpoint));
 }
 template <class Body>
 struct Framed {
@@ -93,32 +93,33 @@ TEST(Encoding, HashIsSha256Twice) {
 TEST(Encoding, MarksComeBackUnchangedAndFollowEachOther) {
     const Rules rules = test_rules();
     const Chain chain(14);
-    std::optional<Mark> before;
+    std::optional<Checkpoint> before;
     for (size_t height = 1; height <= 14; ++height) {
-        const Mark mark = chain.mark(height);
-        EXPECT_EQ(decoded<Mark>(encoded(mark)), mark);
-        EXPECT_TRUE(follows(rules, before, mark)) << height;
-        EXPECT_EQ(mark.times.size(), std::min<size_t>(height, median_blocks - 1));
-        Mark wrong = mark;
+        const Checkpoint checkpoint = chain.checkpoint(height);
+        EXPECT_EQ(decoded<Checkpoint>(encoded(checkpoint)), checkpoint);
+        EXPECT_TRUE(follows(rules, before, checkpoint)) << height;
+        EXPECT_EQ(checkpoint.times.size(), std::min<size_t>(height, median_blocks - 1));
+        Checkpoint wrong = checkpoint;
         wrong.work += 1;
         EXPECT_FALSE(follows(rules, before, wrong)) << "work that was not done";
-        wrong = mark;
+        wrong = checkpoint;
         ++wrong.times.back();
         EXPECT_FALSE(follows(rules, before, wrong));
-        EXPECT_EQ(follows(rules, std::nullopt, mark), height == 1);
-        before = mark;
+        EXPECT_EQ(follows(rules, std::nullopt, checkpoint), height == 1);
+        before = checkpoint;
     }
 }
 
 TEST(Encoding, AMarkWithoutWorkIsNone) {
     const Chain chain(2);
-    Mark mark = chain.mark(2);
-    mark.header.nonce = chain.wrong_nonce(2);
-    EXPECT_FALSE(decoded<Mark>(encoded(mark)).has_value());
-    mark = chain.mark(2);
-    mark.times.pop_back();
-    EXPECT_FALSE(decoded<Mark>(encoded(mark)).has_value()) << "the times of its past are missing";
-    EXPECT_FALSE(decoded<Mark>({}).has_value());
+    Checkpoint checkpoint = chain.checkpoint(2);
+    checkpoint.header.nonce = chain.wrong_nonce(2);
+    EXPECT_FALSE(decoded<Checkpoint>(encoded(checkpoint)).has_value());
+    checkpoint = chain.checkpoint(2);
+    checkpoint.times.pop_back();
+    EXPECT_FALSE(decoded<Checkpoint>(encoded(checkpoint)).has_value())
+        << "the times of its past are missing";
+    EXPECT_FALSE(decoded<Checkpoint>({}).has_value());
 }
 
 TEST(Encoding, RecordsComeBackUnchangedAndProveThemselves) {
@@ -144,13 +145,13 @@ TEST(Encoding, RecordsComeBackUnchangedAndProveThemselves) {
     EXPECT_FALSE(decode_record(Bytes{2}).has_value());
 }
 
-// Changed bytes of a mark are refused, or encode another mark.
+// Changed bytes of a checkpoint are refused, or encode another checkpoint.
 TEST(Encoding, FlippedMarksAreRefusedOrAnother) {
     const Chain chain(12);
-    std::vector<Mark> marks;
-    for (size_t height = 1; height <= 12; ++height) marks.push_back(chain.mark(height));
+    std::vector<Checkpoint> checkpoints;
+    for (size_t height = 1; height <= 12; ++height) checkpoints.push_back(chain.checkpoint(height));
     consensus::expect_flips_refused_or_another(
-        Frame{}, marks, [](ByteView bytes) { return framed(decoded<Mark>(bytes)); });
+        Frame{}, checkpoints, [](ByteView bytes) { return framed(decoded<Checkpoint>(bytes)); });
 }
 
 }  // namespace

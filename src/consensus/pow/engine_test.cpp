@@ -248,9 +248,9 @@ TEST(Engine, FirstSeenOnTiesAlsoAfterARestart) {
 // A store whose chain is longer than what it could go back to, without any journal.
 TEST(Engine, BeginsFromTheStoreAlone) {
     const Chain chain(20);
-    Base base{.applied = Height(20), .mark = encoded(chain.mark(20)), .members = {}};
+    Base base{.applied = Height(20), .checkpoint = encoded(chain.checkpoint(20)), .members = {}};
     for (size_t height = 12; height < 20; ++height)
-        base.earlier.push_back(encoded(chain.mark(height)));
+        base.earlier.push_back(encoded(chain.checkpoint(height)));
     Node node({}, JournalHealth::lost, base);
     EXPECT_EQ(node.delivered(), 20U);
     EXPECT_EQ(node.probe("root"), 12U);
@@ -269,8 +269,8 @@ TEST(Engine, BeginsFromTheStoreAlone) {
 
 TEST(EngineDeathTest, AnotherChainsStoreIsRefused) {
     const Chain chain(3);
-    Base base{.applied = Height(3), .mark = encoded(chain.mark(3)), .members = {}};
-    base.earlier.push_back(encoded(chain.mark(1)));
+    Base base{.applied = Height(3), .checkpoint = encoded(chain.checkpoint(3)), .members = {}};
+    base.earlier.push_back(encoded(chain.checkpoint(1)));
     EXPECT_DEATH(Node({}, JournalHealth::intact, base), "none of this chain's");
 }
 

@@ -114,19 +114,20 @@ void Judge::look(const std::map<NodeId, consensus::Machine>& machines) {
             if (text_of(*record->payload).starts_with("bad")) headers_.at(hash).is_bad = true;
         }
         // Each ledger must be a path in the tree, and name the origin of its blocks.
-        const Bytes tip = machine.chain.empty() ? Bytes{} : machine.chain.back().mark;
+        const Bytes tip = machine.chain.empty() ? Bytes{} : machine.chain.back().checkpoint;
         if (std::exchange(stands_on_[id], tip) == tip) continue;
         Hash32 before = rules_.genesis;
         for (const consensus::Block& block : machine.chain) {
-            const auto mark = decoded<Mark>(block.mark);
-            if (!mark) return problem("a ledger has a block without a mark");
-            const Known* known = learn(mark->header);
+            const auto checkpoint = decoded<Checkpoint>(block.checkpoint);
+            if (!checkpoint) return problem("a ledger has a block without a mark");
+            const Known* known = learn(checkpoint->header);
             if (known == nullptr) return;
-            const bool fits = mark->header.parent == before && mark->work == known->work &&
-                              mark->header.payload == consensus::payload_digest(*block.payload) &&
-                              block.origin.proposer == mark->header.miner;
+            const bool fits =
+                checkpoint->header.parent == before && checkpoint->work == known->work &&
+                checkpoint->header.payload == consensus::payload_digest(*block.payload) &&
+                block.origin.proposer == checkpoint->header.miner;
             if (!fits) problem(fmt::format("the ledger of {} is no path in the tree", id));
-            before = hash_of(mark->header);
+            before = hash_of(checkpoint->header);
         }
     }
 }
@@ -146,14 +147,14 @@ void Judge::expect_most_work(NodeId id, const consensus::Machine& machine, WallM
     std::set<Hash32> here{rules_.genesis};
     std::map<Height, std::vector<Hash32>> held;
     for (const consensus::Block& block : machine.chain)
-        here.insert(hash_of(decoded<Mark>(block.mark)->header));
+        here.insert(hash_of(decoded<Checkpoint>(block.checkpoint)->header));
     for (const auto& stored : machine.journal) {
         const auto record = decode_record(*stored.bytes);
         if (record && record->header)
             held[record->header->height].push_back(hash_of(*record->header));
     }
     const U256 work =
-        machine.chain.empty() ? U256{} : decoded<Mark>(machine.chain.back().mark)->work;
+        machine.chain.empty() ? U256{} : decoded<Checkpoint>(machine.chain.back().checkpoint)->work;
     for (const auto& [height, hashes] : held) {
         for (const Hash32& hash : hashes) {
             const Known& known = headers_.at(hash);
@@ -169,7 +170,8 @@ void Judge::expect_most_work(NodeId id, const consensus::Machine& machine, WallM
 
 size_t Judge::divergence(const consensus::Machine& one, const consensus::Machine& other) {
     size_t common = std::min(one.chain.size(), other.chain.size());
-    while (common > 0 && one.chain[common - 1].mark != other.chain[common - 1].mark) --common;
+    while (common > 0 && one.chain[common - 1].checkpoint != other.chain[common - 1].checkpoint)
+        --common;
     return one.chain.size() - common;
 }
 

@@ -9,37 +9,37 @@ namespace {
 constexpr uint8_t without_block = 0;
 constexpr uint8_t with_block = 1;
 
-std::optional<Mark> mark_of_chain(const Rules& rules, ByteView bytes) {
-    auto mark = decoded<Mark>(bytes);
-    if (!mark || mark->header.target > rules.target_max) return std::nullopt;
-    return *mark;
+std::optional<Checkpoint> checkpoint_of_chain(const Rules& rules, ByteView bytes) {
+    auto checkpoint = decoded<Checkpoint>(bytes);
+    if (!checkpoint || checkpoint->header.target > rules.target_max) return std::nullopt;
+    return *checkpoint;
 }
 
 }  // namespace
 
-std::optional<Recalled> recall_store(const Rules& rules, Height applied, const Bytes& mark,
+std::optional<Recalled> recall_store(const Rules& rules, Height applied, const Bytes& checkpoint,
                                      const std::vector<Bytes>& earlier, size_t headers_max) {
-    std::vector<Mark> marks;
+    std::vector<Checkpoint> checkpoints;
     // More do not help: only after a standstill is the part that is not final so long.
     const size_t kept = headers_max - headers_max / 4;
     const size_t skipped = earlier.size() - std::min(earlier.size(), kept);
     for (size_t i = skipped; i < earlier.size(); ++i) {
-        auto one = mark_of_chain(rules, earlier[i]);
+        auto one = checkpoint_of_chain(rules, earlier[i]);
         if (!one) return std::nullopt;
-        marks.push_back(std::move(*one));
+        checkpoints.push_back(std::move(*one));
     }
     if (applied == Height{})
         return Recalled{
             .tree = Tree(rules, std::nullopt, headers_max), .applied = rules.genesis, .last = {}};
-    auto newest = mark_of_chain(rules, mark);
+    auto newest = checkpoint_of_chain(rules, checkpoint);
     if (!newest || newest->header.height != applied) return std::nullopt;
     const Hash32 tip = hash_of(newest->header);
-    marks.push_back(std::move(*newest));
-    const bool from_genesis = marks.front().header.height == Height(1);
-    Tree tree(rules, from_genesis ? std::nullopt : std::optional(marks.front()), headers_max);
-    for (size_t i = from_genesis ? 0 : 1; i < marks.size(); ++i) {
-        const Tree::Addition addition = tree.add(marks[i].header);
-        if (addition.what != Tree::Added::fresh || addition.block->work != marks[i].work)
+    checkpoints.push_back(std::move(*newest));
+    const bool from_genesis = checkpoints.front().header.height == Height(1);
+    Tree tree(rules, from_genesis ? std::nullopt : std::optional(checkpoints.front()), headers_max);
+    for (size_t i = from_genesis ? 0 : 1; i < checkpoints.size(); ++i) {
+        const Tree::Addition addition = tree.add(checkpoints[i].header);
+        if (addition.what != Tree::Added::fresh || addition.block->work != checkpoints[i].work)
             return std::nullopt;
         addition.block->validity = Validity::good;
         tree.settle(*addition.block);
@@ -77,7 +77,7 @@ Result<Record> decode_record(ByteView bytes) {
 std::optional<Recalled> recall(const Rules& rules, const consensus::Base& base,
                                const std::vector<consensus::JournalRecord>& records,
                                size_t headers_max) {
-    auto kept = recall_store(rules, base.applied, base.mark, base.earlier, headers_max);
+    auto kept = recall_store(rules, base.applied, base.checkpoint, base.earlier, headers_max);
     if (!kept) return std::nullopt;
     Recalled recalled = std::move(*kept);
     std::vector<std::pair<Record, consensus::Token>> blocks;

@@ -25,10 +25,10 @@ struct Recalled {
     consensus::Token last;  ///< 0 if the journal is empty, or was not used
 };
 
-/// The store's chain as a tree, starting at the oldest mark or at genesis. All its blocks count as
-/// good. Null if the marks are of another chain, or do not follow each other: then no block can
-/// follow them.
-std::optional<Recalled> recall_store(const Rules& rules, Height applied, const Bytes& mark,
+/// The store's chain as a tree, starting at the oldest checkpoint or at genesis. All its blocks
+/// count as good. Null if the checkpoints are of another chain, or do not follow each other: then
+/// no block can follow them.
+std::optional<Recalled> recall_store(const Rules& rules, Height applied, const Bytes& checkpoint,
                                      const std::vector<Bytes>& earlier, size_t headers_max);
 
 /// Null as above.

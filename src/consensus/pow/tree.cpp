@@ -20,7 +20,7 @@ std::vector<Block*> branch_from(Block& block) {
 
 }  // namespace
 
-Tree::Tree(const Rules& rules, const std::optional<Mark>& root, size_t headers_max)
+Tree::Tree(const Rules& rules, const std::optional<Checkpoint>& root, size_t headers_max)
     : rules_(rules), headers_max_(headers_max) {
     Block block;
     block.header = root ? root->header : genesis_header(rules);
@@ -112,7 +112,7 @@ void Tree::part(Block& block, const U256& work) {
 void Tree::move_root(Block& block) {
     if (&block == root_) return;
     CHECK(is_in_past(*root_, block) && is_in_past(block, *final_), "the root is below final");
-    times_ = mark_of(block).times;
+    times_ = checkpoint_of(block).times;
     std::vector<Block*> all{root_};
     for (size_t i = 0; i < all.size(); ++i)
         for (Block* child : all[i]->children)
@@ -178,10 +178,10 @@ std::vector<WallMillis> Tree::times_upto(const Block& block) const {
     return times;
 }
 
-Mark Tree::mark_of(const Block& block) const {
-    Mark mark{.header = block.header, .work = block.work, .times = times_upto(block)};
-    mark.times.pop_back();
-    return mark;
+Checkpoint Tree::checkpoint_of(const Block& block) const {
+    Checkpoint checkpoint{.header = block.header, .work = block.work, .times = times_upto(block)};
+    checkpoint.times.pop_back();
+    return checkpoint;
 }
 
 std::vector<Hash32> Tree::locator(const Block& block) const {

@@ -48,8 +48,8 @@ class Tree {
         HeaderError error = HeaderError::none;  ///< if invalid
     };
 
-    /// Starts with the block of the mark, or with genesis. It counts as good.
-    Tree(const Rules& rules, const std::optional<Mark>& root, size_t headers_max);
+    /// Starts with the block of the checkpoint, or with genesis. It counts as good.
+    Tree(const Rules& rules, const std::optional<Checkpoint>& root, size_t headers_max);
 
     /// Checks the header against its ancestors. `bad_parent`: it follows a bad block. If there is
     /// no room, the lightest end of a branch is dropped, even with its body, but never `kept`.
@@ -89,7 +89,7 @@ class Tree {
 
     /// The times of the block and of up to ten before it, oldest first.
     [[nodiscard]] std::vector<WallMillis> times_upto(const Block& block) const;
-    [[nodiscard]] Mark mark_of(const Block& block) const;
+    [[nodiscard]] Checkpoint checkpoint_of(const Block& block) const;
     /// Hashes from the block back to the root, with growing gaps: a node on another branch finds
     /// where it forked off. [Bitcoin, CBlockLocator]
     [[nodiscard]] std::vector<Hash32> locator(const Block& block) const;

@@ -67,14 +67,14 @@ TEST(Tree, MedianOfElevenAcrossTheRoot) {
     EXPECT_EQ(median_of(times), 25'000);
     EXPECT_EQ(median_of({5, 1, 3}), 3);
     EXPECT_EQ(median_of({7}), 7);
-    const Mark mark = tree.mark_of(*tree.find(chain.hash(30)));
-    EXPECT_EQ(mark, chain.mark(30));
-    Tree later(test_rules(), mark, headers_max);
+    const Checkpoint checkpoint = tree.checkpoint_of(*tree.find(chain.hash(30)));
+    EXPECT_EQ(checkpoint, chain.checkpoint(30));
+    Tree later(test_rules(), checkpoint, headers_max);
     EXPECT_EQ(later.times_upto(later.root()), times);
     tree.make_final(*tree.find(chain.hash(28)), 0);
     tree.move_root(*tree.find(chain.hash(28)));
     EXPECT_EQ(tree.times_upto(*tree.find(chain.hash(30))), times);
-    EXPECT_EQ(tree.mark_of(*tree.find(chain.hash(30))), mark);
+    EXPECT_EQ(tree.checkpoint_of(*tree.find(chain.hash(30))), checkpoint);
     EXPECT_EQ(tree.size(), 3U);
 }
 
@@ -88,7 +88,7 @@ TEST(Tree, WorkAndNotLength) {
     const auto any = [](const Block&) { return true; };
     EXPECT_LT(tree.find(easy.hash(42))->work, tree.find(hard.hash(40))->work);
     EXPECT_EQ(tree.heaviest({}, any, &Block::seen)->hash, hard.hash(40));
-    EXPECT_EQ(tree.find(hard.hash(40))->work, hard.mark(40).work);
+    EXPECT_EQ(tree.find(hard.hash(40))->work, hard.checkpoint(40).work);
 }
 
 // W2: of equal chains the first, whatever their hashes are.

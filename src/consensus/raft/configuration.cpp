@@ -1,4 +1,4 @@
-// Configurations and marks: look-up.
+// Configurations and checkpoints: look-up.
 #include "consensus/raft/configuration.h"
 
 namespace holdfast::raft {
@@ -24,8 +24,8 @@ Configuration Configuration::founding(const consensus::Members& members) {
             .outgoing = {}};
 }
 
-Mark mark_of(const consensus::Base& base) {
-    if (auto mark = decoded<Mark>(base.mark)) return *mark;
+Checkpoint checkpoint_of(const consensus::Base& base) {
+    if (auto checkpoint = decoded<Checkpoint>(base.checkpoint)) return *checkpoint;
     return {.index = Index{},
             .term = Term{},
             .position = base.applied,

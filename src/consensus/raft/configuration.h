@@ -53,18 +53,18 @@ void fields(auto& codec, Like<Change> auto& it) {
 }
 
 /// A place in the log, and the configuration there: stored with each block, and the start of a log.
-struct Mark {
+struct Checkpoint {
     Index index;
     Term term;
     Height position;  ///< of the last payload at or before `index`
     Configuration configuration;
-    bool operator==(const Mark&) const = default;
+    bool operator==(const Checkpoint&) const = default;
 };
 
-void fields(auto& codec, Like<Mark> auto& it) {
+void fields(auto& codec, Like<Checkpoint> auto& it) {
     codec(it.index, it.term, it.position, it.configuration);
 }
-/// Without a mark, the log starts there with the present voters.
-Mark mark_of(const consensus::Base& base);
+/// Without a checkpoint, the log starts there with the present voters.
+Checkpoint checkpoint_of(const consensus::Base& base);
 
 }  // namespace holdfast::raft

@@ -15,8 +15,8 @@ Core::Core(const Config& config, const consensus::Base& base, Recalled recalled,
       hard_state_(recalled.hard_state),
       out_(self_, recalled.last, base.applied) {
     CHECK(config.payload_bytes_max <= entry_bytes_max, "a payload must fit into an entry");
-    // Without a mark the store is at genesis, which may be far before the log's start.
-    delivered_ = decoded<Mark>(base.mark).value_or(Mark{}).index;
+    // Without a checkpoint the store is at genesis, which may be far before the log's start.
+    delivered_ = decoded<Checkpoint>(base.checkpoint).value_or(Checkpoint{}).index;
     commit_ = std::max(log_.start().index, delivered_);
     // Execute the block that decided on a membership even before there is a leader: without it,
     // this node would not know which members it needs to elect one.
@@ -134,26 +134,28 @@ void Core::on_payload(const consensus::PayloadReady& ready) {
     append_own(EntryKind::payload, ready.payload, ready.notice_delay);
 }
 
-// The ledger now stands where the mark says, by other means than this log. [Raft §7]
+// The ledger now stands where the checkpoint says, by other means than this log. [Raft §7]
 void Core::on_synced(const consensus::Synced& synced) {
     learn_members(synced.members);
-    auto mark = decoded<Mark>(synced.mark);
+    auto checkpoint = decoded<Checkpoint>(synced.checkpoint);
     // Only forward: what was delivered is never rolled back, however late a sync reports.
-    if (!mark || mark->position != synced.position || mark->index <= delivered_) return;
-    const bool inside = mark->index >= log_.start().index;
-    const bool fits = log_.term_at(mark->index) == mark->term;
-    if (inside && !fits && mark->index <= commit_) {
+    if (!checkpoint || checkpoint->position != synced.position || checkpoint->index <= delivered_)
+        return;
+    const bool inside = checkpoint->index >= log_.start().index;
+    const bool fits = log_.term_at(checkpoint->index) == checkpoint->term;
+    if (inside && !fits && checkpoint->index <= commit_) {
         self_.note =
             "a synced block contradicts the committed log: compare this ledger with its peers";
         return;
     }
-    delivered_ = mark->index;
+    delivered_ = checkpoint->index;
     out_.on_synced(synced.position);
     if (inside && !fits) {
-        // What this log holds beyond its end, or in contradiction to the mark, was never committed.
+        // What this log holds beyond its end, or in contradiction to the checkpoint, was never
+        // committed.
         become_follower(hard_state_.term, self_.leader == self_.id ? NodeId{} : self_.leader);
-        log_.reset(*mark, out_.next_token);
-        start_changed_ = std::move(*mark);
+        log_.reset(*checkpoint, out_.next_token);
+        start_changed_ = std::move(*checkpoint);
     }
     commit_ = std::max(commit_, delivered_);
     deliver();

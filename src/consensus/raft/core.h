@@ -145,7 +145,7 @@ class Core final : public consensus::Engine {
 
     consensus::Outbox out_;
     // what this step writes
-    std::optional<Mark> start_changed_;
+    std::optional<Checkpoint> start_changed_;
     std::optional<Index> first_appended_;
 
     consensus::ReadQueue reads_{

@@ -1,4 +1,4 @@
-// Messages, marks, configurations and journal records: decoding returns what was encoded, and
+// Messages, checkpoints, configurations and journal records: decoding returns what was encoded, and
 // refuses everything else.
 #include <gtest/gtest.h>
 
@@ -88,21 +88,21 @@ TEST(Encoding, ConfigurationsAreAscendingAndNotEmpty) {
 }
 
 TEST(Encoding, MarksComeBackUnchanged) {
-    const Mark mark{.index = Index(5),
-                    .term = Term(2),
-                    .position = Height(3),
-                    .configuration = some_configuration()};
-    EXPECT_EQ(*decoded<Mark>(encoded(mark)), mark);
-    Bytes bytes = encoded(mark);
+    const Checkpoint checkpoint{.index = Index(5),
+                                .term = Term(2),
+                                .position = Height(3),
+                                .configuration = some_configuration()};
+    EXPECT_EQ(*decoded<Checkpoint>(encoded(checkpoint)), checkpoint);
+    Bytes bytes = encoded(checkpoint);
     bytes.pop_back();
-    EXPECT_FALSE(decoded<Mark>(bytes).has_value());
+    EXPECT_FALSE(decoded<Checkpoint>(bytes).has_value());
 }
 
 TEST(Encoding, RecordsComeBackUnchanged) {
-    const Mark mark{.index = Index(5),
-                    .term = Term(2),
-                    .position = Height(3),
-                    .configuration = some_configuration()};
+    const Checkpoint checkpoint{.index = Index(5),
+                                .term = Term(2),
+                                .position = Height(3),
+                                .configuration = some_configuration()};
     const HardState hard_state{.term = Term(4),
                                .vote = NodeId(2),
                                .boot = 3,
@@ -110,7 +110,7 @@ TEST(Encoding, RecordsComeBackUnchanged) {
     for (int parts = 1; parts < 8; ++parts) {
         Record record;
         if ((parts & 1) != 0) record.hard_state = hard_state;
-        if ((parts & 2) != 0) record.start = mark;
+        if ((parts & 2) != 0) record.start = checkpoint;
         if ((parts & 4) != 0) {
             record.first = Index(6);
             record.entries = some_append().entries;

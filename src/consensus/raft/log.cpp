@@ -27,7 +27,7 @@ const Entry& Log::at(Index index) const {
     return slot(index).entry;
 }
 
-Mark Log::mark_at(Index index) const {
+Checkpoint Log::checkpoint_at(Index index) const {
     return {index, term_of(index), position_at(index), configuration_at(index)};
 }
 
@@ -87,7 +87,7 @@ void Log::truncate(Index from) {
     durable_index_ = std::min(durable_index_, last_index());
 }
 
-void Log::drop_through(Mark start) {
+void Log::drop_through(Checkpoint start) {
     CHECK(start.index >= start_.index && start.index <= last_index(), "a start outside the log");
     entries_.erase(entries_.begin(),
                    entries_.begin() + static_cast<std::ptrdiff_t>(start.index - start_.index));
@@ -95,7 +95,7 @@ void Log::drop_through(Mark start) {
     start_ = std::move(start);
 }
 
-void Log::reset(Mark start, consensus::Token token) {
+void Log::reset(Checkpoint start, consensus::Token token) {
     entries_.clear();
     changes_.clear();
     start_ = std::move(start);

@@ -1,5 +1,6 @@
-// The log in memory: a start mark, the entries after it, and which of them are on disk. [Raft §5.3]
-// It makes no promises itself, and refuses gaps. Messages and the ledger share the payload bytes.
+// The log in memory: a start checkpoint, the entries after it, and which of them are on disk. [Raft
+// §5.3] It makes no promises itself, and refuses gaps. Messages and the ledger share the payload
+// bytes.
 #pragma once
 
 #include <deque>
@@ -31,9 +32,9 @@ struct Entry {
 
 class Log {
   public:
-    explicit Log(Mark start) : start_(std::move(start)) {}
+    explicit Log(Checkpoint start) : start_(std::move(start)) {}
 
-    [[nodiscard]] const Mark& start() const { return start_; }
+    [[nodiscard]] const Checkpoint& start() const { return start_; }
     [[nodiscard]] Index last_index() const { return start_.index + entries_.size(); }
     [[nodiscard]] EntryId last() const { return {term_of(last_index()), last_index()}; }
     [[nodiscard]] Height last_position() const { return position_at(last_index()); }
@@ -43,7 +44,7 @@ class Log {
     [[nodiscard]] Height position_at(Index index) const;
     /// `index` must be inside (start, last].
     [[nodiscard]] const Entry& at(Index index) const;
-    [[nodiscard]] Mark mark_at(Index index) const;
+    [[nodiscard]] Checkpoint checkpoint_at(Index index) const;
     /// The last entry at or before `index` with a term up to `term`; the start if there is none.
     [[nodiscard]] EntryId last_not_above(Index index, Term term) const;
 
@@ -60,10 +61,10 @@ class Log {
     void append(Entry entry, consensus::Token token);
     /// Removes `from` and everything after it.
     void truncate(Index from);
-    /// Moves the start up to a mark inside the log; later entries stay.
-    void drop_through(Mark start);
+    /// Moves the start up to a checkpoint inside the log; later entries stay.
+    void drop_through(Checkpoint start);
     /// Forgets all entries: the log now starts at `start`, which is on disk once `token` is.
-    void reset(Mark start, consensus::Token token);
+    void reset(Checkpoint start, consensus::Token token);
 
     void on_durable(consensus::Token token);
     /// Everything up to here survives a crash.
@@ -83,7 +84,7 @@ class Log {
     [[nodiscard]] const Slot& slot(Index index) const;
     [[nodiscard]] const Configuration& configuration_at(Index index) const;
 
-    Mark start_;
+    Checkpoint start_;
     std::deque<Slot> entries_;
     struct Held {
         Index at;

@@ -9,7 +9,7 @@ std::unique_ptr<consensus::Engine> restore(const Config& config, const consensus
                                            const std::vector<consensus::JournalRecord>& records,
                                            consensus::JournalHealth health, Instant now,
                                            consensus::Effects& out) {
-    const Mark applied = mark_of(base);
+    const Checkpoint applied = checkpoint_of(base);
     consensus::ThisNode self(config.self, config.incarnation, health, base.members);
     Recalled recalled{.hard_state = {}, .log = Log(applied), .log_was_reset = true};
     self.read_journal(

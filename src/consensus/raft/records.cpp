@@ -12,15 +12,15 @@ constexpr uint8_t has_entries = 4;
 /// entries can be unknown (`start_known_` is false) until a start inside them is read.
 class Replay {
   public:
-    explicit Replay(const Mark& genesis) : log_(genesis) {}
+    explicit Replay(const Checkpoint& genesis) : log_(genesis) {}
 
-    void on_start(const Mark& mark);
+    void on_start(const Checkpoint& checkpoint);
     bool on_entries(Index first, const std::vector<Entry>& entries, consensus::Token token);
-    Result<Recalled> finish(const Mark& applied, const HardState& hard_state,
+    Result<Recalled> finish(const Checkpoint& applied, const HardState& hard_state,
                             consensus::Token last) &&;
 
   private:
-    void reset(Mark start, bool known, consensus::Token token) {
+    void reset(Checkpoint start, bool known, consensus::Token token) {
         log_.reset(std::move(start), token);
         start_known_ = known;
     }
@@ -28,18 +28,18 @@ class Replay {
     bool start_known_ = true;
 };
 
-void Replay::on_start(const Mark& mark) {
+void Replay::on_start(const Checkpoint& checkpoint) {
     // An older start: the entries right after it are gone, and only later ones are left.
-    if (mark.index < log_.start().index) return;
-    // A mark at the place right before the first remaining entry must be its predecessor.
-    const bool precedes = !start_known_ && mark.index == log_.start().index;
-    const bool inside = precedes || log_.term_at(mark.index) == mark.term;
-    // Keep entries from before the mark while their own start is known: the store may not have them
-    // yet. The mark replaces a log that contradicts or lacks it. [Raft §7]
+    if (checkpoint.index < log_.start().index) return;
+    // A checkpoint at the place right before the first remaining entry must be its predecessor.
+    const bool precedes = !start_known_ && checkpoint.index == log_.start().index;
+    const bool inside = precedes || log_.term_at(checkpoint.index) == checkpoint.term;
+    // Keep entries from before the checkpoint while their own start is known: the store may not
+    // have them yet. The checkpoint replaces a log that contradicts or lacks it. [Raft §7]
     if (!inside) {
-        reset(mark, true, {});
+        reset(checkpoint, true, {});
     } else if (!start_known_) {
-        log_.drop_through(mark);
+        log_.drop_through(checkpoint);
         start_known_ = true;
     }
 }
@@ -52,14 +52,14 @@ bool Replay::on_entries(Index first, const std::vector<Entry>& entries, consensu
         // them were dropped.
         const bool in_midst = log_.last_index() > log_.start().index;
         if (start_known_ && (in_midst || !gap)) return false;
-        Mark unknown = log_.start();
+        Checkpoint unknown = log_.start();
         unknown.index = first.previous();
         reset(std::move(unknown), false, {});
     }
     if (log_.last_index() == Index{} && start_known_) {
         // The store has grown since the founding: derive the founding position from the first
         // entry.
-        Mark genesis = log_.start();
+        Checkpoint genesis = log_.start();
         genesis.position = entries.front().position;
         if (entries.front().kind == EntryKind::payload)
             genesis.position = genesis.position.previous();
@@ -70,7 +70,7 @@ bool Replay::on_entries(Index first, const std::vector<Entry>& entries, consensu
     return true;
 }
 
-Result<Recalled> Replay::finish(const Mark& applied, const HardState& hard_state,
+Result<Recalled> Replay::finish(const Checkpoint& applied, const HardState& hard_state,
                                 consensus::Token last) && {
     if (!start_known_ && applied.index < log_.start().index)
         return fail(codec_errc::bad_value,
@@ -129,8 +129,9 @@ Result<Record> decode_record(ByteView bytes) {
     return record;
 }
 
-Result<Recalled> recall(const Mark& applied, const std::vector<consensus::JournalRecord>& records) {
-    Mark genesis = applied;
+Result<Recalled> recall(const Checkpoint& applied,
+                        const std::vector<consensus::JournalRecord>& records) {
+    Checkpoint genesis = applied;
     genesis.index = Index{};
     genesis.term = Term{};
     Replay replay(genesis);

@@ -19,7 +19,7 @@ struct Record {
     std::optional<HardState> hard_state;
     /// Everything up to here is in the ledger's store, and may be missing from the journal. It
     /// replaced any log that did not contain this very entry.
-    std::optional<Mark> start;
+    std::optional<Checkpoint> start;
     Index first;  ///< of `entries`, which replace everything from there on
     std::vector<Entry> entries;
 };
@@ -35,7 +35,8 @@ struct Recalled {
     consensus::Token last;       ///< 0 if the journal is empty
 };
 
-/// `applied` is the store's mark. Errors: codec_errc, if the records do not fit together.
-Result<Recalled> recall(const Mark& applied, const std::vector<consensus::JournalRecord>& records);
+/// `applied` is the store's checkpoint. Errors: codec_errc, if the records do not fit together.
+Result<Recalled> recall(const Checkpoint& applied,
+                        const std::vector<consensus::JournalRecord>& records);
 
 }  // namespace holdfast::raft

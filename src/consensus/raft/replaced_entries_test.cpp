@@ -12,7 +12,7 @@ TEST(ReplacedEntries, AreDurableOnlyWithTheirOwnWrite) {
     using consensus::Token;
     for (uint64_t seed = 1; seed <= 200; ++seed) {
         Random random(seed);
-        Log log(Mark{});
+        Log log(Checkpoint{});
         std::vector<Token> written{Token{}};  // by index: the write that holds it
         Token last, synced;
         for (int step = 0; step < 60; ++step) {

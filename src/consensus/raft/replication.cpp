@@ -298,7 +298,7 @@ void Core::deliver() {
             {.position = entry.position,
              .payload = entry.data,
              .origin = {.proposer = entry.proposer, .epoch = entry.epoch, .view = entry.term.value},
-             .mark = encoded(log_.mark_at(delivered_))});
+             .checkpoint = encoded(log_.checkpoint_at(delivered_))});
     }
     compact();
 }
@@ -318,7 +318,7 @@ void Core::compact() {
         if (cut && all - log_.bytes_through(i) <= keep) break;
     }
     if (!cut) return;
-    log_.drop_through(log_.mark_at(*cut));
+    log_.drop_through(log_.checkpoint_at(*cut));
     start_changed_ = log_.start();
     out_.forget_before(log_.oldest_token().value_or(out_.next_token));
 }

@@ -10,7 +10,7 @@ namespace holdfast::raft {
 Result<std::vector<consensus::Ordered>> salvage(const consensus::Base& base,
                                                 std::span<const consensus::JournalRecords> journals,
                                                 consensus::Gap gap) {
-    const Mark applied = mark_of(base);
+    const Checkpoint applied = checkpoint_of(base);
     Log best(applied);
     for (const consensus::JournalRecords& records : journals) {
         auto recalled = recall(applied, records);

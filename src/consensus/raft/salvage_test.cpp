@@ -11,12 +11,12 @@ using consensus::Gap;
 
 const consensus::Base base{
     .applied = Height(0),
-    .mark = {},
+    .checkpoint = {},
     .members = {.epoch = 0, .voters = {{.id = NodeId(1)}, {.id = NodeId(2)}, {.id = NodeId(3)}}}};
 
 /// A journal with an entry of this term for each letter, after entry `after`.
 consensus::JournalRecords journal(uint64_t after, uint64_t term, std::string_view letters) {
-    Record record{.start = mark_of(base), .first = Index(after + 1)};
+    Record record{.start = checkpoint_of(base), .first = Index(after + 1)};
     record.start->index = Index(after);
     record.start->term = after == 0 ? Term{} : Term(1);
     record.start->position = Height(after);

@@ -233,7 +233,7 @@ void Cluster::take_block(NodeId id, Machine& machine, const Deliver& deliver) {
     if (height != machine.chain.size() + 1)
         return problem(
             fmt::format("node {} delivered {} after {}", id, height, machine.chain.size()));
-    const Block block{deliver.payload, deliver.origin, deliver.mark};
+    const Block block{deliver.payload, deliver.origin, deliver.checkpoint};
     machine.chain.push_back(block);
     ++machine.changes;
     if (!machine.store_waits) flush(id);
@@ -248,16 +248,16 @@ void Cluster::compare(NodeId id, size_t height, const Block& block) {
     if (history_.size() < height) history_.push_back(block);
     const Block& known = history_[height - 1];
     if (*known.payload != *block.payload || known.origin != block.origin ||
-        (!family_.marks_differ && known.mark != block.mark))
+        (!family_.checkpoints_differ && known.checkpoint != block.checkpoint))
         problem(fmt::format("node {} disagrees at height {}", id, height));
 }
 
-std::vector<Bytes> Cluster::earlier_marks(const Machine& machine) const {
-    std::vector<Bytes> marks;
-    if (!family_.may_revert) return marks;
+std::vector<Bytes> Cluster::earlier_checkpoints(const Machine& machine) const {
+    std::vector<Bytes> checkpoints;
+    if (!family_.may_revert) return checkpoints;
     for (size_t i = std::max<size_t>(machine.final, 1) - 1; i + 1 < machine.chain.size(); ++i)
-        marks.push_back(machine.chain[i].mark);
-    return marks;
+        checkpoints.push_back(machine.chain[i].checkpoint);
+    return checkpoints;
 }
 
 void Cluster::roll_back(NodeId id, Machine& machine, Height above) {
@@ -358,19 +358,20 @@ void Cluster::crash(NodeId id, size_t kept) {
     // Only the engine knows the finality of blocks that the store never had.
     machine.final = std::min(machine.final, machine.chain.size());
     while (machine.final > 0 && machine.final <= history_.size() &&
-           machine.chain[machine.final - 1].mark != history_[machine.final - 1].mark)
+           machine.chain[machine.final - 1].checkpoint != history_[machine.final - 1].checkpoint)
         --machine.final;
 }
 
 void Cluster::restart(NodeId id) {
     Machine& machine = machines_.at(id);
-    Base base{.applied = Height(machine.chain.size()), .mark = {}, .members = machine.founding};
+    Base base{
+        .applied = Height(machine.chain.size()), .checkpoint = {}, .members = machine.founding};
     if (!machine.chain.empty()) {
-        base.mark = machine.chain.back().mark;
+        base.checkpoint = machine.chain.back().checkpoint;
         base.origin = machine.chain.back().origin;
         base.members = epoch_blocks() == 0 ? machine.members : members_at(base.applied);
     }
-    base.earlier = earlier_marks(machine);
+    base.earlier = earlier_checkpoints(machine);
     if (family_.may_revert) base.final = Height(machine.final);
     machine.last_token = machine.journal.empty() ? Token{} : machine.journal.back().token;
     Effects effects;
@@ -411,7 +412,7 @@ void Cluster::copy_blocks(NodeId from, NodeId to) {
         return;
     // Blocks that differ from the source's are dropped, down to the final one.
     while (family_.may_revert && machine.chain.size() > machine.final &&
-           machine.chain.back().mark != source.chain[machine.chain.size() - 1].mark)
+           machine.chain.back().checkpoint != source.chain[machine.chain.size() - 1].checkpoint)
         machine.chain.pop_back();
     for (size_t h = machine.chain.size(); h < source.chain.size(); ++h)
         machine.chain.push_back(source.chain[h]);
@@ -420,11 +421,11 @@ void Cluster::copy_blocks(NodeId from, NodeId to) {
     machine.catch_up.reset();
     if (source.members.epoch > machine.members.epoch) machine.members = source.members;
     feed(to, Synced{.position = Height(machine.chain.size()),
-                    .mark = machine.chain.back().mark,
+                    .checkpoint = machine.chain.back().checkpoint,
                     .members = epoch_blocks() == 0 ? machine.members
                                                    : members_at(Height(machine.chain.size())),
                     .origin = machine.chain.back().origin,
-                    .earlier = earlier_marks(machine)});
+                    .earlier = earlier_checkpoints(machine)});
 }
 
 void Cluster::seal(NodeId id, bool rightly) {

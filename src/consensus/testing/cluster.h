@@ -46,8 +46,8 @@ struct Family {
     std::string_view view_label = "term";
     /// Two nodes may have led one view: view and node together identify a leader.
     bool views_are_shared = false;
-    /// The proof in a mark may differ between nodes.
-    bool marks_differ = false;
+    /// The proof in a checkpoint may differ between nodes.
+    bool checkpoints_differ = false;
     /// Any node may join, blocks can be rolled back, and finality is reported later.
     bool may_revert = false;
 };
@@ -62,7 +62,7 @@ struct Packet {
 struct Block {
     Buffer payload;
     Origin origin;
-    Bytes mark;
+    Bytes checkpoint;
 };
 
 /// One machine: an engine if it is up, a disk, and a ledger that executes nothing.
@@ -168,7 +168,7 @@ class Cluster {
     void roll_back(NodeId id, Machine& machine, Height above);
     void take_final(NodeId id, Machine& machine, Height upto);
     void compare(NodeId id, size_t height, const Block& block);
-    [[nodiscard]] std::vector<Bytes> earlier_marks(const Machine& machine) const;
+    [[nodiscard]] std::vector<Bytes> earlier_checkpoints(const Machine& machine) const;
     [[nodiscard]] Verdict verdict_of(const Buffer& payload) const;
     [[nodiscard]] Neighbours neighbours_of(NodeId id) const;
     [[nodiscard]] uint64_t epoch_blocks() const;

@@ -40,7 +40,7 @@ std::string confirmed_step(const Context& context, std::optional<Height> height)
 
 std::string step(const Html& html, Reached reached, std::string_view title,
                  std::string_view detail) {
-    const std::string mark =
+    const std::string bullet =
         reached == Reached::no
             ? fmt::format(R"(<span class="ring" role="img" aria-label="{}"></span>)",
                           html.translate("explorer.step.open"))
@@ -49,7 +49,7 @@ std::string step(const Html& html, Reached reached, std::string_view title,
                        reached == Reached::yes  ? "reached"
                        : reached == Reached::no ? "open"
                                                 : "failed",
-                       mark, title, detail);
+                       bullet, title, detail);
 }
 
 std::string last_steps(const Context& context, std::optional<Height> height) {

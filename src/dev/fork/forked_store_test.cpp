@@ -90,7 +90,7 @@ class ForkedStoreTest : public ::testing::Test {
                                 .fee_recipient = {},
                                 .payload_hash = {},
                                 .origin = {},
-                                .mark = {},
+                                .checkpoint = {},
                                 .transactions = std::move(transactions)});
     }
     [[nodiscard]] ledger::Reader reader() const { return ledger::Reader(store.snapshot()); }

@@ -21,28 +21,28 @@ bool CompiledCode::is_in(ByteView code, bool allows_suffix) const {
 
 std::vector<CompiledCode::Hole> usual_holes(ByteView code) {
     // The name of the hash in CBOR, and the beginning of the hash: its type and size.
-    struct Mark {
+    struct Marker {
         std::string_view text;
         size_t hash_bytes;
     };
-    static constexpr auto marks = std::to_array<Mark>({{"\x64ipfs\x58\x22", 34},
-                                                       {"\x65"
-                                                        "bzzr1\x58\x20",
-                                                        32},
-                                                       {"\x65"
-                                                        "bzzr0\x58\x20",
-                                                        32}});
+    static constexpr auto markers = std::to_array<Marker>({{"\x64ipfs\x58\x22", 34},
+                                                           {"\x65"
+                                                            "bzzr1\x58\x20",
+                                                            32},
+                                                           {"\x65"
+                                                            "bzzr0\x58\x20",
+                                                            32}});
     std::vector<CompiledCode::Hole> holes;
     constexpr uint8_t push20 = 0x73;
     if (code.size() > Address::size_bytes && code[0] == push20 &&
         Address::from(code.subspan(1, Address::size_bytes))->is_zero())
         holes.push_back({1, Address::size_bytes});
     const std::string_view text = text_of(code);
-    for (const Mark& mark : marks)
-        for (size_t at = text.find(mark.text); at != std::string_view::npos;
-             at = text.find(mark.text, at + 1)) {
-            const size_t begin = at + mark.text.size();
-            holes.push_back({begin, std::min(mark.hash_bytes, text.size() - begin)});
+    for (const Marker& marker : markers)
+        for (size_t at = text.find(marker.text); at != std::string_view::npos;
+             at = text.find(marker.text, at + 1)) {
+            const size_t begin = at + marker.text.size();
+            holes.push_back({begin, std::min(marker.hash_bytes, text.size() - begin)});
         }
     return holes;
 }

@@ -52,7 +52,7 @@ std::string problem_of_work(const chain::Header& header, const chain::Header& pa
 
 /// The first blocks of the fork that moved the money of The DAO say so, because the chain without
 /// that fork continued as well. [EIP-779]
-bool lacks_dao_mark(const chain::Header& header, const Forks& forks) {
+bool lacks_dao_marker(const chain::Header& header, const Forks& forks) {
     constexpr uint64_t marked_blocks = 10;
     const uint64_t number = header.number.value;
     return forks.dao_fork && number >= *forks.dao_fork &&
@@ -77,7 +77,7 @@ std::string problem_of_header(const DecodedHeader& decoded, const chain::Header&
     const Fork fork = forks.at(header), before = forks.at(parent);
     if (header.timestamp <= parent.timestamp) return "is not later than the one before it";
     if (header.extra_data.size() > extra_bytes_max) return "has too much extra data";
-    if (lacks_dao_mark(header, forks)) return "lacks the mark of the fork for The DAO";
+    if (lacks_dao_marker(header, forks)) return "lacks the mark of the fork for The DAO";
     if (decoded.fields != header_fields(fork.revision))
         return fmt::format("a header of {} fields, where its fork has {}", decoded.fields,
                            header_fields(fork.revision));
@@ -140,8 +140,9 @@ Status check_ommers(const Block& block, const ledger::Reader& chain, const Forks
     const uint64_t number = block.header.number.value;
     for (uint64_t age = 1; age <= std::min(number, generations); ++age) {
         const Height height(number - age);
-        const auto mark = chain.mark(height);
-        for (const Bytes& ommer : decode_rest(mark.value_or(Bytes{})).value_or(BlockRest{}).ommers)
+        const auto stored_rest = chain.checkpoint(height);
+        for (const Bytes& ommer :
+             decode_rest(stored_rest.value_or(Bytes{})).value_or(BlockRest{}).ommers)
             known.insert(crypto::keccak256(ommer));
         ancestors.emplace(chain.block_hash(height).value_or(Hash32{}),
                           chain.header(height).value_or(chain::Header{}));

@@ -34,7 +34,7 @@ void put_block(env::Batch& batch, const Block& block,
     };
     put(BlockPart::body, records.body);
     put(BlockPart::receipts, records.receipts);
-    put(BlockPart::mark, encode_rest(block.rest));
+    put(BlockPart::checkpoint, encode_rest(block.rest));
     batch.push_back(
         {Column::meta, to_bytes(ledger::keys::head), ledger::encode_head({height, block.hash})});
 }

@@ -167,10 +167,10 @@ TEST(MinedBlocks, MoveTheMoneyOfTheDaoInOneBlock) {
     Mine mine(genesis);
     EXPECT_EQ(mine.add(mine.next().block),
               "import.wrong_header: block 1: lacks the mark of the fork for The DAO");
-    const Mine::Change mark = [](Block& block) {
+    const Mine::Change add_marker = [](Block& block) {
         block.header.extra_data = to_bytes("dao-hard-fork");
     };
-    ASSERT_EQ(mine.add(mine.next(mark).block), "");
+    ASSERT_EQ(mine.add(mine.next(add_marker).block), "");
     const auto balance = [&](const Address& address) {
         return mine.reader().account(address, Height(1)).value().balance;
     };
@@ -179,7 +179,7 @@ TEST(MinedBlocks, MoveTheMoneyOfTheDaoInOneBlock) {
     // Accounts could exist without anything then.
     EXPECT_TRUE(mine.exists(accounts.back()));
     for (uint64_t number = 2; number <= 10; ++number)
-        ASSERT_EQ(mine.add(mine.next(mark).block), "");
+        ASSERT_EQ(mine.add(mine.next(add_marker).block), "");
     EXPECT_EQ(mine.add(mine.next().block), "");
 }
 

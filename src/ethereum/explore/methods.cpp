@@ -38,8 +38,8 @@ struct ImportedBlock {
 
 std::optional<ImportedBlock> load(Service& service, const ledger::Reader& reader, Height height) {
     auto executed = service.blocks().load(reader, height);
-    const auto mark = reader.mark(height);
-    auto rest = mark ? decode_rest(*mark) : std::nullopt;
+    const auto stored_rest = reader.checkpoint(height);
+    auto rest = stored_rest ? decode_rest(*stored_rest) : std::nullopt;
     if (executed == nullptr || !rest) return std::nullopt;
     return ImportedBlock{.executed = std::move(executed), .rest = std::move(*rest)};
 }

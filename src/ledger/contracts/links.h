@@ -54,7 +54,7 @@ namespace holdfast::ledger {
 ///   moneyWith(bytes32 ledger, bytes32 asset) view returns (uint256)   ours or a third ledger's
 ///   linkOf(bytes32 ledger) view returns (uint64 engine, uint64 height, bytes32 members)
 ///                           how far it is followed; zeros if it is not known. With proof of work:
-///                           the last block that counted when it was followed, and its mark
+///                           the last block that counted when it was followed, and its checkpoint
 ///   spread(bytes decision, bytes approvals)      spreads the accounts over several ledgers: a
 ///                           Spread, and its operators' signatures of spread_text
 ///   homeOf(address account) view returns (bytes32)    zero: accounts are not spread

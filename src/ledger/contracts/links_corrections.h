@@ -27,7 +27,7 @@
 //   event Reopened(bytes32 indexed ledger, bytes32 indexed instance)
 //
 // A ledger with proof of work has neither members nor named restarts. For it, `members` and
-// `instance` are the name of the mark at `height`, and only chains through that block count.
+// `instance` are the name of the checkpoint at `height`, and only chains through that block count.
 #pragma once
 
 #include <string>

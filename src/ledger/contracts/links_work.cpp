@@ -45,12 +45,12 @@ void put_trail(LinksStore& store, const Hash32& ledger, const Trail& trail) {
         const Milestone& one = trail.milestones[i];
         put(milestone_field(i), {0, stood_s, one.height.value, one.since});
         put(field_after(milestone_field(i), 1),
-            U256::from_big_endian(one.mark.view()).value_or(U256{}));
+            U256::from_big_endian(one.checkpoint.view()).value_or(U256{}));
     }
     const Milestone& counts = trail.milestones[trail.final];
     auto link = store.link(ledger).value_or(Link{});
     link.height = counts.height;
-    link.members = counts.mark;
+    link.members = counts.checkpoint;
     store.put_link(ledger, link);
 }
 
@@ -100,8 +100,8 @@ void Trail::settle(uint64_t now) {
         }
 }
 
-Hash32 name_of_mark(const pow::Mark& mark) {
-    return crypto::sha256(encoded(mark));
+Hash32 name_of_checkpoint(const pow::Checkpoint& checkpoint) {
+    return crypto::sha256(encoded(checkpoint));
 }
 
 std::optional<Trail> read_trail(const ReadSlot& read, const Hash32& ledger) {
@@ -120,10 +120,10 @@ std::optional<Trail> read_trail(const ReadSlot& read, const Hash32& ledger) {
     const uint64_t stood_s = standstill_s(read);
     for (size_t i = 0; i < second.limbs[1]; ++i) {
         const U256 place = read(work_slot(ledger, milestone_field(i)));
-        const U256 mark = read(work_slot(ledger, field_after(milestone_field(i), 1)));
+        const U256 checkpoint = read(work_slot(ledger, field_after(milestone_field(i), 1)));
         trail.milestones.push_back({.height = Height(place.limbs[1]),
                                     .since = place.limbs[0] + (stood_s - place.limbs[2]),
-                                    .mark = {mark.to_big_endian()}});
+                                    .checkpoint = {checkpoint.to_big_endian()}});
     }
     return trail;
 }
@@ -139,16 +139,17 @@ Reason admit_work(LinksStore& store, const Hash32& ledger, const chain::Founding
     put_trail(store, ledger,
               {.timestamp = founding.timestamp,
                .pow = founding.pow,
-               .milestones = {{.height = {}, .since = 0, .mark = ledger}},
+               .milestones = {{.height = {}, .since = 0, .checkpoint = ledger}},
                .final = 0,
                .work = {}});
     return std::nullopt;
 }
 
-void restart_work(LinksStore& store, const Hash32& ledger, Height height, const Hash32& mark) {
+void restart_work(LinksStore& store, const Hash32& ledger, Height height,
+                  const Hash32& checkpoint) {
     auto trail = trail_of(store, ledger);
     if (!trail) return;  // the gas has run out
-    trail->milestones = {{.height = height, .since = 0, .mark = mark}};
+    trail->milestones = {{.height = height, .since = 0, .checkpoint = checkpoint}};
     trail->final = 0;
     trail->work = {};
     put_trail(store, ledger, *trail);
@@ -162,34 +163,35 @@ Reason follow_work(LinksStore& store, const Hash32& ledger, ByteView run) {
     if (!trail || store.storage().out_of_gas()) return std::nullopt;
 
     auto& all = trail->milestones;
-    const Hash32 from = decoded->from ? name_of_mark(*decoded->from) : ledger;
+    const Hash32 from = decoded->from ? name_of_checkpoint(*decoded->from) : ledger;
     auto known = std::ranges::find(all.begin() + static_cast<std::ptrdiff_t>(trail->final),
-                                   all.end(), from, &Milestone::mark);
+                                   all.end(), from, &Milestone::checkpoint);
     if (known == all.end()) return "it leaves below what is final, or begins at an unknown block";
     const uint64_t now = store.host().block().timestamp;
     const pow::Rules rules = trail->rules(ledger);
     pow::Climber climber(rules, decoded->from);
-    const Height end_at = climber.mark().header.height + decoded->headers.size();
+    const Height end_at = climber.checkpoint().header.height + decoded->headers.size();
     Milestone buried;  // by the end of the run, so that a long run leaves one to become final
     for (const pow::Sealed& next : decoded->headers) {
         if (!climber.climb(next)) return "nobody worked for that block";
         if (next.time_ms > now * 1000 + ahead_ms_max) return "a block from the future";
-        const Height at = climber.mark().header.height;
+        const Height at = climber.checkpoint().header.height;
         const auto above = std::next(known);
         const bool is_known = above != all.end() && above->height == at &&
-                              above->mark == name_of_mark(climber.mark());
+                              above->checkpoint == name_of_checkpoint(climber.checkpoint());
         if (is_known)
             known = above;
         else if (at + trail->pow.final_depth == end_at)
-            buried = {.height = at, .since = now, .mark = name_of_mark(climber.mark())};
+            buried = {
+                .height = at, .since = now, .checkpoint = name_of_checkpoint(climber.checkpoint())};
     }
-    const pow::Mark& end = climber.mark();
+    const pow::Checkpoint& end = climber.checkpoint();
     if (end.work <= trail->work) return "as much work is known already";
     if (end_at - all[trail->final].height > pow::run_headers_max)
         return "what is known has to become final first";
     all.erase(std::next(known), all.end());
     if (buried.height > all.back().height) all.push_back(buried);
-    all.push_back({.height = end_at, .since = now, .mark = name_of_mark(end)});
+    all.push_back({.height = end_at, .since = now, .checkpoint = name_of_checkpoint(end)});
     trail->work = end.work;
     trail->settle(now);
     thin_out(*trail);
@@ -200,15 +202,16 @@ Reason follow_work(LinksStore& store, const Hash32& ledger, ByteView run) {
 Reason check_work(LinksStore& store, const Hash32& ledger, const chain::StorageProof& proof) {
     const auto trail = trail_of(store, ledger);
     if (!trail || !proof.next) return "malformed word";
-    const auto mark = decoded<pow::Mark>(proof.next->mark);
-    if (!mark) return "malformed word";
+    const auto checkpoint = decoded<pow::Checkpoint>(proof.next->checkpoint);
+    if (!checkpoint) return "malformed word";
     const auto end = trail->milestones.begin() + static_cast<std::ptrdiff_t>(trail->final) + 1;
-    if (std::find_if(trail->milestones.begin(), end,
-                     [&](const Milestone& one) { return one.mark == name_of_mark(*mark); }) == end)
+    if (std::find_if(trail->milestones.begin(), end, [&](const Milestone& one) {
+            return one.checkpoint == name_of_checkpoint(*checkpoint);
+        }) == end)
         return "not final, as far as that is known here";
     const chain::Header& block = proof.block.header;
-    if (mark->header.height != block.number.next() ||
-        mark->header.payload !=
+    if (checkpoint->header.height != block.number.next() ||
+        checkpoint->header.payload !=
             consensus::payload_digest(chain::header_hash(block).view(), proof.next->payload))
         return "that work was done on top of another block";
     return std::nullopt;

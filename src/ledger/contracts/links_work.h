@@ -13,7 +13,7 @@
 //   13 work    field 0 {timestamp, hashes, hashesMin, intervalMs} and 1 {halfLifeMs, finalDepth,
 //              count of milestones, place of the newest that is final}: from its genesis; 2 the
 //              work up to the last one; from 3 on for each {seconds of standstill at its last
-//              write, height, since} and SHA-256 of its mark
+//              write, height, since} and SHA-256 of its checkpoint
 #pragma once
 
 #include "chain/genesis_encoding.h"
@@ -30,7 +30,7 @@ inline constexpr size_t milestones_max = 10;
 struct Milestone {
     Height height;
     uint64_t since = 0;  ///< when it became known here, in seconds, plus each standstill since
-    Hash32 mark;         ///< its SHA-256; for genesis the ledger's name
+    Hash32 checkpoint;   ///< its SHA-256; for genesis the ledger's name
     bool operator==(const Milestone&) const = default;
 };
 
@@ -48,7 +48,7 @@ struct Trail {
     /// Marks what has become final by now.
     void settle(uint64_t now);
 };
-Hash32 name_of_mark(const pow::Mark& mark);
+Hash32 name_of_checkpoint(const pow::Checkpoint& checkpoint);
 
 /// Null: the ledger is not known, or its members sign.
 std::optional<Trail> read_trail(const ReadSlot& read, const Hash32& ledger);
@@ -58,7 +58,7 @@ Bytes encode_follow_work(const Hash32& ledger, ByteView run);
 
 Reason admit_work(LinksStore& store, const Hash32& ledger, const chain::Founding& founding);
 /// Forgets all milestones. From now on, only chains through this block count.
-void restart_work(LinksStore& store, const Hash32& ledger, Height height, const Hash32& mark);
+void restart_work(LinksStore& store, const Hash32& ledger, Height height, const Hash32& checkpoint);
 Reason follow_work(LinksStore& store, const Hash32& ledger, ByteView run);
 /// Whether the proven block counts.
 Reason check_work(LinksStore& store, const Hash32& ledger, const chain::StorageProof& proof);

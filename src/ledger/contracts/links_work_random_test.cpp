@@ -182,7 +182,7 @@ class MinedWorld {
             const Height height = known.milestones[place].height;
             if (height > mined_.chain.ledger().head()) continue;
             const WorkOnTop found = work_on_top(mined_.chain.reader(), height, 100).value();
-            if (found.block != known.milestones[place].mark) continue;
+            if (found.block != known.milestones[place].checkpoint) continue;
             if (found.work > known.work) {
                 EXPECT_EQ(at.call(carries, encode_follow_work(mined_.id, encode(found.run))), "");
             }

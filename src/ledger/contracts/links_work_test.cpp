@@ -77,7 +77,7 @@ class LinksWorkTest : public ::testing::Test {
         const Link known = read_link(links_slots(home.chain.reader()), mined.id).value();
         Link next = known;
         next.height = height;
-        next.members = next.instance = name_of_mark(mined.run(height).from.value());
+        next.members = next.instance = name_of_checkpoint(mined.run(height).from.value());
         const Hash32 digest = chain::digest_of_text(reopen_text(home.id, mined.id, known, next));
         std::vector<crypto::RecoverableSignature> approvals;
         for (const uint64_t key : operators)
@@ -271,7 +271,7 @@ TEST_F(LinksWorkTest, AWordIsOfTheBlockThatWorkWasDoneOn) {
     other.slot_proof.pop_back();
     EXPECT_EQ(prepare(other), "does not lead to the block");
     other = proof;
-    other.next->mark.pop_back();
+    other.next->checkpoint.pop_back();
     EXPECT_EQ(prepare(other), "malformed word");
     EXPECT_EQ(prepare(proof), "");
 }

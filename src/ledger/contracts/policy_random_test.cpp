@@ -141,7 +141,7 @@ class Crowd {
                                     .fee_recipient = block->header.beneficiary,
                                     .payload_hash = extra->payload_hash,
                                     .origin = extra->origin,
-                                    .mark = {},
+                                    .checkpoint = {},
                                     .transactions = block->transactions});
             if (height.value % 50 == 0) again.reopen();
             ASSERT_EQ(again.ledger().head_block().hash, block->hash) << height.value;

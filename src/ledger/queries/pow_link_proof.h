@@ -20,7 +20,7 @@ struct WorkOnTop {
     pow::Run run;
 };
 /// With at most `headers_max` headers. Errors: errc::unknown_height, also if the node has deleted
-/// the block's mark.
+/// the block's checkpoint.
 Result<WorkOnTop> work_on_top(const Reader& reader, Height height, size_t headers_max);
 
 }  // namespace holdfast::ledger

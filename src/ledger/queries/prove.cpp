@@ -11,7 +11,7 @@
 namespace holdfast::ledger {
 namespace {
 
-constexpr uint64_t burial_blocks_max = chain::proof_marks_max - 1;
+constexpr uint64_t burial_blocks_max = chain::proof_checkpoints_max - 1;
 
 std::optional<chain::CertifiedHeader> certified_header(const Reader& reader, Height height) {
     auto header = reader.header(height);
@@ -38,7 +38,8 @@ std::optional<chain::Burial> burial_of(const Reader& reader, Height height) {
     chain::Burial work;
     const Height upto = height + std::min(reader.head() - reader.final(), burial_blocks_max);
     for (Height at = height; at <= upto; ++at)
-        if (auto mark = reader.mark(at)) work.marks.push_back(std::move(*mark));
+        if (auto checkpoint = reader.checkpoint(at))
+            work.checkpoints.push_back(std::move(*checkpoint));
     if (const auto next = reader.header(height.next()))
         work.payload = chain::extra_of(*next).value_or(chain::Extra{}).payload_hash;
     return work;

@@ -1,4 +1,4 @@
-// Reverting a call also removes its logs from the state. So a payment is a mark among them until
+// Reverting a call also removes its logs from the state. So a payment is a marker among them until
 // the transaction ends.
 #include "ledger/simulate/payment_logs.h"
 
@@ -8,8 +8,8 @@
 namespace holdfast::ledger {
 namespace {
 
-/// More topics than code can give a log, so that no other log looks like a mark.
-constexpr size_t topics_of_mark = chain::log_topics_max + 1;
+/// More topics than code can give a log, so that no other log looks like a marker.
+constexpr size_t topics_of_marker = chain::log_topics_max + 1;
 
 Hash32 padded(const Address& address) {
     Hash32 topic;
@@ -32,7 +32,7 @@ void PaymentLogs::note(const Payment& payment) {
     payments_.push_back(payment);
     numbers_.push_back(next_++);
     host_.emit(
-        {.address = money(), .topics = std::vector<Hash32>(topics_of_mark, index), .data = {}});
+        {.address = money(), .topics = std::vector<Hash32>(topics_of_marker, index), .data = {}});
 }
 
 void PaymentLogs::begin_call(const evm::Message& message) {
@@ -43,7 +43,7 @@ void PaymentLogs::begin_call(const evm::Message& message) {
                      .logs_before = numbers_.size()});
 }
 
-// The mark was emitted before the call's snapshot, so a failed call does not remove it.
+// The marker was emitted before the call's snapshot, so a failed call does not remove it.
 void PaymentLogs::end_call(const evm::Result& result) {
     CHECK(!open_.empty(), "each call that ends has begun");
     if (!result.success()) numbers_.resize(open_.back().logs_before);
@@ -68,7 +68,7 @@ std::vector<SimulatedLog> PaymentLogs::finish(std::vector<chain::Log>& logs) {
     for (size_t i = 0; i < logs.size(); ++i) {
         const chain::Log& log = logs[i];
         const uint64_t number = has_seen_all ? numbers_[i] : first_ + all.size();
-        if (log.topics.size() < topics_of_mark) {
+        if (log.topics.size() < topics_of_marker) {
             all.push_back({log, number});
             continue;
         }
@@ -81,7 +81,8 @@ std::vector<SimulatedLog> PaymentLogs::finish(std::vector<chain::Log>& logs) {
                        number});
     }
     if (!has_seen_all) next_ = first_ + all.size();
-    std::erase_if(logs, [](const chain::Log& log) { return log.topics.size() == topics_of_mark; });
+    std::erase_if(logs,
+                  [](const chain::Log& log) { return log.topics.size() == topics_of_marker; });
     return all;
 }
 

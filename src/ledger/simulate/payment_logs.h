@@ -20,7 +20,7 @@ class PaymentLogs final : public evm::Tracer {
     void destroy(const Address& address, const Address& heir, const U256& balance) override;
     [[nodiscard]] bool follows_steps() const override { return false; }
 
-    /// The transaction's logs, with payments in place of their marks. Keeps in `logs` only those
+    /// The transaction's logs, with payments in place of their markers. Keeps in `logs` only those
     /// that a receipt has.
     std::vector<SimulatedLog> finish(std::vector<chain::Log>& logs);
     /// The number of the next log after the transaction.

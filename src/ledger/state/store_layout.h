@@ -2,7 +2,8 @@
 // height. Numbers in values are little-endian, as everywhere in our own encodings.
 //
 //   meta          names below; "members" ~height -> the member set in force from that height on
-//   blocks        part height -> header (hash, RLP), body, receipts, engine's mark, and state that
+//   blocks        part height -> header (hash, RLP), body, receipts, engine's checkpoint, and state
+//   that
 //                 was set for it (see dev_state.h)
 //   hashes        block hash -> height; transaction hash -> height, index
 //   certificates  height -> certificate; empty: a later one covers the block
@@ -60,7 +61,7 @@ inline constexpr std::string_view journal_ending = "journal_ending";
 inline constexpr std::string_view peer_journals = "journals_heard/";
 
 /// The part comes first in the key, so that bodies can be erased as one range while headers stay.
-enum class BlockPart : uint8_t { header = 1, body = 2, receipts = 3, mark = 4, given = 5 };
+enum class BlockPart : uint8_t { header = 1, body = 2, receipts = 3, checkpoint = 4, given = 5 };
 
 inline void append_big_endian(Bytes& key, uint64_t number) {
     for (int shift = 56; shift >= 0; shift -= 8)

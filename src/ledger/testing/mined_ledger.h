@@ -18,16 +18,16 @@ class MinedLedger {
     /// Mines a block `after_ms` after the one before.
     Executed mine(std::vector<TransactionPtr> transactions = {}, uint64_t after_ms = 1000) {
         OrderedPayload payload = chain.payload(std::move(transactions));
-        const auto parent = mark();
+        const auto parent = checkpoint();
         pow::Climber climber(rules_, parent);
-        payload.time_ms = climber.mark().header.time_ms + after_ms;
+        payload.time_ms = climber.checkpoint().header.time_ms + after_ms;
         const Hash32 name = chain::header_hash(chain.ledger().head_block().header);
         pow::Sealed sealed{.payload = consensus::payload_digest(name.view(), payload.payload_hash),
                            .miner = {},
                            .time_ms = payload.time_ms,
                            .nonce = 0};
         while (!climber.climb(sealed)) ++sealed.nonce;
-        payload.mark = encoded(climber.mark());
+        payload.checkpoint = encoded(climber.checkpoint());
         Executed executed = chain.ledger().execute(payload);
         const uint64_t depth = chain.genesis().pow.final_depth;
         if (const Height head = chain.ledger().head(); head.value > depth)
@@ -61,9 +61,9 @@ class MinedLedger {
     [[nodiscard]] pow::Run run(Height after = {}, size_t headers_max = pow::run_headers_max) {
         return work_on_top(chain.reader(), after, headers_max).value().run;
     }
-    [[nodiscard]] std::optional<pow::Mark> mark() {
-        const auto bytes = chain.reader().mark(chain.ledger().head());
-        return bytes && !bytes->empty() ? std::optional(decoded<pow::Mark>(*bytes).value())
+    [[nodiscard]] std::optional<pow::Checkpoint> checkpoint() {
+        const auto bytes = chain.reader().checkpoint(chain.ledger().head());
+        return bytes && !bytes->empty() ? std::optional(decoded<pow::Checkpoint>(*bytes).value())
                                         : std::nullopt;
     }
     [[nodiscard]] const pow::Rules& rules() const { return rules_; }

@@ -48,7 +48,7 @@ class TestChain {
                 .fee_recipient = plain_address(0xfee),
                 .payload_hash = crypto::sha256(keys_of(height)),
                 .origin = {.proposer = NodeId(1), .epoch = 0, .view = 1},
-                .mark = {1, 2, 3},
+                .checkpoint = {1, 2, 3},
                 .transactions = std::move(transactions)};
     }
     Executed execute(std::vector<TransactionPtr> transactions) {

@@ -19,7 +19,7 @@ constexpr uint64_t ranges_max = 1024, range_blocks_min = 4;
 void check_above_head(const Reader& reader, VerifyReport& report) {
     const Height next = report.head.next();
     for (const BlockPart part :
-         {BlockPart::header, BlockPart::body, BlockPart::receipts, BlockPart::mark}) {
+         {BlockPart::header, BlockPart::body, BlockPart::receipts, BlockPart::checkpoint}) {
         reader.view().scan(Column::blocks, keys::block_part(part, next),
                            [&](ByteView key, ByteView) {
                                if (key[0] == static_cast<uint8_t>(part))

@@ -35,7 +35,7 @@ Readiness::Readiness(const Context& context, Connectivity& connectivity,
       progress_(started_),
       led_(started_),
       lacking_(started_),
-      marked_at_(context.now()),
+      target_set_at_(context.now()),
       leader_gate_(news_gate()),
       gate_(news_gate()),
       clock_gate_(news_gate()),
@@ -86,10 +86,10 @@ Height Readiness::newest(const Facts& facts) const {
 // A block that one peer has named may not exist. If no peer sends it, the node stops asking, and is
 // not behind any more.
 void Readiness::look_at_distance(const Facts& facts) {
-    mark_ = std::min(mark_, newest(facts));
-    if (context_.head.number < mark_) return;
-    mark_ = newest(facts);
-    marked_at_ = context_.now();
+    target_ = std::min(target_, newest(facts));
+    if (context_.head.number < target_) return;
+    target_ = newest(facts);
+    target_set_at_ = context_.now();
 }
 
 void Readiness::look_at_seat() {
@@ -315,7 +315,7 @@ std::optional<Readiness::Verdict> Readiness::judge_company(const Facts& facts) c
 std::optional<Readiness::Verdict> Readiness::judge_distance(const Facts& facts) const {
     const Height head = context_.head.number;
     const uint64_t behind = newest(facts) - head;
-    const bool trails = head < mark_ && context_.now() > marked_at_ + trail_time_max;
+    const bool trails = head < target_ && context_.now() > target_set_at_ + trail_time_max;
     if (facts.state != NodeState::syncing && !trails && behind <= trail_blocks_max)
         return std::nullopt;
     return Verdict{

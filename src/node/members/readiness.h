@@ -93,8 +93,8 @@ class Readiness {
     Moment lacking_;          ///< since when too few members are in contact
     bool lacks_ = false;
     /// The ledger's newest block at that time. Until the head has reached it, this node is behind.
-    Height mark_;
-    Instant marked_at_;
+    Height target_;
+    Instant target_set_at_;
     std::optional<Height> removed_at_;
     bool is_given_up_ = false;               ///< by a recovery
     std::optional<uint64_t> outside_epoch_;  ///< of the members that were searched for it

@@ -29,7 +29,7 @@ ledger::OrderedPayload to_execute(const consensus::Ordered& ordered, Height heig
                                    .origin = {.proposer = ordered.origin.proposer,
                                               .epoch = ordered.origin.epoch,
                                               .view = ordered.origin.view},
-                                   .mark = {},
+                                   .checkpoint = {},
                                    .transactions = {}};
     const auto raw = chain::decode_payload(*ordered.payload);
     if (!raw) return payload;
@@ -86,11 +86,12 @@ Result<RecoveryPlan> plan_recovery(const env::StateView& store, const chain::Gen
     const Height head = ledger.head();
     std::vector<consensus::Ordered> tail;
     for (bool is_whole = false; !is_whole;) {
-        auto ordered = TRY(salvage({.applied = ledger.head(),
-                                    .mark = reader.mark(ledger.head()).value_or(Bytes{}),
-                                    .members = engine_members(ledger.members()),
-                                    .origin = engine_origin(reader, ledger.head())},
-                                   journals, gap));
+        auto ordered =
+            TRY(salvage({.applied = ledger.head(),
+                         .checkpoint = reader.checkpoint(ledger.head()).value_or(Bytes{}),
+                         .members = engine_members(ledger.members()),
+                         .origin = engine_origin(reader, ledger.head())},
+                        journals, gap));
         for (const consensus::Ordered& one : ordered)
             ledger.execute(to_execute(one, ledger.head().next(), genesis));
         is_whole = ordered.empty() || !genesis.is_boundary(ledger.head());

@@ -23,7 +23,7 @@ void fields(auto& codec, Like<BlocksRequest> auto& it) {
 }
 void fields(auto& codec, Like<SyncBlock> auto& it) {
     codec(it.header);
-    codec.bytes(it.mark, mark_bytes_max);
+    codec.bytes(it.checkpoint, checkpoint_bytes_max);
     codec(it.certificate);
     codec.list(it.transactions, chain::payload_transactions_max,
                [&](auto& raw) { codec.bytes(raw, chain::transaction_bytes_max); });
@@ -36,7 +36,7 @@ void fields(auto& codec, Like<SnapshotOffer> auto& it) {
     codec(it.block);
     if (!it.block) return;
     codec(it.members);
-    codec.bytes(it.mark, mark_bytes_max);
+    codec.bytes(it.checkpoint, checkpoint_bytes_max);
 }
 void fields(auto& codec, Like<ChunkRequest> auto& it) {
     codec(it.height);

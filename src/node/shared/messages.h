@@ -23,7 +23,7 @@ inline constexpr size_t certificates_max = 256;
 inline constexpr size_t reply_blocks_max = 256;
 inline constexpr size_t reply_bytes_max = 2 << 20;  ///< a reply closes once it is past this
 inline constexpr size_t chunk_bytes = 1 << 20;
-inline constexpr size_t mark_bytes_max = 64 * 1024;
+inline constexpr size_t checkpoint_bytes_max = 64 * 1024;
 inline constexpr size_t history_changes_max = 64;
 inline constexpr size_t history_bytes_max = 4 << 20;
 inline constexpr size_t piece_bytes_max = 256 << 20;
@@ -44,7 +44,7 @@ struct BlocksRequest {
 /// A block with all that its execution needs. Transactions that were left out have no effect.
 struct SyncBlock {
     chain::Header header;
-    Bytes mark;
+    Bytes checkpoint;
     std::optional<chain::Certificate> certificate;
     std::vector<Bytes> transactions;
 };
@@ -58,7 +58,7 @@ struct SnapshotRequest {};
 struct SnapshotOffer {
     std::optional<chain::CertifiedHeader> block;
     chain::MemberSet members;  ///< in the state after it
-    Bytes mark;
+    Bytes checkpoint;
 };
 struct ChunkRequest {
     Height height;

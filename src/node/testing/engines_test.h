@@ -89,7 +89,7 @@ class DictatorEngine final : public consensus::Engine {
         out.emplace_back(consensus::Deliver{.position = next_,
                                             .payload = payload,
                                             .origin = {.proposer = NodeId(1)},
-                                            .mark = to_bytes(std::string_view("mark"))});
+                                            .checkpoint = to_bytes(std::string_view("mark"))});
         out.emplace_back(consensus::Final{next_});
         ++next_;
     }

@@ -39,7 +39,7 @@ class Engine final : public consensus::Engine {
     Engine(const Config& config, const consensus::Base& base, Instant now)
         : config_(config),
           at_(base.applied),
-          mark_(base.mark),
+          checkpoint_(base.checkpoint),
           members_(base.members),
           moved_at_(now),
           used_at_(now - config.empty_interval) {}
@@ -63,7 +63,7 @@ class Engine final : public consensus::Engine {
                 [&](const consensus::Tuned& it) { config_.empty_interval = it.empty_interval; },
                 [&](const consensus::Synced& it) {
                     at_ = it.position;
-                    mark_ = it.mark;
+                    checkpoint_ = it.checkpoint;
                     members_ = it.members;
                     follow(now, out);
                 },
@@ -108,7 +108,7 @@ class Engine final : public consensus::Engine {
 
     void follow(Instant now, Effects& out) {
         followed_at_ = now;
-        send_to_shared(Follow{.height = at_, .mark = mark_}, out);
+        send_to_shared(Follow{.height = at_, .checkpoint = checkpoint_}, out);
     }
 
     void ask_for_payload(Effects& out, size_t bytes_max = payload_bytes_max) {
@@ -174,7 +174,7 @@ class Engine final : public consensus::Engine {
                        [&](const TooLarge& one) { on_too_large(one, out); },
                        [&](Condition& one) {
                            condition_ = std::move(one);
-                           if (condition_.mark != mark_) return follow_again(now, out);
+                           if (condition_.checkpoint != checkpoint_) return follow_again(now, out);
                            for (const auto& [id, since] : reads_)
                                if (now >= since + follow_pause) send_to_shared(Ask{id}, out);
                        },
@@ -184,7 +184,8 @@ class Engine final : public consensus::Engine {
 
     void on_reached(Instant now, const Reached& one, Effects& out) {
         if (!reads_.contains(one.read)) return;
-        if (one.mark != mark_) return follow_again(now, out);  // a payload before it was lost
+        if (one.checkpoint != checkpoint_)
+            return follow_again(now, out);  // a payload before it was lost
         reads_.erase(one.read);
         out.emplace_back(consensus::ReadAt{.id = one.read, .height = at_});
     }
@@ -198,18 +199,18 @@ class Engine final : public consensus::Engine {
     }
 
     void on_ordered(Instant now, Ordered& one, Effects& out) {
-        if (one.after != mark_) return follow_again(now, out);
+        if (one.after != checkpoint_) return follow_again(now, out);
         const bool is_posted = posted_ && one.proposer == config_.self &&
                                is_same_but_for_time(*one.payload, *posted_->payload);
         at_ = at_.next();
-        mark_ = one.mark;
+        checkpoint_ = one.checkpoint;
         moved_at_ = now;
         if (one.payload->size() > empty_payload_bytes) used_at_ = now;
         put_off_the_empty_one();
         out.emplace_back(consensus::Deliver{.position = at_,
                                             .payload = std::move(one.payload),
                                             .origin = {.proposer = one.proposer},
-                                            .mark = std::move(one.mark)});
+                                            .checkpoint = std::move(one.checkpoint)});
         out.emplace_back(consensus::Final{at_});
         if (!is_posted) return;
         posted_.reset();
@@ -254,14 +255,14 @@ class Engine final : public consensus::Engine {
     }
 
     Config config_;
-    Height at_;   ///< delivered up to here
-    Bytes mark_;  ///< of the last one
+    Height at_;         ///< delivered up to here
+    Bytes checkpoint_;  ///< of the last one
     consensus::Members members_;
     Instant moved_at_;  ///< last delivered something
     Instant used_at_;   ///< last delivered transactions
     Instant followed_at_;
     Condition condition_{.state = Condition::State::behind,
-                         .mark = {},
+                         .checkpoint = {},
                          .note = "the shared ledger has not said yet how far it is"};
     AskId ask_;
     uint64_t posts_ = 0;

@@ -19,8 +19,10 @@ class Member {
     }
     void pay() { answer(make_buffer(Bytes(150))); }
     void want_no_empty(bool is_so) {
-        const FromHost reported = Condition{
-            .state = Condition::State::current, .mark = mark_, .note = {}, .wants_no_empty = is_so};
+        const FromHost reported = Condition{.state = Condition::State::current,
+                                            .checkpoint = checkpoint_,
+                                            .note = {},
+                                            .wants_no_empty = is_so};
         step(consensus::Received{.from = host_ledger, .bytes = encode(reported)});
     }
     /// The seconds in which it had a block.
@@ -57,14 +59,16 @@ class Member {
         }
     }
     void order(const Buffer& payload) {
-        Bytes after = std::exchange(mark_, Bytes{static_cast<uint8_t>(blocks_ + 1)});
-        const FromHost ordered = Ordered{
-            .after = std::move(after), .mark = mark_, .proposer = NodeId(1), .payload = payload};
+        Bytes after = std::exchange(checkpoint_, Bytes{static_cast<uint8_t>(blocks_ + 1)});
+        const FromHost ordered = Ordered{.after = std::move(after),
+                                         .checkpoint = checkpoint_,
+                                         .proposer = NodeId(1),
+                                         .payload = payload};
         step(consensus::Received{.from = host_ledger, .bytes = encode(ordered)});
     }
 
     Instant now_{1'000s};
-    Bytes mark_;
+    Bytes checkpoint_;
     size_t blocks_ = 0;
     std::optional<consensus::AskId> ask_;
     std::unique_ptr<consensus::Engine> engine_;

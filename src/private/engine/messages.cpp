@@ -6,7 +6,7 @@
 namespace holdfast::hosted {
 namespace {
 
-constexpr size_t mark_bytes_max = 256;
+constexpr size_t checkpoint_bytes_max = 256;
 constexpr size_t note_bytes_max = 4096;
 
 template <class Message>
@@ -31,7 +31,7 @@ Result<Message> decode_any(ByteView bytes) {
 
 void fields(auto& codec, Like<Follow> auto& it) {
     codec(it.height);
-    codec.bytes(it.mark, mark_bytes_max);
+    codec.bytes(it.checkpoint, checkpoint_bytes_max);
 }
 void fields(auto& codec, Like<Post> auto& it) {
     codec(it.number);
@@ -41,18 +41,18 @@ void fields(auto& codec, Like<Ask> auto& it) {
     codec(it.read);
 }
 void fields(auto& codec, Like<Ordered> auto& it) {
-    codec.bytes(it.after, mark_bytes_max);
-    codec.bytes(it.mark, mark_bytes_max);
+    codec.bytes(it.after, checkpoint_bytes_max);
+    codec.bytes(it.checkpoint, checkpoint_bytes_max);
     codec(it.proposer);
     codec.bytes(it.payload, payload_bytes_max);
 }
 void fields(auto& codec, Like<Reached> auto& it) {
     codec(it.read);
-    codec.bytes(it.mark, mark_bytes_max);
+    codec.bytes(it.checkpoint, checkpoint_bytes_max);
 }
 void fields(auto& codec, Like<Condition> auto& it) {
     codec.one_of(it.state, Condition::State::current, Condition::State::silent);
-    codec.bytes(it.mark, mark_bytes_max);
+    codec.bytes(it.checkpoint, checkpoint_bytes_max);
     codec.bytes(it.note, note_bytes_max);
     codec(it.wants_no_empty);
 }

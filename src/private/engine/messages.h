@@ -17,7 +17,7 @@ inline constexpr size_t payload_bytes_max = 130'799;
 /// To the host ledger: report what follows this block.
 struct Follow {
     Height height;
-    Bytes mark;  ///< of that block; empty: from the beginning
+    Bytes checkpoint;  ///< of that block; empty: from the beginning
 };
 /// Put this payload in order. Repeated until it is: a repetition has the same number.
 struct Post {
@@ -32,15 +32,15 @@ using ToHost = std::variant<Follow, Post, Ask>;
 
 /// From the host ledger: the next payload in order.
 struct Ordered {
-    Bytes after;  ///< the mark before this one
-    Bytes mark;
+    Bytes after;  ///< the checkpoint before this one
+    Bytes checkpoint;
     NodeId proposer;
     Buffer payload;  ///< as it was posted, but for its time, which is that of the host ledger
 };
 /// The answer to Ask.
 struct Reached {
     consensus::ReadId read;
-    Bytes mark;  ///< of the last payload that was reported
+    Bytes checkpoint;  ///< of the last payload that was reported
 };
 /// How things are with the host ledger. Sent at each change, and again and again.
 struct Condition {
@@ -50,7 +50,7 @@ struct Condition {
         silent,   ///< it does not answer, or not for this node
     };
     State state = State::silent;
-    Bytes mark;        ///< of the last payload that was reported
+    Bytes checkpoint;  ///< of the last payload that was reported
     std::string note;  ///< unless current: what is wrong, and what to do
     /// Operators approve a restart after the newest block, and an empty one would void that.
     bool wants_no_empty = false;

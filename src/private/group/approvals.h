@@ -26,8 +26,8 @@ class Approvals {
     std::optional<chain::Recoveries> take(NodeId from, ByteView content);
     /// Whether an operator has approved a restart after this block, and others have yet to.
     [[nodiscard]] bool are_open(Height height) const { return !open_.empty() && height == height_; }
-    /// Whether the ledger has no block after its newest restart. Then no mark shows whether the
-    /// shared ledger still has the approvals.
+    /// Whether the ledger has no block after its newest restart. Then no checkpoint shows whether
+    /// the shared ledger still has the approvals.
     [[nodiscard]] bool has_just_restarted() const;
     /// Whether a change of members has no certificate here. If the members can no longer sign it,
     /// only a restart makes later blocks provable.

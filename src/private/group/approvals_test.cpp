@@ -60,12 +60,12 @@ TEST_F(ApprovalsTest, of_more_than_half_give_the_ledger_a_new_name_and_keep_its_
     EXPECT_TRUE(chain::is_restart(all->back()));
     EXPECT_EQ(cause_of(all->back()), cause);
 
-    const auto mark = blocks.reader().mark(Height(1));
+    const auto checkpoint = blocks.reader().checkpoint(Height(1));
     ASSERT_TRUE(blocks.ledger().adopt(*all));
     EXPECT_EQ(blocks.ledger().instance(), restart.name());
-    EXPECT_EQ(blocks.reader().mark(Height(1)), mark);
+    EXPECT_EQ(blocks.reader().checkpoint(Height(1)), checkpoint);
 
-    // The node starts again, and reads the posts after its mark for the second time.
+    // The node starts again, and reads the posts after its checkpoint for the second time.
     approvals = Approvals([this] { return blocks.reader(); });
     EXPECT_FALSE(approve(1, restart) || approve(3, restart));
     EXPECT_FALSE(approvals.are_open(Height(1)));

@@ -19,7 +19,7 @@ void Counting::begin() {
 
 // The post counted when it came, so it is not judged again: only its key and its members are
 // needed.
-Status Counting::resume(const Mark& mark, Height height, const Post& key_post) {
+Status Counting::resume(const Checkpoint& checkpoint, Height height, const Post& key_post) {
     const auto layout = TRY(sealing::read_key_post(key_post.data));
     auto opened = sealing::open_key(key_post.data, setup_.sealing_keys);
     const auto known = std::ranges::find_if(known_, [&](const sealing::KnownKey& one) {
@@ -28,7 +28,7 @@ Status Counting::resume(const Mark& mark, Height height, const Post& key_post) {
     if (!opened && known != known_.end()) opened = known->key;
     if (!opened) return std::unexpected(opened.error());
     const auto inside = sealing::open_inside(layout, *opened);
-    const auto group = setup_.group_after(mark.key_height);
+    const auto group = setup_.group_after(checkpoint.key_height);
     if (!inside || !group)
         return fail(sealing::errc::no_key, "the key post before the newest block is damaged");
     key_ = sealing::KeyInForce{.record = {.genesis = setup_.genesis,
@@ -37,10 +37,10 @@ Status Counting::resume(const Mark& mark, Height height, const Post& key_post) {
                                           .height = layout.facts.height,
                                           .members = group->members,
                                           .readers = {},
-                                          .is_shown = mark.is_key_shown},
+                                          .is_shown = checkpoint.is_key_shown},
                                .key = *opened};
-    key_place_ = mark.key;
-    key_height_ = mark.key_height;
+    key_place_ = checkpoint.key;
+    key_height_ = checkpoint.key_height;
     height_ = height;
     unconfirmed_from_ = joined(height);
     return {};
@@ -154,11 +154,11 @@ Counting::Outcome Counting::take_payload(const Post& post) {
     height_ = height_.next();
     return Payload{.proposer = content->member,
                    .bytes = std::move(content->bytes),
-                   .mark = {.place = post.place(),
-                            .block_hash = post.block.hash,
-                            .key = key_place_,
-                            .key_height = key_height_,
-                            .is_key_shown = key_->record.is_shown}};
+                   .checkpoint = {.place = post.place(),
+                                  .block_hash = post.block.hash,
+                                  .key = key_place_,
+                                  .key_height = key_height_,
+                                  .is_key_shown = key_->record.is_shown}};
 }
 
 }  // namespace holdfast::group

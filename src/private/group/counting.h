@@ -31,7 +31,7 @@ class Counting {
     struct Payload {
         NodeId proposer;
         Bytes bytes;
-        Mark mark;
+        Checkpoint checkpoint;
     };
     /// What a member sends to the others.
     struct Messages {
@@ -62,9 +62,9 @@ class Counting {
 
     /// From the first post on.
     void begin();
-    /// After the private block `height` with this mark. `key_post` is the one that it names.
+    /// After the private block `height` with this checkpoint. `key_post` is the one that it names.
     /// Errors: sealing::errc::no_key.
-    Status resume(const Mark& mark, Height height, const Post& key_post);
+    Status resume(const Checkpoint& checkpoint, Height height, const Post& key_post);
     /// For a node that was no receiver of some keys: see private/sealing/former_keys.h.
     void learn(std::vector<sealing::KnownKey> known) { known_ = std::move(known); }
     /// The newest private block when a key counted that was not made for this node. Until members

@@ -16,9 +16,9 @@ Result<std::optional<Height>> newest_kept(const ledger::Reader& reader, Host& sh
     Height kept = deleted, lost = reader.head().next();
     while (kept.next() < lost) {
         const Height middle((kept.value + lost.value) / 2);
-        const auto mark = TRY(stored_mark(reader, middle));
-        const auto there = TRY(shared.block(mark.place.block));
-        (there && there->hash == mark.block_hash ? kept : lost) = middle;
+        const auto checkpoint = TRY(stored_checkpoint(reader, middle));
+        const auto there = TRY(shared.block(checkpoint.place.block));
+        (there && there->hash == checkpoint.block_hash ? kept : lost) = middle;
     }
     if (kept == deleted && deleted != Height{}) return std::nullopt;
     return kept;
@@ -32,15 +32,15 @@ bool has_missed_restart(const ledger::Reader& reader, std::span<const HostRecove
     const auto restart = std::ranges::find(all, cause, &HostRecovery::name);
     const chain::Recoveries own = ledger::recoveries(reader.view());
     if (restart == all.end() || std::ranges::find(own, cause, cause_of) != own.end()) return false;
-    if (const auto first = stored_mark(reader, Height(1)))
+    if (const auto first = stored_checkpoint(reader, Height(1)))
         return first->key.block <= restart->height;
     return !records.recoveries().value_or(std::set<Hash32>{}).contains(cause);
 }
 
 }  // namespace
 
-Result<Mark> stored_mark(const ledger::Reader& reader, Height height) {
-    return decoded<Mark>(reader.mark(height).value_or(Bytes{}));
+Result<Checkpoint> stored_checkpoint(const ledger::Reader& reader, Height height) {
+    return decoded<Checkpoint>(reader.checkpoint(height).value_or(Bytes{}));
 }
 
 // A block writes its own hash, and that of each transaction.
@@ -102,7 +102,7 @@ Result<std::optional<Height>> copy_kept_blocks(const ledger::Reader& old, Height
                                              .fee_recipient = block->header.beneficiary,
                                              .payload_hash = extra.payload_hash,
                                              .origin = extra.origin,
-                                             .mark = old.mark(height).value_or(Bytes{}),
+                                             .checkpoint = old.checkpoint(height).value_or(Bytes{}),
                                              .transactions = std::move(block->transactions),
                                              .given = {}});
         if (executed.block.hash != block->hash) return height;
@@ -119,8 +119,8 @@ Result<std::optional<Height>> copy_kept_blocks(const ledger::Reader& old, Height
 }
 
 std::optional<Post> kept_key_post(const ledger::Reader& old, Height kept, const Records& records) {
-    const auto mark = stored_mark(old, kept);
-    return mark ? records.key_post(mark->key) : std::nullopt;
+    const auto checkpoint = stored_checkpoint(old, kept);
+    return checkpoint ? records.key_post(checkpoint->key) : std::nullopt;
 }
 
 }  // namespace holdfast::group

@@ -1,5 +1,5 @@
-// What a member has lost with the shared ledger's newest blocks. The marks in its store show which
-// private blocks the shared ledger still has.
+// What a member has lost with the shared ledger's newest blocks. The checkpoints in its store show
+// which private blocks the shared ledger still has.
 #pragma once
 
 #include "chain/continuation.h"
@@ -11,7 +11,7 @@
 namespace holdfast::group {
 
 /// Errors: those of the codec, if the store has no such block.
-Result<Mark> stored_mark(const ledger::Reader& reader, Height height);
+Result<Checkpoint> stored_checkpoint(const ledger::Reader& reader, Height height);
 
 /// Whether this write has a block with transactions. It must be on the disk before a client sees
 /// it: if the shared ledger loses the post, no other record of the receipts exists.

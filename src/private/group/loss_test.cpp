@@ -37,7 +37,8 @@ TEST(loss, is_found_in_a_pruned_store_or_named_as_unknown) {
         shared.add_block();
         const HostBlock& block = shared.blocks().back();
         ledger::OrderedPayload payload = own.payload({});
-        payload.mark = encoded(Mark{.place = {.block = block.number}, .block_hash = block.hash});
+        payload.checkpoint =
+            encoded(Checkpoint{.place = {.block = block.number}, .block_hash = block.hash});
         own.ledger().execute(payload);
     }
     ledger::prune_bodies(*own.store, Height(15));

@@ -8,18 +8,18 @@
 
 namespace holdfast::group {
 
-struct Mark {
+struct Checkpoint {
     Place place;                ///< of the payload
     Hash32 block_hash;          ///< of its block, in case the shared ledger goes back
     Place key;                  ///< of the post with the key that opens it
     Height key_height;          ///< the newest private block when that key came into force
     bool is_key_shown = false;  ///< see sealing::KeyRecord
-    bool operator==(const Mark&) const = default;
+    bool operator==(const Checkpoint&) const = default;
 };
 void fields(auto& codec, Like<Place> auto& it) {
     codec(it.block, it.index);
 }
-void fields(auto& codec, Like<Mark> auto& it) {
+void fields(auto& codec, Like<Checkpoint> auto& it) {
     codec(it.place, it.block_hash, it.key, it.key_height, it.is_key_shown);
 }
 

@@ -45,31 +45,33 @@ Status Room::find_place(Instant now) {
                     fmt::format("its block 0 is {}, and this private ledger is on the one with {}",
                                 first ? to_hex0x(first->hash.view()) : "unknown",
                                 to_hex0x(setup_.host_ledger.view())));
-    if (follow_->mark.empty()) {
+    if (follow_->checkpoint.empty()) {
         counting_.begin();
         at_ = {};
         last_ = {.place = {}, .block = *first};
     } else {
-        const auto mark = TRY(decoded<Mark>(follow_->mark));
-        const bool is_behind = newest_.number < mark.place.block;
-        // Without a record, a recovery before the mark may be one that this node has followed.
+        const auto checkpoint = TRY(decoded<Checkpoint>(follow_->checkpoint));
+        const bool is_behind = newest_.number < checkpoint.place.block;
+        // Without a record, a recovery before the checkpoint may be one that this node has
+        // followed.
         if (accepted_ || !is_behind)
-            TRY(check_recoveries({.number = mark.place.block, .hash = mark.block_hash}));
+            TRY(check_recoveries(
+                {.number = checkpoint.place.block, .hash = checkpoint.block_hash}));
         if (is_behind) return {};  // that node has yet to come there
-        const Post key_post = TRY(key_post_at(mark.key));
-        auto resumed = counting_.resume(mark, follow_->height, key_post);
+        const Post key_post = TRY(key_post_at(checkpoint.key));
+        auto resumed = counting_.resume(checkpoint, follow_->height, key_post);
         if (!resumed) {
             TRY(learn_keys(now));
-            resumed = counting_.resume(mark, follow_->height, key_post);
+            resumed = counting_.resume(checkpoint, follow_->height, key_post);
         }
         TRY(resumed);
-        at_ = mark.place;
-        last_ = {.place = mark.place,
-                 .block = {.number = mark.place.block, .hash = mark.block_hash}};
+        at_ = checkpoint.place;
+        last_ = {.place = checkpoint.place,
+                 .block = {.number = checkpoint.place.block, .hash = checkpoint.block_hash}};
     }
     seen_ = last_->block;
     has_caught_up_ = false;
-    mark_ = std::move(follow_->mark);
+    checkpoint_ = std::move(follow_->checkpoint);
     follow_.reset();
     return {};
 }
@@ -213,10 +215,10 @@ Result<bool> Room::take(Instant now, const Post& post, Round& round) {
 bool Room::carry_out(Counting::Outcome outcome, const Post& post, Round& round) {
     return std::visit(Overload{
                           [&](Counting::Payload& it) {
-                              Bytes mark = encoded(it.mark);
+                              Bytes checkpoint = encoded(it.checkpoint);
                               round.to_engine.emplace_back(hosted::Ordered{
-                                  .after = std::exchange(mark_, mark),
-                                  .mark = std::move(mark),
+                                  .after = std::exchange(checkpoint_, checkpoint),
+                                  .checkpoint = std::move(checkpoint),
                                   .proposer = it.proposer,
                                   .payload = with_time(std::move(it.bytes), post.block.time_s)});
                               return true;

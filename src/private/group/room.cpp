@@ -55,7 +55,7 @@ Room::Round Room::work(Instant now, uint64_t clock_s) {
     const Status done = run_round(now, clock_s, round);
     if (done && is_all_read_)
         for (const consensus::ReadId read : std::exchange(reads_, {}))
-            round.to_engine.emplace_back(hosted::Reached{.read = read, .mark = mark_});
+            round.to_engine.emplace_back(hosted::Reached{.read = read, .checkpoint = checkpoint_});
     if (is_all_read_ && counting_.key()->record.post != reported_key_) {
         round.key = counting_.key()->record;
         reported_key_ = round.key->post;
@@ -96,7 +96,7 @@ Status Room::run_round(Instant now, uint64_t clock_s, Round& round) {
 }
 
 void Room::report_condition(Instant now, const Status& done, Round& round) {
-    hosted::Condition condition{.state = State::current, .mark = mark_, .note = {}};
+    hosted::Condition condition{.state = State::current, .checkpoint = checkpoint_, .note = {}};
     if (!done) {
         const Error& why = done.error();
         condition.state = State::silent;

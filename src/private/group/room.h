@@ -122,7 +122,7 @@ class Room {
 
     std::optional<hosted::Follow> follow_;  ///< where to begin, until that place is found
     Place at_;                              ///< everything up to here is read
-    Bytes mark_;                            ///< of the last payload
+    Bytes checkpoint_;                      ///< of the last payload
     struct Taken {
         Place place;
         HostBlock block;

@@ -69,15 +69,16 @@ class PrivateAlike final : public Checker {
         for (const consensus::Effect& effect : effects) {
             const auto* deliver = std::get_if<consensus::Deliver>(&effect);
             if (deliver == nullptr) continue;
-            const auto [first, is_new] = marks_.try_emplace(deliver->position, deliver->mark);
-            if (!is_new && first->second != deliver->mark)
+            const auto [first, is_new] =
+                checkpoints_.try_emplace(deliver->position, deliver->checkpoint);
+            if (!is_new && first->second != deliver->checkpoint)
                 violated(fmt::format("node {} takes block {} from another post than others did",
                                      node, deliver->position));
         }
     }
 
   private:
-    std::map<Height, Bytes> marks_;
+    std::map<Height, Bytes> checkpoints_;
 };
 
 }  // namespace

@@ -27,8 +27,8 @@ class BftCertificates final : public Checker {
                 for (const bft::Certificate& one : record->certificates) judge(node, one);
             }
             if (const auto* deliver = std::get_if<consensus::Deliver>(&effect))
-                if (const auto mark = decoded<bft::Mark>(deliver->mark))
-                    judge(node, mark->certificate);
+                if (const auto checkpoint = decoded<bft::Checkpoint>(deliver->checkpoint))
+                    judge(node, checkpoint->certificate);
         }
     }
     void on_send(NodeId from, NodeId /*to*/, ByteView /*message*/) override {

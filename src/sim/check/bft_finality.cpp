@@ -1,6 +1,6 @@
 // I6 and I7: final blocks form one chain. Each final proposal is an ancestor of every later one of
 // its epoch. What a node delivers is final or an ancestor of a final proposal, at the place that
-// its mark names, in the order of places.
+// its checkpoint names, in the order of places.
 #include <fmt/format.h>
 
 #include "crypto/hash.h"
@@ -63,10 +63,10 @@ void Finality::delivered(NodeId node, const consensus::Deliver& deliver) {
     const auto wrong = [&](const std::string& what) {
         violated(fmt::format("node {} delivers {} {}", node, deliver.position, what));
     };
-    const auto mark = decoded<bft::Mark>(deliver.mark);
-    if (!mark) return wrong("without a mark");
-    const bft::Proposal& proposal = mark->proposal;
-    const Statement& certified = mark->certificate.statement;
+    const auto checkpoint = decoded<bft::Checkpoint>(deliver.checkpoint);
+    if (!checkpoint) return wrong("without a mark");
+    const bft::Proposal& proposal = checkpoint->proposal;
+    const Statement& certified = checkpoint->certificate.statement;
     const Hash32 digest = proposal.digest();
     if (proposal.height != deliver.position || certified.digest != digest ||
         bft::place_of(certified) != proposal.place)

@@ -146,8 +146,8 @@ class BftDurability final : public Checker {
             const auto* deliver = std::get_if<consensus::Deliver>(&effect);
             if (deliver == nullptr || deliver->position <= delivered_) continue;
             delivered_ = deliver->position;
-            if (const auto mark = decoded<bft::Mark>(deliver->mark))
-                check(node, deliver->position, mark->proposal);
+            if (const auto checkpoint = decoded<bft::Checkpoint>(deliver->checkpoint))
+                check(node, deliver->position, checkpoint->proposal);
         }
     }
 

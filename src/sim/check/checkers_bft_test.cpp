@@ -58,7 +58,7 @@ class BftCheckers : public ::testing::Test, public Stage {
     }
     void start(NodeId node, const std::vector<consensus::JournalRecord>& records) {
         notify([&](Checker& it) {
-            it.on_start(node, {.applied = {}, .mark = {}, .members = {}}, records,
+            it.on_start(node, {.applied = {}, .checkpoint = {}, .members = {}}, records,
                         consensus::JournalHealth::intact, 100 + node.value);
         });
     }
@@ -114,11 +114,12 @@ class BftCheckers : public ::testing::Test, public Stage {
     }
     [[nodiscard]] consensus::Deliver deliver(const bft::Candidate& it) const {
         const Statement voted = of(notarize, it.proposal.place.view, it.digest);
-        return {.position = it.proposal.height,
-                .payload = it.payload,
-                .origin = {.proposer = one, .epoch = 0, .view = it.proposal.place.view},
-                .mark = encoded(bft::Mark{.proposal = it.proposal,
-                                          .certificate = certificate(voted, {one, two, three})})};
+        return {
+            .position = it.proposal.height,
+            .payload = it.payload,
+            .origin = {.proposer = one, .epoch = 0, .view = it.proposal.place.view},
+            .checkpoint = encoded(bft::Checkpoint{
+                .proposal = it.proposal, .certificate = certificate(voted, {one, two, three})})};
     }
     void send(NodeId from, const bft::Body& body, bool is_lie = false) {
         const Buffer bytes = bft::encode(body);
@@ -288,7 +289,7 @@ TEST_F(BftCheckers, FinalitySeesAMarkOfAnother) {
     make_final(a);
     make_final(b);
     consensus::Deliver wrong = deliver(a);
-    wrong.mark = deliver(b).mark;
+    wrong.checkpoint = deliver(b).checkpoint;
     effects(one, {wrong});
     flags("bft-finality");
     wrong = deliver(a);

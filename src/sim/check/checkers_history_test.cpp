@@ -29,7 +29,7 @@ History::History() {
 }
 
 void History::start(NodeId node, std::vector<consensus::JournalRecord> records) {
-    consensus::Base base{.applied = {}, .mark = {}, .members = {}};
+    consensus::Base base{.applied = {}, .checkpoint = {}, .members = {}};
     for (const NodeId id : nodes()) base.members.voters.push_back({.id = id, .voting_key = {}});
     notify([&](Checker& it) {
         it.on_start(node, base, records, consensus::JournalHealth::intact,
@@ -85,14 +85,14 @@ void History::send(NodeId from, NodeId to, const raft::Body& body) {
 }
 
 consensus::Deliver History::deliver(uint64_t position, uint64_t index, uint64_t term) const {
-    const raft::Mark mark{.index = raft::Index(index),
-                          .term = raft::Term(term),
-                          .position = Height(position),
-                          .configuration = founders()};
+    const raft::Checkpoint checkpoint{.index = raft::Index(index),
+                                      .term = raft::Term(term),
+                                      .position = Height(position),
+                                      .configuration = founders()};
     return {.position = Height(position),
             .payload = make_buffer(to_bytes("block " + std::to_string(position))),
             .origin = {.proposer = NodeId(1), .epoch = 0, .view = term},
-            .mark = encoded(mark)};
+            .checkpoint = encoded(checkpoint)};
 }
 
 ledger::Executed History::execute(NodeId node, std::vector<ledger::TransactionPtr> transactions) {
@@ -101,7 +101,7 @@ ledger::Executed History::execute(NodeId node, std::vector<ledger::TransactionPt
                                    .fee_recipient = account(7),
                                    .payload_hash = {},
                                    .origin = {.proposer = NodeId(1), .epoch = 0, .view = 1},
-                                   .mark = {},
+                                   .checkpoint = {},
                                    .transactions = std::move(transactions)});
 }
 

@@ -93,11 +93,12 @@ class PowCheckers : public ::testing::Test {
         EXPECT_THAT(findings(), ::testing::Contains(name)) << finding_texts_;
     }
 
-    /// The mark of a block on `parent`, or on genesis if that is null.
-    pow::Mark mine(const pow::Mark* parent, WallMillis after_ms, bool at_the_right_target = true) {
+    /// The checkpoint of a block on `parent`, or on genesis if that is null.
+    pow::Checkpoint mine(const pow::Checkpoint* parent, WallMillis after_ms,
+                         bool at_the_right_target = true) {
         const pow::Rules rules = pow::config_for(stage_.genesis()).rules;
         const pow::Header before = parent == nullptr ? pow::genesis_header(rules) : parent->header;
-        pow::Mark made;
+        pow::Checkpoint made;
         made.header.parent = parent == nullptr ? rules.genesis : pow::hash_of(before);
         made.header.height = before.height.next();
         made.header.time_ms = before.time_ms + after_ms;
@@ -112,11 +113,11 @@ class PowCheckers : public ::testing::Test {
     void effects(const std::vector<consensus::Effect>& effects) {
         notify([&](Checker& it) { it.on_effects(one, engine_, effects); });
     }
-    static consensus::Deliver deliver(const pow::Mark& mark) {
-        return {.position = mark.header.height,
+    static consensus::Deliver deliver(const pow::Checkpoint& checkpoint) {
+        return {.position = checkpoint.header.height,
                 .payload = make_buffer({}),
                 .origin = {},
-                .mark = encoded(mark)};
+                .checkpoint = encoded(checkpoint)};
     }
 
     static constexpr NodeId one{1}, two{2};
@@ -175,7 +176,8 @@ TEST_F(PowCheckers, SeeTwoFinalBlocksAtAHeight) {
 }
 
 TEST_F(PowCheckers, SeeSomebodyWorkOnLessThanHeHad) {
-    const pow::Mark first = mine(nullptr, 10), second = mine(&first, 10), other = mine(nullptr, 11);
+    const pow::Checkpoint first = mine(nullptr, 10), second = mine(&first, 10),
+                          other = mine(nullptr, 11);
     const consensus::NeedPayload need{.ask = consensus::AskId(1), .ancestors = {}};
     effects({deliver(first), deliver(second), need});
     effects({consensus::Revert{Height(1)}});
@@ -185,7 +187,7 @@ TEST_F(PowCheckers, SeeSomebodyWorkOnLessThanHeHad) {
 }
 
 TEST_F(PowCheckers, SeeATargetThatIsNotTheSchedules) {
-    const pow::Mark right = mine(nullptr, 10), wrong = mine(&right, 10, false);
+    const pow::Checkpoint right = mine(nullptr, 10), wrong = mine(&right, 10, false);
     effects({deliver(right)});
     holds();
     effects({deliver(wrong)});
@@ -193,7 +195,7 @@ TEST_F(PowCheckers, SeeATargetThatIsNotTheSchedules) {
 }
 
 TEST_F(PowCheckers, SeeATimeBeforeTheMedian) {
-    const pow::Mark first = mine(nullptr, 10), second = mine(&first, 0);
+    const pow::Checkpoint first = mine(nullptr, 10), second = mine(&first, 0);
     effects({deliver(first), deliver(second)});
     flags("pow-work");
 }

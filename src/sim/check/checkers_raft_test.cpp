@@ -159,7 +159,7 @@ TEST_F(RaftCheckers, InvariantsPassOnWhatAnEngineSays) {
     consensus::Effects out;
     const auto engine =
         raft::restore({.self = one, .incarnation = 7},
-                      {.applied = {}, .mark = {}, .members = {.voters = {{.id = one}}}}, {},
+                      {.applied = {}, .checkpoint = {}, .members = {.voters = {{.id = one}}}}, {},
                       consensus::JournalHealth::intact, Instant{}, out);
     healthy->on_effects(one, *engine, {});
     real->on_effects(one, *engine, {});

@@ -43,11 +43,11 @@ class Durability final : public Checker {
 };
 
 void Durability::check(NodeId node, const consensus::Deliver& deliver) {
-    const auto mark = decoded<raft::Mark>(deliver.mark);
-    if (!mark)
+    const auto checkpoint = decoded<raft::Checkpoint>(deliver.checkpoint);
+    if (!checkpoint)
         return violated(fmt::format("node {} delivers {} without a mark", node, deliver.position));
     const ModelNode& deliverer = raft_->node(node);
-    const uint64_t index = mark->index.value;
+    const uint64_t index = checkpoint->index.value;
     const ModelEntry* delivered_entry = deliverer.log.at(index);
     const auto holds = [&](const ModelNode& other) {
         const auto ledger = in_ledger_.find(other.voter_id.node);
@@ -55,7 +55,7 @@ void Durability::check(NodeId node, const consensus::Deliver& deliver) {
         if (!other.has(index)) return false;
         const ModelEntry* entry = other.log.at(index);
         return entry == nullptr ||
-               (entry->term == mark->term.value &&
+               (entry->term == checkpoint->term.value &&
                 (delivered_entry == nullptr || entry->print == delivered_entry->print));
     };
     // A leader decides by the newest configuration in its log at the start of the step. Other nodes
@@ -71,7 +71,7 @@ void Durability::check(NodeId node, const consensus::Deliver& deliver) {
         }
     }
     violated(fmt::format("node {} delivers {} (entry {} of term {}), which no quorum has on disk",
-                         node, deliver.position, index, mark->term));
+                         node, deliver.position, index, checkpoint->term));
 }
 
 }  // namespace

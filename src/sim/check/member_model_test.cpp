@@ -83,7 +83,7 @@ class MemberModelTest : public ::testing::TestWithParam<std::string_view>, publi
                                  .origin = {.proposer = chain::leader_of(turns, epoch, view_),
                                             .epoch = epoch,
                                             .view = view_},
-                                 .mark = {},
+                                 .checkpoint = {},
                                  .transactions = std::move(transactions)});
     }
     std::vector<std::string> notify(const ledger::Executed& executed) {

@@ -47,7 +47,7 @@ class PaxosModelTest : public ::testing::Test {
         models_.on_deliver(one, {.position = Height(height),
                                  .payload = make_buffer(to_bytes(text)),
                                  .origin = payload(text).origin,
-                                 .mark = {}});
+                                 .checkpoint = {}});
     }
     /// How many rules of promises, values and order were broken since the last call.
     std::array<size_t, 3> found() {

@@ -1,5 +1,5 @@
-// Checks the rules of a header by its mark and its ancestors, with its own arithmetic. No node
-// works on less than it had: the chain with the most work counts, not the longest.
+// Checks the rules of a header by its checkpoint and its ancestors, with its own arithmetic. No
+// node works on less than it had: the chain with the most work counts, not the longest.
 #include <cmath>
 #include <set>
 #include <utility>
@@ -38,14 +38,14 @@ class PowWork final : public Checker {
                   const std::vector<consensus::JournalRecord>& records,
                   consensus::JournalHealth /*health*/, uint64_t /*incarnation*/) override {
         boots_[node] = {};
-        stand_on(node, base.mark);
+        stand_on(node, base.checkpoint);
         if (!has_bodies(base, records)) boots_[node].bare = base.applied;
     }
     void on_input(NodeId node, const consensus::Input& input) override {
         if (const auto* synced = std::get_if<consensus::Synced>(&input)) {
             boots_[node] = {.tip = {}, .most = {}, .bare = synced->position};
-            for (const Bytes& mark : synced->earlier) stand_on(node, mark);
-            stand_on(node, synced->mark);
+            for (const Bytes& checkpoint : synced->earlier) stand_on(node, checkpoint);
+            stand_on(node, synced->checkpoint);
         }
     }
     void on_effects(NodeId node, const consensus::Engine& /*engine*/,
@@ -54,7 +54,7 @@ class PowWork final : public Checker {
             if (const auto* revert = std::get_if<consensus::Revert>(&effect))
                 go_back(node, *revert);
             if (const auto* deliver = std::get_if<consensus::Deliver>(&effect))
-                stand_on(node, deliver->mark);
+                stand_on(node, deliver->checkpoint);
             if (std::holds_alternative<consensus::NeedPayload>(effect)) works(node);
         }
     }
@@ -75,11 +75,11 @@ class PowWork final : public Checker {
     /// Whether the journal has every block that may still be rolled back.
     static bool has_bodies(const consensus::Base& base,
                            const std::vector<consensus::JournalRecord>& records);
-    const Known* learn(const Bytes& mark);
+    const Known* learn(const Bytes& checkpoint);
     void judge(const pow::Header& header, const Known& parent);
-    void stand_on(NodeId node, const Bytes& mark) {
-        if (mark.empty() || learn(mark) == nullptr) return;
-        boots_[node].tip = pow::hash_of(decoded<pow::Mark>(mark)->header);
+    void stand_on(NodeId node, const Bytes& checkpoint) {
+        if (checkpoint.empty() || learn(checkpoint) == nullptr) return;
+        boots_[node].tip = pow::hash_of(decoded<pow::Checkpoint>(checkpoint)->header);
     }
     void go_back(NodeId node, const consensus::Revert& revert) {
         Hash32& tip = boots_[node].tip;
@@ -109,20 +109,21 @@ bool PowWork::has_bodies(const consensus::Base& base,
         if (const auto read = pow::decode_record(*record.bytes); read && read->header)
             bodies.insert(pow::hash_of(*read->header));
     const auto is_here = [&](const Bytes& bytes) {
-        const auto mark = decoded<pow::Mark>(bytes);
-        return !mark || mark->header.height <= base.final ||
-               bodies.contains(pow::hash_of(mark->header));
+        const auto checkpoint = decoded<pow::Checkpoint>(bytes);
+        return !checkpoint || checkpoint->header.height <= base.final ||
+               bodies.contains(pow::hash_of(checkpoint->header));
     };
-    return (base.mark.empty() || is_here(base.mark)) && std::ranges::all_of(base.earlier, is_here);
+    return (base.checkpoint.empty() || is_here(base.checkpoint)) &&
+           std::ranges::all_of(base.earlier, is_here);
 }
 
 const PowWork::Known* PowWork::learn(const Bytes& bytes) {
-    const auto mark = decoded<pow::Mark>(bytes);
-    if (!mark) {
+    const auto checkpoint = decoded<pow::Checkpoint>(bytes);
+    if (!checkpoint) {
         violated("a mark does not decode");
         return nullptr;
     }
-    const pow::Header& header = mark->header;
+    const pow::Header& header = checkpoint->header;
     const auto [place, fresh] = known_.try_emplace(pow::hash_of(header));
     if (!fresh) return &place->second;
     const auto parent = known_.find(header.parent);
@@ -135,9 +136,9 @@ const PowWork::Known* PowWork::learn(const Bytes& bytes) {
                      .height = header.height,
                      .time_ms = header.time_ms,
                      .work = parent->second.work + work_in(header.target)};
-    if (mark->work != place->second.work)
+    if (checkpoint->work != place->second.work)
         violated(fmt::format("block {} says of its chain that it took {} hashes, it were {}",
-                             header.height, mark->work.to_decimal(),
+                             header.height, checkpoint->work.to_decimal(),
                              place->second.work.to_decimal()));
     return &place->second;
 }

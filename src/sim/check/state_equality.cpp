@@ -108,10 +108,11 @@ void StateEquality::at_end() {
                   .hash = reader.block_hash(reader.head()).value_or(Hash32{}),
                   .blocks = prints_of(*view.store, Column::blocks),
                   .meta = prints_of(*view.store, Column::meta)};
-        // A mark of Byzantine agreement may have the signatures of any quorum.
+        // A checkpoint of Byzantine agreement may have the signatures of any quorum.
         if (stage_.plan().engine == "bft")
             std::erase_if(kept.blocks, [](const auto& item) {
-                return item.first.front() == static_cast<uint8_t>(ledger::keys::BlockPart::mark);
+                return item.first.front() ==
+                       static_cast<uint8_t>(ledger::keys::BlockPart::checkpoint);
             });
         std::erase_if(kept.meta,
                       [&](const auto& item) { return !is_the_same_everywhere(item.first); });

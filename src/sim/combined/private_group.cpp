@@ -155,12 +155,12 @@ bool PrivateGroup::has_block(NodeId id, const Machine& host, uint64_t block, boo
         return true;
     members_.at(id).needs_old_blocks = true;
     const ledger::Reader own = ledger::reader_at_head(site_.machine(id).store_disk());
-    const auto mark = group::stored_mark(own, own.head());
-    if (!for_keys && mark && block < mark->place.block)
+    const auto checkpoint = group::stored_checkpoint(own, own.head());
+    if (!for_keys && checkpoint && block < checkpoint->place.block)
         script_.violate(
             "old-blocks",
             fmt::format("private node {} has read up to block {}, and asks for block {}", id,
-                        mark->place.block, block));
+                        checkpoint->place.block, block));
     return false;
 }
 
@@ -169,16 +169,16 @@ void PrivateGroup::take_block(NodeId node, const ledger::Executed& executed) {
         acknowledged_[transaction->hash].insert(node);
     const Height height = executed.block.header.number;
     const ledger::Reader reader = ledger::reader_at_head(site_.machine(node).store_disk());
-    const auto mark = group::stored_mark(reader, height);
-    const auto block = mark ? inbox_.block(mark->place.block) : std::nullopt;
-    if (!block || block->hash != mark->block_hash) return;
+    const auto checkpoint = group::stored_checkpoint(reader, height);
+    const auto block = checkpoint ? inbox_.block(checkpoint->place.block) : std::nullopt;
+    if (!block || block->hash != checkpoint->block_hash) return;
     if (members_.at(node).must_stop && block->number > rolled_back_to_.value)
         script_.violate("went-back", fmt::format("private node {} misses a restart", node));
     const auto rules = group::rules_after(reader, height.previous());
     if (!rules || !rules->binds_posts_to_restarts()) return;
     const auto& all = inbox_.all();
     const auto entry = std::ranges::lower_bound(
-        all, mark->place, {}, [](const InboxHistory::Entry& it) { return it.post.place(); });
+        all, checkpoint->place, {}, [](const InboxHistory::Entry& it) { return it.post.place(); });
     if (entry != all.end() && discarded_posts_.contains(entry->post.data))
         script_.violate("discarded-post",
                         fmt::format("private node {} takes one for block {}", node, height));

@@ -15,7 +15,7 @@ void fields(auto& codec, Like<Member::Block> auto& it) {
     constexpr size_t bytes_max = 4096;
     codec.bytes(it.payload, bytes_max);
     codec(it.origin);
-    codec.bytes(it.mark, bytes_max);
+    codec.bytes(it.checkpoint, bytes_max);
 }
 
 namespace {
@@ -128,7 +128,7 @@ void Member::take(const Fact& fact, Visible& out) {
         std::vector<Block>& own = change_disk().blocks;
         own.insert(own.end(), theirs.begin() + std::ssize(own), theirs.end());
         const consensus::Base now = base(own.size());
-        step(consensus::Synced{now.applied, now.mark, now.members, now.origin}, out);
+        step(consensus::Synced{now.applied, now.checkpoint, now.members, now.origin}, out);
     }
     settle(out);
 }
@@ -273,7 +273,7 @@ void Member::deliver(consensus::Deliver& block, Visible& out) {
     out.facts.push_back(claim("agreement", fmt::format("block {}", block.position),
                               fmt::format("{} of member {} in view {}", text_of(*block.payload),
                                           block.origin.proposer, block.origin.view)));
-    change_disk().blocks.push_back({block.payload, block.origin, std::move(block.mark)});
+    change_disk().blocks.push_back({block.payload, block.origin, std::move(block.checkpoint)});
     if (!bounds_->has_stores) return;
     // They arrive only once their receiver has reached their view.
     for (const consensus::Voter& voter : protocol_->members().voters)
@@ -298,9 +298,10 @@ Member::Disk& Member::change_disk() {
 }
 
 consensus::Base Member::base(size_t blocks) const {
-    consensus::Base base{.applied = Height(blocks), .mark = {}, .members = protocol_->members()};
+    consensus::Base base{
+        .applied = Height(blocks), .checkpoint = {}, .members = protocol_->members()};
     if (blocks == 0) return base;
-    base.mark = disk_->blocks[blocks - 1].mark;
+    base.checkpoint = disk_->blocks[blocks - 1].checkpoint;
     base.origin = disk_->blocks[blocks - 1].origin;
     return base;
 }

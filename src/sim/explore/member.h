@@ -52,7 +52,7 @@ class Member {
     struct Block {
         Buffer payload;
         consensus::Origin origin;
-        Bytes mark;
+        Bytes checkpoint;
     };
 
   private:

@@ -31,16 +31,16 @@ World::World(Moves& moves, Histories& histories, uint64_t view_max)
 }
 
 void World::include(PledgeId pledge) {
-    Mark mark{.facts = facts_.size(),
-              .taken = taken_.size(),
-              .intercepted = intercepted_.size(),
-              .waits = waits_.size(),
-              .is_suspect = is_suspect_};
+    Savepoint savepoint{.facts = facts_.size(),
+                        .taken = taken_.size(),
+                        .intercepted = intercepted_.size(),
+                        .waits = waits_.size(),
+                        .is_suspect = is_suspect_};
     for (size_t seat = 0; seat < seats(); ++seat) {
-        mark.places.at(seat) = static_cast<uint32_t>(sides_[seat].places.size());
-        mark.inboxes.at(seat) = static_cast<uint32_t>(sides_[seat].inbox.size());
+        savepoint.places.at(seat) = static_cast<uint32_t>(sides_[seat].places.size());
+        savepoint.inboxes.at(seat) = static_cast<uint32_t>(sides_[seat].inbox.size());
     }
-    marks_.push_back(mark);
+    savepoints_.push_back(savepoint);
     included_.push_back(pledge);
     pledges_[pledge].is_included = true;
     for (size_t i = 0; i < pledges_[pledge].waiting.size(); ++i)
@@ -49,33 +49,34 @@ void World::include(PledgeId pledge) {
 }
 
 void World::rewind() {
-    const Mark& mark = marks_.back();
+    const Savepoint& savepoint = savepoints_.back();
     pledges_[included_.back()].is_included = false;
     included_.pop_back();
     for (size_t seat = 0; seat < seats(); ++seat) {
         Side& side = sides_[seat];
-        side.places_done = mark.places.at(seat);
-        side.inbox_done = mark.inboxes.at(seat);
+        side.places_done = savepoint.places.at(seat);
+        side.inbox_done = savepoint.inboxes.at(seat);
         for (; side.places.size() > side.places_done; side.places.pop_back())
             reached_with_[side.places.back().state].pop_back();
         side.inbox.resize(side.inbox_done);
     }
-    for (; waits_.size() > mark.waits; waits_.pop_back()) {
+    for (; waits_.size() > savepoint.waits; waits_.pop_back()) {
         std::vector<Waiting>& waiting = pledges_[waits_.back()].waiting;
         waiting.pop_back();
         if (waiting.empty()) offered_.pop_back();
     }
-    for (; taken_.size() > mark.taken; taken_.pop_back()) taken_with_[taken_.back()].pop_back();
-    for (; facts_.size() > mark.facts; facts_.pop_back()) {
+    for (; taken_.size() > savepoint.taken; taken_.pop_back())
+        taken_with_[taken_.back()].pop_back();
+    for (; facts_.size() > savepoint.facts; facts_.pop_back()) {
         const InputId id = facts_.back();
         exists_[id] = 0;
         if (moves_.fact(id).kind == Fact::Kind::claim && claimed_[moves_.subject_of(id)] == id)
             claimed_[moves_.subject_of(id)] = 0;
     }
-    intercepted_.resize(mark.intercepted);
-    forged_from_ = mark.intercepted;
-    is_suspect_ = mark.is_suspect;
-    marks_.pop_back();
+    intercepted_.resize(savepoint.intercepted);
+    forged_from_ = savepoint.intercepted;
+    is_suspect_ = savepoint.is_suspect;
+    savepoints_.pop_back();
 }
 
 void World::close(bool despite_suspicion) {

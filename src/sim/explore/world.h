@@ -59,7 +59,7 @@ class World {
         size_t places_done = 0, inbox_done = 0;  ///< all their combinations were tried
     };
     /// The sizes before a call of `include`.
-    struct Mark {
+    struct Savepoint {
         Tuple places{}, inboxes{};
         size_t facts = 0, taken = 0, intercepted = 0, waits = 0;
         bool is_suspect = false;
@@ -79,7 +79,7 @@ class World {
     std::vector<Side> sides_;
     bool is_suspect_ = false;
     std::string suspicion_;
-    std::vector<Mark> marks_;
+    std::vector<Savepoint> savepoints_;
     std::vector<Pledged> pledges_;
     std::vector<PledgeId> included_, offered_;
     std::vector<PledgeId> waits_;  ///< one for each waiting step, oldest first

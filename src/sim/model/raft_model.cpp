@@ -15,8 +15,8 @@ uint64_t print_of(const raft::Entry& entry) {
     return mix(mix(hash, entry.epoch), fingerprint(*entry.data));
 }
 
-raft::Mark mark_of(const consensus::Base& base) {
-    if (auto mark = decoded<raft::Mark>(base.mark)) return *mark;
+raft::Checkpoint checkpoint_of(const consensus::Base& base) {
+    if (auto checkpoint = decoded<raft::Checkpoint>(base.checkpoint)) return *checkpoint;
     raft::Configuration founders{.epoch = base.members.epoch, .voters = {}, .outgoing = {}};
     for (const consensus::Voter& voter : base.members.voters)
         founders.voters.push_back({.id = voter.id, .incarnation = 0});
@@ -37,7 +37,7 @@ std::string to_string(const VoterId& voter_id) {
 
 // ----------------------------------------------------------------------------------------- logs
 
-void ModelLog::reset(const raft::Mark& start) {
+void ModelLog::reset(const raft::Checkpoint& start) {
     entries_.clear();
     start_ = start.index.value;
     start_term_ = start.term.value;
@@ -47,7 +47,7 @@ void ModelLog::reset(const raft::Mark& start) {
                                  std::make_shared<const raft::Configuration>(start.configuration));
 }
 
-void ModelLog::drop_through(const raft::Mark& start) {
+void ModelLog::drop_through(const raft::Checkpoint& start) {
     while (start_ < start.index.value && !entries_.empty()) {
         entries_.pop_front();
         ++start_;
@@ -88,12 +88,12 @@ void ModelLog::append(const ModelEntry& entry, ConfigurationPtr configuration) {
 
 bool ModelLog::take(const raft::Record& record, uint64_t token, bool replaying) {
     if (record.start && record.start->index.value >= start_) {
-        const raft::Mark& mark = *record.start;
-        const bool nameless = !start_term_ && mark.index.value == start_;
-        if (!nameless && term_at(mark.index.value) != mark.term.value) {
-            reset(mark);
+        const raft::Checkpoint& checkpoint = *record.start;
+        const bool nameless = !start_term_ && checkpoint.index.value == start_;
+        if (!nameless && term_at(checkpoint.index.value) != checkpoint.term.value) {
+            reset(checkpoint);
         } else if (!replaying || !start_term_) {
-            drop_through(mark);
+            drop_through(checkpoint);
         }
     }
     return record.entries.empty() || take_entries(record, token, replaying);
@@ -106,10 +106,10 @@ bool ModelLog::take_entries(const raft::Record& record, uint64_t token, bool rep
         if (!replaying) return false;
         // Older records were deleted. Later records or the ledger's store say what is before these
         // entries.
-        raft::Mark unknown{.index = record.first.previous(),
-                           .term = {},
-                           .position = {},
-                           .configuration = *configuration()};
+        raft::Checkpoint unknown{.index = record.first.previous(),
+                                 .term = {},
+                                 .position = {},
+                                 .configuration = *configuration()};
         reset(unknown);
         start_term_.reset();
     }
@@ -128,7 +128,7 @@ bool ModelLog::take_entries(const raft::Record& record, uint64_t token, bool rep
     return true;
 }
 
-void ModelLog::join(const raft::Mark& applied) {
+void ModelLog::join(const raft::Checkpoint& applied) {
     if (start_term_ && applied.index.value < start_) return;
     const bool nameless = !start_term_ && applied.index.value == start_;
     if (!nameless && term_at(applied.index.value) != applied.term.value) {
@@ -204,11 +204,11 @@ void RaftModel::on_start(NodeId id, const consensus::Base& base,
     node.promises.clear();
     node.probe = {};
     node.hard_state = node.durable_promise = {};
-    const raft::Mark applied = mark_of(base);
+    const raft::Checkpoint applied = checkpoint_of(base);
     if (damaged || records.empty()) {
         node.log.reset(applied);
     } else {
-        raft::Mark founding = applied;
+        raft::Checkpoint founding = applied;
         founding.index = {};
         founding.term = {};
         ModelLog log;

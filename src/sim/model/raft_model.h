@@ -38,8 +38,8 @@ struct ModelEntry {
 /// A log, as its records describe it.
 class ModelLog {
   public:
-    void reset(const raft::Mark& start);
-    void drop_through(const raft::Mark& start);
+    void reset(const raft::Checkpoint& start);
+    void drop_through(const raft::Checkpoint& start);
     /// Null outside [start, last], or if only the start's index is known.
     [[nodiscard]] std::optional<uint64_t> term_at(uint64_t index) const;
     /// Null outside (start, last].
@@ -58,7 +58,7 @@ class ModelLog {
     /// False if the entries do not follow the log. In a replay, the first ones may be missing.
     bool take(const raft::Record& record, uint64_t token, bool replaying);
     /// The ledger's store is trusted, and gives a log its start if it has none.
-    void join(const raft::Mark& applied);
+    void join(const raft::Checkpoint& applied);
 
   private:
     bool take_entries(const raft::Record& record, uint64_t token, bool replaying);

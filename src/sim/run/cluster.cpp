@@ -29,23 +29,23 @@ constexpr Duration lost_after = 2s;
 void give_seats_back(env::StateStore& store, const std::string& engine) {
     const ledger::Reader reader(store.snapshot());
     const Height head = reader.head();
-    const auto mark = reader.mark(head);
+    const auto checkpoint = reader.checkpoint(head);
     const auto members = reader.members(head);
-    if (!mark || mark->empty() || engine == "bft") return;
+    if (!checkpoint || checkpoint->empty() || engine == "bft") return;
     const consensus::Members founders = node::engine_members(*members);
     Bytes changed;
     if (engine == "raft") {
-        raft::Mark found = decoded<raft::Mark>(*mark).value();
+        raft::Checkpoint found = decoded<raft::Checkpoint>(*checkpoint).value();
         found.configuration = raft::Configuration::founding(founders);
         changed = encoded(found);
     } else {
-        paxos::Mark found = decoded<paxos::Mark>(*mark).value();
+        paxos::Checkpoint found = decoded<paxos::Checkpoint>(*checkpoint).value();
         found.terms = {{.from = found.terms.front().from,
                         .configuration = paxos::Configuration::founding(founders)}};
         changed = encoded(found);
     }
     store.write(
-        {{env::Column::blocks, ledger::keys::block_part(ledger::keys::BlockPart::mark, head),
+        {{env::Column::blocks, ledger::keys::block_part(ledger::keys::BlockPart::checkpoint, head),
           std::move(changed)}});
     store.flush();
 }

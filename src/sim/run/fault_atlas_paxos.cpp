@@ -43,7 +43,7 @@ std::optional<PaxosAtlas::Known> PaxosAtlas::known_to(const Machine& machine) co
     const paxos::Core* core = paxos_of(machine);
     if (core == nullptr) return std::nullopt;
     const paxos::Slots& slots = core->slots();
-    return Known{slots.chosen(), slots.mark_at(slots.chosen()).terms};
+    return Known{slots.chosen(), slots.checkpoint_at(slots.chosen()).terms};
 }
 
 void PaxosAtlas::remember(const Machine& machine) {

@@ -45,7 +45,7 @@ bool RaftAtlas::votes(const Machine& machine) const {
 std::optional<RaftAtlas::Committed> RaftAtlas::committed_at(const Machine& machine) const {
     const raft::Core* core = core_of(machine);
     if (core == nullptr || core->commit() < core->log().start().index) return std::nullopt;
-    return Committed{core->commit(), core->log().mark_at(core->commit()).configuration};
+    return Committed{core->commit(), core->log().checkpoint_at(core->commit()).configuration};
 }
 
 void RaftAtlas::remember(const Machine& machine) {

@@ -232,7 +232,7 @@ void SimplexObserver::on_send(NodeId from, NodeId /*to*/, ByteView message) {
         send(from, *it->certificate);
     if (const auto* it = std::get_if<bft::Fetched>(body); it != nullptr && it->certificate)
         send(from, *it->certificate);
-    if (const auto* it = std::get_if<bft::Placed>(body)) send(from, it->mark.certificate);
+    if (const auto* it = std::get_if<bft::Placed>(body)) send(from, it->checkpoint.certificate);
     if (const auto* it = std::get_if<bft::Propose>(body)) {
         const bft::Place place = it->candidate.proposal.place;
         send(from, Statement{.kind = StatementKind::propose,
@@ -258,8 +258,8 @@ void SimplexObserver::send(NodeId from, const bft::Certificate& certificate) {
 }
 
 void SimplexObserver::deliver(NodeId node, const consensus::Deliver& delivery) {
-    const auto mark = decoded<bft::Mark>(delivery.mark);
-    const size_t digest = mark ? number_of(mark->proposal.digest()) : 0;
+    const auto checkpoint = decoded<bft::Checkpoint>(delivery.checkpoint);
+    const size_t digest = checkpoint ? number_of(checkpoint->proposal.digest()) : 0;
     add(fmt::format("deliver({}, {}, {}, {})", node, delivery.position, digest,
                     number_of(crypto::sha256(*delivery.payload))),
         fmt::format("epoch {}, view {}", delivery.origin.epoch, delivery.origin.view));

@@ -84,12 +84,13 @@ bool ByzantineNode::forge(node::Message& message, NodeId to) {
 // A false place in the sequence of views. No hash covers the place, so the receiver finds all else
 // correct. It is far ahead, empty, or the place of another proposal for this height that really was
 // notarized.
-void ByzantineNode::forge_mark(Bytes& bytes) {
-    auto mark = decoded<bft::Mark>(bytes);
-    if (!mark) return;
-    const auto is_rival = [&](const bft::Mark& one) {
-        return one.proposal.height == mark->proposal.height && one.proposal != mark->proposal &&
-               one.proposal.place.epoch == mark->proposal.place.epoch;
+void ByzantineNode::forge_checkpoint(Bytes& bytes) {
+    auto checkpoint = decoded<bft::Checkpoint>(bytes);
+    if (!checkpoint) return;
+    const auto is_rival = [&](const bft::Checkpoint& one) {
+        return one.proposal.height == checkpoint->proposal.height &&
+               one.proposal != checkpoint->proposal &&
+               one.proposal.place.epoch == checkpoint->proposal.place.epoch;
     };
     if (const auto rival = std::ranges::find_if(notarized_, is_rival);
         rival != notarized_.end() && random_.chance(1, 2)) {
@@ -97,16 +98,16 @@ void ByzantineNode::forge_mark(Bytes& bytes) {
         return;
     }
     if (random_.chance(1, 4)) return bytes.clear();
-    mark->proposal.place.view += random_.between(1, 1000);
-    mark->certificate.statement.view = mark->proposal.place.view;
-    mark->certificate.statement.digest = mark->proposal.digest();
-    bytes = encoded(*mark);
+    checkpoint->proposal.place.view += random_.between(1, 1000);
+    checkpoint->certificate.statement.view = checkpoint->proposal.place.view;
+    checkpoint->certificate.statement.digest = checkpoint->proposal.digest();
+    bytes = encoded(*checkpoint);
 }
 
-// The true state with a false mark; or an invented block, attested by the only member of an
+// The true state with a false checkpoint; or an invented block, attested by the only member of an
 // invented member set.
 void ByzantineNode::forge(node::SnapshotOffer& offer, NodeId to) {
-    if (random_.chance(1, 2)) return forge_mark(offer.mark);
+    if (random_.chance(1, 2)) return forge_checkpoint(offer.checkpoint);
     const chain::Member* self = offer.block ? offer.members.find(self_) : nullptr;
     if (self == nullptr) return;
     const chain::MemberSet own{.epoch = offer.members.epoch + 1, .members = {*self}};
@@ -155,7 +156,7 @@ void ByzantineNode::forge(node::BlocksReply& reply) {
             first.transactions.clear();
             break;
         case 3:
-            for (node::SyncBlock& block : reply.blocks) forge_mark(block.mark);
+            for (node::SyncBlock& block : reply.blocks) forge_checkpoint(block.checkpoint);
             break;
         case 1:
             if (first.certificate && !first.certificate->signatures.empty())
@@ -218,44 +219,44 @@ Buffer ByzantineNode::on_incoming(Buffer message) {
 
 void ByzantineNode::rewrite(bft::Body body, NodeId to, std::vector<Buffer>& out) {
     const bool exaggerates = random_.chance(exaggerates_, 100);
-    std::visit(
-        Overload{
-            [&](bft::Propose& it) { forge_proposal(std::move(it), to, out); },
-            [&](bft::Vote& it) { forge_vote(it, out); },
-            [&](bft::Certified& it) {
-                if (!random_.chance(withholds_, 100)) out.push_back(message(it));
-            },
-            [&](bft::Standing& it) {
-                if (exaggerates) it.final = it.final + random_.between(1, 2000);
-                if (exaggerates) it.current += random_.between(0, 50);
-                out.push_back(message(it));
-            },
-            [&](bft::InLedger& it) {
-                if (exaggerates) it.upto = it.upto + random_.between(1, 2000);
-                out.push_back(message(it));
-            },
-            [&](bft::Answer& it) {
-                if (exaggerates) it.seen.view /= 2;
-                if (exaggerates && random_.chance(1, 2))
-                    it.highest_signed.view /= 2;
-                else if (exaggerates)
-                    it.highest_signed.view += random_.below(4);
-                if (random_.chance(withholds_, 100)) it.certificate.reset();
-                out.push_back(message(it));
-            },
-            // Claims that it has voted for nothing.
-            [&](bft::Recollected& it) {
-                if (exaggerates) it.notarized.clear();
-                out.push_back(message(it));
-            },
-            [&](bft::Placed& it) {
-                Bytes mark = encoded(it.mark);
-                if (exaggerates) forge_mark(mark);
-                out.push_back(message(bft::Placed{decoded<bft::Mark>(mark).value_or(it.mark)}));
-            },
-            [&](auto& it) { out.push_back(message(it)); },
-        },
-        body);
+    std::visit(Overload{
+                   [&](bft::Propose& it) { forge_proposal(std::move(it), to, out); },
+                   [&](bft::Vote& it) { forge_vote(it, out); },
+                   [&](bft::Certified& it) {
+                       if (!random_.chance(withholds_, 100)) out.push_back(message(it));
+                   },
+                   [&](bft::Standing& it) {
+                       if (exaggerates) it.final = it.final + random_.between(1, 2000);
+                       if (exaggerates) it.current += random_.between(0, 50);
+                       out.push_back(message(it));
+                   },
+                   [&](bft::InLedger& it) {
+                       if (exaggerates) it.upto = it.upto + random_.between(1, 2000);
+                       out.push_back(message(it));
+                   },
+                   [&](bft::Answer& it) {
+                       if (exaggerates) it.seen.view /= 2;
+                       if (exaggerates && random_.chance(1, 2))
+                           it.highest_signed.view /= 2;
+                       else if (exaggerates)
+                           it.highest_signed.view += random_.below(4);
+                       if (random_.chance(withholds_, 100)) it.certificate.reset();
+                       out.push_back(message(it));
+                   },
+                   // Claims that it has voted for nothing.
+                   [&](bft::Recollected& it) {
+                       if (exaggerates) it.notarized.clear();
+                       out.push_back(message(it));
+                   },
+                   [&](bft::Placed& it) {
+                       Bytes checkpoint = encoded(it.checkpoint);
+                       if (exaggerates) forge_checkpoint(checkpoint);
+                       out.push_back(message(bft::Placed{
+                           decoded<bft::Checkpoint>(checkpoint).value_or(it.checkpoint)}));
+                   },
+                   [&](auto& it) { out.push_back(message(it)); },
+               },
+               body);
 }
 
 const bft::Proposal* ByzantineNode::some_older(bft::Place place, Random& random) const {

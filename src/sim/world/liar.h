@@ -34,7 +34,7 @@ class ByzantineNode {
     void forge(node::BlocksReply& reply);
     void forge(node::SnapshotOffer& offer, NodeId to);
     void forge(node::HistoryReply& reply, NodeId to);
-    void forge_mark(Bytes& bytes);
+    void forge_checkpoint(Bytes& bytes);
     void remember(const bft::Certificate& certificate);
     void forge(chain::Attestation& attestation);
     void forge(chain::Certificate& certificate);
@@ -64,9 +64,9 @@ class ByzantineNode {
     // In percent of the messages that allow it. Some runs have none of some.
     uint64_t drops_ = 0, repeats_ = 0, withholds_ = 0, contradicts_ = 0, exaggerates_ = 0,
              forges_ = 0;
-    std::deque<bft::Proposal> proposals_;  ///< that it received
-    std::deque<bft::Mark> notarized_;      ///< of those, with their certificates
-    std::deque<Buffer> old_;               ///< messages that it sent
+    std::deque<bft::Proposal> proposals_;    ///< that it received
+    std::deque<bft::Checkpoint> notarized_;  ///< of those, with their certificates
+    std::deque<Buffer> old_;                 ///< messages that it sent
     std::set<chain::Statement> own_votes_;
     std::deque<Hash32> seen_digests_;  ///< digests that it may vote for
     struct ForgedHandover {

@@ -65,7 +65,7 @@ void mix_one(Mixer& to, const consensus::Verified& input) {
 }
 void mix_one(Mixer& to, const consensus::Synced& input) {
     to.number(input.position.value);
-    to.bytes(input.mark);
+    to.bytes(input.checkpoint);
     to.members(input.members);
 }
 void mix_one(Mixer& to, const consensus::MembersChanged& input) {
@@ -133,7 +133,7 @@ void mix_one(Mixer& to, const consensus::Cancel& effect) {
 void mix_one(Mixer& to, const consensus::Deliver& effect) {
     to.number(effect.position.value);
     to.buffer(effect.payload);
-    to.bytes(effect.mark);
+    to.bytes(effect.checkpoint);
 }
 void mix_one(Mixer& to, const consensus::Final& effect) {
     to.number(effect.upto.value);

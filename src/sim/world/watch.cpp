@@ -51,8 +51,8 @@ class Watched final : public consensus::Engine {
     [[nodiscard]] std::vector<NodeId> counted() const override { return engine_->counted(); }
     [[nodiscard]] consensus::Probe probe() const override { return engine_->probe(); }
     [[nodiscard]] std::optional<consensus::Proven> prove(ByteView parent,
-                                                         ByteView mark) const override {
-        return engine_->prove(parent, mark);
+                                                         ByteView checkpoint) const override {
+        return engine_->prove(parent, checkpoint);
     }
 
   private:

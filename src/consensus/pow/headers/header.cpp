@@ -1,4 +1,4 @@
-// Headers and marks: their only encoding, and the rules that bind a header to its ancestors.
+// Headers and checkpoints: their only encoding, and the rules that bind a header to its ancestors.
 #include "consensus/pow/headers/header.h"
 
 #include "consensus/pow/headers/difficulty.h"
@@ -30,16 +30,18 @@ HeaderError validate_header(const Rules& rules, const Header& parent,
     return HeaderError::none;
 }
 
-bool follows(const Rules& rules, const std::optional<Mark>& parent, const Mark& mark) {
+bool follows(const Rules& rules, const std::optional<Checkpoint>& parent,
+             const Checkpoint& checkpoint) {
     const Header before = parent ? parent->header : genesis_header(rules);
     std::vector<WallMillis> times = parent ? parent->times : std::vector<WallMillis>{};
     times.push_back(before.time_ms);
     const Hash32 name = parent ? hash_of(before) : rules.genesis;
-    if (mark.header.parent != name) return false;
-    if (validate_header(rules, before, times, mark.header) != HeaderError::none) return false;
+    if (checkpoint.header.parent != name) return false;
+    if (validate_header(rules, before, times, checkpoint.header) != HeaderError::none) return false;
     if (times.size() > median_blocks - 1) times.erase(times.begin());
-    const auto work = checked_add(parent ? parent->work : U256{}, work_of(mark.header.target));
-    return work && mark.work == *work && mark.times == times;
+    const auto work =
+        checked_add(parent ? parent->work : U256{}, work_of(checkpoint.header.target));
+    return work && checkpoint.work == *work && checkpoint.times == times;
 }
 
 Header genesis_header(const Rules& rules) {

@@ -49,17 +49,17 @@ Hash32 hash_of(const Header& header);
 /// The hash is at or below the header's own target.
 bool is_sealed(const Header& header);
 
-/// Stored with a block and sent with it. A node can start from a mark, and each can be checked with
-/// the one before (see `follows`).
-struct Mark {
+/// Stored with a block and sent with it. A node can start from a checkpoint, and each can be
+/// checked with the one before (see `follows`).
+struct Checkpoint {
     Header header;
     U256 work;                      ///< of the chain up to here
     std::vector<WallMillis> times;  ///< of up to ten blocks before it, oldest first
-    bool operator==(const Mark&) const = default;
+    bool operator==(const Checkpoint&) const = default;
 };
 
 /// Decoded, it is well formed and sealed, but not checked against its ancestors.
-void fields(auto& codec, Like<Mark> auto& it) {
+void fields(auto& codec, Like<Checkpoint> auto& it) {
     codec(it.header, it.work);
     codec.list(it.times, median_blocks - 1, [&](auto& time) { consensus::counters(codec, time); });
     codec.expect([&] {
@@ -77,9 +77,10 @@ enum class HeaderError : uint8_t { none, seal, height, target, time };
 HeaderError validate_header(const Rules& rules, const Header& parent,
                             const std::vector<WallMillis>& times, const Header& header);
 
-/// To check fetched blocks one by one: does `mark` follow `parent` (null: genesis)? Then its header
-/// keeps all rules, and its work and times are right.
-bool follows(const Rules& rules, const std::optional<Mark>& parent, const Mark& mark);
+/// To check fetched blocks one by one: does `checkpoint` follow `parent` (null: genesis)? Then its
+/// header keeps all rules, and its work and times are right.
+bool follows(const Rules& rules, const std::optional<Checkpoint>& parent,
+             const Checkpoint& checkpoint);
 
 /// Genesis as a header: what the first block follows.
 Header genesis_header(const Rules& rules);

@@ -6,7 +6,7 @@
 namespace holdfast::pow {
 namespace {
 
-constexpr size_t mark_bytes_max = 512;
+constexpr size_t checkpoint_bytes_max = 512;
 
 }  // namespace
 
@@ -26,21 +26,22 @@ Bytes encode(const Run& run) {
 Result<Run> decode_run(ByteView bytes) {
     Reader in(bytes);
     Run run;
-    if (const ByteView from = in.bytes(mark_bytes_max); !from.empty())
-        run.from = TRY(decoded<Mark>(from));
+    if (const ByteView from = in.bytes(checkpoint_bytes_max); !from.empty())
+        run.from = TRY(decoded<Checkpoint>(from));
     in.list(run.headers, run_headers_max);
     in.expect([&] { return !run.headers.empty(); });
     TRY(in.finish());
     return run;
 }
 
-Climber::Climber(const Rules& rules, const std::optional<Mark>& from)
+Climber::Climber(const Rules& rules, const std::optional<Checkpoint>& from)
     : rules_(rules),
-      mark_(from ? *from : Mark{.header = genesis_header(rules), .work = {}, .times = {}}),
+      checkpoint_(from ? *from
+                       : Checkpoint{.header = genesis_header(rules), .work = {}, .times = {}}),
       hash_(from ? hash_of(from->header) : rules.genesis) {}
 
 bool Climber::climb(const Sealed& next) {
-    const Header& before = mark_.header;
+    const Header& before = checkpoint_.header;
     Header header{.parent = hash_,
                   .height = before.height.next(),
                   .payload = next.payload,
@@ -50,13 +51,13 @@ bool Climber::climb(const Sealed& next) {
                   .nonce = next.nonce};
     const Hash32 hash = hash_of(header);
     if (!consensus::meets(hash, header.target.to_big_endian())) return false;
-    std::vector<WallMillis> times = mark_.times;
+    std::vector<WallMillis> times = checkpoint_.times;
     times.push_back(before.time_ms);
     if (header.time_ms <= median_of(times)) return false;
     if (times.size() > median_blocks - 1) times.erase(times.begin());
-    const auto work = checked_add(mark_.work, work_of(header.target));
+    const auto work = checked_add(checkpoint_.work, work_of(header.target));
     if (!work) return false;
-    mark_ = {.header = header, .work = *work, .times = std::move(times)};
+    checkpoint_ = {.header = header, .work = *work, .times = std::move(times)};
     hash_ = hash;
     return true;
 }

@@ -16,7 +16,7 @@ struct Sealed {
 };
 
 struct Run {
-    std::optional<Mark> from;  ///< what the first one follows; null: genesis
+    std::optional<Checkpoint> from;  ///< what the first one follows; null: genesis
     std::vector<Sealed> headers;
     bool operator==(const Run&) const = default;
 };
@@ -31,18 +31,18 @@ Result<Run> decode_run(ByteView bytes);
 class Climber {
   public:
     /// `from` is trusted; null: genesis.
-    Climber(const Rules& rules, const std::optional<Mark>& from);
+    Climber(const Rules& rules, const std::optional<Checkpoint>& from);
 
     /// False, without any change, if it is not sealed or its time is not above the median.
     bool climb(const Sealed& next);
 
-    [[nodiscard]] const Mark& mark() const { return mark_; }
+    [[nodiscard]] const Checkpoint& checkpoint() const { return checkpoint_; }
     /// The block's name.
     [[nodiscard]] const Hash32& hash() const { return hash_; }
 
   private:
     const Rules& rules_;
-    Mark mark_;
+    Checkpoint checkpoint_;
     Hash32 hash_;
 };
 

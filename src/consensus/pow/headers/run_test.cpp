@@ -24,7 +24,7 @@ Rules run_rules() {
 Sealed sealed_on(Climber& climber, uint64_t after_ms) {
     Sealed next{.payload = {{9}},
                 .miner = NodeId(4),
-                .time_ms = climber.mark().header.time_ms + after_ms,
+                .time_ms = climber.checkpoint().header.time_ms + after_ms,
                 .nonce = 0};
     while (!climber.climb(next)) ++next.nonce;
     return next;
@@ -33,33 +33,33 @@ Sealed sealed_on(Climber& climber, uint64_t after_ms) {
 TEST(Run, AChainToldInShortIsTheSameChain) {
     const Rules rules = run_rules();
     Climber climber(rules, {});
-    std::optional<Mark> before;
+    std::optional<Checkpoint> before;
     for (int i = 0; i < 30; ++i) {
         sealed_on(climber, i % 3 == 0 ? 5000 : 200);
-        EXPECT_TRUE(follows(rules, before, climber.mark())) << i;
-        EXPECT_EQ(climber.hash(), hash_of(climber.mark().header));
-        before = climber.mark();
+        EXPECT_TRUE(follows(rules, before, climber.checkpoint())) << i;
+        EXPECT_EQ(climber.hash(), hash_of(climber.checkpoint().header));
+        before = climber.checkpoint();
     }
-    EXPECT_EQ(decoded<Mark>(encoded(climber.mark())), climber.mark());
+    EXPECT_EQ(decoded<Checkpoint>(encoded(climber.checkpoint())), climber.checkpoint());
 }
 
 TEST(Run, NothingIsTakenWithoutWorkOrInThePast) {
     const Rules rules = run_rules();
     Climber climber(rules, {});
     for (int i = 0; i < 12; ++i) sealed_on(climber, 1000);
-    const Mark mark = climber.mark();
-    Climber other(rules, mark);
+    const Checkpoint checkpoint = climber.checkpoint();
+    Climber other(rules, checkpoint);
     Sealed next = sealed_on(other, 1000);
     // One of the next nonces seals nothing.
     while (true) {
         ++next.nonce;
-        Climber trial(rules, mark);
+        Climber trial(rules, checkpoint);
         if (!trial.climb(next)) break;
     }
     EXPECT_FALSE(climber.climb(next));
-    next.time_ms = mark.times[5];  // the median of eleven
+    next.time_ms = checkpoint.times[5];  // the median of eleven
     for (next.nonce = 0; next.nonce < 100; ++next.nonce) EXPECT_FALSE(climber.climb(next));
-    EXPECT_EQ(climber.mark(), mark);
+    EXPECT_EQ(climber.checkpoint(), checkpoint);
 }
 
 TEST(Run, ComesBackUnchanged) {
@@ -67,7 +67,7 @@ TEST(Run, ComesBackUnchanged) {
     Climber climber(rules, {});
     pow::Run run{.from = {}, .headers = {sealed_on(climber, 1000)}};
     EXPECT_EQ(decode_run(encode(run)), run);
-    const Mark from = climber.mark();
+    const Checkpoint from = climber.checkpoint();
     run = {.from = from, .headers = {sealed_on(climber, 1000), sealed_on(climber, 1000)}};
     const Bytes bytes = encode(run);
     EXPECT_EQ(decode_run(bytes), run);

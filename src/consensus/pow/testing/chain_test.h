@@ -52,13 +52,13 @@ class Chain {
     [[nodiscard]] const Hash32& hash(size_t height) const { return hashes_.at(height); }
     [[nodiscard]] const Buffer& payload(size_t height) const { return payloads_.at(height); }
     [[nodiscard]] size_t length() const { return headers_.size() - 1; }
-    [[nodiscard]] Mark mark(size_t height) const {
-        Mark mark{.header = headers_.at(height), .work = {}, .times = {}};
-        for (size_t i = 1; i <= height; ++i) mark.work += work_of(headers_[i].target);
+    [[nodiscard]] Checkpoint checkpoint(size_t height) const {
+        Checkpoint checkpoint{.header = headers_.at(height), .work = {}, .times = {}};
+        for (size_t i = 1; i <= height; ++i) checkpoint.work += work_of(headers_[i].target);
         for (size_t i = height < median_blocks - 1 ? 0 : height - (median_blocks - 1); i < height;
              ++i)
-            mark.times.push_back(headers_[i].time_ms);
-        return mark;
+            checkpoint.times.push_back(headers_[i].time_ms);
+        return checkpoint;
     }
     [[nodiscard]] uint64_t wrong_nonce(size_t height) const {
         Header header = headers_.at(height);

@@ -30,7 +30,7 @@ class TestMember {
     /// As after a crash: all but the ledger is gone.
     void start() {
         consensus::Base base{.applied = Height(blocks_.size()),
-                             .mark = marks_.empty() ? Bytes{} : marks_.back(),
+                             .checkpoint = checkpoints_.empty() ? Bytes{} : checkpoints_.back(),
                              .members = voters()};
         const auto group_after = [this](Height height) -> std::optional<sealing::Group> {
             if (height.value > blocks_.size()) return std::nullopt;
@@ -60,7 +60,7 @@ class TestMember {
     }
     void lose_disk() {
         blocks_.clear();
-        marks_.clear();
+        checkpoints_.clear();
         host.disk.clear();
         sets_ = {{Height{}, genesis_.members}};
         start();
@@ -176,7 +176,7 @@ class TestMember {
         }
         std::erase_if(waiting_, [&](const std::string& label) { return known.contains(label); });
         blocks_.push_back(block);
-        marks_.push_back(it.mark);
+        checkpoints_.push_back(it.checkpoint);
         if (set.members != members().members) {
             std::ranges::sort(set.members, {}, &chain::Member::id);
             ++set.epoch;
@@ -187,7 +187,7 @@ class TestMember {
 
     std::map<Height, chain::MemberSet> sets_;
     std::vector<Executed> blocks_;
-    std::vector<Bytes> marks_;
+    std::vector<Bytes> checkpoints_;
     std::vector<std::string> waiting_;
     std::set<std::string> submitted_;
     std::optional<consensus::AskId> ask_;
