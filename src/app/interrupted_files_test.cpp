@@ -121,7 +121,7 @@ TEST_F(InterruptedFiles, APieceStaysInAFolderThatAKilledProcessCreated) {
 
 TEST_F(InterruptedFiles, TheJournalKeepsItsRecordsWhileSegmentsComeAndGo) {
     constexpr uint64_t groups = 7, kept = 2;
-    constexpr size_t record_bytes = 300 << 10;  // too large for room that is made ahead
+    constexpr size_t record_bytes = 300 << 10;  // too large for space that is made ahead
     const journal::Identity identity{.genesis = {}, .node = NodeId(1)};
     ASSERT_DONE(create_journal(root, identity, journal::Birth::newborn));
     const Interruptions run(root, [&] {

@@ -20,7 +20,7 @@ struct EffectLimit {
 /// becomes final.
 std::vector<EffectLimit> effect_limits(const Terms& terms, EngineKind engine) {
     constexpr std::string_view in_fees = "holdfast.fees.", in_parameters = "holdfast.parameters.";
-    constexpr std::string_view no_room = "no vote may fit into a block",
+    constexpr std::string_view vote_would_not_fit = "no vote may fit into a block",
                                endless = "one transaction can stop the ledger for a long time",
                                costly = "a transfer costs more than 0.21 ether",
                                pause = "the ledger pauses for minutes when members fail";
@@ -28,9 +28,9 @@ std::vector<EffectLimit> effect_limits(const Terms& terms, EngineKind engine) {
     const FeeRules& fees = terms.fees;
     const Parameters& parameters = terms.parameters;
     std::vector<EffectLimit> all{
-        {"gasLimit", "", terms.gas_limit, vote_gas, block_gas_max, no_room, endless},
+        {"gasLimit", "", terms.gas_limit, vote_gas, block_gas_max, vote_would_not_fit, endless},
         {"transactionGasMax", "holdfast.", terms.transaction_gas_max, vote_gas, block_gas_max,
-         no_room, endless},
+         vote_would_not_fit, endless},
         {"baseFeePerGas", "", fees.base_fee_initial, 0, fee_max, "", costly},
         {"baseFeeMin", in_fees, fees.base_fee_min, 0, fee_max, "", costly},
         // A full block raises the fee by (elasticity - 1) / changeDenominator of it.

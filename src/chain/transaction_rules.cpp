@@ -126,9 +126,9 @@ Status check_transaction(const Transaction& transaction, const TxRules& rules) {
 }
 
 std::optional<U256> effective_gas_price(const Transaction& transaction, const U256& base_fee) {
-    const auto room = checked_sub(transaction.max_fee_per_gas, base_fee);
-    if (!room) return std::nullopt;
-    return base_fee + std::min(*room, transaction.max_priority_fee_per_gas);
+    const auto tip_max = checked_sub(transaction.max_fee_per_gas, base_fee);
+    if (!tip_max) return std::nullopt;
+    return base_fee + std::min(*tip_max, transaction.max_priority_fee_per_gas);
 }
 
 }  // namespace holdfast::chain

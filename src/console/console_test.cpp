@@ -273,7 +273,7 @@ TEST_F(Console, SaysWhatIsWrongWithThisNode) {
     EXPECT_EQ(title(), "The clock of this machine is wrong.");
     EXPECT_TRUE(verdict_text().contains("90 s behind"));
     status.clock_ahead_ms = 0;
-    status.room = {.free_bytes = 12'300'000'000, .full_in_seconds = 7'300};
+    status.space = {.free_bytes = 12'300'000'000, .full_in_seconds = 7'300};
     EXPECT_EQ(title(), "The disk of this node is full in 2 h.");
     EXPECT_TRUE(verdict_text().contains("12 GB"));
     status.state = node::NodeState::syncing;

@@ -32,8 +32,8 @@ Finding find(const node::NodeStatus& status, const Overview& all) {
     if (!status.missing.empty()) return Finding::weakened;
     if (is_clock_wrong(status.clock_ahead_ms)) return Finding::clock;
     const auto here = std::ranges::find(all.members, true, &MemberView::is_here);
-    if (status.room && (status.room->full_in_seconds.value_or(UINT64_MAX) < disk_full_soon_s ||
-                        (here != all.members.end() && here->is_disk_low())))
+    if (status.space && (status.space->full_in_seconds.value_or(UINT64_MAX) < disk_full_soon_s ||
+                         (here != all.members.end() && here->is_disk_low())))
         return Finding::disk;
     if (!all.disks_low.empty()) return Finding::member_disk;
     return all.reason.empty() ? Finding::well : Finding::noted;
@@ -71,7 +71,7 @@ MemberView member_view(const chain::Member& member, const node::NodeStatus& stat
         view.vitals->head = status.head;
         view.vitals->is_catching_up = status.state == node::NodeState::syncing;
         view.vitals->clock_ahead_ms = status.clock_ahead_ms;
-        if (status.room) view.vitals->disk_free_bytes = status.room->free_bytes;
+        if (status.space) view.vitals->disk_free_bytes = status.space->free_bytes;
     }
     if (!view.vitals) return view;
     if (!host_of_url(view.vitals->api)) view.vitals->api.clear();

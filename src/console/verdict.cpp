@@ -59,13 +59,13 @@ Verdict behind(const node::NodeStatus& status, const Texts& texts) {
                      : texts.translate("text.behind.unknown")};
 }
 
-Verdict own_disk(const node::DiskRoom& room, const Texts& texts) {
+Verdict own_disk(const node::FreeSpace& space, const Texts& texts) {
     constexpr uint64_t soon_s = 86'400;
-    const uint64_t seconds = room.full_in_seconds.value_or(UINT64_MAX);
+    const uint64_t seconds = space.full_in_seconds.value_or(UINT64_MAX);
     return {texts.translate("label.disk"),
             seconds < soon_s ? texts.translate("title.disk", {texts.duration(seconds)})
                              : texts.translate("title.disk.low"),
-            texts.translate("text.disk", {size_text(room.free_bytes)})};
+            texts.translate("text.disk", {size_text(space.free_bytes)})};
 }
 
 Verdict member_disk(const Overview& it, const Texts& texts) {
@@ -109,7 +109,7 @@ Verdict verdict_of(const Overview& overview, const node::NodeStatus& status, con
         case Finding::clock:
             return clock(status, texts);
         case Finding::disk:
-            return own_disk(*status.room, texts);
+            return own_disk(*status.space, texts);
         case Finding::member_disk:
             return member_disk(overview, texts);
         case Finding::overloaded:

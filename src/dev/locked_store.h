@@ -1,5 +1,5 @@
 // The state store in memory, made safe for several threads. It can also have empty blocks that take
-// no room.
+// no space.
 #pragma once
 
 #include <memory>

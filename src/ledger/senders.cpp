@@ -124,9 +124,9 @@ Status check_rights(const RightsView& view, const Rules& rules,
     const auto& to = recovered.transaction.to;
     TRY(check_demanded(view, rules, now.demanded, recovered.sender, to));
     if (now.quota.gas == 0) return {};
-    const Status has_room = check_quota(view, now.quota, recovered, use);
-    if (has_room || (is_native(to, rules) && is_keeper(view, recovered.sender))) return {};
-    return has_room;
+    const Status within_quota = check_quota(view, now.quota, recovered, use);
+    if (within_quota || (is_native(to, rules) && is_keeper(view, recovered.sender))) return {};
+    return within_quota;
 }
 
 void count_gas(Host& host, const Rules& rules, const chain::RecoveredTransaction& recovered,

@@ -126,21 +126,21 @@ Bytes export_chunk(const Reader& reader, Bytes& cursor, size_t bytes_max) {
     Exporter out(reader.view(), std::min(bytes_max, snapshot_piece_bytes_max / 2));
     const auto kind = cursor.empty() ? SnapshotItemKind::account : SnapshotItemKind(cursor[0]);
     const ByteView key = cursor.empty() ? ByteView{} : ByteView(cursor).subspan(1);
-    bool more_room = true;
+    bool has_capacity = true;
     if (kind == SnapshotItemKind::code) {
-        more_room = out.code(just_after(key));
+        has_capacity = out.code(just_after(key));
     } else {
         if (key.size() >= Hash32::size_bytes) {
             const ByteView account_key = key.first(Hash32::size_bytes);
             // An account's own key sorts before those of all its slots.
-            more_room = out.slots_of(account_key, just_after(key));
-            more_room = more_room && out.accounts(just_after(account_key));
+            has_capacity = out.slots_of(account_key, just_after(key));
+            has_capacity = has_capacity && out.accounts(just_after(account_key));
         } else {
-            more_room = out.accounts({});
+            has_capacity = out.accounts({});
         }
-        more_room = more_room && out.code({});
+        has_capacity = has_capacity && out.code({});
     }
-    cursor = more_room ? Bytes{} : out.cursor().encode();
+    cursor = has_capacity ? Bytes{} : out.cursor().encode();
     return out.take();
 }
 

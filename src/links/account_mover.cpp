@@ -205,7 +205,7 @@ Status AccountMover::begin(LinkedLedger& ledger, Side& side) {
     const auto time = TRY(ledger.time());
     std::vector<chain::Bundle> bundles;
     std::map<Hash32, std::vector<chain::Bundle>> asking;  // by the ledger that decides them
-    std::map<Hash32, size_t> with_room;                   // the last one to each ledger
+    std::map<Hash32, size_t> with_capacity;               // the last one to each ledger
     for (const Address& account : accounts) {
         const Misplaced& misplaced = side.misplaced.at(account);
         const chain::Move move{.from_ledger = ledger.ledger(),
@@ -222,15 +222,15 @@ Status AccountMover::begin(LinkedLedger& ledger, Side& side) {
             there.back().moves = {ledger::code_question(misplaced.home, account), move};
             continue;
         }
-        const auto last = with_room.find(misplaced.home);
-        const bool has_room = last != with_room.end() && !misplaced.was_refused &&
-                              bundles[last->second].moves.size() < chain::bundle_moves_max;
-        if (!has_room) {
+        const auto last = with_capacity.find(misplaced.home);
+        const bool has_capacity = last != with_capacity.end() && !misplaced.was_refused &&
+                                  bundles[last->second].moves.size() < chain::bundle_moves_max;
+        if (!has_capacity) {
             if (bundles.size() == bundles_max) continue;
-            if (!misplaced.was_refused) with_room[misplaced.home] = bundles.size();
+            if (!misplaced.was_refused) with_capacity[misplaced.home] = bundles.size();
             bundles.push_back(empty);
         }
-        (has_room ? bundles[last->second] : bundles.back()).moves.push_back(move);
+        (has_capacity ? bundles[last->second] : bundles.back()).moves.push_back(move);
     }
     for (const auto& [home, there] : asking) TRY(send(ledger, *ledgers_.find(home), there));
     return send(ledger, ledger, bundles);

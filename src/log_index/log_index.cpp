@@ -100,10 +100,11 @@ Result<bool> LogIndex::index_next(const ledger::Reader& reader) {
     if (reader.finalized() < upto) return false;
     const auto stretch = read(reader, from, upto);
     if (!stretch) return false;
-    const bool has_room = last != nullptr && last->has_accounts() && from == next &&
-                          upto - last->from() < blocks_max &&
-                          last->entries().size() + stretch->entries.size() <= limits_.entries_max;
-    if (auto done = put(has_room ? join(*last, *stretch) : *stretch); !done)
+    const bool has_capacity =
+        last != nullptr && last->has_accounts() && from == next &&
+        upto - last->from() < blocks_max &&
+        last->entries().size() + stretch->entries.size() <= limits_.entries_max;
+    if (auto done = put(has_capacity ? join(*last, *stretch) : *stretch); !done)
         return std::unexpected(done.error());
     return true;
 }

@@ -86,8 +86,8 @@ Status Mempool::Impl::check_replacement(const Entry& old, const Entry& entry) co
 }
 
 // Evicts tails that are worth less than the new entry, until it fits. It counts `replaced` as gone.
-Status Mempool::Impl::make_room(const Entry& entry, const chain::Account& account,
-                                const Entry* replaced) {
+Status Mempool::Impl::make_space(const Entry& entry, const chain::Account& account,
+                                 const Entry* replaced) {
     const Address& address = entry.transaction->sender;
     const uint64_t nonce = entry.transaction->transaction.nonce;
     const size_t more = replaced == nullptr ? 1 : 0;
@@ -129,13 +129,13 @@ Result<size_t> Mempool::Impl::count_later_to_evict(const Sender& sender, const E
     size_t freed = 0;
     auto last = sender.entries.rbegin();
     for (size_t count = 0;; ++count, ++last) {
-        const bool has_room = sender.entries.size() - count < limits.per_sender_max;
+        const bool has_capacity = sender.entries.size() - count < limits.per_sender_max;
         const bool has_funds = covers(sender.balance, entry.cost, others);
-        // If no later one has to go, make_room finds space for its bytes.
+        // If no later one has to go, make_space finds space for its bytes.
         const bool fits = count == 0 || bytes - freed + entry.bytes() <= limits.bytes_max;
-        if (has_room && has_funds && fits) return count;
+        if (has_capacity && has_funds && fits) return count;
         if (last == sender.entries.rend() || last->first < nonce) {
-            if (!has_room)
+            if (!has_capacity)
                 return fail(errc::nonce_too_far,
                             fmt::format("the sender has {} in the pool", sender.entries.size()));
             if (!has_funds)
@@ -149,11 +149,11 @@ Result<size_t> Mempool::Impl::count_later_to_evict(const Sender& sender, const E
 
 void Mempool::Impl::evict_later(Sender& sender, const Entry& entry, size_t count) {
     for (; count > 0; --count) {
-        const bool has_room = sender.entries.size() < limits.per_sender_max;
+        const bool has_capacity = sender.entries.size() < limits.per_sender_max;
         const bool has_funds = covers(sender.balance, entry.cost, sender.total_cost);
-        const Errc reason = !has_room    ? errc::nonce_too_far
-                            : !has_funds ? errc::insufficient_funds
-                                         : errc::pool_full;
+        const Errc reason = !has_capacity ? errc::nonce_too_far
+                            : !has_funds  ? errc::insufficient_funds
+                                          : errc::pool_full;
         remove(sender, sender.entries.rbegin()->first,
                Error{reason, "made way for an earlier one of its sender"});
     }
@@ -182,7 +182,7 @@ Status Mempool::Impl::replace_or_add(Sender& sender, const Entry& entry,
     const auto old = sender.entries.find(nonce);
     if (old == sender.entries.end()) {
         const auto later_to_evict = TRY(count_later_to_evict(sender, entry));
-        if (later_to_evict == 0) return make_room(entry, account, nullptr);
+        if (later_to_evict == 0) return make_space(entry, account, nullptr);
         evict_later(sender, entry, later_to_evict);
         return {};
     }
@@ -190,7 +190,7 @@ Status Mempool::Impl::replace_or_add(Sender& sender, const Entry& entry,
     const U256 others = sender.total_cost - old->second.cost;
     if (!covers(account.balance, entry.cost, others))
         return lacks_funds(account.balance, entry.cost, others);
-    TRY(make_room(entry, account, &old->second));
+    TRY(make_space(entry, account, &old->second));
     HF_SOMETIMES("mempool.replaced");
     remove(sender, nonce, replaced_by(entry.transaction));
     return {};
@@ -219,7 +219,7 @@ Status Mempool::Impl::add(TransactionPtr transaction, Admit admit) {
         TRY(replace_or_add(*sender, entry, account));
     } else {
         if (entry.cost > account.balance) return lacks_funds(account.balance, entry.cost, {});
-        TRY(make_room(entry, account, nullptr));
+        TRY(make_space(entry, account, nullptr));
     }
     insert(entry, account);
     return {};

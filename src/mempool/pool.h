@@ -167,7 +167,7 @@ struct Mempool::Impl {
                                                       const Entry& entry) const;
     /// Removes the sender's `count` highest nonces for `entry`.
     void evict_later(Sender& sender, const Entry& entry, size_t count);
-    Status make_room(const Entry& entry, const chain::Account& account, const Entry* replaced);
+    Status make_space(const Entry& entry, const chain::Account& account, const Entry* replaced);
     Status replace_or_add(Sender& sender, const Entry& entry, const chain::Account& account);
     void insert(const Entry& entry, const chain::Account& account);
     void index_head(Sender& sender);

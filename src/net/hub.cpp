@@ -207,7 +207,7 @@ void Hub::admit(const std::shared_ptr<Connection>& connection) {
     // The peers may have changed since the handshake started.
     auto id = key ? keys_.find(*key) : keys_.end();
     if (id == keys_.end()) {
-        if (!key || !make_room_for_stranger()) return connection->close();
+        if (!key || !make_space_for_stranger()) return connection->close();
         const Peer stranger{.id = number_of(*key), .transport_key = *key, .endpoint = {}};
         if (!links_.try_emplace(stranger.id, std::make_shared<Link>(shared_, stranger)).second)
             return connection->close();
@@ -218,7 +218,7 @@ void Hub::admit(const std::shared_ptr<Connection>& connection) {
 }
 
 /// A stranger without a connection makes room; a connected one stays.
-bool Hub::make_room_for_stranger() {
+bool Hub::make_space_for_stranger() {
     if (strangers_.size() < shared_.config.strangers_max) return true;
     const auto gone = std::ranges::find_if(
         strangers_, [&](const auto& one) { return !links_.at(one.first)->has_connection(); });

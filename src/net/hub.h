@@ -51,7 +51,7 @@ class Hub final : public Network {
     void drain();
     void apply_peers(std::vector<Peer> peers);
     void admit(const std::shared_ptr<Connection>& connection);
-    bool make_room_for_stranger();
+    bool make_space_for_stranger();
     void dial_addresses();
     void own_key_seen(Connection& connection, const Peer* called);
     void read_detours();

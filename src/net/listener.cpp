@@ -65,7 +65,7 @@ void Listener::start_handshake(tcp::socket socket) {
     if (error) return;
     if (!within_rate(remote.address()))
         return log_refusal(remote_of(socket), "too many connections in a second");
-    make_room(remote.address());
+    make_space(remote.address());
     auto connection = std::make_shared<Connection>(std::move(socket), *shared_.tls,
                                                    shared_.tls->answer(), Side::accepted, *this);
     pending_.push_back({.connection = connection, .address = remote.address()});
@@ -86,7 +86,7 @@ bool Listener::within_rate(const boost::asio::ip::address& address) {
 
 /// If there are too many, closes the oldest one in its handshake: of the same address if that has
 /// half of the places, else of any. An honest handshake of two round trips ends long before that.
-void Listener::make_room(const boost::asio::ip::address& address) {
+void Listener::make_space(const boost::asio::ip::address& address) {
     const size_t places = std::max<size_t>(shared_.config.connections_pending_max, 1);
     const auto same = [&](const Pending& guest) { return guest.address == address; };
     auto leaving = pending_.end();

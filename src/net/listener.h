@@ -54,7 +54,7 @@ class Listener final : public Connection::Handler {
     void accept(Door& door);
     void start_handshake(tcp::socket socket);
     bool within_rate(const boost::asio::ip::address& address);
-    void make_room(const boost::asio::ip::address& address);
+    void make_space(const boost::asio::ip::address& address);
     std::shared_ptr<Connection> remove(const Connection& connection);
     void log_refusal(const std::string& remote, std::string_view why);
 

@@ -46,7 +46,7 @@ consensus::Base CertifiedFinality::base() {
             .final = {}};
 }
 
-// Members come first: requests and transactions of followers get half of the room at most.
+// Members come first: requests and transactions of followers get half of the capacity at most.
 bool CertifiedFinality::accepts_from(NodeId from, const Message& message) const {
     if (!context_.is_follower(from)) return true;
     if (!Peers::follower_may_send(message)) return false;

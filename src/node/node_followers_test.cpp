@@ -172,7 +172,7 @@ TEST_F(FollowerTest, GetsTheCertificateThatItAsksForByAnAttestation) {
 
 TEST_F(FollowerTest, ServedAfterMembers) {
     bond(1);
-    // All followers together get half of the room at most.
+    // All followers together get half of the capacity at most.
     const Buffer ask = encode_message(BlocksRequest{Height(1)});
     const auto refused = [&] { return machine(1).status().counters.messages_refused; };
     const uint64_t before = refused();

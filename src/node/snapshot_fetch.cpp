@@ -8,8 +8,8 @@
 namespace holdfast::node {
 namespace {
 
-/// Until the node checks again whether the disk has room for its pieces of old blocks.
-constexpr Duration pause_without_room = 10s;
+/// Until the node checks again whether the disk has space for its pieces of old blocks.
+constexpr Duration pause_without_space = 10s;
 /// Until a peer without a certified block is asked again: it will have one soon.
 constexpr Duration pause_without_offer = 200ms;
 
@@ -209,7 +209,7 @@ void SnapshotFetch::on_chunk(NodeId from, ChunkReply& reply) {
 }
 
 // The snapshot replaces the blocks that are here. Other nodes may rely on this node's pieces of
-// them. So if the disk has no room for these pieces, the snapshot waits, and is not fetched again.
+// them. So if the disk has no space for these pieces, the snapshot waits, and is not fetched again.
 void SnapshotFetch::finish_import() {
     struct Job {
         bool is_saved = false;
@@ -227,7 +227,7 @@ void SnapshotFetch::finish_import() {
         [this, job] {
             if (job->is_saved) return import_finished(job->status);
             context_.log().warn("sync", "no room for this node's pieces: the snapshot waits");
-            source_.ask_again_after(pause_without_room);
+            source_.ask_again_after(pause_without_space);
         });
 }
 

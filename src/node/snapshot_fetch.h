@@ -15,7 +15,7 @@ class SnapshotFetch {
         /// The snapshot is in the store.
         std::function<void(const SnapshotOffer&)> taken;
         /// What must be done before the snapshot replaces the blocks below, on the lane. False: the
-        /// disk has no room for it.
+        /// disk has no space for it.
         std::function<std::function<bool()>(Height below)> saving;
     };
 
@@ -28,7 +28,7 @@ class SnapshotFetch {
     /// With the body of the snapshot's block.
     void on_blocks(NodeId from, BlocksReply& reply);
     void on_chunk(NodeId from, ChunkReply& reply);
-    /// The source has not answered, or the import has waited for room.
+    /// The source has not answered, or the import has waited for space.
     void on_timeout();
     /// No snapshot is needed any more.
     void on_caught_up() { without_body_.clear(); }
@@ -39,7 +39,7 @@ class SnapshotFetch {
         history,   ///< it is asked who may have certified the snapshot's block
         body,      ///< and whether that block has a vote for newer rules
         chunks,    ///< the state arrives
-        importing  ///< it is checked, or waits for room on the disk
+        importing  ///< it is checked, or waits for space on the disk
     };
 
     void request();

@@ -181,8 +181,8 @@ Point<F2> raised(const Point<F2>& point) {
 }
 
 std::optional<F> read_number(ByteView bytes, const F& /*kind*/) {
-    const bool has_room = std::ranges::all_of(bytes.first(16), [](uint8_t b) { return b == 0; });
-    return has_room ? F::from(bytes.subspan(16, 48)) : std::nullopt;
+    const bool is_padded = std::ranges::all_of(bytes.first(16), [](uint8_t b) { return b == 0; });
+    return is_padded ? F::from(bytes.subspan(16, 48)) : std::nullopt;
 }
 
 std::optional<F2> read_number(ByteView bytes, const F2& /*kind*/) {

@@ -247,7 +247,7 @@ Output Session::send(Instant now, env::Priority priority, Buffer message) {
     const size_t index = index_of(priority);
     const size_t cost = cost_of(*message);
     const size_t bytes_max = queue_bytes_max(now, index);
-    make_room(index, cost, bytes_max);
+    make_space(index, cost, bytes_max);
     if (queued_bytes_[index] + cost > bytes_max) {
         ++counters_.dropped;
         return {};
@@ -269,7 +269,7 @@ size_t Session::queue_bytes_max(Instant now, size_t priority) {
 
 /// Drops the oldest unsent messages until `cost` more fits into `bytes_max`. It keeps a partly sent
 /// one, since the peer waits for the rest.
-void Session::make_room(size_t priority, size_t cost, size_t bytes_max) {
+void Session::make_space(size_t priority, size_t cost, size_t bytes_max) {
     auto& queue = unsent_[priority];
     if (cost > bytes_max) return;
     while (queued_bytes_[priority] + cost > bytes_max) {

@@ -139,7 +139,7 @@ class Session {
     void restart_numbering(uint64_t after);
     void close(Output& out, Error why);
     [[nodiscard]] size_t queue_bytes_max(Instant now, size_t priority);
-    void make_room(size_t priority, size_t cost, size_t bytes_max);
+    void make_space(size_t priority, size_t cost, size_t bytes_max);
     void release(const Sent& sent);
     bool write_resent(Bytes& batch, size_t bytes_max);
     bool write_new(Bytes& batch, size_t bytes_max, size_t priority);

@@ -21,7 +21,7 @@
 namespace holdfast::storage {
 namespace {
 
-constexpr uint64_t room_bytes = 4 << 20;
+constexpr uint64_t preallocated_bytes = 4 << 20;
 /// Linux caches what one call writes as one unit, and each later sync walks through all of it.
 constexpr uint64_t zeros_bytes = 32 << 10;
 /// A larger append grows the file itself; zeros below it would only be written twice.
@@ -66,7 +66,7 @@ class JournalFolder final : public env::ByteDevice {
 
     void append(uint64_t file, ByteView bytes) override {
         Open& open = handle(file);
-        make_room(open, file, bytes.size());
+        preallocate(open, file, bytes.size());
         if (!write_all(open.file.fd(), bytes, open.end)) machine_failed("write to", path_of(file));
         open.end += bytes.size();
         open.size = std::max(open.size, open.end);
@@ -219,15 +219,15 @@ class JournalFolder final : public env::ByteDevice {
         return files_.emplace(file, std::move(open)).first->second;
     }
 
-    void make_room(Open& open, uint64_t file, uint64_t more) const {
+    void preallocate(Open& open, uint64_t file, uint64_t more) const {
         if (open.end + more <= open.size || more > small_append_bytes) return;
         // The zeros follow the bytes that are written next. A torn write of them leaves zeros or
         // nothing: both mean that no record follows.
         static const Bytes zeros(zeros_bytes, 0);
         const uint64_t from = std::max(open.size, open.end + more);
-        for (uint64_t at = from; at < from + room_bytes; at += zeros_bytes)
+        for (uint64_t at = from; at < from + preallocated_bytes; at += zeros_bytes)
             if (!write_all(open.file.fd(), zeros, at)) machine_failed("write to", path_of(file));
-        open.size = from + room_bytes;
+        open.size = from + preallocated_bytes;
     }
 
     void open_superblock() {

@@ -407,7 +407,7 @@ Result<std::unique_ptr<env::StateStore>> open_rocks_store(const std::filesystem:
                                                           const RocksOptions& wanted) {
     TRY(finish_move(folder));
     // On a full disk, RocksDB does not just fail to open: it may end the process.
-    if (!wanted.read_only) TRY(check_room(folder, space_to_open(folder)));
+    if (!wanted.read_only) TRY(check_free_space(folder, space_to_open(folder)));
     auto options = options_for(folder, wanted);
     std::vector<rocksdb::ColumnFamilyDescriptor> columns;
     for (const auto name : column_names) {

@@ -241,16 +241,16 @@ TEST(RocksWhole, AFailedStartNamesItsCauseWhateverTheFolderIsCalled) {
         << store.error().detail;
 }
 
-TEST(Room, IsAskedForAndNotKept) {
+TEST(DiskSpace, IsAskedForAndNotKept) {
     const TemporaryFolder folder;
-    EXPECT_TRUE(check_room(folder.path(), 1 << 20));
-    const auto refused = check_room(folder.path(), uint64_t{1} << 60);
+    EXPECT_TRUE(check_free_space(folder.path(), 1 << 20));
+    const auto refused = check_free_space(folder.path(), uint64_t{1} << 60);
     ASSERT_FALSE(refused);
     EXPECT_EQ(refused.error().code, errc::no_space);
     EXPECT_NE(refused.error().detail.find("no space left"), std::string::npos);
     EXPECT_NE(refused.error().detail.find("make room"), std::string::npos);
     EXPECT_TRUE(fs::is_empty(folder.path()));
-    EXPECT_TRUE(check_room(folder.path() / "missing", 1)) << "opening it reports the cause";
+    EXPECT_TRUE(check_free_space(folder.path() / "missing", 1)) << "opening it reports the cause";
 }
 
 }  // namespace

@@ -13,7 +13,7 @@ namespace errc {
 inline constexpr Errc no_space{"machine.no_space"};  ///< the disk or this user's quota is full
 }  // namespace errc
 
-struct Room {
+struct DiskSpace {
     uint64_t free_bytes = 0;  ///< for this user
     uint64_t disk_bytes = 0;
     /// Each file needs an inode. Null: the file system has no fixed number of them.
@@ -26,12 +26,12 @@ struct Room {
     }
 };
 /// Null if the system does not report it.
-std::optional<Room> room_at(const std::filesystem::path& folder);
+std::optional<DiskSpace> disk_space_at(const std::filesystem::path& folder);
 
 /// The error for the operator if `bytes` more cannot be written.
 Error no_space_error(const std::filesystem::path& folder, uint64_t bytes);
 
 /// Checks that `bytes` more can be written there, without a trace. Errors: errc::no_space.
-Status check_room(const std::filesystem::path& folder, uint64_t bytes);
+Status check_free_space(const std::filesystem::path& folder, uint64_t bytes);
 
 }  // namespace holdfast::storage

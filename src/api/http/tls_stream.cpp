@@ -122,9 +122,9 @@ void TlsPipe::fail_handshake(Done done) {
 
 void TlsPipe::read(asio::mutable_buffer into, Done done, bool is_in_handler) {
     ERR_clear_error();
-    const auto room = static_cast<int>(std::min<size_t>(into.size(), INT32_MAX));
-    const int got = room == 0 ? 0 : SSL_read(ssl.get(), into.data(), room);
-    const int problem = got > 0 || room == 0 ? SSL_ERROR_NONE : SSL_get_error(ssl.get(), got);
+    const auto capacity = static_cast<int>(std::min<size_t>(into.size(), INT32_MAX));
+    const int got = capacity == 0 ? 0 : SSL_read(ssl.get(), into.data(), capacity);
+    const int problem = got > 0 || capacity == 0 ? SSL_ERROR_NONE : SSL_get_error(ssl.get(), got);
     send(0, {});  // an alert, or the answer to a change of keys
     if (problem != SSL_ERROR_WANT_READ) {
         Error error;

@@ -39,7 +39,7 @@ void write_members(JsonOut& out, const chain::MemberSet& set, const ledger::Read
         const ledger::MemberNote note = ledger::note_of(reader, member.id);
         if (!note.zone.empty()) out.key("zone").text(note.zone);
         if (note.away_until != 0) out.key("awayUntil").number(note.away_until);
-        if (note.room_gb) out.key("roomGigabytes").number(*note.room_gb);
+        if (note.capacity_gb) out.key("roomGigabytes").number(*note.capacity_gb);
         out.end_object();
     }
     out.end_array().end_object();
@@ -72,10 +72,10 @@ void write_contact(JsonOut& out, const node::NodeStatus& status) {
     out.key("ready").boolean(is_ready(status));
     out.key("headAgeMs").number(status.head_age_ms);
     out.key("phase").text(to_string(status.phase));
-    if (status.room) {
-        out.key("diskFreeBytes").number(status.room->free_bytes);
-        if (status.room->full_in_seconds)
-            out.key("diskFullInSeconds").number(*status.room->full_in_seconds);
+    if (status.space) {
+        out.key("diskFreeBytes").number(status.space->free_bytes);
+        if (status.space->full_in_seconds)
+            out.key("diskFullInSeconds").number(*status.space->full_in_seconds);
     }
     if (!status.sheds.empty()) {
         out.key("overloaded").array();
@@ -115,7 +115,7 @@ void write_archive(JsonOut& out, const node::ArchiveStatus& archive) {
     out.key("repaired").number(archive.repaired);
     out.key("damaged").number(archive.damaged);
     if (archive.held_up_by != NodeId{}) out.key("heldUpBy").number(archive.held_up_by.value);
-    if (archive.lacks_room) out.key("lacksRoom").boolean(true);
+    if (archive.lacks_capacity) out.key("lacksRoom").boolean(true);
     out.end_object();
 }
 

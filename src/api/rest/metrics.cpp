@@ -78,11 +78,11 @@ void render_node(Text& text, const node::NodeStatus& status) {
     for (const auto state :
          {node::NodeState::running, node::NodeState::syncing, node::NodeState::stopped})
         text.value(label("state", to_string(state)), status.state == state ? 1 : 0);
-    if (status.room) {
-        text.gauge("disk_free_bytes", "on the disk of the data folder", status.room->free_bytes);
-        if (status.room->full_in_seconds)
+    if (status.space) {
+        text.gauge("disk_free_bytes", "on the disk of the data folder", status.space->free_bytes);
+        if (status.space->full_in_seconds)
             text.gauge("disk_full_in_seconds", "at the pace of the last day",
-                       *status.room->full_in_seconds);
+                       *status.space->full_in_seconds);
     }
     text.gauge("quorum", "1 while enough members are in touch to decide, as this node sees it",
                status.has_quorum ? 1 : 0);

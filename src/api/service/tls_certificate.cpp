@@ -54,7 +54,7 @@ Bio bio_of(std::string_view text) {
 }
 
 /// Without it, OpenSSL would ask at the terminal.
-int no_passphrase(char* /*into*/, int /*room*/, int /*writes*/, void* /*unused*/) {
+int no_passphrase(char* /*into*/, int /*capacity*/, int /*writes*/, void* /*unused*/) {
     return -1;
 }
 
@@ -73,10 +73,10 @@ struct Asked {
     const TlsCertificate::Passphrase& passphrase;
     std::optional<Result<std::string>> answer = {};
 
-    static int ask(char* into, int room, int /*writes*/, void* asked) {
+    static int ask(char* into, int capacity, int /*writes*/, void* asked) {
         auto& self = *static_cast<Asked*>(asked);
         if (!self.answer) self.answer = self.passphrase();
-        if (!*self.answer || (*self.answer)->size() > static_cast<size_t>(room)) return -1;
+        if (!*self.answer || (*self.answer)->size() > static_cast<size_t>(capacity)) return -1;
         std::ranges::copy(**self.answer, into);
         return static_cast<int>((*self.answer)->size());
     }

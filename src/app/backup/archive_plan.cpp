@@ -40,24 +40,25 @@ ArchivePlan plan_archive(const ArchiveShape& shape, const std::vector<ledger::Me
     for (auto& [id, one] : all) {
         const bool stays = std::ranges::find(then, id, &ledger::MemberNote::id) != then.end();
         if (one.then == 0 && shape.ranges != 0)
-            one.why_none = !stays                   ? "it leaves"
-                           : one.note.room_gb == 0U ? "its operator said that it has no room"
-                                                    : "others have enough room for all";
+            one.why_none = !stays                       ? "it leaves"
+                           : one.note.capacity_gb == 0U ? "its operator said that it has no room"
+                                                        : "others have enough room for all";
         plan.keepers.push_back(std::move(one));
     }
     return plan;
 }
 
 // A few hundred ranges are enough to use every possible placement.
-std::string room_warning(const archive::Code& code, const std::vector<ledger::MemberNote>& then) {
+std::string low_capacity_warning(const archive::Code& code,
+                                 const std::vector<ledger::MemberNote>& then) {
     constexpr uint64_t enough = 256;
     const ArchiveShape shape{.ranges = enough, .bytes = 0, .code = code};
     if (plan_archive(shape, then, then).may_lose > 0) return {};
-    const auto has_room = [](const ledger::MemberNote& note) { return note.room_gb != 0U; };
+    const auto has_capacity = [](const ledger::MemberNote& note) { return note.capacity_gb != 0U; };
     return fmt::format(
         "{} of {} members have room for old blocks then, and the loss of one could end them; so no "
         "node deletes its own copy, and disks fill up: give room to more members",
-        std::ranges::count_if(then, has_room), then.size());
+        std::ranges::count_if(then, has_capacity), then.size());
 }
 
 }  // namespace holdfast::app

@@ -28,8 +28,9 @@ struct ArchivePlan {
     /// How many members may be lost then, whichever they are. At 0 no node deletes its old blocks.
     uint64_t may_lose = 0;
 };
-/// A warning if the members would have too little room, as in `then`; otherwise empty.
-std::string room_warning(const archive::Code& code, const std::vector<ledger::MemberNote>& then);
+/// A warning if the members would have too little capacity, as in `then`; otherwise empty.
+std::string low_capacity_warning(const archive::Code& code,
+                                 const std::vector<ledger::MemberNote>& then);
 ArchivePlan plan_archive(const ArchiveShape& shape, const std::vector<ledger::MemberNote>& now,
                          const std::vector<ledger::MemberNote>& then);
 

@@ -27,7 +27,7 @@ TEST(ArchivePlan, ANewcomerGetsHisShareAndLittleElseMoves) {
 
 TEST(ArchivePlan, SaysWhySomebodyGetsNothing) {
     auto then = members({1, 2, 3, 4, 5, 6, 8});
-    then[0].room_gb = 0;
+    then[0].capacity_gb = 0;
     const ArchivePlan plan = plan_archive(shape, members({1, 2, 3, 4, 5, 6, 7}), then);
     EXPECT_EQ(plan.keepers[0].why_none, "its operator said that it has no room");
     EXPECT_EQ(plan.keepers[6].why_none, "it leaves");
@@ -37,13 +37,13 @@ TEST(ArchivePlan, SaysWhySomebodyGetsNothing) {
 TEST(ArchivePlan, WarnsWhenOneMemberWouldHaveTheOnlyCopy) {
     auto then = members({1, 2, 3, 4});
     const archive::Code code{.needed = 2, .pieces = 4};
-    EXPECT_EQ(room_warning(code, then), "");
-    then[0].room_gb = then[1].room_gb = 0;
-    EXPECT_EQ(room_warning(code, then), "");
-    then[2].room_gb = 0;
-    EXPECT_TRUE(room_warning(code, then).starts_with("1 of 4 members have room"));
-    then[3].room_gb = 0;
-    EXPECT_TRUE(room_warning(code, then).starts_with("0 of 4 members have room"));
+    EXPECT_EQ(low_capacity_warning(code, then), "");
+    then[0].capacity_gb = then[1].capacity_gb = 0;
+    EXPECT_EQ(low_capacity_warning(code, then), "");
+    then[2].capacity_gb = 0;
+    EXPECT_TRUE(low_capacity_warning(code, then).starts_with("1 of 4 members have room"));
+    then[3].capacity_gb = 0;
+    EXPECT_TRUE(low_capacity_warning(code, then).starts_with("0 of 4 members have room"));
 }
 
 }  // namespace

@@ -29,13 +29,13 @@ constexpr std::string_view unfinished_name = "unfinished";
 constexpr uint64_t spare_bytes = 8 << 20;
 constexpr size_t manifest_bytes_max = 1 << 16;
 
-Status check_room(const fs::path& folder, uint64_t bytes, std::string_view when) {
-    const auto room = storage::room_at(folder);
-    if (!room || room->free_bytes >= bytes) return {};
+Status check_free_space(const fs::path& folder, uint64_t bytes, std::string_view when) {
+    const auto space = storage::disk_space_at(folder);
+    if (!space || space->free_bytes >= bytes) return {};
     return fail(storage::errc::no_space,
                 fmt::format("{}: {} {} needed, and {} free; make room, or give a folder on another "
                             "disk",
-                            folder.string(), size_text(bytes), when, size_text(room->free_bytes)));
+                            folder.string(), size_text(bytes), when, size_text(space->free_bytes)));
 }
 
 /// Without "lost+found": a new disk has it, and it belongs to the file system.
@@ -77,7 +77,7 @@ Result<Manifest> settle(const fs::path& folder, BackupOrigin& origin, Config& co
     const Height settled = ledger::Reader(store->snapshot()).settled();
     TRY(ledger->roll_back(settled));
     const uint64_t lacking = archived_ranges(*store).bytes_missing();
-    TRY(check_room(folder, lacking, "more are"));
+    TRY(check_free_space(folder, lacking, "more are"));
     origin.store_bytes = std::max(origin.store_bytes, copied + lacking);
     put_old_blocks(*store, origin, [&](uint64_t put) { progress(copied + put); });
     store->flush();
@@ -141,7 +141,7 @@ Result<Manifest> write_parts(const fs::path& folder, BackupOrigin& origin,
                              const std::function<void(uint64_t)>& progress) {
     const fs::path data = folder / unfinished_name;
     TRY(copy_records(store_folder(data), origin, progress));
-    TRY(check_room(folder, spare_bytes / 2, "more is"));
+    TRY(check_free_space(folder, spare_bytes / 2, "more is"));
     Config config = settings_for_backup(origin.config);
     auto manifest = TRY(settle(store_folder(data), origin, config, progress));
     TRY(write_manifest(data, manifest));
@@ -222,8 +222,8 @@ Result<Manifest> write_backup(const fs::path& folder, BackupOrigin& origin,
         return fail(storage::errc::cannot_write,
                     fmt::format("{}: {}", folder.string(), error.message()));
     Result<Manifest> written = fail(storage::errc::no_space);
-    if (auto room = check_room(folder, origin.store_bytes + spare_bytes, "are"); !room)
-        written = std::unexpected(room.error());
+    if (auto space = check_free_space(folder, origin.store_bytes + spare_bytes, "are"); !space)
+        written = std::unexpected(space.error());
     else
         written = write_parts(folder, origin, progress);
     if (!written) clear_away(folder, is_new);

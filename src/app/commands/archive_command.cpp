@@ -86,15 +86,16 @@ Result<ExitCode> show(const ArchiveArguments& options) {
 Result<ledger::MemberNote> newcomer(std::string_view text) {
     ledger::MemberNote note;
     const size_t zone = std::min(text.find(':'), text.size());
-    const size_t room = std::min(text.find(':', zone + 1), text.size());
+    const size_t capacity_at = std::min(text.find(':', zone + 1), text.size());
     const auto id = U256::parse(text.substr(0, zone));
-    const auto size = room < text.size() ? U256::parse(text.substr(room + 1)) : std::nullopt;
-    if (!id || !id->fits_u64() || id->is_zero() || (room < text.size() && !size))
+    const auto size =
+        capacity_at < text.size() ? U256::parse(text.substr(capacity_at + 1)) : std::nullopt;
+    if (!id || !id->fits_u64() || id->is_zero() || (capacity_at < text.size() && !size))
         return fail(errc::rpc_malformed,
                     fmt::format("--add {}: give ID, ID:ZONE or ID:ZONE:GIGABYTES", text));
     note.id = NodeId(id->low64());
-    if (zone < text.size()) note.zone = text.substr(zone + 1, room - zone - 1);
-    if (size) note.room_gb = size->low64();
+    if (zone < text.size()) note.zone = text.substr(zone + 1, capacity_at - zone - 1);
+    if (size) note.capacity_gb = size->low64();
     return note;
 }
 

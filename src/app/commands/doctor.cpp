@@ -302,9 +302,9 @@ void Examination::look_at_disk() {
     const fs::path data = config_.path(config_.data);
     std::optional<uint64_t> least;
     for (const fs::path& one : written_folders(data))
-        if (const auto room = storage::room_at(present(one)))
-            least = std::min(least.value_or(UINT64_MAX), room->free_bytes);
-    if (auto ok = RoomWatch::check(present(data), 2 * config_.store.write_buffer_bytes); !ok)
+        if (const auto space = storage::disk_space_at(present(one)))
+            least = std::min(least.value_or(UINT64_MAX), space->free_bytes);
+    if (auto ok = SpaceWatch::check(present(data), 2 * config_.store.write_buffer_bytes); !ok)
         bad("room", ok.error());
     else if (least)
         good("room", fmt::format("{:.1f} GB free", static_cast<double>(*least) / 1e9));

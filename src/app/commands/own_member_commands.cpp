@@ -141,18 +141,18 @@ std::string capacity_warning(RpcClient& client, const OwnArguments& options) {
     const auto own = std::ranges::find(notes, NodeId(options.id), &ledger::MemberNote::id);
     const auto members = ask_members(client);
     if (!status || !members || own == notes.end()) return {};
-    own->room_gb = options.gigabytes;
+    own->capacity_gb = options.gigabytes;
     const auto engine = chain::engine_kind_from(text_at(*status, "/engine"));
     const auto code = engine ? archive::code_for(*members, *engine) : std::nullopt;
-    return code ? room_warning(*code, notes) : "";
+    return code ? low_capacity_warning(*code, notes) : "";
 }
 
-Result<ExitCode> set_room(const OwnArguments& options) {
+Result<ExitCode> set_capacity(const OwnArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
     if (const std::string warning = capacity_warning(*client, options); !warning.empty())
         fmt::print(stderr, "holdfast: {}\n", warning);
     return send(
-        options, *client, ledger::encode_set_room(NodeId(options.id), options.gigabytes),
+        options, *client, ledger::encode_set_capacity(NodeId(options.id), options.gigabytes),
         fmt::format(
             "member {} has room for {} GB of old blocks; `holdfast archive plan` shows what moves",
             options.id, options.gigabytes));
@@ -194,7 +194,7 @@ void add_own_member_commands(CLI::App& member, Run& chosen) {
     CLI::App* leaving = add("away", "Announce an absence, so that it has no penalty", leave);
     CLI::App* returning = add("back", "End an announced absence", come_back);
     CLI::App* filling =
-        add("capacity", "Set the disk space that a member has for old blocks", set_room)
+        add("capacity", "Set the disk space that a member has for old blocks", set_capacity)
             ->alias("room");
     for (CLI::App* verb : {moving, placing, filling, leaving, returning}) {
         verb->get_option("--id")->required();

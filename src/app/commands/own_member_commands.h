@@ -1,5 +1,5 @@
-// holdfast member move, rekey, zone, away, back, room: changes that an operator makes to its own
-// member.
+// holdfast member move, rekey, zone, away, back, capacity: changes that an operator makes to its
+// own member.
 #pragma once
 
 #include "app/commands/commands.h"

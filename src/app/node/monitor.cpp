@@ -119,7 +119,7 @@ void Monitor::report(const node::NodeStatus& status, node::Leaving leaving) {
     node::Vitals vitals{
         .head = status.head,
         .is_catching_up = status.state == node::NodeState::syncing,
-        .disk_free_bytes = status.room ? std::optional(status.room->free_bytes) : std::nullopt,
+        .disk_free_bytes = status.space ? std::optional(status.space->free_bytes) : std::nullopt,
         .is_disk_low = is_disk_low_ || leaving == node::Leaving::disk_full,
         .disk_lacking_bytes = disk_lacking_bytes_,
         .clock_ahead_ms = status.clock_ahead_ms,
@@ -145,7 +145,7 @@ void Monitor::report(const node::NodeStatus& status, node::Leaving leaving) {
 
 void Monitor::measure(const node::NodeStatus& status, std::span<const console::Contact> contacts) {
     constexpr uint64_t megabyte = 1'000'000;
-    const uint64_t free_bytes = status.room ? status.room->free_bytes : 0;
+    const uint64_t free_bytes = status.space ? status.space->free_bytes : 0;
     uint64_t least_bytes = free_bytes;
     for (const console::Contact& peer : contacts)
         if (parts_->connected.contains(peer.id) && status.members.find(peer.id) != nullptr)

@@ -201,8 +201,8 @@ node::NodeStatus NodeAdapter::status_now() {
     node::NodeStatus status = node_->status();
     status.work = work_status(status);
     {
-        const MutexLock lock(room_mutex_);
-        status.room = room_;
+        const MutexLock lock(space_mutex_);
+        status.space = space_;
     }
     status.sheds = core_.sheds();
     if (!status.sheds.empty() && status.phase == node::Phase::serving)
@@ -223,9 +223,9 @@ void NodeAdapter::status(std::function<void(node::NodeStatus)> done) {
     done(std::move(status));
 }
 
-void NodeAdapter::set_room(const node::DiskRoom& room) {
-    const MutexLock lock(room_mutex_);
-    room_ = room;
+void NodeAdapter::set_free_space(const node::FreeSpace& space) {
+    const MutexLock lock(space_mutex_);
+    space_ = space;
 }
 
 std::optional<node::WorkStatus> NodeAdapter::work_status(const node::NodeStatus& status) {

@@ -60,7 +60,7 @@ class NodeAdapter final : public api::Backend, public node::Events {
     /// For relayers. Lives as long as this adapter.
     [[nodiscard]] OwnLedger own_ledger();
     /// From any thread.
-    void set_room(const node::DiskRoom& room);
+    void set_free_space(const node::FreeSpace& space);
 
     // node::Events, on the core thread
     void on_block(const std::shared_ptr<const ledger::Executed>& executed) override;
@@ -114,8 +114,8 @@ class NodeAdapter final : public api::Backend, public node::Events {
     BackupSource backups_;
     OnTurn on_turn_;
     std::function<void(const chain::Member& self)> on_own_keys_;
-    Mutex room_mutex_;
-    std::optional<node::DiskRoom> room_ GUARDED_BY(room_mutex_);
+    Mutex space_mutex_;
+    std::optional<node::FreeSpace> space_ GUARDED_BY(space_mutex_);
     mutable Mutex differences_mutex_;
     std::optional<std::vector<links::Difference>> differences_ GUARDED_BY(differences_mutex_);
     /// Between two readings of the miner's counter, on the core thread.

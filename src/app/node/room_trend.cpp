@@ -9,7 +9,7 @@ constexpr Duration between = 5min, known_least = 10min, known_most = 24h;
 
 }  // namespace
 
-std::optional<uint64_t> RoomTrend::note(Instant now, uint64_t free_bytes, uint64_t reserve) {
+std::optional<uint64_t> SpaceTrend::note(Instant now, uint64_t free_bytes, uint64_t reserve) {
     if (samples_.empty() || now >= samples_.back().at + between)
         samples_.push_back({.at = now, .free_bytes = free_bytes});
     while (samples_.front().at + known_most < now) samples_.pop_front();

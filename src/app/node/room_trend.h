@@ -13,7 +13,7 @@ inline constexpr uint64_t day_seconds = 24 * 60 * 60;
 /// Early enough to warn the operator.
 inline constexpr uint64_t disk_soon_full_seconds = 7 * day_seconds;
 
-class RoomTrend {
+class SpaceTrend {
   public:
     /// Records the free space. Returns the seconds until only `reserve` is left, at the pace of the
     /// last day. Null in the first ten minutes, and if the disk does not fill.

@@ -8,8 +8,8 @@ namespace {
 
 constexpr uint64_t gigabyte = 1'000'000'000;
 
-TEST(RoomTrend, TellsWhenTheDiskWillBeFull) {
-    RoomTrend trend;
+TEST(SpaceTrend, TellsWhenTheDiskWillBeFull) {
+    SpaceTrend trend;
     Instant now{1h};
     EXPECT_FALSE(trend.note(now, 100 * gigabyte, gigabyte));
     std::optional<uint64_t> full_in;
@@ -23,8 +23,8 @@ TEST(RoomTrend, TellsWhenTheDiskWillBeFull) {
     EXPECT_NEAR(static_cast<double>(*full_in), 51.0 / 24 * day_seconds, day_seconds / 20.0);
 }
 
-TEST(RoomTrend, WhereNothingFillsThereIsNoDay) {
-    RoomTrend trend;
+TEST(SpaceTrend, WhereNothingFillsThereIsNoDay) {
+    SpaceTrend trend;
     Instant now{1h};
     for (int i = 0; i < 100; ++i, now += 1min)
         EXPECT_FALSE(trend.note(now, 5 * gigabyte + static_cast<uint64_t>(i), gigabyte));

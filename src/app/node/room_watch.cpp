@@ -18,25 +18,26 @@ namespace fs = std::filesystem;
 /// On a small disk, only this part of it must stay free.
 constexpr uint64_t reserve_share = 16;
 
-uint64_t reserve_of(const storage::Room& room, uint64_t bytes) {
-    return std::min(bytes, room.disk_bytes / reserve_share);
+uint64_t reserve_of(const storage::DiskSpace& space, uint64_t bytes) {
+    return std::min(bytes, space.disk_bytes / reserve_share);
 }
 
-Status has_reserve(const fs::path& folder, const storage::Room& room, uint64_t bytes) {
-    if (room.lacks_inodes() || room.free_bytes < reserve_of(room, bytes))
-        return std::unexpected(storage::no_space_error(folder, reserve_of(room, bytes)));
+Status has_reserve(const fs::path& folder, const storage::DiskSpace& space, uint64_t bytes) {
+    if (space.lacks_inodes() || space.free_bytes < reserve_of(space, bytes))
+        return std::unexpected(storage::no_space_error(folder, reserve_of(space, bytes)));
     return {};
 }
 
 }  // namespace
 
-Status RoomWatch::check(const fs::path& data, uint64_t bytes) {
+Status SpaceWatch::check(const fs::path& data, uint64_t bytes) {
     for (const fs::path& folder : written_folders(data))
-        if (const auto room = storage::room_at(folder)) TRY(has_reserve(folder, *room, bytes));
+        if (const auto space = storage::disk_space_at(folder))
+            TRY(has_reserve(folder, *space, bytes));
     return {};
 }
 
-RoomWatch::RoomWatch(const fs::path& data, uint64_t bytes, Hooks hooks)
+SpaceWatch::SpaceWatch(const fs::path& data, uint64_t bytes, Hooks hooks)
     : bytes_(bytes), hooks_(std::move(hooks)) {
     for (fs::path& folder : written_folders(data)) disks_.push_back({.folder = std::move(folder)});
     std::ignore = look();  // the thread reports a full disk
@@ -44,19 +45,19 @@ RoomWatch::RoomWatch(const fs::path& data, uint64_t bytes, Hooks hooks)
     ::pthread_setname_np(thread_.native_handle(), "room");
 }
 
-Status RoomWatch::look() {
+Status SpaceWatch::look() {
     constexpr uint64_t low_bytes = 1'000'000'000, low_share = 5;
     // A store grows and shrinks, so it takes a quarter more to end the warning.
     const auto to_end = [](uint64_t limit) { return limit + limit / 4; };
-    node::DiskRoom least{.free_bytes = UINT64_MAX, .full_in_seconds = {}};
+    node::FreeSpace least{.free_bytes = UINT64_MAX, .full_in_seconds = {}};
     Need need;
-    Status has_room;
+    Status has_capacity;
     for (Disk& disk : disks_) {
-        const auto room = storage::room_at(disk.folder);
-        if (!room) continue;
-        const uint64_t free = room->free_bytes, reserve = reserve_of(*room, bytes_);
+        const auto space = storage::disk_space_at(disk.folder);
+        if (!space) continue;
+        const uint64_t free = space->free_bytes, reserve = reserve_of(*space, bytes_);
         const uint64_t full_in = disk.trend.note(clock_.now(), free, reserve).value_or(UINT64_MAX);
-        const uint64_t low = std::min(low_bytes, room->disk_bytes / low_share);
+        const uint64_t low = std::min(low_bytes, space->disk_bytes / low_share);
         disk.is_low = free < (disk.is_low ? to_end(low) : low) ||
                       full_in < (disk.is_low ? to_end(day_seconds) : day_seconds);
         const uint64_t wanted = to_end(std::max(low, reserve));
@@ -67,16 +68,16 @@ Status RoomWatch::look() {
         }
         need.is_low = need.is_low || disk.is_low;
         need.lacking_bytes = std::max(need.lacking_bytes, wanted - std::min(free, wanted));
-        if (has_room) has_room = has_reserve(disk.folder, *room, bytes_);
+        if (has_capacity) has_capacity = has_reserve(disk.folder, *space, bytes_);
     }
-    if (least.free_bytes != UINT64_MAX) hooks_.room(least, need);
-    return has_room;
+    if (least.free_bytes != UINT64_MAX) hooks_.space(least, need);
+    return has_capacity;
 }
 
-void RoomWatch::watch(const std::stop_token& stop) {
+void SpaceWatch::watch(const std::stop_token& stop) {
     UniqueLock lock(mutex_);
     while (!stop.stop_requested()) {
-        if (const Status room = look(); !room) return hooks_.full(room.error());
+        if (const Status space = look(); !space) return hooks_.full(space.error());
         wake_.wait_for(lock.native(), stop, std::chrono::seconds(1), [] { return false; });
     }
 }

@@ -16,7 +16,7 @@
 
 namespace holdfast::app {
 
-class RoomWatch {
+class SpaceWatch {
   public:
     /// Whether `bytes` are free, or, on a small disk, a sixteenth of it. Errors:
     /// storage::errc::no_space.
@@ -28,20 +28,20 @@ class RoomWatch {
         std::filesystem::path fills_first;  ///< a folder on the disk with that forecast
     };
     struct Hooks {
-        std::function<void(const Error&)> full;                        ///< once
-        std::function<void(const node::DiskRoom&, const Need&)> room;  ///< the worst of all
+        std::function<void(const Error&)> full;                          ///< once
+        std::function<void(const node::FreeSpace&, const Need&)> space;  ///< the worst of all
     };
     /// Checks now, and then every second on a thread of its own.
-    RoomWatch(const std::filesystem::path& data, uint64_t bytes, Hooks hooks);
+    SpaceWatch(const std::filesystem::path& data, uint64_t bytes, Hooks hooks);
 
   private:
     struct Disk {
         std::filesystem::path folder;
-        RoomTrend trend = {};
+        SpaceTrend trend = {};
         bool is_low = false;
     };
     void watch(const std::stop_token& stop);
-    /// Reports the room, and returns what `check` does.
+    /// Reports the free space, and returns what `check` does.
     Status look();
 
     std::vector<Disk> disks_;

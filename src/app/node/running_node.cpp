@@ -157,7 +157,7 @@ Status RunningNode::fit() {
         (genesis_.traits().is_open ? strangers_max : 0);
     shares_ = TRY(fit_to_machine(look_at_machine(threads_of(config_)), peers, config_));
     if (!shares_.note.empty()) logger_.warn("app", "less than configured: {}", shares_.note);
-    return RoomWatch::check(config_.path(config_.data), room_bytes());
+    return SpaceWatch::check(config_.path(config_.data), space_needed_bytes());
 }
 
 Status RunningNode::open_storage() {
@@ -316,17 +316,17 @@ void RunningNode::on_link_changed(NodeId peer, bool connected) {
 }
 
 // On the thread that watches the disk.
-void RunningNode::on_room(const node::DiskRoom& room, const RoomWatch::Need& need) {
-    adapter_->set_room(room);
+void RunningNode::on_free_space(const node::FreeSpace& space, const SpaceWatch::Need& need) {
+    adapter_->set_free_space(space);
     monitor_->set_disk(need.is_low, need.lacking_bytes);
-    if (!room.full_in_seconds || *room.full_in_seconds >= disk_soon_full_seconds ||
-        !room_gate_.pass(clock_.now()))
+    if (!space.full_in_seconds || *space.full_in_seconds >= disk_soon_full_seconds ||
+        !space_gate_.pass(clock_.now()))
         return;
     logger_.warn("app",
                  "the disk of {} will be full in {:.1f} days at this pace: free some space, use a "
                  "larger disk, or keep fewer blocks: store.blocks_kept",
                  need.fills_first.string(),
-                 static_cast<double>(*room.full_in_seconds) / static_cast<double>(day_seconds));
+                 static_cast<double>(*space.full_in_seconds) / static_cast<double>(day_seconds));
 }
 
 void RunningNode::report_phase() {
@@ -430,10 +430,10 @@ Status RunningNode::open_api() {
 }
 
 std::optional<Error> RunningNode::run() {
-    std::optional<RoomWatch> watch(
-        std::in_place, config_.path(config_.data), room_bytes(),
-        RoomWatch::Hooks{.full = [this](const Error& full) { stop_for(full); },
-                         .room = [this](const auto&... found) { on_room(found...); }});
+    std::optional<SpaceWatch> watch(
+        std::in_place, config_.path(config_.data), space_needed_bytes(),
+        SpaceWatch::Hooks{.full = [this](const Error& full) { stop_for(full); },
+                          .space = [this](const auto&... found) { on_free_space(found...); }});
     monitor_->start({.backend = *adapter_,
                      .transport = *network_,
                      .lanes = *core_,

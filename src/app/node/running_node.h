@@ -88,9 +88,11 @@ class RunningNode {
     /// Thread-safe: ends the node, and `run` returns the reason.
     void stop_for(Error reason);
     /// Disk space that must stay free: for what the node has in memory, and for the next start.
-    [[nodiscard]] uint64_t room_bytes() const { return 2 * config_.store.write_buffer_bytes; }
+    [[nodiscard]] uint64_t space_needed_bytes() const {
+        return 2 * config_.store.write_buffer_bytes;
+    }
     void on_link_changed(NodeId peer, bool connected);
-    void on_room(const node::DiskRoom& room, const RoomWatch::Need& need);
+    void on_free_space(const node::FreeSpace& space, const SpaceWatch::Need& need);
     /// The ledger has other keys for this node.
     void take_keys(const chain::Member& self);
     void use_keys(const Result<NodeKeys>& keys, const chain::Member& self);
@@ -112,7 +114,7 @@ class RunningNode {
     bool is_observer_ = false;  ///< started from a backup: app/node/restored.h
     /// A private ledger has lost blocks. Until it restarts, the node gets no key to sign others.
     bool needs_restart_ = false;
-    LogGate room_gate_{24h}, load_gate_{60s};
+    LogGate space_gate_{24h}, load_gate_{60s};
     Instant look_at_load_;
     bool is_shedding_ = false;
     Instant report_phase_at_;

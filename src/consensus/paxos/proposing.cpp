@@ -166,9 +166,9 @@ void Core::send_chosen() {
 void Core::ask_payload() {
     const Slots::Cell* newest = slots_.find(next_slot_.previous());
     const bool written = newest == nullptr || newest->token <= out_.durable;
-    const bool room =
+    const bool has_capacity =
         recovered_.empty() && written && may_propose() && delivered_ >= slots_.chosen();
-    if (out_.ask || transfer_ || !room) return;
+    if (out_.ask || transfer_ || !has_capacity) return;
     std::vector<Buffer> ancestors;
     for (Slot slot = delivered_.next(); slot < next_slot_; ++slot) {
         const Slots::Cell* cell = slots_.find(slot);

@@ -15,9 +15,9 @@ constexpr int put_off_timeouts = 4;
 void Core::fetch() {
     for (auto& [id, peer] : peers_) {
         const Block* tip = tree_.find(peer.tip);
-        const bool has_room =
+        const bool has_capacity =
             tip != nullptr && tip->height() < delivered_->height() + config_.headers_max / 4;
-        if (peer.has_more && has_room) ask_headers(id, peer, *tip);
+        if (peer.has_more && has_capacity) ask_headers(id, peer, *tip);
     }
     if (Block* tip = best_header()) fetch_along(*tip);
 }

@@ -47,7 +47,7 @@ Tree::Addition Tree::add(const Header& header, const Block* kept) {
     if (error != HeaderError::none) return {.what = Added::invalid, .error = error};
     if (parent->validity == Validity::bad) return {.what = Added::bad_parent};
     const auto work = checked_add(parent->work, work_of(header.target));
-    if (!work || !make_room(*work, *parent, kept)) return {.what = Added::full};
+    if (!work || !make_space(*work, *parent, kept)) return {.what = Added::full};
 
     Block& block = blocks_[hash];
     block.header = header;
@@ -136,7 +136,7 @@ void Tree::drop(Block& block) {
 // A heavier branch replaces the lightest end of any branch: an attacker that wants to fill this
 // memory has to outweigh everything in it. Bodies that are here were requested, so they go last:
 // only after a standstill are there so many of them.
-bool Tree::make_room(const U256& work, const Block& parent, const Block* kept) {
+bool Tree::make_space(const U256& work, const Block& parent, const Block* kept) {
     if (blocks_.size() < headers_max_) return true;
     const auto lightest_end = [&](auto may_go) {
         Block* lightest = nullptr;

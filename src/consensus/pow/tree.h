@@ -103,7 +103,7 @@ class Tree {
     void part(Block& block, const U256& work);
     void erase(Block& block);
     void drop(Block& block);
-    bool make_room(const U256& work, const Block& parent, const Block* kept);
+    bool make_space(const U256& work, const Block& parent, const Block* kept);
 
     Rules rules_;
     size_t headers_max_;

@@ -40,10 +40,10 @@ void Core::replicate(NodeId id, Peer& peer) {
     // Ask a new peer at once where its log ends.
     if (!peer.has_responded && peer.pace == Pace::probe && !peer.probing) send_append(id, peer);
     while (peer.next <= log_.last_index()) {
-        const bool room = peer.pace == Pace::probe
-                              ? !peer.probing
-                              : peer.in_flight.size() < config_.appends_in_flight_max;
-        if (peer.pace == Pace::behind || !room) return;
+        const bool has_capacity = peer.pace == Pace::probe
+                                      ? !peer.probing
+                                      : peer.in_flight.size() < config_.appends_in_flight_max;
+        if (peer.pace == Pace::behind || !has_capacity) return;
         send_append(id, peer);
     }
 }
@@ -154,9 +154,9 @@ void Core::advance_commit() {
 // Optimization: adaptive batching. The next payload is requested when the last one is on this disk:
 // an idle ledger answers at once, a busy one in batches as large as the disk makes them.
 void Core::ask_payload() {
-    const bool room = log_.last_index() - commit_ < config_.entries_in_flight_max &&
-                      log_.durable_index() == log_.last_index() && delivered_ >= commit_;
-    if (out_.ask || transfer_ || !room) return;
+    const bool has_capacity = log_.last_index() - commit_ < config_.entries_in_flight_max &&
+                              log_.durable_index() == log_.last_index() && delivered_ >= commit_;
+    if (out_.ask || transfer_ || !has_capacity) return;
     std::vector<Buffer> ancestors;
     for (Index i = delivered_.next(); i <= log_.last_index(); ++i)
         if (log_.at(i).kind == EntryKind::payload) ancestors.push_back(log_.at(i).data);

@@ -16,8 +16,8 @@ inline U256 minus_modulo_order(const U256& a) {
 /// Slow and plain: by doubling. Both are below the order.
 inline U256 times_modulo_order(const U256& a, U256 b) {
     const auto add = [](const U256& x, const U256& y) {
-        const U256 room = curve_order - x;  // x + y may not fit
-        return y < room ? x + y : y - room;
+        const U256 until_wrap = curve_order - x;  // x + y may not fit
+        return y < until_wrap ? x + y : y - until_wrap;
     };
     U256 product;
     for (U256 doubled = a; !b.is_zero(); doubled = add(doubled, doubled), b = b >> 1)

@@ -38,11 +38,11 @@ uint64_t number_of_zone(std::string_view name) {
     return std::max<uint64_t>(1, holdfast::Reader(hash.view()).u64());
 }
 
-/// If the operator has not set the room, it counts as a terabyte.
-uint64_t weight_of(std::optional<uint64_t> room_gb) {
+/// If the operator has not set the capacity, it counts as a terabyte.
+uint64_t weight_of(std::optional<uint64_t> capacity_gb) {
     constexpr uint64_t gigabytes_of_one = 1000 / placement::Keeper::weight_usual + 1;
-    if (!room_gb) return placement::Keeper::weight_usual;
-    return std::min((*room_gb + gigabytes_of_one - 1) / gigabytes_of_one,
+    if (!capacity_gb) return placement::Keeper::weight_usual;
+    return std::min((*capacity_gb + gigabytes_of_one - 1) / gigabytes_of_one,
                     placement::Keeper::weight_max);
 }
 
@@ -177,7 +177,8 @@ std::vector<placement::Keeper> read_keepers(const ReadSlot& read, uint64_t place
 }
 
 placement::Keeper keeper_of(const MemberNote& note) {
-    return {.id = note.id, .weight = weight_of(note.room_gb), .zone = number_of_zone(note.zone)};
+    return {
+        .id = note.id, .weight = weight_of(note.capacity_gb), .zone = number_of_zone(note.zone)};
 }
 
 std::vector<placement::Keeper> keepers_now(Storage& storage, const Rules& rules,

@@ -52,7 +52,7 @@ TEST_F(ArchiveContractTest, PiecesArePlacedAnewWhenThereIsAReason) {
     ASSERT_TRUE(call(0, encode_place_pieces()));
     EXPECT_EQ(keepers(1).size(), 5U);
     EXPECT_FALSE(call(0, encode_place_pieces()));
-    ASSERT_TRUE(call(2, encode_set_room(NodeId(2), 0)));
+    ASSERT_TRUE(call(2, encode_set_capacity(NodeId(2), 0)));
     ASSERT_TRUE(call(3, encode_set_zone(NodeId(3), "north")));
     ASSERT_TRUE(call(0, encode_place_pieces()));
     const auto second = keepers(2);

@@ -1,4 +1,4 @@
-// One slot each for a member's zone, its absence and its room.
+// One slot each for a member's zone, its absence and its capacity.
 #include "ledger/contracts/member_notes.h"
 
 #include <algorithm>
@@ -9,7 +9,7 @@ namespace holdfast::ledger {
 namespace {
 
 constexpr std::string_view noted_event = "MemberNoted(uint64,address,bytes32,uint64,uint64)";
-constexpr uint8_t zone_area = 12, away_area = 13, room_area = 16;
+constexpr uint8_t zone_area = 12, away_area = 13, capacity_area = 16;
 constexpr size_t note_words = 5;
 
 Hash32 word_of_zone(std::string_view zone) {
@@ -27,11 +27,11 @@ std::optional<std::string> zone_of_word(const Hash32& word) {
     return std::string(zone);
 }
 
-uint64_t word_of_room(const MemberNote& note) {
-    return note.room_gb ? *note.room_gb + 1 : 0;
+uint64_t encode_capacity(const MemberNote& note) {
+    return note.capacity_gb ? *note.capacity_gb + 1 : 0;
 }
 
-std::optional<uint64_t> room_of_word(uint64_t word) {
+std::optional<uint64_t> decode_capacity(uint64_t word) {
     return word == 0 ? std::nullopt : std::optional(word - 1);
 }
 
@@ -40,7 +40,7 @@ void emit_note(Storage& storage, const Address& caller, const MemberNote& note) 
                  abi::Encoder()
                      .hash(word_of_zone(note.zone))
                      .word(note.away_until)
-                     .word(word_of_room(note))
+                     .word(encode_capacity(note))
                      .take());
 }
 
@@ -58,9 +58,9 @@ Bytes encode_set_away(NodeId id, uint64_t until) {
     return abi::Encoder().raw(abi::selector(set_away_signature)).word(id.value).word(until).take();
 }
 
-Bytes encode_set_room(NodeId id, uint64_t gigabytes) {
+Bytes encode_set_capacity(NodeId id, uint64_t gigabytes) {
     return abi::Encoder()
-        .raw(abi::selector(set_room_signature))
+        .raw(abi::selector(set_capacity_signature))
         .word(id.value)
         .word(gigabytes)
         .take();
@@ -84,7 +84,7 @@ std::optional<std::vector<MemberNote>> read_notes(ByteView answer) {
         note.zone = zone_of_word(in.hash()).value_or("");
         note.away_since = in.number64();
         note.away_until = in.number64();
-        note.room_gb = room_of_word(in.number64());
+        note.capacity_gb = decode_capacity(in.number64());
     }
     return in.done() ? std::optional(std::move(notes)) : std::nullopt;
 }
@@ -95,22 +95,22 @@ Hash32 zone_slot(NodeId id) {
 Hash32 away_slot(NodeId id) {
     return slot_key(away_area, id.value, 0);
 }
-Hash32 room_slot(NodeId id) {
-    return slot_key(room_area, id.value, 0);
+Hash32 capacity_slot(NodeId id) {
+    return slot_key(capacity_area, id.value, 0);
 }
 
-MemberNote decode_note(NodeId id, const U256& zone, const U256& away, const U256& room) {
+MemberNote decode_note(NodeId id, const U256& zone, const U256& away, const U256& capacity) {
     return {.id = id,
             .zone = zone_of_word(key_of_slot<Hash32>(zone)).value_or(""),
             .away_since = away.limbs[1],
             .away_until = away.limbs[0],
-            .room_gb = room_of_word(room.low64())};
+            .capacity_gb = decode_capacity(capacity.low64())};
 }
 
 MemberNote note_of(Storage& storage, NodeId id) {
     const U256 zone = storage.read(zone_slot(id));
     const U256 away = storage.read(away_slot(id));
-    return decode_note(id, zone, away, storage.read(room_slot(id)));
+    return decode_note(id, zone, away, storage.read(capacity_slot(id)));
 }
 
 Bytes list_notes(Storage& storage, const chain::MemberSet& members) {
@@ -122,7 +122,7 @@ Bytes list_notes(Storage& storage, const chain::MemberSet& members) {
             .hash(word_of_zone(note.zone))
             .word(note.away_since)
             .word(note.away_until)
-            .word(word_of_room(note));
+            .word(encode_capacity(note));
     }
     return out.take();
 }
@@ -135,9 +135,9 @@ Reason take_zone(Storage& storage, const Address& caller, NodeId id, const Hash3
     return std::nullopt;
 }
 
-Reason take_room(Storage& storage, const Address& caller, NodeId id, uint64_t gigabytes) {
-    if (gigabytes > room_gb_max) return "more room than there is anywhere";
-    storage.write(room_slot(id), U256(gigabytes + 1));
+Reason take_capacity(Storage& storage, const Address& caller, NodeId id, uint64_t gigabytes) {
+    if (gigabytes > capacity_gb_max) return "more room than there is anywhere";
+    storage.write(capacity_slot(id), U256(gigabytes + 1));
     emit_note(storage, caller, note_of(storage, id));
     return std::nullopt;
 }

@@ -63,7 +63,7 @@ class Validators {
     Reason on_change_keys(abi::Decoder& in);
     Reason on_set_zone(abi::Decoder& in);
     Reason on_set_away(abi::Decoder& in) { return on_own_number(in, &take_absence); }
-    Reason on_set_room(abi::Decoder& in) { return on_own_number(in, &take_room); }
+    Reason on_set_capacity(abi::Decoder& in) { return on_own_number(in, &take_capacity); }
     Reason on_notes(abi::Decoder& in);
     Reason on_arrive(abi::Decoder& in);
     Reason on_expected(abi::Decoder& in);
@@ -104,7 +104,7 @@ std::span<const Method<Validators>> Validators::methods() {
         {change_keys_signature, false, &Validators::on_change_keys},
         {set_zone_signature, false, &Validators::on_set_zone},
         {set_away_signature, false, &Validators::on_set_away},
-        {set_room_signature, false, &Validators::on_set_room},
+        {set_capacity_signature, false, &Validators::on_set_capacity},
         {notes_signature, false, &Validators::on_notes},
         {arrive_signature, false, &Validators::on_arrive},
         {expected_signature, false, &Validators::on_expected},

@@ -12,7 +12,7 @@ MemberFaults faults_of(const Reader& reader, NodeId member) {
 MemberNote note_of(const Reader& reader, NodeId member) {
     const ReadSlot slot = validators_slots(reader);
     return decode_note(member, slot(zone_slot(member)), slot(away_slot(member)),
-                       slot(room_slot(member)));
+                       slot(capacity_slot(member)));
 }
 
 }  // namespace holdfast::ledger

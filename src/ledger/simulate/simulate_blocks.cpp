@@ -262,15 +262,15 @@ Result<U256> Simulation::check(JournaledState& state, const SimulatedTransaction
 Status Simulation::run(const SimulatedTransaction& asked, SimulatedBlock& into,
                        std::vector<chain::Receipt>& receipts) {
     chain::Header& header = into.block.header;
-    const uint64_t room = header.gas_limit - header.gas_used;
+    const uint64_t gas_available = header.gas_limit - header.gas_used;
     chain::RecoveredTransaction shown{
         .transaction = asked.transaction, .sender = asked.from, .hash = {}, .raw = {}};
     chain::Transaction& shape = shown.transaction;
-    if (!asked.names_gas) shape.gas_limit = room;
-    if (shape.gas_limit > room)
+    if (!asked.names_gas) shape.gas_limit = gas_available;
+    if (shape.gas_limit > gas_available)
         return fail(errc::block_gas_exceeded,
-                    fmt::format("block gas limit reached: remaining: {}, required: {}", room,
-                                shape.gas_limit));
+                    fmt::format("block gas limit reached: remaining: {}, required: {}",
+                                gas_available, shape.gas_limit));
     shape.gas_limit = std::min(shape.gas_limit, gas_left_);
     BlockContext context = context_;
     // Otherwise a transaction without a price would pay less than the base fee.

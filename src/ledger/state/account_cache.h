@@ -30,7 +30,7 @@ class AccountCache {
     void put(const Hash32& key, const chain::Account& account);
     [[nodiscard]] bool contains(const Hash32& key) const;
     /// Another account would evict none.
-    [[nodiscard]] bool has_room() const { return plain_.has_room(); }
+    [[nodiscard]] bool has_capacity() const { return plain_.has_capacity(); }
     void clear();
 
   private:

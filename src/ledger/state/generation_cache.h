@@ -50,7 +50,7 @@ class GenerationCache {
         return young_.contains(key) || old_.contains(key);
     }
     /// Half of the cache is empty: another entry would evict none.
-    [[nodiscard]] bool has_room() const { return young_.size() + old_.size() < half_; }
+    [[nodiscard]] bool has_capacity() const { return young_.size() + old_.size() < half_; }
     void clear() {
         young_.clear();
         old_.clear();

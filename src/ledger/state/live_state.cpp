@@ -81,7 +81,7 @@ chain::Account LiveState::account(const Hash32& key) {
 // and reading that is most of the work.
 chain::Account LiveState::read_account(const Hash32& key) {
     constexpr size_t at_once = 32;
-    if (is_forked_ || !accounts_.has_room())
+    if (is_forked_ || !accounts_.has_capacity())
         return account_from(store_.get(Column::accounts, key.view()));
     chain::Account found = chain::new_account();
     size_t count = 0;

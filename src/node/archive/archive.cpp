@@ -89,15 +89,15 @@ void Archive::before_prune(Height below, const std::function<void(Height from)>&
     if (!saving.is_needed) return then(from);
     // Most unreadable blocks were deleted meanwhile, and their pieces are written. The others could
     // not be cut later either.
-    auto has_room = std::make_shared<bool>(false);
+    auto has_space = std::make_shared<bool>(false);
     context_.ports.lanes.run(
         env::Lane::bulk,
-        [has_room, run = std::move(saving.run)] {
-            *has_room = run() != PieceKeeper::Saved::no_room;
+        [has_space, run = std::move(saving.run)] {
+            *has_space = run() != PieceKeeper::Saved::no_space;
         },
-        [this, has_room, from, then] {
+        [this, has_space, from, then] {
             keeper_.start();
-            if (*has_room) return then(from);
+            if (*has_space) return then(from);
             keeper_.leave({});
             context_.log().warn("archive", "no room for this node's pieces: old blocks stay");
         });

@@ -33,9 +33,9 @@ class Archive {
     /// not need them, and this node's pieces of them are written.
     void before_prune(Height below, const std::function<void(Height from)>& then);
     /// Writes this node's pieces of the blocks below, on a lane, before a snapshot replaces these
-    /// blocks. False: there is no room. Unreadable blocks do not delay a snapshot.
+    /// blocks. False: there is no space. Unreadable blocks do not delay a snapshot.
     [[nodiscard]] std::function<bool()> saving(Height below) {
-        return [run = keeper_.saving(below).run] { return run() != PieceKeeper::Saved::no_room; };
+        return [run = keeper_.saving(below).run] { return run() != PieceKeeper::Saved::no_space; };
     }
     /// The ledger was replaced by a snapshot.
     void on_jumped();

@@ -66,7 +66,7 @@ void ArchiveMap::place(Range& range) {
     while (range.placement < placements_.size()) {
         ++range.placement;
         const auto& chosen = ring(range.placement, range.code.pieces).of(range.sealed.number);
-        // If no member has room, the pieces stay where they are.
+        // If no member has capacity, the pieces stay where they are.
         if (!chosen.empty())
             range.keepers = placement::stay_where_possible(std::move(range.keepers), chosen);
     }

@@ -18,7 +18,7 @@ class ArchiveMap {
         uint64_t placement = 0;            ///< the one that names `keepers`
         uint64_t bytes = 0;                ///< of the full range; 0: its manifest is not known here
         archive::Code code = {};           ///< from the manifest
-        std::vector<NodeId> keepers = {};  ///< by piece; empty: no member had room so far
+        std::vector<NodeId> keepers = {};  ///< by piece; empty: no member had capacity so far
     };
 
     explicit ArchiveMap(env::StateStore& store) : store_(store) {}

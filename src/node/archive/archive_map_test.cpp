@@ -30,7 +30,7 @@ TEST(ArchiveMapTest, WhatIsToldAgainMovesNoPiece) {
     keepers_after(chain, early);
     ASSERT_TRUE(early.learn(manifest));
     for (const uint64_t leaving : {2U, 4U}) {
-        ASSERT_TRUE(chain.call(leaving, ledger::encode_set_room(NodeId(leaving), 0)));
+        ASSERT_TRUE(chain.call(leaving, ledger::encode_set_capacity(NodeId(leaving), 0)));
         ASSERT_TRUE(chain.call(0, ledger::encode_place_pieces()));
         const auto before = keepers_after(chain, early);
         ASSERT_TRUE(early.learn(manifest));

@@ -35,14 +35,14 @@ class ArchiveNodeTest : public NodeTest {
             settle();
         }
     }
-    /// What its operator says of the member's room; 0: none.
+    /// What its operator says of the member's capacity; 0: none.
     void declare_capacity(uint64_t id, uint64_t gigabytes) {
         const ledger::Reader reader(machine(1).store.snapshot());
         const auto from = static_cast<uint8_t>(id);
         const uint64_t nonce = reader.account(account(from), reader.head())->nonce;
         EXPECT_TRUE(machine(1).node->submit(
             make_transaction(from, nonce, ledger::validators_address(), 0,
-                             ledger::encode_set_room(NodeId(id), gigabytes))));
+                             ledger::encode_set_capacity(NodeId(id), gigabytes))));
         settle();
     }
     /// Whatever node 1 has in its own blocks now: to be compared with later.

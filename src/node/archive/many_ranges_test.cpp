@@ -49,9 +49,9 @@ TEST(ManyRanges, HaveTheSameKeepersForANodeThatStartsLate) {
         seal(sealed, number);
         ASSERT_TRUE(follow(early) && early.learn(manifest_of(number))) << number;
     }
-    // Member 2 has no room, and then has again.
+    // Member 2 has no capacity, and then has again.
     for (const uint64_t gigabytes : {0U, 1000U}) {
-        ASSERT_TRUE(sealed.call(2, ledger::encode_set_room(NodeId(2), gigabytes)));
+        ASSERT_TRUE(sealed.call(2, ledger::encode_set_capacity(NodeId(2), gigabytes)));
         ASSERT_TRUE(sealed.call(3, ledger::encode_place_pieces()));
         ArchiveMap late(*sealed.store);
         ASSERT_TRUE(follow(early) && follow(late));

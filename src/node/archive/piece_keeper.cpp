@@ -131,7 +131,7 @@ void PieceKeeper::work_out_manifest(const ArchiveMap::Range& range) {
         [this, found] { learned(*found); });
 }
 
-// If no member had room for a range, there are no pieces of it, and each node with its blocks
+// If no member had capacity for a range, there are no pieces of it, and each node with its blocks
 // counts as a keeper. Otherwise a node without them could not know that the range can still be
 // read.
 bool PieceKeeper::keeps(uint64_t range) const {
@@ -190,7 +190,7 @@ std::vector<NodeId> PieceKeeper::holders_of(const ArchiveMap::Range& range) cons
     return holders;
 }
 
-// A range without keepers, or with a single one, waits for other members to have room.
+// A range without keepers, or with a single one, waits for other members to have capacity.
 bool PieceKeeper::may_let_go(const ArchiveMap::Range& range) const {
     if (range.bytes == 0 || range.keepers.size() < range.code.pieces) return false;
     if (waits_for(range) != NodeId{}) return false;
@@ -305,7 +305,7 @@ PieceKeeper::Saving PieceKeeper::saving(Height below) {
         std::optional<archive::Cut> cut;
         Saved saved = Saved::all;
         const auto write = [&](const Hash32& name, const Bytes& piece) {
-            if (!context_.ports.pieces->write(name, piece)) saved = Saved::no_room;
+            if (!context_.ports.pieces->write(name, piece)) saved = Saved::no_space;
         };
         // Which pieces are this node's is not known yet. The others are deleted later.
         for (const ArchiveMap::Range& range : unnamed) {
@@ -359,7 +359,7 @@ Height PieceKeeper::prunable_below(Height below) {
 // Deletes ranges with confirmed pieces, the oldest first, until the rest is within the limit.
 void PieceKeeper::forget_blocks() {
     counted_.held_up_by = {};
-    counted_.lacks_room = false;
+    counted_.lacks_capacity = false;
     const uint64_t bound = context_.config.block_bytes_kept;
     if (bound == 0 || is_forgetting_) return;
     uint64_t bytes = 0;
@@ -374,7 +374,7 @@ void PieceKeeper::forget_blocks() {
     for (size_t i = 0; i < std::min(here.size(), forgotten_ranges_max) && bytes > bound; ++i) {
         if (here[i]->bytes == 0 || here[i]->seen_at > certified) break;
         counted_.held_up_by = waits_for(*here[i]);
-        counted_.lacks_room = counted_.held_up_by == NodeId{} && !may_let_go(*here[i]);
+        counted_.lacks_capacity = counted_.held_up_by == NodeId{} && !may_let_go(*here[i]);
         if (!may_let_go(*here[i])) break;
         bytes -= here[i]->bytes;
         keep_from = here[i]->sealed.upto.next();
@@ -444,7 +444,7 @@ void PieceKeeper::describe(ArchiveStatus& status) const {
     status.repaired = counted_.repaired;
     status.damaged = counted_.damaged;
     status.held_up_by = counted_.held_up_by;
-    status.lacks_room = counted_.lacks_room;
+    status.lacks_capacity = counted_.lacks_capacity;
 }
 
 }  // namespace holdfast::node

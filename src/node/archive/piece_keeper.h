@@ -5,7 +5,7 @@
 //
 // A copy is deleted only if all pieces have a keeper, each keeper has confirmed its pieces, and the
 // range can be rebuilt without any one of these members. So no placement, however few members have
-// room, leaves a range on a single machine.
+// capacity, leaves a range on a single machine.
 //
 // As long as the blocks are here, all their pieces are too: they are cut on request.
 #pragma once
@@ -45,7 +45,7 @@ class PieceKeeper {
         PieceId id;
         Hash32 name;
     };
-    enum class Saved : uint8_t { all, unreadable, no_room };  ///< the worst result of all pieces
+    enum class Saved : uint8_t { all, unreadable, no_space };  ///< the worst result of all pieces
     /// The work for a lane before the blocks below are deleted: it writes this node's pieces of
     /// them.
     struct Saving {

@@ -46,7 +46,7 @@ struct WorkStatus {
 };
 
 /// The free space on the disk of the data folder.
-struct DiskRoom {
+struct FreeSpace {
     uint64_t free_bytes = 0;
     /// At the highest rate of the last day; null: not known, or the disk does not fill.
     std::optional<uint64_t> full_in_seconds;
@@ -79,8 +79,9 @@ struct ArchiveStatus {
     uint64_t suspected = 0;  ///< keepers that could not prove that they have a piece
     uint64_t unread = 0;     ///< ranges whose transactions are not found here yet
     uint64_t repaired = 0, damaged = 0;
-    NodeId held_up_by;        ///< the member whose missing pieces keep blocks in this node's store
-    bool lacks_room = false;  ///< blocks stay in it, since too few members have room for pieces
+    NodeId held_up_by;  ///< the member whose missing pieces keep blocks in this node's store
+    bool lacks_capacity =
+        false;  ///< blocks stay in it, since too few members have capacity for pieces
 };
 
 struct NodeStatus {
@@ -117,7 +118,7 @@ struct NodeStatus {
     std::optional<WorkStatus> work;
     ArchiveStatus archive;
     Counters counters;
-    std::optional<DiskRoom> room;  ///< null: not known
+    std::optional<FreeSpace> space;  ///< null: not known
     /// What it has refused recently, because it is overloaded.
     std::vector<std::string_view> sheds;
     /// Depth of each named queue, for the metrics.

@@ -38,7 +38,7 @@ Buffer with_time(Bytes payload, uint64_t time_s) {
 
 }  // namespace
 
-Status Room::find_place(Instant now) {
+Status GroupClient::find_place(Instant now) {
     const auto first = TRY(host_.block(0));
     if (!first || first->hash != setup_.host_ledger)
         return fail(errc::other_ledger,
@@ -76,7 +76,7 @@ Status Room::find_place(Instant now) {
     return {};
 }
 
-Result<Post> Room::key_post_at(const Place& place) {
+Result<Post> GroupClient::key_post_at(const Place& place) {
     if (auto kept = setup_.records.key_post(place)) return std::move(*kept);
     const auto posts = TRY(host_.posts(before(place), place.block));
     if (posts.empty() || posts.front().place() != place)
@@ -88,7 +88,7 @@ Result<Post> Room::key_post_at(const Place& place) {
 // A restart from a backup stops even a node that has lost nothing: it may have been down while the
 // others acknowledged payments. A recovery keeps all that the remaining members of the shared
 // ledger had, so it stops only a node that had more.
-Status Room::check_recoveries(const HostBlock& last) {
+Status GroupClient::check_recoveries(const HostBlock& last) {
     if (checked_at_ == newest_.hash) return {};
     const auto all = TRY(host_.recoveries());
     const bool is_new_node = !accepted_ && last.number == 0;
@@ -122,7 +122,7 @@ Status Room::check_recoveries(const HostBlock& last) {
 
 // Blocks can also be replaced without a new instance: by an old copy of a node's data, or by more
 // work. Another history may have posts where this member has read that there are none.
-Result<bool> Room::is_history_the_same() {
+Result<bool> GroupClient::is_history_the_same() {
     if (newest_.number >= seen_.number) {
         const auto there =
             newest_.number == seen_.number ? newest_ : TRY(host_.block(seen_.number));
@@ -136,11 +136,11 @@ Result<bool> Room::is_history_the_same() {
     return false;
 }
 
-bool Room::is_unconfirmed() const {
+bool GroupClient::is_unconfirmed() const {
     return counting_.unconfirmed_from() && !setup_.is_confirmed(*counting_.unconfirmed_from());
 }
 
-Status Room::read(Instant now, Round& round) {
+Status GroupClient::read(Instant now, Round& round) {
     is_all_read_ = false;
     if (follow_ || !last_ || has_restarted_) return {};
     TRY(check_recoveries(last_->block));
@@ -180,7 +180,7 @@ Status Room::read(Instant now, Round& round) {
 }
 
 // A later key may open this one, whether it was made for this node or for a key that it lost.
-Result<Counting::Outcome> Room::judge(Instant now, const Post& post) {
+Result<Counting::Outcome> GroupClient::judge(Instant now, const Post& post) {
     const auto no_key = [] {
         return fail(sealing::errc::no_key,
                     "no group key was made for this node yet: another member's node makes one as "
@@ -201,7 +201,7 @@ Result<Counting::Outcome> Room::judge(Instant now, const Post& post) {
     return no_key();
 }
 
-Result<bool> Room::take(Instant now, const Post& post, Round& round) {
+Result<bool> GroupClient::take(Instant now, const Post& post, Round& round) {
     auto outcome = TRY(judge(now, post));
     const bool counts = std::holds_alternative<Counting::Payload>(outcome) ||
                         std::holds_alternative<Counting::Messages>(outcome) ||
@@ -212,7 +212,7 @@ Result<bool> Room::take(Instant now, const Post& post, Round& round) {
     return true;
 }
 
-bool Room::carry_out(Counting::Outcome outcome, const Post& post, Round& round) {
+bool GroupClient::carry_out(Counting::Outcome outcome, const Post& post, Round& round) {
     return std::visit(Overload{
                           [&](Counting::Payload& it) {
                               Bytes checkpoint = encoded(it.checkpoint);
@@ -256,7 +256,7 @@ bool Room::carry_out(Counting::Outcome outcome, const Post& post, Round& round) 
                       outcome);
 }
 
-bool Room::take_approval(const Counting::Approval& approval, Round& round) {
+bool GroupClient::take_approval(const Counting::Approval& approval, Round& round) {
     const Height executed = setup_.executed();
     if (executed < counting_.height()) return false;
     // With a later block, the post is read for the second time.
@@ -267,7 +267,7 @@ bool Room::take_approval(const Counting::Approval& approval, Round& round) {
 }
 
 // Of copies, the first may count: those of strangers come later.
-Status Room::learn_keys(Instant now) {
+Status GroupClient::learn_keys(Instant now) {
     if (searched_at_ && now < *searched_at_ + search_again_after) return {};
     searched_at_ = now;
     const Place after = key_places_.empty() ? Place{} : key_places_.back();

@@ -20,14 +20,14 @@ constexpr Duration report_interval = 1s;
 
 }  // namespace
 
-Room::Room(Setup setup, Host& host)
+GroupClient::GroupClient(Setup setup, Host& host)
     : setup_(std::move(setup)),
       host_(host),
       counting_(setup_.counting),
       accepted_(setup_.records.recoveries()),
       key_search_(setup_.counting.sealing_keys) {}
 
-void Room::on_engine(hosted::ToHost message) {
+void GroupClient::on_engine(hosted::ToHost message) {
     std::visit(Overload{
                    [&](hosted::Follow& it) {
                        follow_ = std::move(it);
@@ -50,7 +50,7 @@ void Room::on_engine(hosted::ToHost message) {
                message);
 }
 
-Room::Round Room::work(Instant now, uint64_t clock_s) {
+GroupClient::Round GroupClient::work(Instant now, uint64_t clock_s) {
     Round round;
     const Status done = run_round(now, clock_s, round);
     if (done && is_all_read_)
@@ -66,7 +66,7 @@ Room::Round Room::work(Instant now, uint64_t clock_s) {
     return round;
 }
 
-Duration Room::pause(Instant now) const {
+Duration GroupClient::pause(Instant now) const {
     if (!is_all_read_) return is_unconfirmed() || has_restarted_ ? idle_pause : busy_pause;
     if (!sent_) return waiting_.empty() || !may_write() ? idle_pause : busy_pause;
     // The host has usually waited for the block of what was just sent. With proof of work, that
@@ -75,7 +75,7 @@ Duration Room::pause(Instant now) const {
     return std::clamp((now - sent_->at) / 8, busy_pause, idle_pause);
 }
 
-Status Room::run_round(Instant now, uint64_t clock_s, Round& round) {
+Status GroupClient::run_round(Instant now, uint64_t clock_s, Round& round) {
     auto newest = host_.newest(!reads_.empty());
     if (!newest && !reads_.empty()) {
         // With proof of work, no node can be sure. The engine lets these reads fail.
@@ -95,7 +95,7 @@ Status Room::run_round(Instant now, uint64_t clock_s, Round& round) {
     return is_all_read_ && !round.stop ? write(now) : Status{};
 }
 
-void Room::report_condition(Instant now, const Status& done, Round& round) {
+void GroupClient::report_condition(Instant now, const Status& done, Round& round) {
     hosted::Condition condition{.state = State::current, .checkpoint = checkpoint_, .note = {}};
     if (!done) {
         const Error& why = done.error();

@@ -13,7 +13,7 @@
 
 namespace holdfast::group {
 
-class Room {
+class GroupClient {
   public:
     struct Setup {
         Hash32 host_ledger;  ///< hash of its block 0
@@ -30,7 +30,7 @@ class Room {
         /// Its operator has yet to approve a restart, so the node adds no empty block.
         bool awaits_operator = false;
     };
-    Room(Setup setup, Host& host);
+    GroupClient(Setup setup, Host& host);
 
     void on_engine(hosted::ToHost message);
     /// For the other members.
@@ -49,7 +49,8 @@ class Room {
         std::vector<Error> warnings;                      ///< such as a dishonest member
         std::optional<Error> stop;                        ///< the node must not go on
         std::optional<sealing::KeyRecord> key;            ///< in force, if it is a new one
-        /// The ledger restarts: the node has to adopt these, and start again with a new room.
+        /// The ledger restarts: the node has to adopt these, and start again with a new group
+        /// client.
         std::optional<chain::Recoveries> restarts;
         Duration pause{};  ///< until the next round, if nothing happens
     };

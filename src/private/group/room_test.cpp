@@ -15,7 +15,7 @@ bool has(const Broadcasts& all, std::string_view label) {
     return std::ranges::find(all, label) != all.end();
 }
 
-TEST(room, members_find_the_same_order) {
+TEST(GroupClient, members_find_the_same_order) {
     TestGroup group{1, 2, 3};
     group[1].submit("a");
     group[2].submit("b");
@@ -32,7 +32,7 @@ TEST(room, members_find_the_same_order) {
     EXPECT_GE(group[1].blocks().back().time_ms, 1'000'000'000);
 }
 
-TEST(room, one_of_two_goes_on_alone) {
+TEST(GroupClient, one_of_two_goes_on_alone) {
     TestGroup group{1, 2};
     group.run(3);
     for (int i = 0; i < 5; ++i) {
@@ -45,7 +45,7 @@ TEST(room, one_of_two_goes_on_alone) {
     EXPECT_EQ(group[2].blocks(), group[1].blocks());
 }
 
-TEST(room, a_member_continues_from_its_ledger) {
+TEST(GroupClient, a_member_continues_from_its_ledger) {
     TestGroup group{1, 2};
     group[1].submit("a");
     group.run(5);
@@ -56,7 +56,7 @@ TEST(room, a_member_continues_from_its_ledger) {
     EXPECT_EQ(group[1].blocks(), group[2].blocks());
 }
 
-TEST(room, the_sealing_key_brings_everything_back) {
+TEST(GroupClient, the_sealing_key_brings_everything_back) {
     TestGroup group{1, 2};
     for (const char* label : {"a", "b", "add 3", "c"}) {
         group[1].submit(label);
@@ -68,7 +68,7 @@ TEST(room, the_sealing_key_brings_everything_back) {
     EXPECT_EQ(group[1].blocks(), before);
 }
 
-TEST(room, who_has_left_reads_nothing_new) {
+TEST(GroupClient, who_has_left_reads_nothing_new) {
     TestGroup group{1, 2, 3};
     group[1].submit("remove 3");
     group.run(4);
@@ -80,7 +80,7 @@ TEST(room, who_has_left_reads_nothing_new) {
     EXPECT_EQ(group[3].transactions(), (Broadcasts{"remove 3"}));
 }
 
-TEST(room, who_joins_reads_everything) {
+TEST(GroupClient, who_joins_reads_everything) {
     TestGroup group{1, 2};
     group[1].submit("before");
     group.run(4);
@@ -100,7 +100,7 @@ TEST(room, who_joins_reads_everything) {
     EXPECT_EQ(group[1].blocks(), group[4].blocks());
 }
 
-TEST(room, an_auditor_reads_everything_and_writes_nothing) {
+TEST(GroupClient, an_auditor_reads_everything_and_writes_nothing) {
     TestGroup group{1, 2};
     group[1].submit("before");
     group.run(3);
@@ -127,7 +127,7 @@ TEST(room, an_auditor_reads_everything_and_writes_nothing) {
     EXPECT_TRUE(has(group[2].transactions(), "secret"));
 }
 
-TEST(room, posts_of_strangers_and_copies_do_not_count) {
+TEST(GroupClient, posts_of_strangers_and_copies_do_not_count) {
     TestGroup group{1, 2};
     group[1].submit("a");
     group.run(5);
@@ -143,7 +143,7 @@ TEST(room, posts_of_strangers_and_copies_do_not_count) {
     EXPECT_EQ(group[2].blocks(), group[1].blocks());
 }
 
-TEST(room, a_lost_transaction_is_sent_again) {
+TEST(GroupClient, a_lost_transaction_is_sent_again) {
     TestGroup group{1, 2};
     group.run(2);
     group[1].host.lost = 2;
@@ -152,7 +152,7 @@ TEST(room, a_lost_transaction_is_sent_again) {
     EXPECT_EQ(group[2].transactions(), (Broadcasts{"a"}));
 }
 
-TEST(room, a_payload_whose_nonce_was_taken_gets_another) {
+TEST(GroupClient, a_payload_whose_nonce_was_taken_gets_another) {
     TestGroup group{1, 2};
     group.run(2);
     group[1].host.lost = 1;
@@ -164,7 +164,7 @@ TEST(room, a_payload_whose_nonce_was_taken_gets_another) {
     EXPECT_EQ(group[2].blocks().size(), 1);
 }
 
-TEST(room, a_gap_that_a_former_process_left_is_filled) {
+TEST(GroupClient, a_gap_that_a_former_process_left_is_filled) {
     TestGroup group{1, 2};
     group.run(2);
     const auto post = [&](const std::string& label) {
@@ -179,7 +179,7 @@ TEST(room, a_gap_that_a_former_process_left_is_filled) {
     EXPECT_TRUE(has(group[2].transactions(), "b"));
 }
 
-TEST(room, lost_messages_leave_no_gap) {
+TEST(GroupClient, lost_messages_leave_no_gap) {
     TestGroup group{1, 2};
     group.run(2);
     for (int i = 0; i < 6; ++i) {
@@ -192,7 +192,7 @@ TEST(room, lost_messages_leave_no_gap) {
     EXPECT_EQ(group[1].blocks(), group[2].blocks());
 }
 
-TEST(room, words_reach_the_others_once) {
+TEST(GroupClient, words_reach_the_others_once) {
     TestGroup group{1, 2, 3};
     group.run(2);
     for (int i = 0; i < 5; ++i) {
@@ -207,7 +207,7 @@ TEST(room, words_reach_the_others_once) {
 }
 
 // On a slow shared ledger, a post takes as long as it takes new messages to be due.
-TEST(room, payloads_do_not_wait_behind_words) {
+TEST(GroupClient, payloads_do_not_wait_behind_words) {
     TestGroup group{1, 2};
     group.run(3);
     for (int i = 0; i < 10; ++i) {
@@ -220,7 +220,7 @@ TEST(room, payloads_do_not_wait_behind_words) {
     EXPECT_EQ(group[2].transactions().size(), 10);
 }
 
-TEST(room, reads_include_what_was_acknowledged) {
+TEST(GroupClient, reads_include_what_was_acknowledged) {
     TestGroup group{1, 2};
     group.run(3);
     group[1].submit("a");
@@ -232,7 +232,7 @@ TEST(room, reads_include_what_was_acknowledged) {
     EXPECT_EQ(group[2].reads.at(7), Height(1));
 }
 
-TEST(room, says_when_the_shared_ledger_is_out_of_reach) {
+TEST(GroupClient, says_when_the_shared_ledger_is_out_of_reach) {
     TestGroup group{1, 2};
     group.run(3);
     EXPECT_EQ(group[1].status().leader, NodeId(1));
@@ -246,7 +246,7 @@ TEST(room, says_when_the_shared_ledger_is_out_of_reach) {
     EXPECT_EQ(group[1].status().leader, NodeId(1));
 }
 
-TEST(room, says_when_its_posts_are_refused) {
+TEST(GroupClient, says_when_its_posts_are_refused) {
     TestGroup group{1, 2};
     group.run(3);
     group[1].host.refuses = true;
@@ -263,7 +263,7 @@ TEST(room, says_when_its_posts_are_refused) {
     EXPECT_EQ(group[1].status().leader, NodeId(1));
 }
 
-TEST(room, gives_up_a_payload_above_the_whole_quota_and_posts_the_others) {
+TEST(GroupClient, gives_up_a_payload_above_the_whole_quota_and_posts_the_others) {
     for (const int lost : {0, 2}) {
         TestGroup group{1, 2};
         group.run(3);
@@ -278,7 +278,7 @@ TEST(room, gives_up_a_payload_above_the_whole_quota_and_posts_the_others) {
     }
 }
 
-TEST(room, keeps_a_payload_while_the_quota_allows_no_post) {
+TEST(GroupClient, keeps_a_payload_while_the_quota_allows_no_post) {
     TestGroup group{1, 2};
     group.run(3);
     group[1].host.quota_bytes = 500;
@@ -290,7 +290,7 @@ TEST(room, keeps_a_payload_while_the_quota_allows_no_post) {
     EXPECT_EQ(group[2].transactions(), Broadcasts{"a"});
 }
 
-TEST(room, splits_words_that_exceed_the_whole_quota) {
+TEST(GroupClient, splits_words_that_exceed_the_whole_quota) {
     TestGroup group{1, 2};
     group.run(3);
     group[1].host.quota_bytes = 2000;
@@ -302,7 +302,7 @@ TEST(room, splits_words_that_exceed_the_whole_quota) {
     EXPECT_EQ(group[1].host.refusals, 1);
 }
 
-TEST(room, a_search_without_an_answer_skips_nothing) {
+TEST(GroupClient, a_search_without_an_answer_skips_nothing) {
     TestGroup group{1, 2};
     group.run(3);
     group[2].submit("a");
@@ -313,7 +313,7 @@ TEST(room, a_search_without_an_answer_skips_nothing) {
 }
 
 // The other members may have left while it was away.
-TEST(room, posts_nothing_while_its_shared_node_is_behind) {
+TEST(GroupClient, posts_nothing_while_its_shared_node_is_behind) {
     TestGroup group{1, 2};
     group[1].submit("a");
     group.run(8);
@@ -329,7 +329,7 @@ TEST(room, posts_nothing_while_its_shared_node_is_behind) {
     EXPECT_EQ(group[2].transactions(), (Broadcasts{"a", "b"}));
 }
 
-TEST(room, stops_if_the_shared_ledger_went_back) {
+TEST(GroupClient, stops_if_the_shared_ledger_went_back) {
     TestGroup group{1, 2};
     group[1].submit("a");
     group.run(5);
@@ -340,7 +340,7 @@ TEST(room, stops_if_the_shared_ledger_went_back) {
 }
 
 // Its node there was restored from a backup, or proof of work chose other blocks.
-TEST(room, reads_again_what_the_shared_ledger_replaced) {
+TEST(GroupClient, reads_again_what_the_shared_ledger_replaced) {
     TestGroup group{1, 2};
     group[1].submit("a");
     group.run(8);
@@ -354,7 +354,7 @@ TEST(room, reads_again_what_the_shared_ledger_replaced) {
     EXPECT_EQ(group[2].blocks(), group[1].blocks());
 }
 
-TEST(room, refuses_another_shared_ledger) {
+TEST(GroupClient, refuses_another_shared_ledger) {
     TestGroup group{1, 2};
     group.genesis.hosted.ledger = filled_with<Hash32>(12345);
     group.join(1);
@@ -415,7 +415,7 @@ void storm(uint64_t seed) {
     EXPECT_TRUE(std::equal(left.begin(), left.end(), transactions.begin()));
 }
 
-TEST(room, holds_in_storms) {
+TEST(GroupClient, holds_in_storms) {
     for (uint64_t seed = 1; seed <= 10; ++seed) storm(seed);
 }
 

@@ -27,7 +27,7 @@ const sealing::GroupMember* find_member(const std::vector<sealing::GroupMember>&
 
 }  // namespace
 
-void Room::note_landed(const Post& post, bool counts) {
+void GroupClient::note_landed(const Post& post, bool counts) {
     if (!sent_ || post.sender != host_.payer() || post.nonce != sent_->nonce) return;
     if (!counts || post.data != sent_->data) {
         // The group got another key meanwhile.
@@ -38,18 +38,18 @@ void Room::note_landed(const Post& post, bool counts) {
 }
 
 // To be sealed again, before all that came later.
-void Room::give_back() {
+void GroupClient::give_back() {
     if (sent_->item) waiting_.push_front(std::move(*sent_->item));
     sent_.reset();
 }
 
 // Not an auditor, nor a new member before there is a key for it.
-bool Room::may_write() const {
+bool GroupClient::may_write() const {
     const auto* self = find_member(counting_.key()->record.members, setup_.counting.self);
     return self != nullptr && self->has_vote;
 }
 
-bool Room::has_to_write(Instant now) const {
+bool GroupClient::has_to_write(Instant now) const {
     if (!may_write()) return false;
     if (refused_) return true;
     if (sent_) return now >= sent_->at + send_again_after;
@@ -59,12 +59,12 @@ bool Room::has_to_write(Instant now) const {
     return group && (key.is_shown || group->members != key.members);
 }
 
-Result<bool> Room::is_newest_old(uint64_t clock_s) {
+Result<bool> GroupClient::is_newest_old(uint64_t clock_s) {
     if (clock_s <= newest_.time_s + fresh_s) return false;
     return clock_s > TRY(host_.latest_time_s()) + fresh_s;
 }
 
-Status Room::write(Instant now) {
+Status GroupClient::write(Instant now) {
     if (refused_ && now < refused_->until) return std::unexpected(refused_->why);
     refused_.reset();
     const auto& key = *counting_.key();
@@ -87,15 +87,15 @@ Status Room::write(Instant now) {
     return !done && done.error().code == errc::nonce_used ? Status{} : done;
 }
 
-Result<crypto::NodeSignature> Room::sign(const std::vector<sealing::GroupMember>& members,
-                                         ByteView message) const {
+Result<crypto::NodeSignature> GroupClient::sign(const std::vector<sealing::GroupMember>& members,
+                                                ByteView message) const {
     const auto* self = find_member(members, setup_.counting.self);
     for (const crypto::VotingKey& key : setup_.voting_keys)
         if (self != nullptr && key.public_key() == self->voting_key) return key.sign(message);
     return fail(sealing::errc::no_key, "the private ledger names another voting key for this node");
 }
 
-Status Room::write_key(Instant now, const sealing::Group& group) {
+Status GroupClient::write_key(Instant now, const sealing::Group& group) {
     if (!key_differs_since_) key_differs_since_ = now;
     const auto& key = *counting_.key();
     const auto* self = find_member(group.members, setup_.counting.self);
@@ -125,7 +125,7 @@ Status Room::write_key(Instant now, const sealing::Group& group) {
     return {};
 }
 
-Status Room::write_next(Instant now) {
+Status GroupClient::write_next(Instant now) {
     const Item& item = waiting_.front();
     const uint64_t nonce = TRY(host_.next_nonce());
     const auto place = counting_.sealed_for({.sender = host_.payer(), .nonce = nonce});
@@ -143,7 +143,7 @@ Status Room::write_next(Instant now) {
 }
 
 // If not even the shortest post fits, only an operator can help, so the refusal stays.
-bool Room::give_up_if_too_large(size_t post_bytes) {
+bool GroupClient::give_up_if_too_large(size_t post_bytes) {
     const size_t post_bytes_max = host_.post_bytes_max().value_or(SIZE_MAX);
     const size_t bytes_max = sealing::content_bytes_within(post_bytes_max);
     if (post_bytes <= post_bytes_max || bytes_max == 0) return false;
@@ -161,7 +161,7 @@ bool Room::give_up_if_too_large(size_t post_bytes) {
 }
 
 // A transaction that fails costs money too.
-Status Room::send_to_host(Instant now, uint64_t nonce, const Bytes& data) {
+Status GroupClient::send_to_host(Instant now, uint64_t nonce, const Bytes& data) {
     const Status done = host_.send(nonce, data);
     refused_.reset();
     if (!done && done.error().code != errc::nonce_used)
@@ -169,7 +169,7 @@ Status Room::send_to_host(Instant now, uint64_t nonce, const Bytes& data) {
     return done;
 }
 
-Status Room::send(Instant now, std::optional<Item> item, uint64_t nonce, Bytes data) {
+Status GroupClient::send(Instant now, std::optional<Item> item, uint64_t nonce, Bytes data) {
     TRY(send_to_host(now, nonce, data));
     sent_ = Sent{.item = std::move(item),
                  .nonce = nonce,
@@ -180,7 +180,7 @@ Status Room::send(Instant now, std::optional<Item> item, uint64_t nonce, Bytes d
 }
 
 // Everything is read, so the post is not in the inbox so far.
-Status Room::send_again(Instant now, const sealing::Group& group, bool wants_key) {
+Status GroupClient::send_again(Instant now, const sealing::Group& group, bool wants_key) {
     if (sent_->is_nonce_used) {
         HF_SOMETIMES("group.nonce_taken");
         give_back();

@@ -46,9 +46,9 @@ Bytes payload_message(const Hash32& genesis, ByteView bound, ByteView inner) {
 
 size_t content_bytes_within(size_t post_bytes) {
     if (post_bytes < clear_bytes + text_bytes_min + seal_bytes) return 0;
-    const size_t room = std::min(post_bytes - clear_bytes - seal_bytes, text_bytes_max);
-    size_t text_bytes = room;
-    while (padded(text_bytes) > room) --text_bytes;
+    const size_t capacity = std::min(post_bytes - clear_bytes - seal_bytes, text_bytes_max);
+    size_t text_bytes = capacity;
+    while (padded(text_bytes) > capacity) --text_bytes;
     return text_bytes - crypto::NodeSignature::size_bytes - inner_bytes_min;
 }
 

@@ -37,8 +37,8 @@ std::string repair_of_problem(std::string_view problem) {
 
 PrivateNetwork::PrivateNetwork(Setup setup, Logger logger)
     : setup_(std::move(setup)),
-      approvals_(setup_.room.approvals),
-      room_(std::move(setup_.room), *setup_.shared),
+      approvals_(setup_.client.approvals),
+      client_(std::move(setup_.client), *setup_.shared),
       logger_(std::move(logger)),
       thread_([this] { work(); }) {
     ::pthread_setname_np(thread_.native_handle(), "inbox");
@@ -88,10 +88,10 @@ void PrivateNetwork::work() {
         Waiting waiting = std::exchange(waiting_, {});
         lock.unlock();
         const Instant now = moment_now();
-        for (hosted::ToHost& message : waiting.from_engine) room_.on_engine(std::move(message));
-        for (Buffer& message : waiting.messages) room_.queue_message(now, std::move(message));
+        for (hosted::ToHost& message : waiting.from_engine) client_.on_engine(std::move(message));
+        for (Buffer& message : waiting.messages) client_.queue_message(now, std::move(message));
         if (plan_) pass_approval();
-        group::Room::Round round = room_.work(now, clock_s());
+        group::GroupClient::Round round = client_.work(now, clock_s());
         for (const hosted::FromHost& message : round.to_engine) {
             if (const auto* condition = std::get_if<hosted::Condition>(&message))
                 log_problem(*condition);
@@ -108,7 +108,7 @@ void PrivateNetwork::work() {
                          round.restarts->back().height);
             setup_.node.restart(std::move(*round.restarts));
         }
-        if (room_.is_all_read() && now >= plan_again_at_) offer_plan(now);
+        if (client_.is_all_read() && now >= plan_again_at_) offer_plan(now);
         pause = round.pause;
         if (round.stop) {
             setup_.node.stop(std::move(*round.stop));
@@ -123,7 +123,7 @@ void PrivateNetwork::offer_plan(Instant now) {
     plan_again_at_ = now + plan_interval;
     const bool is_wanted = setup_.needs_restart || approvals_->has_unsigned_change() ||
                            approvals_->are_open(setup_.node.reader().head());
-    auto plan = is_wanted ? approvals_->plan(room_.shared_restart()) : std::nullopt;
+    auto plan = is_wanted ? approvals_->plan(client_.shared_restart()) : std::nullopt;
     if (plan == plan_) return;
     std::error_code ignored;
     if (!plan) {
@@ -144,7 +144,7 @@ void PrivateNetwork::pass_approval() {
     auto approval = storage::read_file(setup_.approval_file, approval_bytes_max);
     std::error_code error;
     if (approval && std::filesystem::remove(setup_.approval_file, error))
-        room_.on_approval(std::move(*approval));
+        client_.on_approval(std::move(*approval));
 }
 
 // So that members can compare it by telephone.
@@ -188,27 +188,27 @@ Result<std::unique_ptr<net::Network>> start_private_network(
     std::filesystem::remove(restart_plan_file(config), ignored);
     const auto reader = node.reader;
     PrivateNetwork::Setup setup{
-        .room = {.host_ledger = genesis.hosted.ledger,
-                 .counting = {.genesis = chain::genesis_hash(genesis),
-                              .self = NodeId(config.id),
-                              .sealing_keys = std::move(sealing_keys),
-                              .group_after =
-                                  [reader](Height height) {
-                                      return group::group_after(reader(), height);
-                                  },
-                              .rules_after =
-                                  [reader](Height height) {
-                                      return group::rules_after(reader(), height);
-                                  }},
-                 .voting_keys = std::move(voting_keys),
-                 .executed = [reader] { return reader().head(); },
-                 .is_confirmed =
-                     [reader](Height height) { return group::is_confirmed(reader(), height); },
-                 .random = random,
-                 .records = records_in(config.path(config.data)),
-                 .sync_blocks = node.flush,
-                 .approvals = std::make_shared<group::Approvals>(reader),
-                 .awaits_operator = needs_restart && has_lost_transactions(config)},
+        .client = {.host_ledger = genesis.hosted.ledger,
+                   .counting = {.genesis = chain::genesis_hash(genesis),
+                                .self = NodeId(config.id),
+                                .sealing_keys = std::move(sealing_keys),
+                                .group_after =
+                                    [reader](Height height) {
+                                        return group::group_after(reader(), height);
+                                    },
+                                .rules_after =
+                                    [reader](Height height) {
+                                        return group::rules_after(reader(), height);
+                                    }},
+                   .voting_keys = std::move(voting_keys),
+                   .executed = [reader] { return reader().head(); },
+                   .is_confirmed =
+                       [reader](Height height) { return group::is_confirmed(reader(), height); },
+                   .random = random,
+                   .records = records_in(config.path(config.data)),
+                   .sync_blocks = node.flush,
+                   .approvals = std::make_shared<group::Approvals>(reader),
+                   .awaits_operator = needs_restart && has_lost_transactions(config)},
         .shared =
             std::make_unique<SharedNode>(config.shared.nodes, inbox_of(config, genesis), payer),
         .node = std::move(node),

@@ -1,5 +1,6 @@
 // Takes the place of the network in a node of a private ledger: the members have no connections. A
-// thread reads and writes their posts on the shared ledger. What counts is decided by group::Room.
+// thread reads and writes their posts on the shared ledger. What counts is decided by
+// group::GroupClient.
 #pragma once
 
 #include <condition_variable>
@@ -26,7 +27,7 @@ class PrivateNetwork final : public net::Network {
         std::function<void(chain::Recoveries)> restart;  ///< starts it again, with these
     };
     struct Setup {
-        group::Room::Setup room;
+        group::GroupClient::Setup client;
         std::unique_ptr<SharedNode> shared;
         Hooks node;
         bool needs_restart = false;  ///< see Loss
@@ -56,7 +57,7 @@ class PrivateNetwork final : public net::Network {
 
     Setup setup_;
     std::shared_ptr<const group::Approvals> approvals_;
-    group::Room room_;
+    group::GroupClient client_;
     Logger logger_;
     std::string logged_problem_;           ///< the last problem in the log
     std::optional<chain::Recovery> plan_;  ///< in the file

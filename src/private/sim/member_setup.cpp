@@ -16,7 +16,8 @@ Hash32 random_hash(Random random) {
 
 }  // namespace
 
-group::Room::Setup room_of(Machine& machine, const chain::Genesis& genesis, Random& random) {
+group::GroupClient::Setup client_setup_of(Machine& machine, const chain::Genesis& genesis,
+                                          Random& random) {
     const NodeId self = machine.id();
     const StoreDisk& store = machine.store_disk();
     std::vector<crypto::VotingKey> voting_keys;

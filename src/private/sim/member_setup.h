@@ -7,7 +7,8 @@
 namespace holdfast::sim {
 
 /// `machine` and `random` must outlive the result.
-group::Room::Setup room_of(Machine& machine, const chain::Genesis& genesis, Random& random);
+group::GroupClient::Setup client_setup_of(Machine& machine, const chain::Genesis& genesis,
+                                          Random& random);
 /// By the first member.
 Bytes first_key_post(const chain::Genesis& genesis, Random& random);
 

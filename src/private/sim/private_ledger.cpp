@@ -82,20 +82,20 @@ Duration PrivateLedger::patience() const {
     return shared.is_pow() ? 12 * time_to_final(shared) : 0s;
 }
 
-// ----------------------------------------------------------------------------------------- rooms
+// --------------------------------------------------------------------------------- group clients
 
 void PrivateLedger::take(Machine& from, NodeId to, const Buffer& message) {
-    Boot& boot = rooms_[from.id()];
-    if (boot.number != from.boots()) boot = {.number = from.boots(), .thread = start_room(from)};
+    Boot& boot = clients_[from.id()];
+    if (boot.number != from.boots()) boot = {.number = from.boots(), .thread = start_client(from)};
     Buffer outgoing = message;
     if (forger_ == from.id() && to != hosted::host_ledger) send_garbage(from, outgoing);
     boot.thread->take(to, outgoing);
 }
 
-std::shared_ptr<RoomThread> PrivateLedger::start_room(Machine& machine) {
-    auto room = room_of(machine, run_->genesis(), dice_);
-    return std::make_shared<RoomThread>(run_->schedule(), machine, std::move(room),
-                                        view_of(machine.id()));
+std::shared_ptr<GroupClientThread> PrivateLedger::start_client(Machine& machine) {
+    auto client = client_setup_of(machine, run_->genesis(), dice_);
+    return std::make_shared<GroupClientThread>(run_->schedule(), machine, std::move(client),
+                                               view_of(machine.id()));
 }
 
 SharedView::Setup PrivateLedger::view_of(NodeId member) {

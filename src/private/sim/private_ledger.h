@@ -1,5 +1,5 @@
-// A private ledger in the simulator: its world with production nodes, and for each of them a room
-// (src/private/group) that meets the others on the shared ledger only.
+// A private ledger in the simulator: its world with production nodes, and for each of them a group
+// client (src/private/group) that meets the others on the shared ledger only.
 #pragma once
 
 #include "private/sim/room_thread.h"
@@ -35,9 +35,9 @@ class PrivateLedger final : public Outside {
   private:
     struct Boot {
         uint64_t number = 0;
-        std::shared_ptr<RoomThread> thread;
+        std::shared_ptr<GroupClientThread> thread;
     };
-    [[nodiscard]] std::shared_ptr<RoomThread> start_room(Machine& machine);
+    [[nodiscard]] std::shared_ptr<GroupClientThread> start_client(Machine& machine);
     [[nodiscard]] SharedView::Setup view_of(NodeId member);
     void send_garbage(const Machine& forger, Buffer& encoded_message) const;
     [[nodiscard]] Bytes with_wrong_box(Bytes post);
@@ -53,7 +53,7 @@ class PrivateLedger final : public Outside {
     std::unique_ptr<Run> run_;
     std::shared_ptr<InboxReading> reading_;
     InsideSecrecy* secrecy_ = nullptr;
-    std::map<NodeId, Boot> rooms_;
+    std::map<NodeId, Boot> clients_;
     /// For each member, the nodes of the shared ledger that its configuration names.
     std::map<NodeId, std::vector<NodeId>> hosts_;
     bool are_hosts_well_ = false;

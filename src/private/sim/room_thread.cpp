@@ -7,30 +7,31 @@ namespace holdfast::sim {
 namespace {
 
 constexpr Duration request_timeout = 5s;
-/// The room asks for a confirmation if the newest block is older than a minute. Then it has one.
+/// The group client asks for a confirmation if the newest block is older than a minute. Then it has
+/// one.
 constexpr uint64_t may_be_old_s = 50;
 
 }  // namespace
 
-RoomThread::RoomThread(Schedule& schedule, Machine& machine, group::Room::Setup room,
-                       SharedView::Setup shared)
+GroupClientThread::GroupClientThread(Schedule& schedule, Machine& machine,
+                                     group::GroupClient::Setup client, SharedView::Setup shared)
     : schedule_(schedule),
       machine_(machine),
       boot_(machine.boots()),
       shared_(std::move(shared)),
-      room_(std::move(room), shared_) {}
+      client_(std::move(client), shared_) {}
 
-Duration RoomThread::now() const {
+Duration GroupClientThread::now() const {
     return schedule_.now();
 }
 
-void RoomThread::at(Duration when, std::function<void(RoomThread&)> action) {
+void GroupClientThread::at(Duration when, std::function<void(GroupClientThread&)> action) {
     machine_.handle_at(when, [self = weak_from_this(), action = std::move(action)] {
         if (const auto it = self.lock()) action(*it);
     });
 }
 
-void RoomThread::take(NodeId to, const Buffer& message) {
+void GroupClientThread::take(NodeId to, const Buffer& message) {
     if (to != hosted::host_ledger) {
         if (node::is_worth_a_post(*message)) outgoing_.push_back(message);
         return wake(50ms);
@@ -41,36 +42,36 @@ void RoomThread::take(NodeId to, const Buffer& message) {
     wake(10us);
 }
 
-void RoomThread::wake(Duration after) {
+void GroupClientThread::wake(Duration after) {
     if (is_waiting_) return;
     const Duration when = std::max(busy_until_, now() + after);
     if (next_ && *next_ <= when) return;
     next_ = when;
-    at(when, [when](RoomThread& it) {
+    at(when, [when](GroupClientThread& it) {
         if (it.next_ == when) it.begin();
     });
 }
 
-void RoomThread::begin() {
+void GroupClientThread::begin() {
     next_.reset();
     for (hosted::ToHost& message : std::exchange(from_engine_, {})) {
         has_reads_ = has_reads_ || std::holds_alternative<hosted::Ask>(message);
-        room_.on_engine(std::move(message));
+        client_.on_engine(std::move(message));
     }
     for (Buffer& message : std::exchange(outgoing_, {}))
-        room_.queue_message(machine_.clock().now(), std::move(message));
+        client_.queue_message(machine_.clock().now(), std::move(message));
     const uint64_t clock_s = machine_.clock().wall_millis() / 1000;
     if (has_reads_ || clock_s > shared_.newest_s() + may_be_old_s) return confirm();
     work();
 }
 
-void RoomThread::confirm() {
+void GroupClientThread::confirm() {
     is_waiting_ = true;
     const uint64_t question = ++question_;
     const auto proceed = [self = weak_from_this(), question](bool is_confirmed, Duration when) {
         const auto it = self.lock();
         if (!it || it->question_ != question || !it->is_waiting_) return;
-        it->at(when, [question, is_confirmed](RoomThread& thread) {
+        it->at(when, [question, is_confirmed](GroupClientThread& thread) {
             if (thread.question_ != question || !thread.is_waiting_) return;
             thread.is_waiting_ = false;
             thread.shared_.set_confirmed(is_confirmed);
@@ -82,9 +83,9 @@ void RoomThread::confirm() {
     shared_.confirm(proceed);
 }
 
-void RoomThread::work() {
+void GroupClientThread::work() {
     const uint64_t clock_s = machine_.clock().wall_millis() / 1000;
-    group::Room::Round round = room_.work(machine_.clock().now(), clock_s);
+    group::GroupClient::Round round = client_.work(machine_.clock().now(), clock_s);
     const Duration took = shared_.take_duration();
     busy_until_ = now() + took;
     for (const hosted::FromHost& message : round.to_engine) {
@@ -98,11 +99,12 @@ void RoomThread::work() {
     if (round.stop && on_stop)
         on_stop(*round.stop);
     else if (round.stop)
-        at(busy_until_, [why = *round.stop](RoomThread& it) { it.machine_.node()->stop(why); });
+        at(busy_until_,
+           [why = *round.stop](GroupClientThread& it) { it.machine_.node()->stop(why); });
     wake(from_engine_.empty() ? took + round.pause : took);
 }
 
-void RoomThread::hand_over(Duration when, NodeId from, const Buffer& message) {
+void GroupClientThread::hand_over(Duration when, NodeId from, const Buffer& message) {
     schedule_.at(when, 0, [&machine = machine_, boot = boot_, from, message] {
         if (machine.up() && machine.boots() == boot) machine.on_message(from, message);
     });

@@ -1,5 +1,5 @@
 // What private/service/private_network.cpp does on a thread of its own, as events of one machine:
-// the node's messages go to its room, and the room's answers back to the node.
+// the node's messages go to its group client, and the group client's answers back to the node.
 #pragma once
 
 #include <memory>
@@ -10,23 +10,23 @@
 namespace holdfast::sim {
 
 /// For one boot of a node.
-class RoomThread : public std::enable_shared_from_this<RoomThread> {
+class GroupClientThread : public std::enable_shared_from_this<GroupClientThread> {
   public:
     /// `schedule`: of the private ledger.
-    RoomThread(Schedule& schedule, Machine& machine, group::Room::Setup room,
-               SharedView::Setup shared);
+    GroupClientThread(Schedule& schedule, Machine& machine, group::GroupClient::Setup client,
+                      SharedView::Setup shared);
 
     /// The node sends this.
     void take(NodeId to, const Buffer& message);
-    [[nodiscard]] group::Room& room() { return room_; }
+    [[nodiscard]] group::GroupClient& client() { return client_; }
 
-    /// The room wants the node to stop. Empty: the node is notified.
+    /// The group client wants the node to stop. Empty: the node is notified.
     std::function<void(const Error&)> on_stop;
     std::function<void(const chain::Recoveries&)> on_restart;
 
   private:
     [[nodiscard]] Duration now() const;
-    void at(Duration when, std::function<void(RoomThread&)> action);
+    void at(Duration when, std::function<void(GroupClientThread&)> action);
     void wake(Duration after);
     void begin();
     void confirm();
@@ -37,7 +37,7 @@ class RoomThread : public std::enable_shared_from_this<RoomThread> {
     Machine& machine_;
     uint64_t boot_;
     SharedView shared_;
-    group::Room room_;
+    group::GroupClient client_;
 
     std::vector<hosted::ToHost> from_engine_;
     std::vector<Buffer> outgoing_;

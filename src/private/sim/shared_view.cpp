@@ -144,8 +144,8 @@ Result<uint64_t> SharedView::final_nonce() {
 }
 
 // Whatever may have been accepted counts as sent: the inbox will show it.
-Status SharedView::send(uint64_t nonce, const Bytes& post_of_room) {
-    const Bytes data = setup_.forges ? setup_.forges(post_of_room) : post_of_room;
+Status SharedView::send(uint64_t nonce, const Bytes& honest_post) {
+    const Bytes data = setup_.forges ? setup_.forges(honest_post) : honest_post;
     setup_.sends(data, newest_.number);
     const uint64_t gas = post_gas + post_byte_gas * data.size();
     const auto post = setup_.shared.sign(

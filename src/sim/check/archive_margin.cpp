@@ -1,7 +1,7 @@
 // No node deletes a part of the archive before others have it. A node that deletes blocks or a
 // piece must know that all keepers have their pieces: it is luck if the remaining ones are enough.
-// What is left must do without any single member, whatever room members have. No node can know what
-// disks lose meanwhile, so what a node had counts until it deletes it itself.
+// What is left must do without any single member, whatever capacity members have. No node can know
+// what disks lose meanwhile, so what a node had counts until it deletes it itself.
 #include <set>
 
 #include <fmt/format.h>

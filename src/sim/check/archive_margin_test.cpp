@@ -108,7 +108,7 @@ class ArchiveMarginTest : public ::testing::Test {
                                                       .data = std::move(data),
                                                       .gas_limit = 1'000'000});
         };
-        sealed_ = chain_.execute({call(5, 0, ledger::encode_set_room(NodeId(5), 0)),
+        sealed_ = chain_.execute({call(5, 0, ledger::encode_set_capacity(NodeId(5), 0)),
                                   call(0, 1, ledger::encode_place_pieces())});
         stage_.full = env::copy_of(*chain_.store);
     }

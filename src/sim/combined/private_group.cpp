@@ -1,4 +1,4 @@
-// The nodes and their rooms. What their operators do is in private_operators.cpp.
+// The nodes and their group clients. What their operators do is in private_operators.cpp.
 #include "sim/combined/private_group.h"
 
 #include <algorithm>
@@ -80,24 +80,24 @@ bool PrivateGroup::needs_restart(NodeId id) const {
 
 void PrivateGroup::take_message(Machine& from, NodeId to, const Buffer& message) {
     Member& member = members_.at(from.id());
-    if (std::exchange(member.boot, from.boots()) != from.boots()) start_room(from, member);
+    if (std::exchange(member.boot, from.boots()) != from.boots()) start_client(from, member);
     member.thread->take(to, message);
 }
 
 // A process cannot be ended within its own event.
-void PrivateGroup::start_room(Machine& machine, Member& member) {
+void PrivateGroup::start_client(Machine& machine, Member& member) {
     const NodeId id = machine.id();
     StoreDisk& store = machine.store_disk();
     member.approved = {};
     member.approvals =
         std::make_shared<group::Approvals>([&store] { return ledger::reader_at_head(store); });
-    group::Room::Setup room = room_of(machine, site_.genesis(), script_.random());
-    room.records = records_of(member);
-    room.sync_blocks = [&store] { store.flush(); };
-    room.approvals = member.approvals;
-    room.awaits_operator = needs_restart(id) && member.unsent;
-    member.thread = std::make_shared<RoomThread>(script_.schedule(), machine, std::move(room),
-                                                 view_through(id, member.hosts));
+    group::GroupClient::Setup client = client_setup_of(machine, site_.genesis(), script_.random());
+    client.records = records_of(member);
+    client.sync_blocks = [&store] { store.flush(); };
+    client.approvals = member.approvals;
+    client.awaits_operator = needs_restart(id) && member.unsent;
+    member.thread = std::make_shared<GroupClientThread>(
+        script_.schedule(), machine, std::move(client), view_through(id, member.hosts));
     const auto end_process = [this, &machine, boot = member.boot](std::function<void()> then) {
         script_.after({}, [this, &machine, boot, then = std::move(then)] {
             if (!machine.up() || machine.boots() != boot) return;
@@ -223,7 +223,7 @@ void PrivateGroup::lose_folder(NodeId id) {
     for (auto& [hash, nodes] : acknowledged_) nodes.erase(id);
 }
 
-// A node notices within a round of its room, once a node of the shared ledger answers.
+// A node notices within a round of its group client, once a node of the shared ledger answers.
 bool PrivateGroup::is_settled() const {
     constexpr Duration to_notice = 3s;
     return script_.now() > rolled_back_at_ + to_notice &&

@@ -53,7 +53,7 @@ class PrivateGroup {
         std::optional<std::vector<ledger::TransactionPtr>> unsent;
         // Its node.
         uint64_t boot = 0;
-        std::shared_ptr<RoomThread> thread;
+        std::shared_ptr<GroupClientThread> thread;
         std::shared_ptr<group::Approvals> approvals;
         Hash32 approved;  ///< the last restart that it has posted in this boot
         std::optional<Duration> stopped_until;  ///< then its operator runs `private again`
@@ -64,7 +64,7 @@ class PrivateGroup {
     void discard_posts(Height last);
     [[nodiscard]] Height signed_by(NodeId id) const;
     void take_message(Machine& from, NodeId to, const Buffer& message);
-    void start_room(Machine& machine, Member& member);
+    void start_client(Machine& machine, Member& member);
     [[nodiscard]] SharedView::Setup view_through(NodeId id, const std::vector<NodeId>& hosts);
     [[nodiscard]] bool has_block(NodeId id, const Machine& host, uint64_t block, bool for_keys);
     [[nodiscard]] static group::Records records_of(Member& member);

@@ -29,7 +29,7 @@ void PrivateGroup::operate() {
         if (script_.now() < member.sends_from || std::ranges::count(present, id) == 0) continue;
         // A new block voids the approvals.
         are_clients_paused_ = are_clients_paused_ || needs_restart(id);
-        if (!member.thread->room().is_all_read()) continue;
+        if (!member.thread->client().is_all_read()) continue;
         approve_restart(id, member);
         if (member.unsent && !needs_restart(id)) send_again(id, member);
     }
@@ -108,11 +108,11 @@ void PrivateGroup::approve_restart(NodeId id, Member& member) {
     const bool is_unsigned = script_.now() > member.all_signed_at + 30s;
     if (!needs_restart(id) && !member.approvals->are_open(head) && !is_unsigned) return;
     if (head == Height{}) return site_.call_links(ledger::encode_claim({}), &node);
-    const auto plan = member.approvals->plan(member.thread->room().shared_restart());
+    const auto plan = member.approvals->plan(member.thread->client().shared_restart());
     if (!plan || std::exchange(member.approved, plan->name()) == plan->name()) return;
     const auto signature =
         crypto::sign(chain::digest_of_text(plan->text()), secret_key(operator_number(id)));
-    member.thread->room().on_approval(group::encode_restart_approval(*plan, signature.value()));
+    member.thread->client().on_approval(group::encode_restart_approval(*plan, signature.value()));
 }
 
 bool PrivateGroup::follows_shared_ledger(Machine& node, const group::Loss* loss) {

@@ -56,7 +56,7 @@ MemberModel::Effect MemberModel::call(const Call& call) {
             is_call_of(call.data, "sealRange(uint64,uint64,uint64,bytes32,bytes)"))
             return seal(call);
         if (call.rules >= archive_rules && is_call_of(call.data, "setRoom(uint64,uint64)"))
-            return set_room(call);
+            return set_capacity(call);
         if (is_call_of(call.data, "report(uint64,uint64,uint64,bytes)")) return apply_report(call);
         if (is_call_of(call.data, "changeKeys(uint64,bytes32,bytes32,bytes)"))
             return change_keys(call);
@@ -141,12 +141,12 @@ MemberModel::Effect MemberModel::seal(const Call& call) {
     return {.success = true, .paid = {}};
 }
 
-MemberModel::Effect MemberModel::set_room(const Call& call) {
+MemberModel::Effect MemberModel::set_capacity(const Call& call) {
     constexpr uint64_t gigabytes_each = 8, weight_max = 4096;
     const NodeId id(word_at(call.data, 0).low64());
     if (!may_act_for(id, call.from)) return {};
     const uint64_t gigabytes = word_at(call.data, 1).low64();
-    rooms_[id] = std::min((gigabytes + gigabytes_each - 1) / gigabytes_each, weight_max);
+    capacities_[id] = std::min((gigabytes + gigabytes_each - 1) / gigabytes_each, weight_max);
     return {.success = true, .paid = {}};
 }
 
@@ -158,7 +158,7 @@ bool MemberModel::place(const Call& call) {
         const FaultHistory& history = fault_histories_[id];
         if (!history.is_silent ||
             call.time_s < history.since_s + genesis_.parameters.archive_patience_s)
-            keepers.emplace(id, rooms_.contains(id) ? rooms_.at(id) : weight_usual);
+            keepers.emplace(id, capacities_.contains(id) ? capacities_.at(id) : weight_usual);
     }
     return std::exchange(keepers_, keepers) != keepers;
 }

@@ -102,7 +102,7 @@ class MemberModel {
     Effect seal(const Call& call);
     /// Lists the members that keep pieces; false if that changes nothing.
     bool place(const Call& call);
-    Effect set_room(const Call& call);
+    Effect set_capacity(const Call& call);
     Effect change_keys(const Call& call);
     [[nodiscard]] crypto::NodePublicKey key_in(NodeId id, uint64_t epoch) const;
     [[nodiscard]] bool proves(const chain::Evidence& evidence) const;
@@ -122,7 +122,7 @@ class MemberModel {
     };
     std::map<NodeId, FaultHistory> fault_histories_;
     uint64_t ranges_ = 0, sealed_upto_ = 0;
-    std::map<NodeId, uint64_t> rooms_, keepers_;  ///< by their weights as keepers
+    std::map<NodeId, uint64_t> capacities_, keepers_;  ///< by their weights as keepers
     /// All keys after the first one, by the epoch from which each counts.
     std::map<NodeId, std::map<uint64_t, crypto::NodePublicKey>> keys_;
 };

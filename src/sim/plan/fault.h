@@ -52,7 +52,7 @@ enum class FaultKind : uint8_t {
     adopt_rules,        ///< all vote for newer rules; with proof of work, blocks do
     change_keys,        ///< `node` gets new keys
     restore,            ///< its store comes from a backup `amount` ms old; its journal stays
-    room,               ///< its operator reports `amount` GB of room for old blocks
+    capacity,           ///< its operator reports `amount` GB of capacity for old blocks
     change_parameters,  ///< all vote for other fees, limits and time-outs
     device_hang,        ///< of the device with its voting key
     // Mostly for ambushes.

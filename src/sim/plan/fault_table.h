@@ -85,7 +85,7 @@ inline constexpr std::array<KindRow, fault_kind_count> kind_table{{
     {FaultKind::change_keys, "change-keys", "{who} is to have other keys"},
     {FaultKind::restore, "restore", "{who} comes back with a ledger from a backup, {amount} old",
      Unit::milliseconds, "of", 0, 3'600'000},
-    {FaultKind::room, "room", "{who} has {amount} GB of room for old blocks, says its operator",
+    {FaultKind::capacity, "room", "{who} has {amount} GB of room for old blocks, says its operator",
      Unit::count, "gigabytes", 0, 1'000'000'000},
     {FaultKind::change_parameters, "change-parameters",
      "the operators vote for other fees, limits and time-outs"},

@@ -276,10 +276,10 @@ void draw_faults_at_points(Plan& plan, const Mask& mask) {
                                              FaultKind::disconnect, FaultKind::disk_slow};
     constexpr uint64_t effects_max = 12, slow_ms = 200, away_ms = 1000;
     for (const std::string& point : CoveragePoint::all()) {
-        const std::string_view room = std::string_view(point).substr(0, point.find('.'));
-        const bool is_of_others = chain::engine_kind_from(room).has_value() || room == "group" ||
-                                  room == "sim" || room == "links";
-        const bool is_ours = room == plan.engine || (room == "group" && plan.is_hosted());
+        const std::string_view prefix = std::string_view(point).substr(0, point.find('.'));
+        const bool is_of_others = chain::engine_kind_from(prefix).has_value() ||
+                                  prefix == "group" || prefix == "sim" || prefix == "links";
+        const bool is_ours = prefix == plan.engine || (prefix == "group" && plan.is_hosted());
         if (is_of_others && !is_ours) continue;
         Random random = draw(plan.seed, "ambush", name_hash(point));
         const FaultKind kind = kinds.at(random.below(kinds.size()));
@@ -461,7 +461,7 @@ Result<Plan> draw_plan(const PlanOptions& options) {
     draw_parameters(plan, mask);
     draw_other_keys(plan, mask);
     draw_archive(plan);
-    draw_rooms(plan);
+    draw_capacities(plan);
     if (plan.is_pow()) fit_to_pow(plan);
     draw_load(plan, options.load_per_second);
     if (mask[crash]) {

@@ -28,8 +28,8 @@ void draw_devices(Plan& plan);
 
 /// Nodes delete old blocks early, or not at all.
 void draw_archive(Plan& plan);
-/// The room for old blocks that operators report for their members: any amount, also none.
-void draw_rooms(Plan& plan);
+/// The capacity for old blocks that operators report for their members: any amount, also none.
+void draw_capacities(Plan& plan);
 
 /// The time between blocks, the depth of finality, and shares of the mining power.
 void draw_pow(Plan& plan);

@@ -1,5 +1,6 @@
-// Old blocks, and room for them: operators take it away from every member, or from all but one, and
-// give it back later. If one member keeps its room, it is cut off for longer than the ledger waits.
+// Old blocks, and capacity for them: operators take it away from every member, or from all but one,
+// and give it back later. If one member keeps its capacity, it is cut off for longer than the
+// ledger waits.
 #include <algorithm>
 
 #include "sim/plan/draw.h"
@@ -9,11 +10,11 @@ namespace holdfast::sim {
 namespace {
 
 constexpr uint64_t rules_with_archive = 4, members_with_archive = 4;
-constexpr uint64_t room_second_us = 1'000'000, room_usual = 1'000;
+constexpr uint64_t capacity_second_us = 1'000'000, capacity_usual = 1'000;
 
-Fault room_of(uint64_t id, uint64_t at_us, uint64_t gigabytes) {
+Fault capacity_fault(uint64_t id, uint64_t at_us, uint64_t gigabytes) {
     return {.at = Duration(static_cast<int64_t>(at_us)),
-            .kind = FaultKind::room,
+            .kind = FaultKind::capacity,
             .lasts = {},
             .node = NodeId(id),
             .peer = {},
@@ -31,11 +32,11 @@ void draw_archive(Plan& plan) {
         plan.block_bytes_kept = plan.archive_range_bytes * random.between(1, 4);
 }
 
-void draw_rooms(Plan& plan) {
+void draw_capacities(Plan& plan) {
     Random random = draw(plan.seed, "rooms");
     const bool has_archive = plan.archive_range_bytes != 0 && plan.rules >= rules_with_archive;
     const auto lasts = static_cast<uint64_t>(plan.lasts.count());
-    if (!has_archive || plan.nodes < members_with_archive || lasts < 4 * room_second_us ||
+    if (!has_archive || plan.nodes < members_with_archive || lasts < 4 * capacity_second_us ||
         !random.chance(1, 2))
         return;
     const uint64_t from = random.below(lasts / 2), back = random.between(lasts / 2, lasts - 1);
@@ -43,17 +44,17 @@ void draw_rooms(Plan& plan) {
     const bool is_any = random.chance(1, 4), comes_back = random.chance(3, 4);
     const uint64_t last_one = random.chance(1, 2) ? random.between(1, plan.nodes) : 0;
     for (uint64_t id = 1; id <= plan.nodes; ++id) {
-        const uint64_t gigabytes = is_any ? random.below(2 * room_usual) : 0;
+        const uint64_t gigabytes = is_any ? random.below(2 * capacity_usual) : 0;
         const uint64_t after = spread == 0 ? 0 : random.below(spread);
         if (id == last_one) continue;
-        plan.faults.push_back(room_of(id, from + after, gigabytes));
-        if (comes_back) plan.faults.push_back(room_of(id, back, room_usual));
+        plan.faults.push_back(capacity_fault(id, from + after, gigabytes));
+        if (comes_back) plan.faults.push_back(capacity_fault(id, back, capacity_usual));
     }
     if (last_one != 0)
         plan.faults.push_back({.at = Duration(static_cast<int64_t>(from + spread)),
                                .kind = FaultKind::isolate,
-                               .lasts = Duration(static_cast<int64_t>(
-                                   random.between(10 * room_second_us, 60 * room_second_us))),
+                               .lasts = Duration(static_cast<int64_t>(random.between(
+                                   10 * capacity_second_us, 60 * capacity_second_us))),
                                .node = NodeId(last_one),
                                .peer = {},
                                .amount = 0});

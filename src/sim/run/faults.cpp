@@ -248,7 +248,7 @@ bool Run::are_pieces_spare(NodeId without) const {
 }
 
 /// Whether a member stays that can take over the pieces of this one.
-bool Run::has_room_without(NodeId leaving) const {
+bool Run::has_keeper_without(NodeId leaving) const {
     const ledger::Reader reader = ledger::reader_at_head(*view(newest_machine()->id()).store);
     const auto read = ledger::validators_slots(reader);
     const ledger::ArchiveCounts counts = ledger::read_archive_counts(read);
@@ -273,15 +273,15 @@ std::string Run::operate(const Fault& fault, Machine& machine) {
         clients_.call_alone(machine.id(), machine.create_keys());
         return {};
     }
-    if (fault.kind == FaultKind::room) {
-        clients_.call_alone(machine.id(), ledger::encode_set_room(machine.id(), fault.amount));
+    if (fault.kind == FaultKind::capacity) {
+        clients_.call_alone(machine.id(), ledger::encode_set_capacity(machine.id(), fault.amount));
         return {};
     }
     if (std::string why_not = atlas_->forbids_change(fault.kind, machine.id()); !why_not.empty())
         return why_not;
     if (fault.kind == FaultKind::remove_member) {
         if (!are_pieces_spare(machine.id())) return "it keeps pieces that others lack";
-        if (!has_room_without(machine.id())) return "no other member has room for its pieces";
+        if (!has_keeper_without(machine.id())) return "no other member has room for its pieces";
         // Two members that leave at once take twice as many pieces along.
         if (plan_.archive_range_bytes != 0 && clients_.operators_wait())
             return "the membership is about to change";

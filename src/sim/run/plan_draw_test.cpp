@@ -30,7 +30,7 @@ class Listener final : public Socket {
     void on_connected(NodeId /*peer*/, ConnectionId /*connection*/) override {}
     void on_dial_failed(NodeId /*peer*/) override {}
     void on_bytes(NodeId /*peer*/, ConnectionId /*connection*/, Buffer /*bytes*/) override {}
-    void on_room(NodeId /*peer*/, ConnectionId /*connection*/) override {}
+    void on_writable(NodeId /*peer*/, ConnectionId /*connection*/) override {}
     void on_broken(NodeId /*peer*/, ConnectionId /*connection*/) override {}
     std::vector<Duration> received;
 

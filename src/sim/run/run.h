@@ -108,7 +108,7 @@ class Run final : public Stage {
     [[nodiscard]] std::string strike_disk(const Fault& fault, Machine& machine);
     [[nodiscard]] std::string strike_pieces(const Fault& fault, Machine& machine);
     [[nodiscard]] bool are_pieces_spare(NodeId without) const;
-    [[nodiscard]] bool has_room_without(NodeId leaving) const;
+    [[nodiscard]] bool has_keeper_without(NodeId leaving) const;
     [[nodiscard]] std::string leap(Duration time);
     void change_hash_rate(const Fault& fault, Machine& machine);
     void back_up();

@@ -297,8 +297,8 @@ void Machine::on_bytes(NodeId peer, ConnectionId connection, Buffer bytes) {
     });
 }
 
-void Machine::on_room(NodeId peer, ConnectionId connection) {
-    handle([this, peer, connection] { process_->on_room(peer, connection); });
+void Machine::on_writable(NodeId peer, ConnectionId connection) {
+    handle([this, peer, connection] { process_->on_writable(peer, connection); });
 }
 
 void Machine::on_broken(NodeId peer, ConnectionId connection) {

@@ -10,7 +10,7 @@
 namespace holdfast::sim {
 namespace {
 
-constexpr unsigned room = 96;  ///< bits, as space for the factors
+constexpr unsigned spare_bits = 96;  ///< bits, as space for the factors
 
 }  // namespace
 
@@ -20,8 +20,8 @@ uint64_t Miner::mean_us(const std::array<uint8_t, 32>& target) const {
     uint64_t whole = 0;
     for (uint64_t id = 1; id <= plan.nodes; ++id) whole += power(plan, NodeId(id));
     const uint64_t own = power(plan, machine_.id()) * machine_.hash_rate_;
-    const U256 first = pow::config_for(around_.genesis).rules.genesis_target >> room;
-    const U256 wanted = *U256::from_big_endian(target) >> room;
+    const U256 first = pow::config_for(around_.genesis).rules.genesis_target >> spare_bits;
+    const U256 wanted = *U256::from_big_endian(target) >> spare_bits;
     const U256 mean = first * U256(plan.interval_us) * U256(1000 * whole) / (wanted * U256(own));
     return std::max<uint64_t>(1, mean.low64());
 }

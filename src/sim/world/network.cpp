@@ -206,7 +206,7 @@ void Network::accept(NodeId from, NodeId to) {
     });
 }
 
-size_t Network::room(ConnectionId id, NodeId from) const {
+size_t Network::writable_bytes(ConnectionId id, NodeId from) const {
     const auto found = connections_.find(id);
     if (found == connections_.end()) return 0;
     const Connection& connection = found->second;
@@ -265,7 +265,7 @@ void Network::receive(ConnectionId id, NodeId from, NodeId to, const Buffer& byt
         return notify_broken(id, from, to);
     }
     sockets_.at(to)->on_bytes(from, id, bytes);
-    if (connections_.contains(id)) sockets_.at(from)->on_room(to, id);
+    if (connections_.contains(id)) sockets_.at(from)->on_writable(to, id);
 }
 
 void Network::close(ConnectionId id, NodeId by) {

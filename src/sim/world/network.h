@@ -30,7 +30,7 @@ class Socket {
     virtual void on_dial_failed(NodeId peer) = 0;
     virtual void on_bytes(NodeId peer, ConnectionId connection, Buffer bytes) = 0;
     /// There is room to write again.
-    virtual void on_room(NodeId peer, ConnectionId connection) = 0;
+    virtual void on_writable(NodeId peer, ConnectionId connection) = 0;
     virtual void on_broken(NodeId peer, ConnectionId connection) = 0;
 };
 
@@ -56,7 +56,7 @@ class Network {
 
     void dial(NodeId from, NodeId to);
     /// How many more bytes the connection accepts for now.
-    [[nodiscard]] size_t room(ConnectionId connection, NodeId from) const;
+    [[nodiscard]] size_t writable_bytes(ConnectionId connection, NodeId from) const;
     void write(ConnectionId connection, NodeId from, const Buffer& bytes);
     /// An orderly close by one side. The other learns of it if the network allows.
     void close(ConnectionId connection, NodeId by);

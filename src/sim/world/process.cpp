@@ -423,7 +423,7 @@ void Process::on_bytes(NodeId peer, ConnectionId connection, ByteView bytes) {
     if (still != links_.end()) pump(peer, still->second);
 }
 
-void Process::on_room(NodeId peer, ConnectionId connection) {
+void Process::on_writable(NodeId peer, ConnectionId connection) {
     const auto at = links_.find(peer);
     if (at != links_.end() && at->second.connection == connection) pump(peer, at->second);
 }
@@ -456,10 +456,11 @@ void Process::apply(NodeId peer, Link& link, session::Output output) {
 
 void Process::pump(NodeId peer, Link& link) {
     while (link.connection) {
-        const size_t room = around_.network.room(*link.connection, machine_.address_for(peer));
-        if (room == 0) return;
+        const size_t writable_bytes =
+            around_.network.writable_bytes(*link.connection, machine_.address_for(peer));
+        if (writable_bytes == 0) return;
         const session::Output output =
-            link.session.writable(machine_.clock_.now(), std::min(room, write_bytes_max));
+            link.session.writable(machine_.clock_.now(), std::min(writable_bytes, write_bytes_max));
         if (output.frames.empty()) return;
         for (const Buffer& frames : output.frames)
             around_.network.write(*link.connection, machine_.address_for(peer), frames);

@@ -30,7 +30,7 @@ class Process final : public env::Transport, public env::Lanes, public node::Eve
     void on_connected(NodeId peer, ConnectionId connection);
     void on_dial_failed(NodeId peer);
     void on_bytes(NodeId peer, ConnectionId connection, ByteView bytes);
-    void on_room(NodeId peer, ConnectionId connection);
+    void on_writable(NodeId peer, ConnectionId connection);
     void on_broken(NodeId peer, ConnectionId connection);
 
     [[nodiscard]] KillSwitch& kill_switch() { return kill_switch_; }

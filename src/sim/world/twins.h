@@ -26,8 +26,8 @@ class SharedTwinAddress final : public Socket {
     void on_bytes(NodeId peer, ConnectionId connection, Buffer bytes) override {
         of(peer).on_bytes(peer, connection, std::move(bytes));
     }
-    void on_room(NodeId peer, ConnectionId connection) override {
-        of(peer).on_room(peer, connection);
+    void on_writable(NodeId peer, ConnectionId connection) override {
+        of(peer).on_writable(peer, connection);
     }
     void on_broken(NodeId peer, ConnectionId connection) override {
         of(peer).on_broken(peer, connection);
@@ -57,8 +57,8 @@ class SecondTwinAddress final : public Socket {
     void on_bytes(NodeId peer, ConnectionId connection, Buffer bytes) override {
         second_.on_bytes(name(peer), connection, std::move(bytes));
     }
-    void on_room(NodeId peer, ConnectionId connection) override {
-        second_.on_room(name(peer), connection);
+    void on_writable(NodeId peer, ConnectionId connection) override {
+        second_.on_writable(name(peer), connection);
     }
     void on_broken(NodeId peer, ConnectionId connection) override {
         second_.on_broken(name(peer), connection);

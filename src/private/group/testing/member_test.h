@@ -1,4 +1,4 @@
-// For tests: members with the real engine and room, and with a ledger that only keeps a list.
+// For tests: members with the real engine and group client, and a ledger that is only a list.
 #pragma once
 
 #include <memory>
@@ -38,19 +38,20 @@ class TestMember {
             return sealing::Group{
                 .members = sealing::group_members(set), .changed = since, .head = height};
         };
-        room_ = std::make_unique<Room>(
-            Room::Setup{.host_ledger = genesis_.hosted.ledger,
-                        .counting = {.genesis = chain::genesis_hash(genesis_),
-                                     .self = NodeId(id_),
-                                     .sealing_keys = {sealing_key_of(id_)},
-                                     .group_after = group_after,
-                                     .rules_after = [this](Height) { return host.rules; }},
-                        .voting_keys = {crypto::VotingKey(voting_key_of(id_).seed())},
-                        .executed = [this] { return Height(blocks_.size()); },
-                        .is_confirmed = [this](Height) { return !lacks_confirmation; },
-                        .random = [this] { return filled_with<Hash32>(++random_ * 1000 + id_); },
-                        .records = host.records(),
-                        .sync_blocks = [this] { ++host.syncs; }},
+        client_ = std::make_unique<GroupClient>(
+            GroupClient::Setup{
+                .host_ledger = genesis_.hosted.ledger,
+                .counting = {.genesis = chain::genesis_hash(genesis_),
+                             .self = NodeId(id_),
+                             .sealing_keys = {sealing_key_of(id_)},
+                             .group_after = group_after,
+                             .rules_after = [this](Height) { return host.rules; }},
+                .voting_keys = {crypto::VotingKey(voting_key_of(id_).seed())},
+                .executed = [this] { return Height(blocks_.size()); },
+                .is_confirmed = [this](Height) { return !lacks_confirmation; },
+                .random = [this] { return filled_with<Hash32>(++random_ * 1000 + id_); },
+                .records = host.records(),
+                .sync_blocks = [this] { ++host.syncs; }},
             host);
         ask_.reset();
         stopped.reset();
@@ -75,13 +76,13 @@ class TestMember {
         return submitted_.contains(label);
     }
     void broadcast(const std::string& label) {
-        room_->queue_message(now(), make_buffer(to_bytes(label)));
+        client_->queue_message(now(), make_buffer(to_bytes(label)));
     }
     void read(uint64_t id) { step(consensus::Read{consensus::ReadId(id)}); }
 
     void work() {
         step(consensus::Tick{});
-        Room::Round round = room_->work(now(), shared_.time_s);
+        GroupClient::Round round = client_->work(now(), shared_.time_s);
         for (const hosted::FromHost& message : round.to_engine) {
             if (std::exchange(messages_lost, std::max(messages_lost - 1, 0)) > 0) continue;
             step(consensus::Received{.from = hosted::host_ledger, .bytes = encode(message)});
@@ -111,7 +112,7 @@ class TestMember {
     std::set<std::string> received;
     std::map<uint64_t, Height> reads;
     std::optional<Error> stopped;
-    int messages_lost = 0;            ///< from the room to the engine
+    int messages_lost = 0;            ///< from the group client to the engine
     bool lacks_confirmation = false;  ///< no other member has signed its blocks
 
   private:
@@ -131,7 +132,7 @@ class TestMember {
     void carry_out(consensus::Effects& effects) {
         for (consensus::Effect& effect : effects) {
             if (const auto* it = std::get_if<consensus::Send>(&effect))
-                room_->on_engine(*hosted::decode_to_host(*it->bytes));
+                client_->on_engine(*hosted::decode_to_host(*it->bytes));
             if (const auto* it = std::get_if<consensus::NeedPayload>(&effect)) {
                 ask_ = it->ask;
                 std::erase_if(waiting_,
@@ -191,7 +192,7 @@ class TestMember {
     std::vector<std::string> waiting_;
     std::set<std::string> submitted_;
     std::optional<consensus::AskId> ask_;
-    std::unique_ptr<Room> room_;
+    std::unique_ptr<GroupClient> client_;
     std::unique_ptr<consensus::Engine> engine_;
     uint64_t random_ = 0;
 };
