@@ -49,19 +49,19 @@ Result<Bundle> decode_bundle(ByteView bytes) {
     return bundle;
 }
 
-std::string_view to_string(Fate fate) {
-    switch (fate) {
-        case Fate::unknown:
+std::string_view to_string(BundleStatus status) {
+    switch (status) {
+        case BundleStatus::unknown:
             return "unknown";
-        case Fate::preparing:
+        case BundleStatus::preparing:
             return "preparing";
-        case Fate::held:
+        case BundleStatus::held:
             return "held";
-        case Fate::refused:
+        case BundleStatus::refused:
             return "refused";
-        case Fate::committed:
+        case BundleStatus::committed:
             return "committed";
-        case Fate::aborted:
+        case BundleStatus::aborted:
             return "aborted";
     }
     return "";

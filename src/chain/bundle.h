@@ -42,7 +42,7 @@ Bytes encode(const Bundle& bundle);
 Result<Bundle> decode_bundle(ByteView bytes);
 
 /// The state of a bundle on a ledger. It never returns to an earlier one.
-enum class Fate : uint8_t {
+enum class BundleStatus : uint8_t {
     unknown = 0,
     preparing = 1,  ///< at the coordinator: it waits for the others' proofs
     held = 2,       ///< elsewhere: all is reserved until the coordinator's decision arrives
@@ -50,6 +50,6 @@ enum class Fate : uint8_t {
     committed = 4,
     aborted = 5,
 };
-std::string_view to_string(Fate fate);
+std::string_view to_string(BundleStatus status);
 
 }  // namespace holdfast::chain

@@ -24,7 +24,7 @@ constexpr std::chrono::seconds settling_patience{4};
 constexpr std::chrono::seconds settling_pause{60};
 constexpr std::chrono::milliseconds settling_poll{100};
 
-/// A ledger that does not know something returns null, or "unknown" as a transaction's fate.
+/// A ledger that does not know something returns null, or "unknown" as a transaction's status.
 bool is_known(const Answers& answers) {
     const api::Answer& answer = answers.front();
     return answer && *answer != "null" && *answer != R"({"status":"unknown"})";
@@ -383,7 +383,7 @@ boost::asio::awaitable<api::Answer> GatewayRouter::transaction_by_hash(Asked ask
     const auto hash = asked.call.params().hash(0);
     if (!hash) co_return std::unexpected(hash.error());
     if (const Hash32* ledger = sent_to_.find(*hash)) co_return co_await forward(asked, *ledger);
-    // A dropped transaction is only known by its fate.
+    // A dropped transaction is only known by its status.
     Question question{"holdfast_transactionFate", fmt::format(R"(["{}"])", to_hex0x(hash->view()))};
     co_return co_await forward_to_holder(asked, std::move(question));
 }

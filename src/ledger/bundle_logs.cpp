@@ -33,7 +33,7 @@ std::set<Height> blocks_to_read(const Reader& reader, Height from, Height end) {
     }
     for (uint64_t place = 0; place < open; ++place) {
         const Hash32 name{read(open_slot(place)).to_big_endian()};
-        const Height since = decode_fate(read(fate_slot(name))).since;
+        const Height since = decode_status(read(status_slot(name))).since;
         if (from <= since && since < end) heights.insert(since);
     }
     return heights;
@@ -42,9 +42,9 @@ std::set<Height> blocks_to_read(const Reader& reader, Height from, Height end) {
 /// Also if the block that cleared it can be rolled back.
 bool is_open(const Reader& reader, const Hash32& name) {
     return std::ranges::any_of(std::array{reader.head(), reader.finalized()}, [&](Height height) {
-        const FateRecord record =
-            decode_fate(reader.slot(links_address(), fate_slot(name), height).value_or(U256{}));
-        return record.fate != chain::Fate::unknown && !record.is_kept;
+        const StatusRecord record =
+            decode_status(reader.slot(links_address(), status_slot(name), height).value_or(U256{}));
+        return record.status != chain::BundleStatus::unknown && !record.is_kept;
     });
 }
 

@@ -11,7 +11,7 @@ namespace {
 
 using namespace testing;  // NOLINT(google-build-using-namespace)
 using chain::Bundle;
-using chain::Fate;
+using chain::BundleStatus;
 
 constexpr uint64_t carrier = 7;
 
@@ -137,7 +137,7 @@ class FixedLedgers {
     void carry(const Bundle& bundle) {
         std::map<Hash32, BundlePart> parts;
         for (LinkedLedger* one : {&first_, &second_})
-            parts[one->id] = {.record = decode_fate(one->slot(fate_slot(bundle.name()))),
+            parts[one->id] = {.record = decode_status(one->slot(status_slot(bundle.name()))),
                               .time = now(*one)};
         for (const LinkStep& step : next_steps(bundle, parts)) {
             const chain::StorageProof proof = step.proof_from.is_zero()

@@ -12,7 +12,7 @@
 namespace holdfast::links {
 namespace {
 
-using chain::Fate;
+using chain::BundleStatus;
 
 /// How much `one` is above `other`. Totals wrap around, so half of all differences are negative.
 U256 excess_of(const U256& one, const U256& other) {
@@ -23,7 +23,7 @@ U256 excess_of(const U256& one, const U256& other) {
 
 /// As the newest certified blocks have it, which can be older than the totals.
 struct OpenPayment {
-    Fate at_payer = Fate::unknown, at_receiver = Fate::unknown;
+    BundleStatus at_payer = BundleStatus::unknown, at_receiver = BundleStatus::unknown;
     bool payer_decides = false, receiver_decides = false;
     bool is_awaited = false;  ///< the receiver waits for the payer's commit
     bool is_cleared = false;  ///< the receiver has forgotten it, or lost it: `release` then ends it
@@ -31,9 +31,11 @@ struct OpenPayment {
     bool will_return = false;    ///< by the newest blocks of both
 
     [[nodiscard]] bool is_held() const {
-        return at_payer == Fate::preparing || at_payer == Fate::held;
+        return at_payer == BundleStatus::preparing || at_payer == BundleStatus::held;
     }
-    [[nodiscard]] bool has_arrived() const { return at_receiver == Fate::committed && !is_awaited; }
+    [[nodiscard]] bool has_arrived() const {
+        return at_receiver == BundleStatus::committed && !is_awaited;
+    }
     [[nodiscard]] bool is_over_at_receiver() const {
         return is_cleared || (ledger::is_over(at_receiver) && !is_awaited);
     }
@@ -46,42 +48,44 @@ bool will_be_taken_again(const OpenPayment& it) {
 
 /// A coordinator can have forgotten a bundle that the receiver holds again after a restart.
 bool is_in_flight(const OpenPayment& it) {
-    const bool may_be_taken =
-        it.is_held() || it.at_payer == Fate::committed ||
-        (it.at_payer == Fate::unknown && it.payer_decides && it.at_receiver == Fate::held);
+    const bool may_be_taken = it.is_held() || it.at_payer == BundleStatus::committed ||
+                              (it.at_payer == BundleStatus::unknown && it.payer_decides &&
+                               it.at_receiver == BundleStatus::held);
     return may_be_taken && !it.has_arrived() && !it.is_cleared;
 }
 
 /// The receiver reserves money before the payer gives it up. Only amounts that a payer has held
 /// count: any account can name any other amount in a bundle.
 bool is_in_stock_twice(const OpenPayment& it) {
-    const bool is_reserved = it.payer_decides ? it.at_receiver == Fate::held
+    const bool is_reserved = it.payer_decides ? it.at_receiver == BundleStatus::held
                                               : it.receiver_decides && it.is_awaited &&
-                                                    it.at_receiver == Fate::committed;
+                                                    it.at_receiver == BundleStatus::committed;
     if (it.is_held() && !it.is_unreserved) return true;
-    return will_be_taken_again(it) || (is_reserved && it.at_payer != Fate::committed);
+    return will_be_taken_again(it) || (is_reserved && it.at_payer != BundleStatus::committed);
 }
 
 /// A debt can keep it from arriving or returning, so it must not hide that debt.
 bool is_in_no_stock(const OpenPayment& it) {
-    return it.will_return || (it.at_payer == Fate::committed && it.is_unreserved && !it.is_cleared);
+    return it.will_return ||
+           (it.at_payer == BundleStatus::committed && it.is_unreserved && !it.is_cleared);
 }
 
 /// A coordinator takes its money back when it hears that the receiver has ended differently.
-bool awaits_refund(const ledger::FateRecord& at_coordinator, uint64_t receiver_bit) {
-    return at_coordinator.fate == Fate::committed && !at_coordinator.is_kept &&
+bool awaits_refund(const ledger::StatusRecord& at_coordinator, uint64_t receiver_bit) {
+    return at_coordinator.status == BundleStatus::committed && !at_coordinator.is_kept &&
            (at_coordinator.counting & ~at_coordinator.reporters & receiver_bit) != 0;
 }
 
 /// See links_accounts.h.
-bool is_unreserved(const ledger::FateRecord& at_receiver, const OpenPayment& it,
+bool is_unreserved(const ledger::StatusRecord& at_receiver, const OpenPayment& it,
                    uint64_t payer_bit) {
-    if (at_receiver.fate == Fate::unknown) return true;
+    if (at_receiver.status == BundleStatus::unknown) return true;
     if (!at_receiver.is_late || it.payer_decides) return false;
-    if (at_receiver.fate == Fate::preparing) return true;
+    if (at_receiver.status == BundleStatus::preparing) return true;
     if (it.receiver_decides)
-        return at_receiver.fate == Fate::aborted && (at_receiver.reporters & payer_bit) == 0;
-    return at_receiver.fate == Fate::held || (at_receiver.awaited & payer_bit) != 0;
+        return at_receiver.status == BundleStatus::aborted &&
+               (at_receiver.reporters & payer_bit) == 0;
+    return at_receiver.status == BundleStatus::held || (at_receiver.awaited & payer_bit) != 0;
 }
 
 Difference::Side side_of(const LinkedLedger& ledger) {
@@ -140,14 +144,14 @@ class Flow {
             const chain::Bundle& bundle = open.at(names[i]);
             const ledger::BundlePart& end = credited[i].part;
             const uint64_t payer_bit = ledger::participant_bit(bundle, payer_.ledger());
-            OpenPayment it{
-                .at_payer = paid[i].part.record.fate,
-                .at_receiver = end.record.fate,
-                .payer_decides = payer_bit == 0,
-                .receiver_decides = bundle.coordinator() == receiver_.ledger(),
-                .is_awaited = (end.record.awaited & payer_bit) != 0,
-                .is_cleared = end.record.fate == Fate::unknown && end.time >= bundle.deadline};
-            if (it.is_held() || (it.at_payer == Fate::committed && !it.has_arrived()))
+            OpenPayment it{.at_payer = paid[i].part.record.status,
+                           .at_receiver = end.record.status,
+                           .payer_decides = payer_bit == 0,
+                           .receiver_decides = bundle.coordinator() == receiver_.ledger(),
+                           .is_awaited = (end.record.awaited & payer_bit) != 0,
+                           .is_cleared = end.record.status == BundleStatus::unknown &&
+                                         end.time >= bundle.deadline};
+            if (it.is_held() || (it.at_payer == BundleStatus::committed && !it.has_arrived()))
                 TRY(add_newest(bundle, it));
             if (counts(it)) sum += amount_in(bundle);
         }
@@ -156,11 +160,12 @@ class Flow {
 
   private:
     Status add_newest(const chain::Bundle& bundle, OpenPayment& it) {
-        const Hash32 slot = ledger::fate_slot(bundle.name());
-        const ledger::FateRecord end = ledger::decode_fate(TRY(receiver_.slot(slot)));
+        const Hash32 slot = ledger::status_slot(bundle.name());
+        const ledger::StatusRecord end = ledger::decode_status(TRY(receiver_.slot(slot)));
         it.is_unreserved = is_unreserved(end, it, ledger::participant_bit(bundle, payer_.ledger()));
-        if (it.payer_decides && (end.fate == Fate::refused || end.fate == Fate::aborted))
-            it.will_return = awaits_refund(ledger::decode_fate(TRY(payer_.slot(slot))),
+        if (it.payer_decides &&
+            (end.status == BundleStatus::refused || end.status == BundleStatus::aborted))
+            it.will_return = awaits_refund(ledger::decode_status(TRY(payer_.slot(slot))),
                                            ledger::participant_bit(bundle, receiver_.ledger()));
         return {};
     }

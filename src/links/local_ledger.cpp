@@ -17,10 +17,11 @@ namespace {
 
 Result<ledger::BundlePart> part_after(const ledger::Reader& reader, const Hash32& bundle,
                                       Height height) {
-    const auto slot = TRY(reader.slot(ledger::links_address(), ledger::fate_slot(bundle), height));
+    const auto slot =
+        TRY(reader.slot(ledger::links_address(), ledger::status_slot(bundle), height));
     const auto header = reader.header(height);
     if (!header) return fail(ledger::errc::unknown_height, fmt::format("block {}", height));
-    return ledger::BundlePart{.record = ledger::decode_fate(slot), .time = header->timestamp};
+    return ledger::BundlePart{.record = ledger::decode_status(slot), .time = header->timestamp};
 }
 
 Result<Report> report_on_work(const ledger::Reader& reader, const Hash32& bundle,

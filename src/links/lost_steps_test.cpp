@@ -7,7 +7,7 @@
 namespace holdfast::links::lost_steps {
 namespace {
 
-using chain::Fate;
+using chain::BundleStatus;
 using ledger::testing::account_address;
 using ledger::testing::ether;
 using testing::LossyLedgers;
@@ -97,8 +97,8 @@ struct Circle {
 struct BrokenCircle : Circle {
     void play() {
         begin({&bank});
-        EXPECT_TRUE(
-            world.run_until(patience_s, [this] { return bank.fate(bundle.name()) == Fate::held; }));
+        EXPECT_TRUE(world.run_until(
+            patience_s, [this] { return bank.status(bundle.name()) == BundleStatus::held; }));
         end();
         expect_paid(0);
     }

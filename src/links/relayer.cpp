@@ -39,8 +39,8 @@ std::span<const chain::MemberStep> first_batch(std::span<const chain::MemberStep
 }
 
 /// It needs no further step there.
-bool is_forgotten(const ledger::FateRecord& record) {
-    return record.fate == chain::Fate::unknown || record.is_kept;
+bool is_forgotten(const ledger::StatusRecord& record) {
+    return record.status == chain::BundleStatus::unknown || record.is_kept;
 }
 
 }  // namespace
@@ -80,11 +80,12 @@ Relayer::Round Relayer::relay(Instant now) {
     return std::move(round_);
 }
 
-chain::Fate Relayer::fate_at(const Hash32& ledger) const {
+chain::BundleStatus Relayer::status_at(const Hash32& ledger) const {
     const auto reports = reports_.find(ledger);
-    if (!only_ || reports == reports_.end()) return chain::Fate::unknown;
+    if (!only_ || reports == reports_.end()) return chain::BundleStatus::unknown;
     const auto report = reports->second.find(only_->name());
-    return report == reports->second.end() ? chain::Fate::unknown : report->second.part.record.fate;
+    return report == reports->second.end() ? chain::BundleStatus::unknown
+                                           : report->second.part.record.status;
 }
 
 void Relayer::find_bundles() {
@@ -212,7 +213,7 @@ bool Relayer::rest(const Hash32& name, Open& open) const {
         return false;
     }
     const ledger::BundlePart& decided = coordinator->second.at(name).part;
-    const bool is_over = ledger::is_over(decided.record.fate) &&
+    const bool is_over = ledger::is_over(decided.record.status) &&
                          ledger::have_all_reported(decided.record, open.bundle);
     if (is_over && decided.time < open.bundle.deadline)
         open.next =

@@ -35,7 +35,7 @@ class Relayer {
     /// Asks all ledgers that answer, and takes every step that is due.
     Round relay(Instant now);
     /// Of the only bundle, as the last round found it.
-    [[nodiscard]] chain::Fate fate_at(const Hash32& ledger) const;
+    [[nodiscard]] chain::BundleStatus status_at(const Hash32& ledger) const;
 
   private:
     using StepKey = std::tuple<Hash32, ledger::LinkAct, Hash32, Hash32>;

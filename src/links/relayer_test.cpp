@@ -12,7 +12,7 @@ namespace holdfast::links {
 namespace {
 
 using namespace testing;  // NOLINT(google-build-using-namespace)
-using chain::Fate;
+using chain::BundleStatus;
 using ledger::testing::account_address;
 using ledger::testing::ether;
 
@@ -79,15 +79,16 @@ TEST_F(RelayerTest, FinishesAPaymentAndHasItForgottenAfterItsDeadline) {
     const Hash32 late = begin_payment(60);  // found by what is new
     relay(relayer, 6);
     for (const Hash32& bundle : {early, late}) {
-        EXPECT_EQ(all[0]->fate(bundle), Fate::committed);
-        EXPECT_EQ(all[1]->fate(bundle), Fate::committed);
+        EXPECT_EQ(all[0]->status(bundle), BundleStatus::committed);
+        EXPECT_EQ(all[1]->status(bundle), BundleStatus::committed);
     }
     EXPECT_EQ(arrived(), ether * U256(2));
     for (const auto& ledger : all) ledger->pass(100);
     now += 60s;
     EXPECT_GT(relay(relayer, 1).sent, 0U);
     EXPECT_EQ(relay(relayer, 2).open, 0U);
-    for (const Hash32& bundle : {early, late}) EXPECT_EQ(all[0]->fate(bundle), Fate::unknown);
+    for (const Hash32& bundle : {early, late})
+        EXPECT_EQ(all[0]->status(bundle), BundleStatus::unknown);
     EXPECT_EQ(all[0]->slot(ledger::open_count_slot()), U256{});
     EXPECT_EQ(all[1]->slot(ledger::open_count_slot()), U256{});
 }
@@ -159,12 +160,12 @@ TEST_F(RelayerTest, LeavesOthersTheirTime) {
     Ledgers own = ledgers("a"), foreign = ledgers("b");
     Relayer second(own, 3s), neighbour(foreign, 3s);
     relay(second, 3);
-    EXPECT_EQ(all[1]->fate(bundle), Fate::unknown);
+    EXPECT_EQ(all[1]->status(bundle), BundleStatus::unknown);
     relay(neighbour, 4);
-    EXPECT_EQ(all[1]->fate(bundle), Fate::unknown)
+    EXPECT_EQ(all[1]->status(bundle), BundleStatus::unknown)
         << "the ledger that decides has its own relayers";
     relay(second, 1);
-    EXPECT_EQ(all[1]->fate(bundle), Fate::held);
+    EXPECT_EQ(all[1]->status(bundle), BundleStatus::held);
 }
 
 TEST_F(RelayerTest, ContinuesWhenALedgerIsBack) {
@@ -177,7 +178,7 @@ TEST_F(RelayerTest, ContinuesWhenALedgerIsBack) {
     questions[1].is_away = false;
     now += 10s;  // by then it is tried again
     relay(relayer, 5);
-    EXPECT_EQ(all[1]->fate(bundle), Fate::committed);
+    EXPECT_EQ(all[1]->status(bundle), BundleStatus::committed);
 }
 
 TEST_F(RelayerTest, ClearsABundleOnALedgerThatWasAwayWhileTheOthersForgotIt) {
@@ -188,7 +189,7 @@ TEST_F(RelayerTest, ClearsABundleOnALedgerThatWasAwayWhileTheOthersForgotIt) {
     for (const auto& ledger : all) ledger->pass(100);
     questions[1].is_away = true;
     for (int i = 0; i < 3; ++i) EXPECT_EQ(relayer.relay(now += 60s).open, 1U);
-    ASSERT_EQ(all[0]->fate(bundle), Fate::unknown);
+    ASSERT_EQ(all[0]->status(bundle), BundleStatus::unknown);
     questions[1].is_away = false;
     now += 60s;
     relay(relayer, 5);
@@ -205,7 +206,7 @@ TEST_F(RelayerTest, WakesWhatWaitedForALedgerWhateverElseIsDone) {
     questions[1].is_away = false;
     now += 10s;
     relay(relayer, 5);
-    EXPECT_EQ(all[1]->fate(bundle), Fate::committed);
+    EXPECT_EQ(all[1]->status(bundle), BundleStatus::committed);
 }
 
 TEST_F(RelayerTest, KeepsLedgersInformedAboutEachOthersMembers) {

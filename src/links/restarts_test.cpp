@@ -191,12 +191,13 @@ TEST_F(RestartsWithOldBank, ADishonestCoordinatorMakesNoMoneySeemMissing) {
             judge.call(ann, ledger::encode_admit(chain::encode_genesis(one->chain.genesis()), {})));
     }
     ASSERT_TRUE(judge.call(ann, encode_begin(bundle)));
-    const U256 record = ledger::encode_fate({.fate = chain::Fate::committed, .counting = 3});
+    const U256 record =
+        ledger::encode_status({.status = chain::BundleStatus::committed, .counting = 3});
     genesis.alloc[ledger::links_address()] = {
         .balance = 1,
         .nonce = 0,
         .code = {},
-        .storage = {{ledger::fate_slot(bundle.name()), {record.to_big_endian()}}}};
+        .storage = {{ledger::status_slot(bundle.name()), {record.to_big_endian()}}}};
     chain::StorageProof forged = RestartingLedger(genesis, seconds).statement(bundle);
     const chain::Header& header = forged.block.header;
     forged.block.signatures.front().second =

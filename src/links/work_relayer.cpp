@@ -28,9 +28,9 @@ WorkRelayer::View WorkRelayer::look(const ledger::Trail& trail, LinkedLedger& ot
 
 void WorkRelayer::want(const LinkedLedger& at, const LinkedLedger& other,
                        const chain::Bundle& bundle, const ledger::BundlePart& newest) {
-    const chain::Fate fate = newest.record.fate;
+    const chain::BundleStatus status = newest.record.status;
     wanted_[{at.ledger(), other.ledger()}][bundle.name()] = {
-        .fate = fate, .since = fate == chain::Fate::unknown ? bundle.deadline : 0};
+        .status = status, .since = status == chain::BundleStatus::unknown ? bundle.deadline : 0};
 }
 
 bool WorkRelayer::is_proven_by(LinkedLedger& other, const std::map<Hash32, Wanted>& wanted,
@@ -40,7 +40,7 @@ bool WorkRelayer::is_proven_by(LinkedLedger& other, const std::map<Hash32, Wante
     for (const auto& [bundle, what] : wanted) bundles.push_back(bundle);
     const auto reports = other.reports(bundles, height.previous());
     return reports && std::ranges::equal(*reports, wanted, [](const Report& one, const auto& item) {
-               return one.part.record.fate == item.second.fate &&
+               return one.part.record.status == item.second.status &&
                       one.part.time >= item.second.since;
            });
 }

@@ -38,7 +38,7 @@ class WorkRelayer {
         U256 work;  ///< that was known then
     };
     struct Wanted {
-        chain::Fate fate = chain::Fate::unknown;
+        chain::BundleStatus status = chain::BundleStatus::unknown;
         uint64_t since = 0;  ///< for `unknown`: it counts only from the deadline on
     };
     [[nodiscard]] bool is_due(LinkedLedger& at, LinkedLedger& other, const ledger::Trail& trail,

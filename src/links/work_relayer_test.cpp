@@ -12,7 +12,7 @@ namespace holdfast::links {
 namespace {
 
 using namespace testing;  // NOLINT(google-build-using-namespace)
-using chain::Fate;
+using chain::BundleStatus;
 using ledger::testing::account_address;
 using ledger::testing::ether;
 
@@ -80,9 +80,9 @@ TEST_F(WorkRelayerTest, APaymentFromWorkArrivesOnceItsBlocksAreFinal) {
     const chain::Bundle bundle = payment(mined.id, signing.id);
     ASSERT_TRUE(mined.call(payer, ledger::encode_begin(bundle)));
     relay(relayer, 2);
-    EXPECT_EQ(signing.fate(bundle.name()), Fate::unknown) << "the block is not final yet";
+    EXPECT_EQ(signing.status(bundle.name()), BundleStatus::unknown) << "the block is not final yet";
     relay(relayer, 40);
-    EXPECT_EQ(signing.fate(bundle.name()), Fate::committed);
+    EXPECT_EQ(signing.status(bundle.name()), BundleStatus::committed);
     EXPECT_EQ(signing.ask(ledger::encode_balance_of(mined.id, account_address(payer))), ether);
 }
 
@@ -92,12 +92,12 @@ TEST_F(WorkRelayerTest, APaymentToWorkArrives) {
     const chain::Bundle bundle = payment(signing.id, mined.id);
     ASSERT_EQ(signing.call(payer, ledger::encode_begin(bundle)), "");
     relay(relayer, 40);
-    EXPECT_EQ(signing.fate(bundle.name()), Fate::committed);
+    EXPECT_EQ(signing.status(bundle.name()), BundleStatus::committed);
     const ledger::Reader reader = mined.chain.reader();
     const U256 slot =
-        reader.slot(ledger::links_address(), ledger::fate_slot(bundle.name()), reader.head())
+        reader.slot(ledger::links_address(), ledger::status_slot(bundle.name()), reader.head())
             .value();
-    EXPECT_EQ(ledger::decode_fate(slot).fate, Fate::committed);
+    EXPECT_EQ(ledger::decode_status(slot).status, BundleStatus::committed);
 }
 
 // No step needs a proof here, so no headers are sent.

@@ -32,8 +32,9 @@ void check_decoders(ByteView input) {
                   .empty(),
               "work can be counted there");
     if (const auto slot = U256::from_big_endian(input)) {
-        const ledger::FateRecord record = ledger::decode_fate(*slot);
-        CHECK(ledger::decode_fate(ledger::encode_fate(record)) == record, "a slot holds all of it");
+        const ledger::StatusRecord record = ledger::decode_status(*slot);
+        CHECK(ledger::decode_status(ledger::encode_status(record)) == record,
+              "a slot holds all of it");
     }
     check_decoder(input, chain::decode_bundle);
     const auto bundle = chain::decode_bundle(input);
@@ -91,10 +92,10 @@ class Caller {
         world_.call(by_, std::move(data), gas == 0 ? enough : gas, about);
     }
 
-    void act(uint8_t kind, const Bundle& bundle, uint8_t fate) {
+    void act(uint8_t kind, const Bundle& bundle, uint8_t status) {
         const Hash32 name = bundle.name(), &other = signer().id;
         const auto proof = [&] {
-            return signer().proof(name, {.fate = chain::Fate(fate)},
+            return signer().proof(name, {.status = chain::BundleStatus(status)},
                                   world_.now() + others_ahead_s_);
         };
         switch (kind) {
@@ -114,7 +115,7 @@ class Caller {
                 return call(ledger::encode_forget(bundle), &bundle);
             case 14:
                 return call(
-                    fate % 2 == 0 ? ledger::encode_cancel(bundle) : ledger::encode_refuse(bundle),
+                    status % 2 == 0 ? ledger::encode_cancel(bundle) : ledger::encode_refuse(bundle),
                     &bundle);
             default:
                 return call(ledger::encode_claim(name), &bundle);

@@ -175,9 +175,11 @@ class LinkedWorld {
         }
     }
     void check_end(const Hash32& bundle) {
-        const chain::Fate fate = links().fate(bundle).fate;
-        if (fate != chain::Fate::committed && fate != chain::Fate::aborted) return;
-        CHECK(ends_.try_emplace(bundle, fate).first->second == fate, "a bundle ends in one way");
+        const chain::BundleStatus status = links().status(bundle).status;
+        if (status != chain::BundleStatus::committed && status != chain::BundleStatus::aborted)
+            return;
+        CHECK(ends_.try_emplace(bundle, status).first->second == status,
+              "a bundle ends in one way");
     }
 
     WorldKind kind_;
@@ -189,7 +191,7 @@ class LinkedWorld {
     std::array<Hash32, assets> assets_;
     Holdings held_{};
     std::map<Hash32, Height> heights_;
-    std::map<Hash32, chain::Fate> ends_;
+    std::map<Hash32, chain::BundleStatus> ends_;
 };
 
 }  // namespace holdfast::fuzz

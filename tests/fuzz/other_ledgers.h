@@ -28,16 +28,16 @@ class SignedLedger {
     }
 
     /// In a block of that time its links contract holds this of the bundle.
-    chain::StorageProof proof(const Hash32& bundle, const ledger::FateRecord& record,
+    chain::StorageProof proof(const Hash32& bundle, const ledger::StatusRecord& record,
                               uint64_t time_s) {
         chain::Account account = chain::new_account();
         chain::StorageProof proof{
             .members = members_, .block = {}, .account_proof = {}, .slot_proof = {}};
-        if (const Bytes slot = ledger::encode_fate(record).to_minimal_bytes(); !slot.empty()) {
+        if (const Bytes slot = ledger::encode_status(record).to_minimal_bytes(); !slot.empty()) {
             chain::rlp::Encoder value;
             value.string(slot);
             account.storage_root =
-                leaf(ledger::fate_slot(bundle).view(), value.take(), proof.slot_proof);
+                leaf(ledger::status_slot(bundle).view(), value.take(), proof.slot_proof);
         }
         chain::Header header;
         header.timestamp = time_s;

@@ -37,7 +37,7 @@ void put_moves(JsonOut& out, const chain::Bundle& bundle) {
 }
 
 void put_part(JsonOut& out, const ledger::BundlePart& part, Height height) {
-    out.key("fate").text(chain::to_string(part.record.fate));
+    out.key("fate").text(chain::to_string(part.record.status));
     out.key("heard").number(part.record.reporters);
     out.key("awaited").number(part.record.awaited);
     out.key("kept").boolean(part.record.is_kept);
@@ -116,7 +116,7 @@ Answer open_bundles(Service&, const Call& call, const ledger::Reader& reader) {
     for (const ledger::OpenBundle& one : open) {
         out.object();
         out.key("name").data(one.name);
-        out.key("fate").text(chain::to_string(one.record.fate));
+        out.key("fate").text(chain::to_string(one.record.status));
         out.key("since").number(one.record.since.value);
         if (one.bundle) put_moves(out, *one.bundle);
         out.end_object();

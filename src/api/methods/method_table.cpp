@@ -131,8 +131,9 @@ const std::vector<Method>& table() {
             {"holdfast_faults", 0, &method::faults, other},
             {"holdfast_slotProof", 3, &method::slot_proof},
             {"holdfast_status", 0, &method::status, other, anyone},
-            {"holdfast_transactionFate", 1, &method::transaction_fate},  // former name of the next
-            {"holdfast_transactionStatus", 1, &method::transaction_fate},
+            {"holdfast_transactionFate", 1,
+             &method::transaction_status},  // former name of the next
+            {"holdfast_transactionStatus", 1, &method::transaction_status},
             {"holdfast_transferLeadership", 1, &method::transfer_leadership, other, operators},
             {"holdfast_workOnTop", 2, &method::work_on_top},
             {"net_listening", 0, &method::listening, other, anyone},

@@ -80,7 +80,7 @@ void get_raw_transaction(Service& service, const Call& call);
 void get_transaction_receipt(Service& service, const Call& call);
 void send_raw_transaction(Service& service, const Call& call);
 void send_raw_transaction_sync(Service& service, const Call& call);
-void transaction_fate(Service& service, const Call& call);
+void transaction_status(Service& service, const Call& call);
 
 // txpool_methods.cpp
 void pool_content(Service& service, const Call& call);

@@ -78,7 +78,7 @@ void get_raw_transaction(Service& service, const Call& call) {
         [call](const Error& error) { call.reply(rpc_fail(error)); });
 }
 
-void transaction_fate(Service& service, const Call& call) {
+void transaction_status(Service& service, const Call& call) {
     const auto hash = call.params().hash(0);
     if (!hash) return call.reply(std::unexpected(hash.error()));
     look_up(

@@ -9,7 +9,7 @@
 namespace holdfast::api {
 namespace {
 
-enum class Fate : uint8_t { changed, created, removed };
+enum class ChangeKind : uint8_t { changed, created, removed };
 
 bool is_nobody(const chain::Account& account) {
     return account.nonce == 0 && account.balance.is_zero() &&
@@ -18,17 +18,17 @@ bool is_nobody(const chain::Account& account) {
 
 /// "=", or what was added or removed, or both values. `write` writes one of them.
 template <class Value>
-void write_change(JsonOut& out, std::string_view name, Fate fate, const Value& before,
+void write_change(JsonOut& out, std::string_view name, ChangeKind kind, const Value& before,
                   const Value& now, const auto& write) {
     out.key(name);
-    if (fate == Fate::changed && before == now) {
+    if (kind == ChangeKind::changed && before == now) {
         out.text("=");
         return;
     }
     out.object();
-    if (fate == Fate::created) write(out.key("+"), now);
-    if (fate == Fate::removed) write(out.key("-"), before);
-    if (fate == Fate::changed) {
+    if (kind == ChangeKind::created) write(out.key("+"), now);
+    if (kind == ChangeKind::removed) write(out.key("-"), before);
+    if (kind == ChangeKind::changed) {
         write(out.key("*").object().key("from"), before);
         write(out.key("to"), now);
         out.end_object();
@@ -69,16 +69,16 @@ void write_state_difference(JsonOut& out, const ledger::JournaledState& state,
     for (const auto& [address, slots] : changed) {
         const auto [old, now] = accounts_of(address);
         if (is_nobody(old) && is_nobody(now)) continue;
-        const Fate fate = is_nobody(old)   ? Fate::created
-                          : is_nobody(now) ? Fate::removed
-                                           : Fate::changed;
+        const ChangeKind kind = is_nobody(old)   ? ChangeKind::created
+                                : is_nobody(now) ? ChangeKind::removed
+                                                 : ChangeKind::changed;
         out.key(to_hex0x(address.view())).object();
-        write_change(out, "balance", fate, old.balance, now.balance, write_number);
-        write_change(out, "code", fate, old.code_hash, now.code_hash, write_code);
-        write_change(out, "nonce", fate, U256(old.nonce), U256(now.nonce), write_number);
+        write_change(out, "balance", kind, old.balance, now.balance, write_number);
+        write_change(out, "code", kind, old.code_hash, now.code_hash, write_code);
+        write_change(out, "nonce", kind, U256(old.nonce), U256(now.nonce), write_number);
         out.key("storage").object();
         for (const auto& [key, values] : slots)
-            write_change(out, to_hex0x(key.view()), fate, values.first, values.second, write_word);
+            write_change(out, to_hex0x(key.view()), kind, values.first, values.second, write_word);
         out.end_object().end_object();
         if (out.size() > trace_bytes_max) break;
     }

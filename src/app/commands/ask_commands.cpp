@@ -66,18 +66,18 @@ Result<ExitCode> transaction(const AskArguments& options) {
         return refuse_option(options.transaction +
                              " is not the hash of a transaction: use 0x and 64 hexadecimal digits");
     const auto client = connect_to(endpoints_of(options.connection));
-    const auto fate = TRY(client->call("holdfast_transactionFate", {to_hex0x(hash->view())}));
-    const std::string status = field_text(fate, "/status");
-    const bool is_final = field_text(fate, "/final") == "true";
+    const auto reported = TRY(client->call("holdfast_transactionFate", {to_hex0x(hash->view())}));
+    const std::string status = field_text(reported, "/status");
+    const bool is_final = field_text(reported, "/final") == "true";
     if (options.json) {
-        print_json(fate);
-    } else if (const std::string block = field_text(fate, "/blockNumber"); !block.empty()) {
+        print_json(reported);
+    } else if (const std::string block = field_text(reported, "/blockNumber"); !block.empty()) {
         fmt::print("{} in block {}{}\n", status, U256::parse(block).value_or(U256{}).to_decimal(),
                    is_final ? ", final" : "; not final yet, so it can still be reverted");
     } else if (status == "pending") {
         fmt::print("pending: accepted, but not in a block yet\n");
     } else if (status == "dropped") {
-        fmt::print("dropped: {}\n", field_text(fate, "/reason"));
+        fmt::print("dropped: {}\n", field_text(reported, "/reason"));
     } else {
         fmt::print("unknown to {}: it was never sent there, or the node has forgotten it\n",
                    client->url());

@@ -55,13 +55,13 @@ Result<OpenBundles> open_bundles_at(LinkedNode& node) {
     const auto parts = TRY(node.reports(names));
     OpenBundles open;
     for (size_t i = 0; i < names.size(); ++i) {
-        const ledger::FateRecord& record = parts[i].newest.record;
+        const ledger::StatusRecord& record = parts[i].newest.record;
         const chain::Bundle* bundle =
             moves && moves->contains(names[i]) ? &moves->at(names[i]) : nullptr;
         const bool has_all_reports =
             bundle != nullptr &&
             (bundle->coordinator() != node.ledger() || ledger::have_all_reported(record, *bundle));
-        if (ledger::is_over(record.fate) && record.awaited == 0 && has_all_reports)
+        if (ledger::is_over(record.status) && record.awaited == 0 && has_all_reports)
             ++open.done;
         else
             open.unfinished.insert(names[i]);

@@ -161,7 +161,7 @@ Result<ExitCode> move_home(const LinkArguments& options) {
     if (!rest.is_zero()) moves.push_back(move);
     const auto done = TRY(run_bundle(*from, **to, std::move(moves),
                                      {.key = key, .within_s = 600, .wait_ms = options.wait_ms}));
-    if (done.here != chain::Fate::committed) {
+    if (done.here != chain::BundleStatus::committed) {
         fmt::print(stderr, "holdfast: not complete yet, {}: holdfast link show {}\n",
                    done.waits_for, to_hex0x(done.bundle.view()));
         return ExitCode::failed;

@@ -48,12 +48,12 @@ Result<ExitCode> transfer_elsewhere(const TransferArguments& options, const FarA
                                        {"here", to_string(receipt.here)},
                                        {"there", to_string(receipt.there)},
                                        {"waitsFor", receipt.waits_for}});
-    else if (receipt.here == chain::Fate::committed)
+    else if (receipt.here == chain::BundleStatus::committed)
         fmt::print("{} is complete and final{}\n", name,
-                   receipt.there == chain::Fate::committed
+                   receipt.there == chain::BundleStatus::committed
                        ? ""
                        : fmt::format(": {} has not confirmed it yet", to.ledger));
-    else if (receipt.here == chain::Fate::aborted)
+    else if (receipt.here == chain::BundleStatus::aborted)
         fmt::print("{} was aborted: the money is back\n", name);
     else
         fmt::print(
@@ -62,7 +62,7 @@ Result<ExitCode> transfer_elsewhere(const TransferArguments& options, const FarA
             "{}\n",
             name, to.ledger, receipt.waits_for.empty() ? "" : ": ", receipt.waits_for,
             receipt.within_s, name);
-    const bool is_well = options.is_carried || receipt.here == chain::Fate::committed;
+    const bool is_well = options.is_carried || receipt.here == chain::BundleStatus::committed;
     return is_well ? ExitCode::ok : ExitCode::failed;
 }
 

@@ -28,12 +28,12 @@ Status call_links(LinkedNode& node, const crypto::AccountKey& key, Bytes data) {
     return {};
 }
 
-/// Waits until a certified block has this fate, so that other ledgers can check it.
-Result<links::Report> proven(LinkedNode& node, const Hash32& bundle, chain::Fate fate) {
+/// Waits until a certified block has this status, so that other ledgers can check it.
+Result<links::Report> proven(LinkedNode& node, const Hash32& bundle, chain::BundleStatus status) {
     const auto end = RunLog::Clock::now() + std::chrono::milliseconds(step_patience_ms);
     for (; RunLog::Clock::now() < end; std::this_thread::sleep_for(proof_pause)) {
         auto reports = TRY(node.reports({bundle}));
-        if (reports.at(0).part.record.fate == fate) return reports[0];
+        if (reports.at(0).part.record.status == status) return reports[0];
     }
     return fail(errc::lab_failed, fmt::format("ledger {} does not certify its step", node.name()));
 }
@@ -103,10 +103,10 @@ class PaymentPlot final : public Plot {
         TRY(call_links(other, bob_, ledger::encode_agree(bundle.name())));
         TRY(call_links(deciding, alice_, ledger::encode_begin(bundle)));
         is_begun_ = true;
-        const auto begun = TRY(proven(deciding, bundle.name(), chain::Fate::preparing));
+        const auto begun = TRY(proven(deciding, bundle.name(), chain::BundleStatus::preparing));
         report_state("sent", 0);
         TRY(call_links(other, carrier_, ledger::encode_prepare(bundle, begun.statement)));
-        TRY(proven(other, bundle.name(), chain::Fate::held));
+        TRY(proven(other, bundle.name(), chain::BundleStatus::held));
         report_state("held", 1);
         return {};
     }
@@ -121,9 +121,9 @@ class PaymentPlot final : public Plot {
         relayer.relay_only(bundle);
         while (log_.wait_turn(payment_pause)) {
             relayer.relay(time_now());
-            const chain::Fate fate = relayer.fate_at(bundle.moves.back().from_ledger);
-            if (!ledger::is_over(fate)) continue;
-            return report_state(fate == chain::Fate::committed ? "paid" : "returned", 1);
+            const chain::BundleStatus status = relayer.status_at(bundle.moves.back().from_ledger);
+            if (!ledger::is_over(status)) continue;
+            return report_state(status == chain::BundleStatus::committed ? "paid" : "returned", 1);
         }
     }
 

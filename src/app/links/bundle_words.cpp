@@ -11,7 +11,7 @@ namespace holdfast::app {
 namespace {
 
 namespace json = boost::json;
-using chain::Fate;
+using chain::BundleStatus;
 
 std::string name_of(const Hash32& ledger, const LedgerNames& names) {
     const auto place = names.find(ledger);
@@ -32,17 +32,17 @@ std::string bundle_state(const chain::Bundle& bundle, const BundleParts& parts,
     const auto decides = parts.find(bundle.coordinator());
     const std::string who = name_of(bundle.coordinator(), names);
     if (decides == parts.end()) return fmt::format("{}, which decides, does not answer", who);
-    switch (decides->second.record.fate) {
-        case Fate::committed:
+    switch (decides->second.record.status) {
+        case BundleStatus::committed:
             return "done: it happens on all of its ledgers";
-        case Fate::aborted:
+        case BundleStatus::aborted:
             return "undone: whatever was held is given back";
-        case Fate::preparing:
+        case BundleStatus::preparing:
             return fmt::format("{} waits for the others, until {} at the longest", who,
                                utc_text(bundle.deadline * 1000));
-        case Fate::unknown:
-        case Fate::held:
-        case Fate::refused:
+        case BundleStatus::unknown:
+        case BundleStatus::held:
+        case BundleStatus::refused:
             break;
     }
     return fmt::format("{} has not begun it, or has forgotten it", who);
@@ -59,7 +59,7 @@ std::string bundle_text(const chain::Bundle& bundle, const BundleParts& parts,
                             crypto::with_checksum(move.to), name_of(move.to_ledger, names));
     text += '\n';
     for (const auto& [ledger, part] : parts)
-        text += fmt::format("{:<16} {}\n", name_of(ledger, names), to_string(part.record.fate));
+        text += fmt::format("{:<16} {}\n", name_of(ledger, names), to_string(part.record.status));
     const auto steps = ledger::next_steps(bundle, parts);
     for (const ledger::LinkStep& step : steps)
         text += fmt::format("next: {}\n", step_text(step, names));
@@ -80,7 +80,7 @@ json::object bundle_json(const chain::Bundle& bundle, const BundleParts& parts,
     for (const auto& [ledger, part] : parts)
         ledgers.push_back(json::object{{"name", name_of(ledger, names)},
                                        {"ledger", to_hex0x(ledger.view())},
-                                       {"fate", to_string(part.record.fate)}});
+                                       {"fate", to_string(part.record.status)}});
     for (const ledger::LinkStep& step : ledger::next_steps(bundle, parts))
         next.push_back(json::string(step_text(step, names)));
     return {{"name", to_hex0x(bundle.name().view())},

@@ -88,7 +88,7 @@ Result<FarReceipt> run_bundle(LinkedNode& here, LinkedNode& there, std::vector<c
                  .wait_ms = how.wait_ms}));
 
     FarReceipt receipt{.bundle = bundle.name(),
-                       .here = chain::Fate::preparing,
+                       .here = chain::BundleStatus::preparing,
                        .waits_for = {},
                        .within_s = within_s};
     if (how.is_carried) return receipt;
@@ -100,10 +100,10 @@ Result<FarReceipt> run_bundle(LinkedNode& here, LinkedNode& there, std::vector<c
     do {
         const links::Relayer::Round round = relayer.relay(time_now());
         receipt.waits_for = round.problems.empty() ? "" : problem_text(round.problems.front());
-        receipt.here = relayer.fate_at(here.ledger());
-        receipt.there = relayer.fate_at(there.ledger());
-        const bool is_over =
-            receipt.here == chain::Fate::aborted || receipt.there == chain::Fate::committed;
+        receipt.here = relayer.status_at(here.ledger());
+        receipt.there = relayer.status_at(there.ledger());
+        const bool is_over = receipt.here == chain::BundleStatus::aborted ||
+                             receipt.there == chain::BundleStatus::committed;
         if (is_over) break;
         std::this_thread::sleep_for(look_again);
     } while (std::chrono::steady_clock::now() < end);

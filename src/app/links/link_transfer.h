@@ -33,10 +33,11 @@ struct FarTransfer {
 /// Of what happened.
 struct FarReceipt {
     Hash32 bundle;
-    chain::Fate here = chain::Fate::unknown;   ///< the decision
-    chain::Fate there = chain::Fate::unknown;  ///< whether the other ledger has followed it yet
-    std::string waits_for;                     ///< if it is not over: why, as far as that is known
-    uint64_t within_s = 0;                     ///< from its beginning to its deadline
+    chain::BundleStatus here = chain::BundleStatus::unknown;  ///< the decision
+    chain::BundleStatus there =
+        chain::BundleStatus::unknown;  ///< whether the other ledger has followed it yet
+    std::string waits_for;             ///< if it is not over: why, as far as that is known
+    uint64_t within_s = 0;             ///< from its beginning to its deadline
 };
 /// Begins it, and carries its proofs until it is over or `wait_ms` have passed. Errors: rpc.*,
 /// links.*.

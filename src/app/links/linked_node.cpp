@@ -37,10 +37,11 @@ U256 amount_at(const json::value& answer, const char* path) {
     return U256::parse(text_at(answer, path)).value_or(U256{});
 }
 
-chain::Fate fate_from(std::string_view name) {
-    for (uint8_t one = 0; one <= static_cast<uint8_t>(chain::Fate::aborted); ++one)
-        if (to_string(static_cast<chain::Fate>(one)) == name) return static_cast<chain::Fate>(one);
-    return chain::Fate::unknown;
+chain::BundleStatus status_from(std::string_view name) {
+    for (uint8_t one = 0; one <= static_cast<uint8_t>(chain::BundleStatus::aborted); ++one)
+        if (to_string(static_cast<chain::BundleStatus>(one)) == name)
+            return static_cast<chain::BundleStatus>(one);
+    return chain::BundleStatus::unknown;
 }
 
 /// Only a ledger with proof of work reports it separately.
@@ -51,7 +52,7 @@ const json::object* newest_of(const json::value& answer) {
 
 ledger::BundlePart part_at(const json::value& answer) {
     const json::value* kept = field_at(answer, "/kept");
-    return {.record = {.fate = fate_from(text_at(answer, "/fate")),
+    return {.record = {.status = status_from(text_at(answer, "/fate")),
                        .reporters = number_at(answer, "/heard"),
                        .awaited = number_at(answer, "/awaited"),
                        .is_kept = kept != nullptr && *kept == true,

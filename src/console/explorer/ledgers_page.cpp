@@ -48,7 +48,7 @@ std::string bundles_panel(const Context& context, const Names& names) {
         const auto bundle = bundle_of(context, open);
         lines += row_of(
             names.translate("explorer.block.number", {names.block(open.record.since)}),
-            fmt::format("<b>{}</b>{}<p>{}</p>", names.fate(open.record.fate),
+            fmt::format("<b>{}</b>{}<p>{}</p>", names.status(open.record.status),
                         bundle ? names.moves(*bundle) : "", soft(hex_code(open.name.view()))));
     }
     const auto link = [&](std::string_view key, uint64_t from) {

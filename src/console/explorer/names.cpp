@@ -56,19 +56,19 @@ std::string chosen(std::string_view raw, size_t bytes_max) {
     return fmt::format(R"(<span class="chosen">{}</span>)", user_text(raw, bytes_max));
 }
 
-std::string_view fate_words(chain::Fate fate) {
-    switch (fate) {
-        case chain::Fate::held:
+std::string_view status_text_key(chain::BundleStatus status) {
+    switch (status) {
+        case chain::BundleStatus::held:
             return "explorer.fate.held";
-        case chain::Fate::refused:
+        case chain::BundleStatus::refused:
             return "explorer.fate.refused";
-        case chain::Fate::committed:
+        case chain::BundleStatus::committed:
             return "explorer.fate.committed";
-        case chain::Fate::aborted:
+        case chain::BundleStatus::aborted:
             return "explorer.fate.aborted";
-        case chain::Fate::preparing:
+        case chain::BundleStatus::preparing:
             return "explorer.fate.preparing";
-        case chain::Fate::unknown:
+        case chain::BundleStatus::unknown:
             break;
     }
     return "explorer.fate.unknown";
@@ -167,8 +167,8 @@ std::string Names::ledger_name(const Hash32& ledger) const {
                      {fmt::format(R"(<code title="{}">{}</code>)", whole, shortened(whole))});
 }
 
-std::string Names::fate(chain::Fate fate) const {
-    return translate(fate_words(fate));
+std::string Names::status(chain::BundleStatus status) const {
+    return translate(status_text_key(status));
 }
 
 std::string Names::moves(const chain::Bundle& bundle) const {

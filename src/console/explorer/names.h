@@ -43,8 +43,8 @@ class Names : public Html {
     std::string amount(const Address& token, const U256& amount, bool is_item);
     /// "This ledger", or the hash of another one.
     [[nodiscard]] std::string ledger_name(const Hash32& ledger) const;
-    [[nodiscard]] std::string fate(chain::Fate fate) const;
-    /// The payments that a bundle proposes, as a list. Show its fate next to them.
+    [[nodiscard]] std::string status(chain::BundleStatus status) const;
+    /// The payments that a bundle proposes, as a list. Show its status next to them.
     [[nodiscard]] std::string moves(const chain::Bundle& bundle) const;
 
     std::optional<solidity::Decoded> call(const Address& contract, ByteView data);

@@ -57,14 +57,15 @@ std::string request_rows(Names& names, const chain::RecoveredTransaction& recove
 
 /// Any account can propose any payments, if only to refuse them. A bundle that was cleared has no
 /// slot, but this transaction may have decided it.
-chain::Fate fate_of(const ledger::Reader& reader, const chain::Receipt& receipt,
-                    const Hash32& bundle) {
-    const chain::Fate now =
-        ledger::decode_fate(ledger::links_slots(reader)(ledger::fate_slot(bundle))).fate;
-    if (now != chain::Fate::unknown) return now;
-    for (const chain::Fate end :
-         {chain::Fate::refused, chain::Fate::aborted, chain::Fate::committed}) {
-        const std::vector topics{ledger::abi::topic(ledger::bundle_fate_event), bundle,
+chain::BundleStatus status_of(const ledger::Reader& reader, const chain::Receipt& receipt,
+                              const Hash32& bundle) {
+    const chain::BundleStatus now =
+        ledger::decode_status(ledger::links_slots(reader)(ledger::status_slot(bundle))).status;
+    if (now != chain::BundleStatus::unknown) return now;
+    for (const chain::BundleStatus end :
+         {chain::BundleStatus::refused, chain::BundleStatus::aborted,
+          chain::BundleStatus::committed}) {
+        const std::vector topics{ledger::abi::topic(ledger::bundle_status_event), bundle,
                                  ledger::abi::word_of(static_cast<uint64_t>(end))};
         for (const chain::Log& log : receipt.logs)
             if (log.address == ledger::links_address() && log.topics == topics) return end;
@@ -85,9 +86,10 @@ std::string result_rows(const Context& context, Names& names,
             transfers += "<li>" + transfer_text(names, *transfer) + "</li>";
         if (log.address != ledger::links_address()) continue;
         if (const auto bundle = ledger::bundle_in(log.data); bundle && ++count <= transfers_max)
-            all += names.row("explorer.bundle",
-                             "<b>" + names.fate(fate_of(context.reader, receipt, bundle->name())) +
-                                 "</b>" + names.moves(*bundle));
+            all +=
+                names.row("explorer.bundle",
+                          "<b>" + names.status(status_of(context.reader, receipt, bundle->name())) +
+                              "</b>" + names.moves(*bundle));
     }
     if (count > transfers_max)
         transfers +=

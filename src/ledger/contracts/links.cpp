@@ -14,18 +14,18 @@ constexpr std::string_view admitted_event = "LedgerAdmitted(bytes32,uint64,uint2
 constexpr std::string_view not_here = "another ledger's part";
 constexpr uint64_t deadline_seconds_max = 30 * 86'400;
 
-bool is_settled(chain::Fate fate) {
-    return fate == chain::Fate::committed || fate == chain::Fate::aborted;
+bool is_settled(chain::BundleStatus status) {
+    return status == chain::BundleStatus::committed || status == chain::BundleStatus::aborted;
 }
 
-bool has_failed(chain::Fate fate) {
-    return fate == chain::Fate::refused || fate == chain::Fate::aborted;
+bool has_failed(chain::BundleStatus status) {
+    return status == chain::BundleStatus::refused || status == chain::BundleStatus::aborted;
 }
 
 }  // namespace
 
 using chain::Bundle;
-using chain::Fate;
+using chain::BundleStatus;
 using links::argument_bytes_max;
 using links::malformed;
 
@@ -37,7 +37,7 @@ Reason Links::look_up(ByteView bundle, Case& found) {
         std::ranges::find(participants, here_) == participants.end())
         return "this ledger has no part in it";
     const Hash32 name = decoded->name();
-    found = {.bundle = std::move(*decoded), .name = name, .record = store_.fate(name)};
+    found = {.bundle = std::move(*decoded), .name = name, .record = store_.status(name)};
     return std::nullopt;
 }
 
@@ -84,13 +84,13 @@ Reason Links::hold(Case& it) {
     return accounts_.hold(it.bundle, it.record.is_late);
 }
 
-void Links::put(Case& it, FateRecord next) {
+void Links::put(Case& it, StatusRecord next) {
     next.is_late = it.record.is_late;  // until the bundle is forgotten
     next.counting = it.record.counting;
-    store_.put_fate(it.name, next);
-    if (next.fate != it.record.fate)
-        store_.storage().emit(bundle_fate_event, it.name,
-                              abi::word_of(static_cast<uint64_t>(next.fate)), {});
+    store_.put_status(it.name, next);
+    if (next.status != it.record.status)
+        store_.storage().emit(bundle_status_event, it.name,
+                              abi::word_of(static_cast<uint64_t>(next.status)), {});
     it.record = next;
 }
 
@@ -109,9 +109,10 @@ bool Links::proves_new_home(const Bundle& bundle, const chain::Move& move) {
 }
 
 // Ends what was held, and the consent of its accounts.
-void Links::decide(Case& it, Fate fate) {
-    const bool is_committed = fate == Fate::committed;
-    const bool was_held = it.record.fate == Fate::preparing || it.record.fate == Fate::held;
+void Links::decide(Case& it, BundleStatus status) {
+    const bool is_committed = status == BundleStatus::committed;
+    const bool was_held =
+        it.record.status == BundleStatus::preparing || it.record.status == BundleStatus::held;
     if (!is_committed) it.record.counting = 0;
     const uint64_t counting = it.record.counting;
     if (was_held)
@@ -122,16 +123,16 @@ void Links::decide(Case& it, Fate fate) {
             if (!accounts_.has_own_source(it.bundle, move, counting) &&
                 proves_new_home(it.bundle, move))
                 record_move(store_, rules_, move);
-    const FateRecord next{.fate = fate,
-                          .awaited = rules_.set.asks_each_source()
-                                         ? sources_of(it.bundle, here_, is_committed, counting)
-                                         : 0};
+    const StatusRecord next{.status = status,
+                            .awaited = rules_.set.asks_each_source()
+                                           ? sources_of(it.bundle, here_, is_committed, counting)
+                                           : 0};
     notify_consenting(it, next.visible_state());
-    if (it.record.fate == Fate::unknown) log_moves(it);
+    if (it.record.status == BundleStatus::unknown) log_moves(it);
     put(it, next);
 }
 
-void Links::notify_consenting(const Case& it, Fate fate) {
+void Links::notify_consenting(const Case& it, BundleStatus status) {
     for (const chain::Move& move : it.bundle.moves) {
         if (move.from_ledger != here_) continue;
         const Consent consent = store_.consent(it.name, move.from);
@@ -141,12 +142,13 @@ void Links::notify_consenting(const Case& it, Fate fate) {
         const bool asks = std::ranges::any_of(it.bundle.moves, [&](const chain::Move& one) {
             return one.from_ledger == here_ && one.from == move.from && one.amount.is_zero();
         });
-        const bool waits = rules_.set.ends_consents() && has_failed(fate) &&
+        const bool waits = rules_.set.ends_consents() && has_failed(status) &&
                            is_own_code(store_.host().code(move.from));
         const bool is_notified = (asks || waits) && consent == Consent::given;
-        if (is_notified && fate == Fate::held) continue;  // another ledger has not paid yet
+        if (is_notified && status == BundleStatus::held)
+            continue;  // another ledger has not paid yet
         store_.put_consent(it.name, move.from,
-                           is_notified ? static_cast<Consent>(fate) : Consent::none);
+                           is_notified ? static_cast<Consent>(status) : Consent::none);
     }
 }
 
@@ -187,7 +189,7 @@ Reason Links::on_agree(abi::Decoder& in) {
     const Hash32 bundle = in.hash();
     if (!in.done()) return malformed;
     const bool is_over = store_.consent(bundle, caller_) > Consent::given;
-    if (is_over || store_.fate(bundle).fate != Fate::unknown) return "too late";
+    if (is_over || store_.status(bundle).status != BundleStatus::unknown) return "too late";
     store_.put_consent(bundle, caller_, Consent::given);
     return std::nullopt;
 }
@@ -205,8 +207,8 @@ Reason Links::on_claim(abi::Decoder& in) {
 // A consent that outlives the bundle's end was for no move of it.
 Reason Links::retract(const Hash32& bundle) {
     if (store_.consent(bundle, caller_) != Consent::given) return std::nullopt;
-    const Fate fate = store_.fate(bundle).visible_state();
-    if (fate == Fate::preparing || fate == Fate::held) return "too late";
+    const BundleStatus status = store_.status(bundle).visible_state();
+    if (status == BundleStatus::preparing || status == BundleStatus::held) return "too late";
     store_.put_consent(bundle, caller_, Consent::refused);
     return std::nullopt;
 }
@@ -231,11 +233,11 @@ Reason Links::on_refuse(abi::Decoder& in) {
 Reason Links::refuse(ByteView bundle) {
     Case it;
     if (const Reason why = look_up(bundle, it)) return why;
-    if (it.record.fate == Fate::refused) return std::nullopt;
-    if (is_coordinator(it) || it.record.fate != Fate::unknown) return "too late";
+    if (it.record.status == BundleStatus::refused) return std::nullopt;
+    if (is_coordinator(it) || it.record.status != BundleStatus::unknown) return "too late";
     if (!takes_from_caller(it.bundle)) return "it takes nothing from the caller";
     if (now() < it.bundle.deadline)
-        decide(it, Fate::refused);
+        decide(it, BundleStatus::refused);
     else if (store_.consent(it.name, caller_) == Consent::given)  // it can no longer be held
         store_.put_consent(it.name, caller_, Consent::refused);
     return std::nullopt;
@@ -245,7 +247,7 @@ Reason Links::on_begin(abi::Decoder& in) {
     Case it;
     if (const Reason why = read_case(in, it)) return why;
     if (!is_coordinator(it)) return not_here;
-    if (it.record.fate != Fate::unknown) return std::nullopt;
+    if (it.record.status != BundleStatus::unknown) return std::nullopt;
     if (it.bundle.deadline <= now()) return "the deadline has passed";
     if (it.bundle.deadline - now() > deadline_seconds_max) return "the deadline is too far away";
     const auto participants = it.bundle.participants();
@@ -253,8 +255,8 @@ Reason Links::on_begin(abi::Decoder& in) {
         if (!store_.link(ledger)) return "a ledger of it is not known here";
     if (const Reason why = hold(it)) return why;
     log_moves(it);
-    put(it, {.fate = Fate::preparing});
-    if (participants.empty()) decide(it, Fate::committed);
+    put(it, {.status = BundleStatus::preparing});
+    if (participants.empty()) decide(it, BundleStatus::committed);
     return std::nullopt;
 }
 
@@ -273,18 +275,19 @@ Reason Links::on_prepare(abi::Decoder& in) {
     ByteView proof;
     if (const Reason why = read_case(in, it, proof)) return why;
     if (is_coordinator(it)) return not_here;
-    if (it.record.fate != Fate::unknown) return std::nullopt;
+    if (it.record.status != BundleStatus::unknown) return std::nullopt;
     if (now() >= it.bundle.deadline) return "the deadline has passed";
     if (!knows_sources(it.bundle)) return "a ledger of it is not known here";
-    ForeignFate peer;
-    if (const Reason why = read_fate(store_, rules_, it.bundle.coordinator(), it.name, proof, peer))
+    ForeignStatus peer;
+    if (const Reason why =
+            read_status(store_, rules_, it.bundle.coordinator(), it.name, proof, peer))
         return why;
-    if (peer.fate != Fate::preparing) return "its coordinator does not wait for it";
+    if (peer.status != BundleStatus::preparing) return "its coordinator does not wait for it";
     if (const Reason why = hold(it)) return why;
     if (it.record.is_late)
         if (const Reason why = accounts_.check_third_party_credits(it.bundle)) return why;
     log_moves(it);
-    put(it, {.fate = Fate::held});
+    put(it, {.status = BundleStatus::held});
     return std::nullopt;
 }
 
@@ -294,30 +297,33 @@ Reason Links::on_vote(abi::Decoder& in) {
     Hash32 participant;
     if (const Reason why = read_case(in, it, proof, &participant)) return why;
     if (!is_coordinator(it)) return not_here;
-    if (is_settled(it.record.fate)) return std::nullopt;
-    if (it.record.fate != Fate::preparing) return "it was not begun";
+    if (is_settled(it.record.status)) return std::nullopt;
+    if (it.record.status != BundleStatus::preparing) return "it was not begun";
     const uint64_t bit = participant_bit(it.bundle, participant);
     if (bit == 0) return "that ledger has no part in it";
-    ForeignFate peer;
-    if (const Reason why = read_fate(store_, rules_, participant, it.name, proof, peer)) return why;
-    if (has_failed(peer.fate)) {
-        decide(it, Fate::aborted);
+    ForeignStatus peer;
+    if (const Reason why = read_status(store_, rules_, participant, it.name, proof, peer))
+        return why;
+    if (has_failed(peer.status)) {
+        decide(it, BundleStatus::aborted);
         return std::nullopt;
     }
     // If it has committed, this ledger had decided so, in blocks that are lost.
-    const bool has_committed = peer.fate == Fate::committed && rules_.set.asks_each_source();
-    if (peer.fate != Fate::held && !has_committed) return "that ledger has not prepared it";
+    const bool has_committed =
+        peer.status == BundleStatus::committed && rules_.set.asks_each_source();
+    if (peer.status != BundleStatus::held && !has_committed)
+        return "that ledger has not prepared it";
     // That decision can be older than a vote for rules 8. Then the participant has not counted.
     const bool counts =
         has_committed ? (peer.counting & bit) != 0 : peer.rules.credits_only_commits();
     if (rules_.set.credits_only_commits() && counts) it.record.counting |= bit;
     const uint64_t reporters = it.record.reporters | bit;
     if (reporters + 1 != uint64_t{1} << it.bundle.participants().size()) {
-        put(it, {.fate = Fate::preparing, .reporters = reporters});
+        put(it, {.status = BundleStatus::preparing, .reporters = reporters});
         return std::nullopt;
     }
     const bool can_pay = !it.record.is_late || accounts_.reserve(it.bundle);
-    decide(it, can_pay ? Fate::committed : Fate::aborted);
+    decide(it, can_pay ? BundleStatus::committed : BundleStatus::aborted);
     return std::nullopt;
 }
 
@@ -325,11 +331,11 @@ Reason Links::on_cancel(abi::Decoder& in) {
     Case it;
     if (const Reason why = read_case(in, it)) return why;
     if (!is_coordinator(it)) return not_here;
-    if (it.record.fate == Fate::aborted) return std::nullopt;
-    if (it.record.fate != Fate::preparing) return "it does not wait for anything";
+    if (it.record.status == BundleStatus::aborted) return std::nullopt;
+    if (it.record.status != BundleStatus::preparing) return "it does not wait for anything";
     if (now() < it.bundle.deadline && !takes_from_caller(it.bundle))
         return "the deadline has not come, and it takes nothing from the caller";
-    decide(it, Fate::aborted);
+    decide(it, BundleStatus::aborted);
     return std::nullopt;
 }
 
@@ -353,19 +359,21 @@ Reason Links::on_finish(abi::Decoder& in) {
     ByteView proof;
     if (const Reason why = read_case(in, it, proof)) return why;
     if (is_coordinator(it)) return not_here;
-    if (is_settled(it.record.fate) || it.record.fate == Fate::refused) return std::nullopt;
-    const bool is_unknown = it.record.fate == Fate::unknown;
+    if (is_settled(it.record.status) || it.record.status == BundleStatus::refused)
+        return std::nullopt;
+    const bool is_unknown = it.record.status == BundleStatus::unknown;
     const bool is_late = now() >= it.bundle.deadline;
     if (is_unknown && is_late && may_be_over(it.bundle.deadline)) return std::nullopt;
-    ForeignFate peer;
-    if (const Reason why = read_fate(store_, rules_, it.bundle.coordinator(), it.name, proof, peer))
+    ForeignStatus peer;
+    if (const Reason why =
+            read_status(store_, rules_, it.bundle.coordinator(), it.name, proof, peer))
         return why;
     if (store_.storage().out_of_gas()) return std::nullopt;
-    const bool is_lost =
-        peer.fate == Fate::unknown && peer.time >= it.bundle.deadline + loss_is_certain_after;
-    if (!is_settled(peer.fate) && (is_unknown || !is_lost)) return "it is not decided";
-    if (is_unknown && is_late && peer.fate == Fate::aborted) return std::nullopt;
-    if (is_unknown && peer.fate == Fate::committed) {
+    const bool is_lost = peer.status == BundleStatus::unknown &&
+                         peer.time >= it.bundle.deadline + loss_is_certain_after;
+    if (!is_settled(peer.status) && (is_unknown || !is_lost)) return "it is not decided";
+    if (is_unknown && is_late && peer.status == BundleStatus::aborted) return std::nullopt;
+    if (is_unknown && peer.status == BundleStatus::committed) {
         // This ledger had held it, or the coordinator could not have committed: those blocks are
         // lost. After the deadline, it takes no more money, even if the owner had agreed.
         const bool takes = std::ranges::any_of(
@@ -374,10 +382,11 @@ Reason Links::on_finish(abi::Decoder& in) {
         if (const Reason why = hold(it)) return why;
         void_releases(it.bundle);
         log_moves(it);
-        it.record.fate = Fate::held;
+        it.record.status = BundleStatus::held;
     }
     if (rules_.set.counts_link_totals()) it.record.counting = believed(it.bundle, peer.counting);
-    decide(it, peer.fate == Fate::committed ? Fate::committed : Fate::aborted);
+    decide(it, peer.status == BundleStatus::committed ? BundleStatus::committed
+                                                      : BundleStatus::aborted);
     return std::nullopt;
 }
 
@@ -387,54 +396,57 @@ Reason Links::on_acknowledge(abi::Decoder& in) {
     Hash32 participant;
     if (const Reason why = read_case(in, it, proof, &participant)) return why;
     if (!is_coordinator(it) && !rules_.set.asks_each_source()) return not_here;
-    const bool is_over = is_settled(it.record.fate) || it.record.fate == Fate::refused;
+    const bool is_over = is_settled(it.record.status) || it.record.status == BundleStatus::refused;
     // This ledger is the coordinator, but does not know the bundle: it has forgotten it, or lost
     // it.
     const bool is_lost = rules_.set.asks_each_source() && is_coordinator(it) &&
-                         it.record.fate == Fate::unknown && now() >= it.bundle.deadline;
+                         it.record.status == BundleStatus::unknown && now() >= it.bundle.deadline;
     if (is_lost && may_be_over(it.bundle.deadline)) return std::nullopt;
     if (!is_over && !is_lost) return "it is not decided";
     const uint64_t bit = participant_bit(it.bundle, participant);
     if (bit == 0) return "that ledger has no part in it";
-    ForeignFate peer;
-    if (const Reason why = read_fate(store_, rules_, participant, it.name, proof, peer)) return why;
-    const bool is_gone = peer.fate == Fate::unknown && peer.time >= it.bundle.deadline;
-    if (!is_gone && !is_settled(peer.fate) && peer.fate != Fate::refused)
+    ForeignStatus peer;
+    if (const Reason why = read_status(store_, rules_, participant, it.name, proof, peer))
+        return why;
+    const bool is_gone = peer.status == BundleStatus::unknown && peer.time >= it.bundle.deadline;
+    if (!is_gone && !is_settled(peer.status) && peer.status != BundleStatus::refused)
         return "that ledger has not finished it";
-    if (is_lost && peer.fate != Fate::committed) return "it is not decided";
+    if (is_lost && peer.status != BundleStatus::committed) return "it is not decided";
     if (is_lost) void_releases(it.bundle);
-    if (is_lost) decide(it, Fate::aborted);
+    if (is_lost) decide(it, BundleStatus::aborted);
     return record_statement(it, participant, bit, peer);
 }
 
 // If the coordinator and a participant have ended differently, one of them has lost blocks. Then
 // the participant's end counts: what it paid arrives, and what it never credits returns.
 Reason Links::record_statement(Case& it, const Hash32& participant, uint64_t bit,
-                               const ForeignFate& peer) {
-    const bool decides = is_coordinator(it), is_committed = it.record.fate == Fate::committed;
+                               const ForeignStatus& peer) {
+    const bool decides = is_coordinator(it),
+               is_committed = it.record.status == BundleStatus::committed;
     const bool is_awaited = (it.record.awaited & bit) != 0;
     const bool is_new = decides ? (it.record.reporters & bit) == 0 : is_awaited;
-    FateRecord next = it.record;
+    StatusRecord next = it.record;
     if (decides) next.reporters |= bit;
     next.awaited &= ~bit;
     const bool is_paid_out = decides && is_committed && (it.record.counting & bit) == 0;
     if (is_new && !is_paid_out && rules_.set.asks_each_source()) {
         if (const Reason why = receive_money(it, participant, peer)) return why;
-        if (decides && is_committed && has_failed(peer.fate))
+        if (decides && is_committed && has_failed(peer.status))
             if (const Reason why = accounts_.take_back(it.bundle, participant)) return why;
         store_.storage().emit(bundle_paid_event, it.name, participant,
-                              abi::Encoder().word(static_cast<uint64_t>(peer.fate)).take());
+                              abi::Encoder().word(static_cast<uint64_t>(peer.status)).take());
     }
-    if (is_awaited && is_committed && peer.fate != Fate::committed) next.is_partial = true;
+    if (is_awaited && is_committed && peer.status != BundleStatus::committed)
+        next.is_partial = true;
     if (is_awaited) notify_consenting(it, next.visible_state());
     put(it, next);
     return std::nullopt;
 }
 
-Reason Links::receive_money(const Case& it, const Hash32& participant, const ForeignFate& peer) {
+Reason Links::receive_money(const Case& it, const Hash32& participant, const ForeignStatus& peer) {
     const bool is_reserved =
-        it.record.fate == Fate::committed && (is_coordinator(it) || !it.record.is_late);
-    if (peer.fate != Fate::committed) {
+        it.record.status == BundleStatus::committed && (is_coordinator(it) || !it.record.is_late);
+    if (peer.status != BundleStatus::committed) {
         if (is_reserved) accounts_.release(it.bundle, participant);
         return std::nullopt;
     }
@@ -451,9 +463,10 @@ Reason Links::receive_money(const Case& it, const Hash32& participant, const For
 Reason Links::on_forget(abi::Decoder& in) {
     Case it;
     if (const Reason why = read_case(in, it)) return why;
-    if (it.record.fate == Fate::unknown) return std::nullopt;
+    if (it.record.status == BundleStatus::unknown) return std::nullopt;
     if (it.record.is_kept) return std::nullopt;
-    if (!is_settled(it.record.fate) && it.record.fate != Fate::refused) return "it is not decided";
+    if (!is_settled(it.record.status) && it.record.status != BundleStatus::refused)
+        return "it is not decided";
     if (now() < it.bundle.deadline) return "the deadline has not come";
     if (it.record.awaited != 0) return "another ledger has not finished what it pays";
     const uint64_t everybody = (uint64_t{1} << it.bundle.participants().size()) - 1;
@@ -462,12 +475,13 @@ Reason Links::on_forget(abi::Decoder& in) {
     // A coordinator that did not wait for this payer can lose its decision, adopt rules 8, and
     // wait.
     const uint64_t counting = rules_.set.credits_only_commits() ? everybody : 0;
-    const bool has_paid = rules_.set.asks_each_source() && it.record.fate == Fate::committed &&
+    const bool has_paid = rules_.set.asks_each_source() &&
+                          it.record.status == BundleStatus::committed &&
                           is_source(it.bundle, here_, counting);
     // After its restart, the coordinator can still commit with the old proof of `held`. Then it
     // needs this statement to take its money back.
     const bool has_released = rules_.set.credits_only_commits() &&
-                              it.record.fate == Fate::aborted && it.record.is_late &&
+                              it.record.status == BundleStatus::aborted && it.record.is_late &&
                               !is_coordinator(it);
     store_.forget(it.name, it.bundle.deadline, has_paid || has_released);
     return std::nullopt;

@@ -3,8 +3,8 @@
 //
 // Another ledger is known by the hash of its genesis. From there on, its certified changes of
 // members are followed, or its proof of work (links_work.h). So a relayer needs no trust. Each
-// bundle has one slot on each of its ledgers, which only moves forward (chain::Fate). So a proof of
-// it stays valid, and can come late or repeatedly.
+// bundle has one slot on each of its ledgers, which only moves forward (chain::BundleStatus). So a
+// proof of it stays valid, and can come late or repeatedly.
 //
 // Money that is on other ledgers is held in this contract's own account, and the contract counts
 // how much a ledger can return. So whatever the members there prove, no more comes out than went
@@ -65,12 +65,12 @@ namespace holdfast::ledger {
 ///   event BundleBegun(bytes32 indexed bundle, address indexed by, bytes moves)
 ///   event BundleFate(bytes32 indexed bundle, uint64 indexed fate)
 ///   event BundlePaid(bytes32 indexed bundle, bytes32 indexed ledger, uint64 fate)
-///                           the money from that ledger has arrived if its fate is committed;
+///                           the money from that ledger has arrived if its status is committed;
 ///                           otherwise it never will
 ///   event Sent(bytes32 indexed asset, address indexed to, address from, uint256 amount)
 /// Repeated steps succeed without an effect, so relayers can be late.
 inline constexpr std::string_view bundle_begun_event = "BundleBegun(bytes32,address,bytes)";
-inline constexpr std::string_view bundle_fate_event = "BundleFate(bytes32,uint64)";
+inline constexpr std::string_view bundle_status_event = "BundleFate(bytes32,uint64)";
 inline constexpr std::string_view bundle_paid_event = "BundlePaid(bytes32,bytes32,uint64)";
 
 Bytes encode_admit(ByteView genesis, const U256& allowance);

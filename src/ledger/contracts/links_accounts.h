@@ -33,7 +33,7 @@ class LinkAccounts {
     /// full, and nothing is reserved.
     bool reserve(const chain::Bundle& bundle);
     /// Completes all moves, except for those with a source of their own (links_sources.h): those
-    /// stay reserved. `counting`, here and below: see FateRecord.
+    /// stay reserved. `counting`, here and below: see StatusRecord.
     void settle(const chain::Bundle& bundle, uint64_t counting);
     void undo(const chain::Bundle& bundle, bool is_late);
     /// Pays out all that comes from `source`, after its own statement. `is_reserved`: it was

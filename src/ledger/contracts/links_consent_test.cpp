@@ -44,11 +44,11 @@ class Consents : public ::testing::Test {
                                                   .cap = {}},
                                                  registry.chain.genesis().chain_id)});
     }
-    chain::Fate answer(const Hash32& name) {
+    chain::BundleStatus answer(const Hash32& name) {
         const auto claimed =
             simulate(registry.chain.reader(), registry.chain.genesis(),
                      registry.chain.ledger().head(), {.to = escrow(), .data = encode_claim(name)});
-        return static_cast<chain::Fate>(claimed->output.back());
+        return static_cast<chain::BundleStatus>(claimed->output.back());
     }
 
     static chain::Move on(const LinkedLedger& ledger, const Address& from, const U256& amount) {
@@ -83,7 +83,7 @@ class Consents : public ::testing::Test {
 TEST_F(Consents, RefuseEndsTheConsentToAnyBundle) {
     for (const chain::Bundle& bundle : unusual_bundles()) {
         as_escrow(encode_refuse(bundle));
-        EXPECT_EQ(answer(bundle.name()), chain::Fate::refused);
+        EXPECT_EQ(answer(bundle.name()), chain::BundleStatus::refused);
     }
 }
 
@@ -91,7 +91,7 @@ TEST_F(Consents, RetractNeedsOnlyTheName) {
     const Hash32 nonsense = crypto::sha256(view_of("no bundle"));
     as_escrow(encode_agree(nonsense));
     as_escrow(encode_retract(nonsense));
-    EXPECT_EQ(answer(nonsense), chain::Fate::refused);
+    EXPECT_EQ(answer(nonsense), chain::BundleStatus::refused);
 
     const chain::Bundle bundle = agreed({price(registry), on(registry, escrow(), {})});
     as_escrow(encode_retract(bundle.name()));
@@ -109,17 +109,17 @@ TEST_F(Consents, WhatIsHeldOrPaidCannotBeRetracted) {
     ASSERT_EQ(bank.call(buyer, encode_begin(bundle)), "");
     ASSERT_EQ(registry.call(buyer, encode_prepare(bundle, bank.proof(name))), "");
     registry.pass(within_s);
-    EXPECT_EQ(try_both(), chain::Fate::unknown);
+    EXPECT_EQ(try_both(), chain::BundleStatus::unknown);
     ASSERT_EQ(bank.call(buyer, encode_vote(registry.id, bundle, registry.proof(name))), "");
     ASSERT_EQ(registry.call(buyer, encode_finish(bundle, bank.proof(name))), "");
     ASSERT_EQ(registry.call(buyer, encode_forget(bundle)), "");
-    EXPECT_EQ(try_both(), chain::Fate::committed);
+    EXPECT_EQ(try_both(), chain::BundleStatus::committed);
 }
 
 TEST_F(Consents, AContractThatShouldPayLearnsOfAFailure) {
     const chain::Bundle bundle = agreed({price(bank), on(registry, escrow(), 1), price(registry)});
     ASSERT_EQ(registry.call(buyer, encode_refuse(bundle)), "");
-    EXPECT_EQ(answer(bundle.name()), chain::Fate::refused);
+    EXPECT_EQ(answer(bundle.name()), chain::BundleStatus::refused);
 }
 
 class ConsentsUnderRulesSeven : public Consents {
@@ -130,7 +130,7 @@ class ConsentsUnderRulesSeven : public Consents {
 TEST_F(ConsentsUnderRulesSeven, StayAsTheyWere) {
     for (const chain::Bundle& bundle : unusual_bundles()) {
         as_escrow(encode_refuse(bundle));
-        EXPECT_EQ(answer(bundle.name()), chain::Fate::unknown);
+        EXPECT_EQ(answer(bundle.name()), chain::BundleStatus::unknown);
     }
     EXPECT_EQ(registry.call(buyer, encode_retract({})), unknown_function);
 }

@@ -44,7 +44,7 @@ class Links {
             {acknowledge_signature, false, &Links::on_acknowledge},
             {forget_signature, false, &Links::on_forget},
             {send_signature, false, &Links::on_send},
-            {fate_of_signature, false, &Links::on_fate_of},
+            {status_of_signature, false, &Links::on_status_of},
             {balance_of_signature, false, &Links::on_balance_of},
             {supply_of_signature, false, &Links::on_supply_of},
             {money_with_signature, false, &Links::on_money_with},
@@ -76,7 +76,7 @@ class Links {
     Reason on_acknowledge(abi::Decoder& in);
     Reason on_forget(abi::Decoder& in);
     Reason on_send(abi::Decoder& in);
-    Reason on_fate_of(abi::Decoder& in);
+    Reason on_status_of(abi::Decoder& in);
     Reason on_balance_of(abi::Decoder& in);
     Reason on_supply_of(abi::Decoder& in);
     Reason on_money_with(abi::Decoder& in);
@@ -92,7 +92,7 @@ class Links {
     struct Case {
         chain::Bundle bundle;
         Hash32 name;
-        FateRecord record;
+        StatusRecord record;
     };
     Reason look_up(ByteView bundle, Case& found);
     Reason read_case(abi::Decoder& in, Case& found);
@@ -105,7 +105,7 @@ class Links {
     [[nodiscard]] bool takes_from_caller(const chain::Bundle& bundle) const;
     Reason refuse(ByteView bundle);
     Reason retract(const Hash32& bundle);
-    /// The bits of the coordinator's FateRecord::counting that this ledger can confirm.
+    /// The bits of the coordinator's StatusRecord::counting that this ledger can confirm.
     [[nodiscard]] uint64_t believed(const chain::Bundle& bundle, uint64_t counting);
     /// False: a bundle with this deadline that is unknown here has had no effect here.
     [[nodiscard]] bool may_be_over(uint64_t deadline);
@@ -113,15 +113,15 @@ class Links {
     void void_releases(const chain::Bundle& bundle);
     Reason hold(Case& it);
     /// Ends the bundle here, except for money that comes with another ledger's own statement.
-    void decide(Case& it, chain::Fate fate);
+    void decide(Case& it, chain::BundleStatus status);
     /// Records what a participant has done. Its money arrives with this statement, or never will.
     Reason record_statement(Case& it, const Hash32& participant, uint64_t bit,
-                            const ForeignFate& peer);
-    Reason receive_money(const Case& it, const Hash32& participant, const ForeignFate& peer);
+                            const ForeignStatus& peer);
+    Reason receive_money(const Case& it, const Hash32& participant, const ForeignStatus& peer);
     /// Whether the coordinator's decision proves where the account belongs now.
     [[nodiscard]] bool proves_new_home(const chain::Bundle& bundle, const chain::Move& move);
-    void notify_consenting(const Case& it, chain::Fate fate);
-    void put(Case& it, FateRecord next);
+    void notify_consenting(const Case& it, chain::BundleStatus status);
+    void put(Case& it, StatusRecord next);
     void log_moves(const Case& it);
     /// Whether this ledger knows all ledgers whose statements it will need.
     [[nodiscard]] bool knows_sources(const chain::Bundle& bundle);

@@ -106,8 +106,8 @@ Reason follow_steps(LinksStore& store, const Rules& rules, const Hash32& ledger,
     return in.finish() ? why : "malformed step";
 }
 
-Reason read_fate(LinksStore& store, const Rules& rules, const Hash32& ledger, const Hash32& bundle,
-                 ByteView proof, ForeignFate& found) {
+Reason read_status(LinksStore& store, const Rules& rules, const Hash32& ledger,
+                   const Hash32& bundle, ByteView proof, ForeignStatus& found) {
     const auto link = store.link(ledger);
     if (!link) return unknown_ledger;
     auto decoded = chain::decode_storage_proof(proof);
@@ -118,13 +118,13 @@ Reason read_fate(LinksStore& store, const Rules& rules, const Hash32& ledger, co
     if (why || store.storage().out_of_gas()) return why;
     const auto slot = chain::check_slot(decoded->block.header,
                                         {.address = links_address(),
-                                         .slot = fate_slot(bundle),
+                                         .slot = status_slot(bundle),
                                          .account_proof = std::move(decoded->account_proof),
                                          .slot_proof = std::move(decoded->slot_proof)});
     if (!slot) return "does not lead to the block";
-    const FateRecord record = decode_fate(slot->value);
+    const StatusRecord record = decode_status(slot->value);
     const auto extra = chain::extra_of(decoded->block.header);
-    found = {.fate = record.fate,
+    found = {.status = record.status,
              .time = decoded->block.header.timestamp,
              .counting = record.counting,
              .rules = extra ? extra->next_rules : chain::RuleSet{}};

@@ -14,13 +14,13 @@ Reason follow_ledger(LinksStore& store, const Rules& rules, const Hash32& ledger
 Reason follow_steps(LinksStore& store, const Rules& rules, const Hash32& ledger, ByteView steps);
 
 /// The state of a bundle on another ledger.
-struct ForeignFate {
-    chain::Fate fate = chain::Fate::unknown;
+struct ForeignStatus {
+    chain::BundleStatus status = chain::BundleStatus::unknown;
     uint64_t time = 0;      ///< of the proven block there, in seconds
-    uint64_t counting = 0;  ///< see FateRecord
+    uint64_t counting = 0;  ///< see StatusRecord
     chain::RuleSet rules;   ///< of the block after the proven one
 };
-Reason read_fate(LinksStore& store, const Rules& rules, const Hash32& ledger, const Hash32& bundle,
-                 ByteView proof, ForeignFate& found);
+Reason read_status(LinksStore& store, const Rules& rules, const Hash32& ledger,
+                   const Hash32& bundle, ByteView proof, ForeignStatus& found);
 
 }  // namespace holdfast::ledger

@@ -12,7 +12,7 @@ namespace {
 
 using namespace testing;  // NOLINT(google-build-using-namespace)
 using chain::Bundle;
-using chain::Fate;
+using chain::BundleStatus;
 
 constexpr uint64_t ledgers = 3, holders = 4;
 constexpr uint64_t patience = 50;
@@ -71,9 +71,9 @@ class World {
         for (const Bundle& bundle : begun_) {
             bool is_committed = false, is_not = false;
             for (LinkedLedger& ledger : all_) {
-                const Fate fate = ledger.fate(bundle.name());
-                is_committed |= fate == Fate::committed;
-                is_not |= fate == Fate::aborted || fate == Fate::refused;
+                const BundleStatus status = ledger.status(bundle.name());
+                is_committed |= status == BundleStatus::committed;
+                is_not |= status == BundleStatus::aborted || status == BundleStatus::refused;
             }
             EXPECT_FALSE(is_committed && is_not);
         }
@@ -93,8 +93,8 @@ class World {
             U256 away;
             for (LinkedLedger& other : all_) {
                 for (const Bundle& bundle : begun_) {
-                    const U256 left = other.slot(fate_slot(bundle.name()));
-                    EXPECT_TRUE(left.is_zero() || decode_fate(left).is_kept);
+                    const U256 left = other.slot(status_slot(bundle.name()));
+                    EXPECT_TRUE(left.is_zero() || decode_status(left).is_kept);
                 }
                 if (&other == &home) continue;
                 const U256 with = home.ask(encode_money_with(other.id, home.id));
@@ -114,13 +114,13 @@ class World {
         return static_cast<size_t>(std::ranges::count_if(begun_, [&](const Bundle& bundle) {
             const auto others = bundle.participants();
             return std::ranges::find(others, quiet.id) != others.end() &&
-                   quiet.fate(bundle.name()) == Fate::unknown &&
-                   named(bundle.coordinator()).fate(bundle.name()) == Fate::committed;
+                   quiet.status(bundle.name()) == BundleStatus::unknown &&
+                   named(bundle.coordinator()).status(bundle.name()) == BundleStatus::committed;
         }));
     }
-    [[nodiscard]] size_t count(Fate fate) {
+    [[nodiscard]] size_t count(BundleStatus status) {
         return static_cast<size_t>(std::ranges::count_if(begun_, [&](const Bundle& bundle) {
-            return named(bundle.coordinator()).fate(bundle.name()) == fate;
+            return named(bundle.coordinator()).status(bundle.name()) == status;
         }));
     }
 
@@ -129,7 +129,7 @@ class World {
     bool carry(const Bundle& bundle, bool may_forget) {
         std::map<Hash32, BundlePart> parts;
         for (LinkedLedger& ledger : all_)
-            parts[ledger.id] = {.record = decode_fate(ledger.slot(fate_slot(bundle.name()))),
+            parts[ledger.id] = {.record = decode_status(ledger.slot(status_slot(bundle.name()))),
                                 .time = ledger.chain.ledger().head_block().header.timestamp};
         const auto steps = next_steps(bundle, parts);
         size_t waiting = 0;
@@ -172,8 +172,9 @@ class World {
     U256 held_for(LinkedLedger& home, const LinkedLedger& other) {
         U256 sum;
         for (const Bundle& bundle : begun_) {
-            const FateRecord record = decode_fate(home.slot(fate_slot(bundle.name())));
-            const bool is_open = record.fate == Fate::held || record.fate == Fate::preparing;
+            const StatusRecord record = decode_status(home.slot(status_slot(bundle.name())));
+            const bool is_open =
+                record.status == BundleStatus::held || record.status == BundleStatus::preparing;
             const auto all = bundle.participants();
             const auto place = std::ranges::find(all, other.id) - all.begin();
             if (!is_open && (record.awaited >> place & 1) == 0) continue;
@@ -277,8 +278,8 @@ TEST(LinksAtRandom, NothingIsMadeAndNothingIsLost) {
             world.expect_one_end_each();
             if (::testing::Test::HasFailure()) return;
         }
-        committed += world.count(Fate::committed);
-        aborted += world.count(Fate::aborted);
+        committed += world.count(BundleStatus::committed);
+        aborted += world.count(BundleStatus::aborted);
         world.come_to_rest();
     }
     EXPECT_GT(committed, 20U);

@@ -22,7 +22,7 @@ namespace holdfast::ledger {
 uint64_t participant_bit(const chain::Bundle& bundle, const Hash32& ledger);
 
 /// Whether the move is between two ledgers under rules 8: then both add it to their totals.
-/// `counting`, here and below: see FateRecord.
+/// `counting`, here and below: see StatusRecord.
 bool is_counted(const chain::Bundle& bundle, const chain::Move& move, uint64_t counting);
 
 /// True if the move brings money or an account here, and needs the statement of the participant

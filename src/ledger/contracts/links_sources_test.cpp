@@ -10,7 +10,7 @@ namespace {
 
 using namespace testing;  // NOLINT(google-build-using-namespace)
 using chain::Bundle;
-using chain::Fate;
+using chain::BundleStatus;
 
 constexpr uint64_t ann = 1, ben = 2, relayer = 3;
 constexpr uint64_t time_to_agree = 600;
@@ -82,7 +82,7 @@ struct Three {
         for (size_t steps = 1; steps != 0;) {
             std::map<Hash32, BundlePart> parts;
             for (LinkedLedger* one : all())
-                parts[one->id] = {.record = decode_fate(one->slot(fate_slot(bundle.name()))),
+                parts[one->id] = {.record = decode_status(one->slot(status_slot(bundle.name()))),
                                   .time = one->chain.ledger().head_block().header.timestamp};
             const auto due = next_steps(bundle, parts);
             for (const LinkStep& step : due) {
@@ -119,7 +119,7 @@ TEST(LinkSources, MoneyArrivesWhenItsOwnLedgerHasPaid) {
     three.hold(bundle);
     three.vote(bundle);
     EXPECT_EQ(three.finish(three.shop, bundle, three.judge), "");
-    EXPECT_EQ(three.shop.fate(bundle.name()), Fate::committed);
+    EXPECT_EQ(three.shop.status(bundle.name()), BundleStatus::committed);
     EXPECT_EQ(three.at_shop(), U256{}) << "the bank has taken nothing yet";
     EXPECT_EQ(three.relay_from(three.shop, three.bank, bundle), "that ledger has not finished it");
     EXPECT_EQ(three.finish(three.bank, bundle, three.judge), "");
@@ -164,7 +164,7 @@ TEST(LinkSources, ADecisionThatIsLostMakesNoMoney) {
     three.judge.chain.begin_again_from(backup);
     EXPECT_EQ(three.judge.call(ann, encode_cancel(bundle)), "");
     EXPECT_EQ(three.finish(three.bank, bundle, three.judge), "");
-    EXPECT_EQ(three.bank.fate(bundle.name()), Fate::aborted) << "she has her money back";
+    EXPECT_EQ(three.bank.status(bundle.name()), BundleStatus::aborted) << "she has her money back";
     three.carry(bundle);
     EXPECT_EQ(three.at_shop(), ether);
     three.expect_all_backed();
@@ -236,7 +236,7 @@ TEST(LinkSources, TheStatementOfTheSourceStaysUntilItIsNeededNoMore) {
               "another ledger has not finished what it pays");
     three.carry(bundle);
     EXPECT_EQ(three.at_shop(), ether);
-    EXPECT_EQ(three.shop.slot(fate_slot(bundle.name())), U256{});
+    EXPECT_EQ(three.shop.slot(status_slot(bundle.name())), U256{});
     three.expect_all_backed();
 }
 
@@ -249,7 +249,7 @@ TEST(LinkSources, AConsentIsForWhatWasReallyPaid) {
             three.begin({Three::move(three.bank, ann, three.bank, ben, three.bank.id, ether),
                          Three::move(three.shop, ben, three.shop, ann, three.shop.id, {}),
                          Three::move(three.shop, ben, three.bank, ann, three.shop.id, 1)});
-        const auto fate_of = [&] {
+        const auto status_of = [&] {
             abi::Encoder question;
             question.raw(abi::selector("fateOf(bytes32)"));
             return three.shop.ask(question.hash(bundle.name()).take());
@@ -260,27 +260,27 @@ TEST(LinkSources, AConsentIsForWhatWasReallyPaid) {
                                          {.from = account_address(ben),
                                           .to = links_address(),
                                           .data = encode_claim(bundle.name())});
-            return static_cast<Fate>(answer->output.back());
+            return static_cast<BundleStatus>(answer->output.back());
         };
         three.hold(bundle);
         const auto backup = env::copy_of(*three.judge.chain.store);
         three.vote(bundle);
         EXPECT_EQ(three.finish(three.shop, bundle, three.judge), "");
-        EXPECT_EQ(fate_of(), U256(static_cast<uint64_t>(Fate::held)));
-        EXPECT_EQ(claim(), Fate::unknown);
+        EXPECT_EQ(status_of(), U256(static_cast<uint64_t>(BundleStatus::held)));
+        EXPECT_EQ(claim(), BundleStatus::unknown);
         if (!is_paid) {
             three.judge.chain.begin_again_from(backup);
             EXPECT_EQ(three.judge.call(ann, encode_cancel(bundle)), "");
         }
         EXPECT_EQ(three.finish(three.bank, bundle, three.judge), "");
         EXPECT_EQ(three.relay_from(three.shop, three.bank, bundle), "");
-        const Fate end = is_paid ? Fate::committed : Fate::aborted;
-        EXPECT_EQ(fate_of(), U256(static_cast<uint64_t>(end)));
+        const BundleStatus end = is_paid ? BundleStatus::committed : BundleStatus::aborted;
+        EXPECT_EQ(status_of(), U256(static_cast<uint64_t>(end)));
         EXPECT_EQ(claim(), end);
         three.pass(time_to_agree);
         EXPECT_EQ(three.shop.call(relayer, encode_forget(bundle)), "");
-        EXPECT_NE(fate_of(),
-                  U256(static_cast<uint64_t>(is_paid ? Fate::aborted : Fate::committed)));
+        EXPECT_NE(status_of(), U256(static_cast<uint64_t>(is_paid ? BundleStatus::aborted
+                                                                  : BundleStatus::committed)));
     }
 }
 
@@ -297,7 +297,7 @@ TEST(LinkSources, WhatCanNeverArriveIsNotTaken) {
         three.begin({Three::move(three.bank, ann, three.shop, ben, three.judge.id, ether)});
     EXPECT_EQ(three.shop.call(relayer, encode_prepare(bundle, three.judge.proof(bundle.name()))),
               "more than went there");
-    EXPECT_EQ(three.shop.fate(bundle.name()), Fate::unknown);
+    EXPECT_EQ(three.shop.status(bundle.name()), BundleStatus::unknown);
 }
 
 // The escrow is on the coordinator. The bank proves that it holds the money, but never pays.
@@ -306,7 +306,7 @@ TEST(LinkSources, AConsentWhereItIsDecidedWaitsForThePayer) {
         SCOPED_TRACE(is_paid);
         Three three;
         const Bundle bundle = three.begin_payment();
-        const auto fate_of = [&] {
+        const auto status_of = [&] {
             abi::Encoder question;
             question.raw(abi::selector("fateOf(bytes32)"));
             return three.judge.ask(question.hash(bundle.name()).take());
@@ -314,11 +314,11 @@ TEST(LinkSources, AConsentWhereItIsDecidedWaitsForThePayer) {
         three.hold(bundle);
         const auto backup = env::copy_of(*three.bank.chain.store);
         three.vote(bundle);
-        EXPECT_EQ(three.judge.fate(bundle.name()), Fate::committed);
-        EXPECT_EQ(fate_of(), U256(static_cast<uint64_t>(Fate::held)));
+        EXPECT_EQ(three.judge.status(bundle.name()), BundleStatus::committed);
+        EXPECT_EQ(status_of(), U256(static_cast<uint64_t>(BundleStatus::held)));
         if (is_paid) {
             three.carry(bundle);
-            EXPECT_EQ(fate_of(), U256(static_cast<uint64_t>(Fate::committed)));
+            EXPECT_EQ(status_of(), U256(static_cast<uint64_t>(BundleStatus::committed)));
             three.expect_all_backed();
         } else {
             LinkedLedger other_face(three.bank.chain.genesis());  // where it was never held
@@ -327,11 +327,11 @@ TEST(LinkSources, AConsentWhereItIsDecidedWaitsForThePayer) {
                 three.judge.call(relayer, encode_acknowledge(three.bank.id, bundle,
                                                              other_face.proof(bundle.name()))),
                 "");
-            EXPECT_EQ(fate_of(), U256(static_cast<uint64_t>(Fate::aborted)));
+            EXPECT_EQ(status_of(), U256(static_cast<uint64_t>(BundleStatus::aborted)));
         }
         three.pass(time_to_agree);
         three.carry(bundle);
-        EXPECT_EQ(fate_of(), U256{}) << "forgotten";
+        EXPECT_EQ(status_of(), U256{}) << "forgotten";
     }
 }
 
@@ -379,7 +379,7 @@ TEST(LinkSources, LedgersUnderOlderRulesTakePart) {
 }
 
 TEST(LinkSources, AVoteThatCannotBeProvenEndsWithTheDeadline) {
-    const Hash32 decides = fate_slot({}), other = open_slot(1);  // any two names
+    const Hash32 decides = status_slot({}), other = open_slot(1);  // any two names
     const Bundle bundle{.deadline = 100,
                         .salt = 0,
                         .moves = {{.from_ledger = decides,
@@ -388,8 +388,9 @@ TEST(LinkSources, AVoteThatCannotBeProvenEndsWithTheDeadline) {
                                    .to = account_address(ben),
                                    .asset = decides,
                                    .amount = 1}}};
-    std::map<Hash32, BundlePart> parts{{decides, {.record = {.fate = Fate::preparing}, .time = 99}},
-                                       {other, {.record = {.fate = Fate::held}, .time = 99}}};
+    std::map<Hash32, BundlePart> parts{
+        {decides, {.record = {.status = BundleStatus::preparing}, .time = 99}},
+        {other, {.record = {.status = BundleStatus::held}, .time = 99}}};
     const std::vector<LinkStep> vote{{.act = LinkAct::vote, .at = decides, .proof_from = other}};
     EXPECT_EQ(next_steps(bundle, parts), vote);
     parts[decides].time = 100;

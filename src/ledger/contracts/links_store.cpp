@@ -8,12 +8,12 @@ namespace holdfast::ledger {
 namespace {
 
 constexpr uint8_t globals_area = 1, link_area = 2, link_list_area = 3, there_area = 4,
-                  fate_area = 5, consent_area = 6, supply_area = 7, token_area = 8, open_area = 9,
+                  status_area = 5, consent_area = 6, supply_area = 7, token_area = 8, open_area = 9,
                   second_area = 14, total_area = 15;
 constexpr uint16_t owed_field = 2, links_field = 3, open_field = 4, released_field = 6;
 
-/// Bits of a FateRecord. Before rules 6, it has only a fate and `reporters`.
-constexpr uint64_t fate_mask = 0xff, partial_bit = 0x100, kept_bit = 0x200, late_bit = 0x400;
+/// Bits of a StatusRecord. Before rules 6, it has only a status and `reporters`.
+constexpr uint64_t status_mask = 0xff, partial_bit = 0x100, kept_bit = 0x200, late_bit = 0x400;
 constexpr unsigned places_bits = 32;
 constexpr uint64_t places_mask = (uint64_t{1} << places_bits) - 1;
 static_assert(2 * chain::bundle_moves_max <= places_bits, "a bit for each ledger of a bundle");
@@ -55,8 +55,8 @@ Hash32 family_slot() {
 Hash32 steward_slot() {
     return slot_key(globals_area, 0, 1);
 }
-Hash32 fate_slot(const Hash32& bundle) {
-    return hashed_slot(fate_area, bundle);
+Hash32 status_slot(const Hash32& bundle) {
+    return hashed_slot(status_area, bundle);
 }
 
 Hash32 there_slot(const Hash32& ledger, const Hash32& asset) {
@@ -85,8 +85,8 @@ Hash32 link_instance_slot(const Hash32& ledger) {
     return hashed_slot(link_area, ledger, 2);
 }
 
-FateRecord decode_fate(const U256& slot) {
-    return {.fate = static_cast<chain::Fate>(slot.limbs[0] & fate_mask),
+StatusRecord decode_status(const U256& slot) {
+    return {.status = static_cast<chain::BundleStatus>(slot.limbs[0] & status_mask),
             .reporters = slot.limbs[1] & places_mask,
             .awaited = slot.limbs[1] >> places_bits,
             .is_partial = (slot.limbs[0] & partial_bit) != 0,
@@ -96,15 +96,16 @@ FateRecord decode_fate(const U256& slot) {
             .place = slot.limbs[2],
             .since = Height(slot.limbs[3])};
 }
-U256 encode_fate(const FateRecord& record) {
+U256 encode_status(const StatusRecord& record) {
     return {record.since.value, record.place, record.awaited << places_bits | record.reporters,
-            static_cast<uint64_t>(record.fate) | (record.is_partial ? partial_bit : 0) |
+            static_cast<uint64_t>(record.status) | (record.is_partial ? partial_bit : 0) |
                 (record.is_kept ? kept_bit : 0) | (record.is_late ? late_bit : 0) |
                 record.counting << places_bits};
 }
-chain::Fate FateRecord::visible_state() const {
-    if (is_partial) return chain::Fate::aborted;
-    return fate == chain::Fate::committed && awaited != 0 ? chain::Fate::held : fate;
+chain::BundleStatus StatusRecord::visible_state() const {
+    if (is_partial) return chain::BundleStatus::aborted;
+    return status == chain::BundleStatus::committed && awaited != 0 ? chain::BundleStatus::held
+                                                                    : status;
 }
 Hash32 open_count_slot() {
     return slot_key(globals_area, 0, open_field);
@@ -152,18 +153,18 @@ void LinksStore::put_seen_counting(const Hash32& ledger) {
     storage_.write(hashed_slot(link_area, ledger, 3), 1);
 }
 
-void LinksStore::put_fate(const Hash32& bundle, const FateRecord& next) {
-    const FateRecord before = fate(bundle);
-    FateRecord record = next;
+void LinksStore::put_status(const Hash32& bundle, const StatusRecord& next) {
+    const StatusRecord before = status(bundle);
+    StatusRecord record = next;
     record.place = before.place;
     record.since = before.since;
-    if (before.fate == chain::Fate::unknown) {
+    if (before.status == chain::BundleStatus::unknown) {
         record.place = storage_.read(open_count_slot()).low64();
         record.since = host().block().number;
         storage_.write(open_slot(record.place), number_of(bundle));
         storage_.write(open_count_slot(), record.place + 1);
     }
-    storage_.write(fate_slot(bundle), encode_fate(record));
+    storage_.write(status_slot(bundle), encode_status(record));
 }
 
 // The last open bundle takes the free place.
@@ -173,19 +174,21 @@ void LinksStore::forget(const Hash32& bundle, uint64_t deadline, bool is_kept) {
     seconds.limbs[limb] |= bit;
     storage_.write(seconds_slot(deadline), seconds);
     const uint64_t last = storage_.read(open_count_slot()).low64() - 1;
-    const FateRecord old = fate(bundle);
+    const StatusRecord old = status(bundle);
     const uint64_t place = old.place;
     const U256 moved = storage_.read(open_slot(last));
-    const Hash32 moved_slot = fate_slot({moved.to_big_endian()});
-    FateRecord record = decode_fate(storage_.read(moved_slot));
+    const Hash32 moved_slot = status_slot({moved.to_big_endian()});
+    StatusRecord record = decode_status(storage_.read(moved_slot));
     record.place = place;
-    storage_.write(moved_slot, encode_fate(record));
+    storage_.write(moved_slot, encode_status(record));
     storage_.write(open_slot(place), moved);
     storage_.write(open_slot(last), {});
     storage_.write(open_count_slot(), last);
-    const FateRecord statement{
-        .fate = old.fate, .is_partial = old.is_partial, .is_kept = true, .counting = old.counting};
-    storage_.write(fate_slot(bundle), is_kept ? encode_fate(statement) : U256{});
+    const StatusRecord statement{.status = old.status,
+                                 .is_partial = old.is_partial,
+                                 .is_kept = true,
+                                 .counting = old.counting};
+    storage_.write(status_slot(bundle), is_kept ? encode_status(statement) : U256{});
 }
 
 bool LinksStore::may_have_forgotten(uint64_t deadline) {

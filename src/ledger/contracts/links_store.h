@@ -7,9 +7,9 @@
 //              2 instance, 3 is 1 once a proof has shown it under rules 8
 //   3 list     index i < count: the i-th ledger
 //   4 there    by SHA-256 of {ledger, asset}: how much of that is on the ledger
-//   5 fate     by bundle: a FateRecord; nothing: it is unknown, or forgotten
+//   5 status   by bundle: a StatusRecord; nothing: it is unknown, or forgotten
 //   6 consent  by SHA-256 of {bundle, account}: 1 if it agrees; later, for an account that gave
-//              only its consent, the fate
+//              only its consent, the status
 //   7 supply   by asset: of a token
 //   8 balance  by SHA-256 of {asset, account}
 //   9 open     index i < count: a bundle that is not forgotten, in no order
@@ -44,16 +44,16 @@ enum class Total : uint8_t {
 Hash32 total_slot(const Hash32& ledger, const Hash32& asset, Total total);
 
 /// The slot that all proofs between ledgers are about.
-Hash32 fate_slot(const Hash32& bundle);
-struct FateRecord {
-    chain::Fate fate = chain::Fate::unknown;
+Hash32 status_slot(const Hash32& bundle);
+struct StatusRecord {
+    chain::BundleStatus status = chain::BundleStatus::unknown;
     /// At the coordinator: the participants that sent a statement, as bits by their position.
     uint64_t reporters = 0;
     /// The participants whose statement is still missing, in the same form. See links_sources.h.
     uint64_t awaited = 0;
     /// This ledger has done its part, but another one that should pay has not.
     bool is_partial = false;
-    /// All is done here. Only the fate stays, for ledgers that need it.
+    /// All is done here. Only the status stays, for ledgers that need it.
     bool is_kept = false;
     /// Money from other ledgers is reserved by rules 6: see links_accounts.h.
     bool is_late = false;
@@ -63,13 +63,13 @@ struct FateRecord {
     uint64_t counting = 0;
     uint64_t place = 0;  ///< among the open bundles
     Height since;        ///< the block that has the log with the moves
-    bool operator==(const FateRecord&) const = default;
+    bool operator==(const StatusRecord&) const = default;
 
     /// The answer to contracts here: committed only once all ledgers have paid.
-    [[nodiscard]] chain::Fate visible_state() const;
+    [[nodiscard]] chain::BundleStatus visible_state() const;
 };
-FateRecord decode_fate(const U256& slot);
-U256 encode_fate(const FateRecord& record);
+StatusRecord decode_status(const U256& slot);
+U256 encode_status(const StatusRecord& record);
 /// A coordinator forgets a bundle only after all others have finished it. If it does not know one
 /// this many seconds after the deadline, it has lost its newest blocks, and no proof of a decision
 /// exists.
@@ -77,14 +77,14 @@ inline constexpr uint64_t loss_is_certain_after = 86'400;
 Hash32 open_count_slot();
 Hash32 open_slot(uint64_t place);
 
-/// What an account has done about a bundle. Values above `given` are the bundle's fate, which stays
-/// until the account has claimed it.
+/// What an account has done about a bundle. Values above `given` are the bundle's status, which
+/// stays until the account has claimed it.
 enum class Consent : uint8_t {
     none = 0,
     given = 1,
-    refused = static_cast<uint8_t>(chain::Fate::refused),
-    committed = static_cast<uint8_t>(chain::Fate::committed),
-    aborted = static_cast<uint8_t>(chain::Fate::aborted),
+    refused = static_cast<uint8_t>(chain::BundleStatus::refused),
+    committed = static_cast<uint8_t>(chain::BundleStatus::committed),
+    aborted = static_cast<uint8_t>(chain::BundleStatus::aborted),
 };
 
 /// How far another ledger is followed.
@@ -120,10 +120,12 @@ class LinksStore {
     bool is_seen_counting(const Hash32& ledger);
     void put_seen_counting(const Hash32& ledger);
 
-    FateRecord fate(const Hash32& bundle) { return decode_fate(storage_.read(fate_slot(bundle))); }
+    StatusRecord status(const Hash32& bundle) {
+        return decode_status(storage_.read(status_slot(bundle)));
+    }
     /// Keeps the place and `since` of a known bundle.
-    void put_fate(const Hash32& bundle, const FateRecord& next);
-    /// `is_kept`: the fate stays as a statement for other ledgers.
+    void put_status(const Hash32& bundle, const StatusRecord& next);
+    /// `is_kept`: the status stays as a statement for other ledgers.
     void forget(const Hash32& bundle, uint64_t deadline, bool is_kept);
     /// False: no bundle with this deadline was forgotten, so one that is unknown here is new. Or it
     /// was in lost blocks, and the coordinator's decision must still be carried out.

@@ -11,7 +11,7 @@ namespace {
 
 using namespace testing;  // NOLINT(google-build-using-namespace)
 using chain::Bundle;
-using chain::Fate;
+using chain::BundleStatus;
 
 constexpr uint64_t alice = 1, bob = 2, carrier = 3;
 constexpr uint64_t soon = 600;
@@ -60,7 +60,7 @@ class LinksTest : public ::testing::Test {
         ASSERT_EQ(second.call(carrier, encode_prepare(bundle, first.proof(name))), "");
         ASSERT_EQ(first.call(carrier, encode_vote(second.id, bundle, second.proof(name))), "");
         ASSERT_EQ(second.call(carrier, encode_finish(bundle, first.proof(name))), "");
-        if (decode_fate(first.slot(fate_slot(name))).awaited == 0) return;
+        if (decode_status(first.slot(status_slot(name))).awaited == 0) return;
         ASSERT_EQ(first.call(carrier, encode_acknowledge(second.id, bundle, second.proof(name))),
                   "");
     }
@@ -86,10 +86,10 @@ TEST_F(LinksTest, MoneyArrivesAsATokenAndComesBack) {
     const U256 before = first.balance(account_address(alice));
     const Bundle there = payment(ether * U256(5));
     ASSERT_EQ(first.call(alice, encode_begin(there)), "");
-    EXPECT_EQ(first.fate(there.name()), Fate::preparing);
+    EXPECT_EQ(first.status(there.name()), BundleStatus::preparing);
     carry(there);
-    EXPECT_EQ(first.fate(there.name()), Fate::committed);
-    EXPECT_EQ(second.fate(there.name()), Fate::committed);
+    EXPECT_EQ(first.status(there.name()), BundleStatus::committed);
+    EXPECT_EQ(second.status(there.name()), BundleStatus::committed);
     EXPECT_EQ(first.balance(account_address(alice)), before - ether * U256(5));
     EXPECT_EQ(of_bob(), ether * U256(5));
     EXPECT_EQ(first.ask(encode_money_with(second.id, first.id)), ether * U256(5));
@@ -121,9 +121,9 @@ TEST_F(LinksTest, WhoeverGoesBackGetsEverything) {
     ASSERT_EQ(first.call(alice, encode_cancel(bundle)), "");
     EXPECT_EQ(first.balance(account_address(alice)), before);
     ASSERT_EQ(first.call(carrier, encode_vote(second.id, bundle, second.proof(name))), "");
-    EXPECT_EQ(first.fate(name), Fate::aborted) << "the first decision stays";
+    EXPECT_EQ(first.status(name), BundleStatus::aborted) << "the first decision stays";
     ASSERT_EQ(second.call(carrier, encode_finish(bundle, first.proof(name))), "");
-    EXPECT_EQ(second.fate(name), Fate::aborted);
+    EXPECT_EQ(second.status(name), BundleStatus::aborted);
     EXPECT_EQ(second.ask(encode_supply_of(first.id)), U256{});
 }
 
@@ -148,7 +148,7 @@ TEST_F(LinksTest, NothingIsTakenFromWhoDoesNotAgree) {
         return second.call(by, encode_prepare(trade, first.proof(name)));
     };
     EXPECT_EQ(prepare(carrier), "somebody does not agree");
-    EXPECT_EQ(second.fate(name), Fate::unknown) << "he may agree later";
+    EXPECT_EQ(second.status(name), BundleStatus::unknown) << "he may agree later";
     ASSERT_EQ(second.call(bob, encode_agree(name)), "");
     ASSERT_EQ(prepare(carrier), "");
     carry(trade);
@@ -164,9 +164,9 @@ TEST_F(LinksTest, ARefusalEndsItAtOnce) {
     EXPECT_EQ(second.call(carrier, encode_refuse(trade)), "it takes nothing from the caller");
     ASSERT_EQ(second.call(bob, encode_refuse(trade)), "");
     ASSERT_EQ(second.call(bob, encode_prepare(trade, first.proof(name))), "");
-    EXPECT_EQ(second.fate(name), Fate::refused);
+    EXPECT_EQ(second.status(name), BundleStatus::refused);
     ASSERT_EQ(first.call(carrier, encode_vote(second.id, trade, second.proof(name))), "");
-    EXPECT_EQ(first.fate(name), Fate::aborted);
+    EXPECT_EQ(first.status(name), BundleStatus::aborted);
     EXPECT_EQ(first.balance(account_address(alice)), ether * U256(1000));
 }
 
@@ -185,26 +185,26 @@ TEST_F(LinksTest, WhoGivesOnlyHisConsentIsToldWhatBecameOfIt) {
                       .to = links_address(),
                       .data = encode_claim(bundle.name())});
         EXPECT_EQ(second.call(bob, encode_claim(bundle.name())), "");
-        return static_cast<Fate>(answer->output.back());
+        return static_cast<BundleStatus>(answer->output.back());
     };
     const Bundle paid = with_consent();
     ASSERT_EQ(second.call(bob, encode_agree(paid.name())), "");
     ASSERT_EQ(first.call(alice, encode_begin(paid)), "");
-    EXPECT_EQ(claim(paid), Fate::unknown);
+    EXPECT_EQ(claim(paid), BundleStatus::unknown);
     carry(paid);
     EXPECT_EQ(second.call(bob, encode_agree(paid.name())), "too late");
     const Bundle never_begun = with_consent(), refused = with_consent();
     ASSERT_EQ(second.call(bob, encode_agree(never_begun.name())), "");
     ASSERT_EQ(second.call(bob, encode_agree(refused.name())), "");
     ASSERT_EQ(second.call(bob, encode_refuse(refused)), "");
-    EXPECT_EQ(claim(refused), Fate::refused);
+    EXPECT_EQ(claim(refused), BundleStatus::refused);
     second.pass(soon);
     ASSERT_EQ(second.call(carrier, encode_forget(paid)), "");
     ASSERT_EQ(second.call(bob, encode_refuse(paid)), "") << "and changes nothing";
-    EXPECT_EQ(claim(paid), Fate::committed) << "though the ledger has forgotten it";
-    EXPECT_EQ(claim(paid), Fate::unknown) << "once";
+    EXPECT_EQ(claim(paid), BundleStatus::committed) << "though the ledger has forgotten it";
+    EXPECT_EQ(claim(paid), BundleStatus::unknown) << "once";
     ASSERT_EQ(second.call(bob, encode_refuse(never_begun)), "");
-    EXPECT_EQ(claim(never_begun), Fate::refused);
+    EXPECT_EQ(claim(never_begun), BundleStatus::refused);
 }
 
 // Dishonest members can prove anything: here, a genesis in which Bob has our money.
@@ -280,7 +280,7 @@ TEST_F(LinksTest, WhatCannotBePaidOutIsUndone) {
     ASSERT_EQ(
         first.call(carrier, encode_vote(dishonest_ledger.id, bundle, dishonest_ledger.proof(name))),
         "");
-    EXPECT_EQ(first.fate(name), Fate::aborted);
+    EXPECT_EQ(first.status(name), BundleStatus::aborted);
     EXPECT_EQ(first.balance(account_address(alice)), before);
     EXPECT_EQ(first.ask(encode_money_with(second.id, first.id)), ether);
 }
@@ -300,8 +300,8 @@ TEST_F(LinksTest, BothForgetWhatIsOver) {
     ASSERT_EQ(second.call(carrier, encode_forget(bundle)), "");
     ASSERT_EQ(first.call(carrier, encode_acknowledge(second.id, bundle, second.proof(name))), "");
     ASSERT_EQ(first.call(carrier, encode_forget(bundle)), "");
-    EXPECT_EQ(first.slot(fate_slot(name)), U256{});
-    EXPECT_EQ(second.slot(fate_slot(name)), U256{});
+    EXPECT_EQ(first.slot(status_slot(name)), U256{});
+    EXPECT_EQ(second.slot(status_slot(name)), U256{});
     EXPECT_EQ(first.call(alice, encode_begin(bundle)), "the deadline has passed");
     EXPECT_EQ(second.call(carrier, encode_prepare(bundle, preparing)), "the deadline has passed");
     EXPECT_EQ(of_bob(), ether);
@@ -365,7 +365,7 @@ TEST_F(LinksTest, AHoldEndsThoughWhoDecidesHasLostIt) {
     EXPECT_EQ(second.call(carrier, encode_finish(bundle, first.proof(name))), "it is not decided");
     first.pass(loss_is_certain_after);
     ASSERT_EQ(second.call(carrier, encode_finish(bundle, first.proof(name))), "");
-    EXPECT_EQ(second.fate(name), Fate::aborted);
+    EXPECT_EQ(second.status(name), BundleStatus::aborted);
     EXPECT_EQ(of_bob(), U256{});
 }
 
@@ -489,7 +489,7 @@ TEST_F(LinksTest, AReservePromisesNothingWithoutGas) {
         ASSERT_TRUE(answer && answer->success);
     }
     EXPECT_EQ(later.call(carrier, vote), "");
-    EXPECT_EQ(later.fate(bundle.name()), Fate::aborted) << "there is less than both take";
+    EXPECT_EQ(later.status(bundle.name()), BundleStatus::aborted) << "there is less than both take";
 }
 
 }  // namespace

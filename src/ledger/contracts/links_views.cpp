@@ -22,10 +22,11 @@ Reason Links::on_send(abi::Decoder& in) {
     return std::nullopt;
 }
 
-Reason Links::on_fate_of(abi::Decoder& in) {
+Reason Links::on_status_of(abi::Decoder& in) {
     const Hash32 bundle = in.hash();
     if (!in.done()) return malformed;
-    output = abi::Encoder().word(static_cast<uint64_t>(store_.fate(bundle).visible_state())).take();
+    output =
+        abi::Encoder().word(static_cast<uint64_t>(store_.status(bundle).visible_state())).take();
     return std::nullopt;
 }
 

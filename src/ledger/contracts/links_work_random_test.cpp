@@ -13,7 +13,7 @@ namespace holdfast::ledger {
 namespace {
 
 using namespace testing;  // NOLINT(google-build-using-namespace)
-using chain::Fate;
+using chain::BundleStatus;
 
 constexpr uint64_t holders_count = 4, carries = 5, buried_depth = 4;
 
@@ -49,7 +49,7 @@ struct Side {
         return now().slot(links_address(), key, now().head()).value();
     }
     [[nodiscard]] BundlePart part(const Hash32& bundle) const {
-        return {.record = decode_fate(slot(fate_slot(bundle))), .time = time()};
+        return {.record = decode_status(slot(status_slot(bundle))), .time = time()};
     }
     [[nodiscard]] uint64_t time() const { return chain->ledger().head_block().header.timestamp; }
     [[nodiscard]] U256 balance(const Address& account) const {
@@ -106,9 +106,9 @@ class MinedWorld {
         for (const chain::Bundle& bundle : begun_) {
             bool is_committed = false, is_not = false;
             for (const Side& side : sides_) {
-                const Fate fate = side.part(bundle.name()).record.fate;
-                is_committed |= fate == Fate::committed;
-                is_not |= fate == Fate::aborted || fate == Fate::refused;
+                const BundleStatus status = side.part(bundle.name()).record.status;
+                is_committed |= status == BundleStatus::committed;
+                is_not |= status == BundleStatus::aborted || status == BundleStatus::refused;
             }
             EXPECT_FALSE(is_committed && is_not);
         }
@@ -143,8 +143,8 @@ class MinedWorld {
         U256 sum;
         for (const chain::Bundle& bundle : begun_)
             for (const chain::Move& move : bundle.moves) {
-                const Fate fate = home.part(bundle.name()).record.fate;
-                if ((fate == Fate::held || fate == Fate::preparing) &&
+                const BundleStatus status = home.part(bundle.name()).record.status;
+                if ((status == BundleStatus::held || status == BundleStatus::preparing) &&
                     move.from_ledger == home.id && move.to_ledger == other.id)
                     sum += move.amount;
             }
@@ -210,9 +210,9 @@ class MinedWorld {
                 const Reader reader = mined_.chain.reader();
                 if (final == Height{} || final.previous() < reader.oldest_state()) continue;
                 proofs[informed.id] = pow_link_proof(reader, name, final.previous()).value();
-                const U256 fate =
-                    reader.slot(links_address(), fate_slot(name), final.previous()).value();
-                parts[informed.id] = {.record = decode_fate(fate),
+                const U256 status =
+                    reader.slot(links_address(), status_slot(name), final.previous()).value();
+                parts[informed.id] = {.record = decode_status(status),
                                       .time = proofs[informed.id].block.header.timestamp};
             }
             for (const LinkStep& step : next_steps(bundle, parts)) {
@@ -222,7 +222,7 @@ class MinedWorld {
                 // An account may have too little money: then the deadline ends the bundle.
                 EXPECT_TRUE(is_good || step.act == LinkAct::prepare) << to_string(step.act);
                 if (is_good && step.act == LinkAct::vote &&
-                    at.part(name).record.fate == Fate::committed)
+                    at.part(name).record.status == BundleStatus::committed)
                     ++committed;
             }
         }

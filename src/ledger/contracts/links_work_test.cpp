@@ -13,7 +13,7 @@ namespace holdfast::ledger {
 namespace {
 
 using namespace testing;  // NOLINT(google-build-using-namespace)
-using chain::Fate;
+using chain::BundleStatus;
 
 constexpr uint64_t payer = 1, anybody = 3, depth = 3;
 
@@ -104,7 +104,7 @@ TEST_F(LinksWorkTest, ABlockCountsOnceItIsBuriedAndWasKnownForAWhile) {
     ASSERT_EQ(follow(mined.run(begun.next())), "");
     EXPECT_EQ(final(), begun.next()) << "it has been known for long enough";
     EXPECT_EQ(prepare(proof), "");
-    EXPECT_EQ(home.fate(bundle.name()), Fate::held);
+    EXPECT_EQ(home.status(bundle.name()), BundleStatus::held);
 }
 
 TEST_F(LinksWorkTest, WhatComesAtOnceHasToWait) {

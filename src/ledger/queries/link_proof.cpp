@@ -45,7 +45,7 @@ class BegunBundles {
 Result<chain::StorageProof> link_proof(const Reader& reader, const Hash32& bundle) {
     if (const Height final = reader.final(); reader.is_final_by_work())
         return pow_link_proof(reader, bundle, final == Height{} ? final : final.previous());
-    auto evidence = TRY(prove_slot(reader, links_address(), fate_slot(bundle), {}));
+    auto evidence = TRY(prove_slot(reader, links_address(), status_slot(bundle), {}));
     const Height height = evidence.block.header.number;
     auto members = height == Height{} ? std::nullopt : reader.members(height.previous());
     if (!members) return fail(errc::history_unknown, fmt::format("block {}", height));
@@ -119,10 +119,10 @@ std::vector<chain::Bundle> decided_bundles(const Reader& reader, Height height) 
     const ReadSlot read = links_slots(reader);
     BegunBundles begun(reader);
     std::vector<chain::Bundle> found;
-    for (const std::string_view event : {bundle_fate_event, bundle_paid_event})
+    for (const std::string_view event : {bundle_status_event, bundle_paid_event})
         for (const chain::Log& log : links_logs(reader, height, event)) {
-            const FateRecord record = decode_fate(read(fate_slot(log.topics[1])));
-            if (!is_over(record.fate)) continue;
+            const StatusRecord record = decode_status(read(status_slot(log.topics[1])));
+            if (!is_over(record.status)) continue;
             if (const auto bundle = begun.find(log.topics[1], record.since))
                 found.push_back(*bundle);
         }
@@ -137,7 +137,7 @@ std::vector<OpenBundle> open_bundles(const Reader& reader, uint64_t from, size_t
     const uint64_t count = read(open_count_slot()).low64();
     for (uint64_t place = from; place < count && found.size() < count_max; ++place) {
         const Hash32 name{read(open_slot(place)).to_big_endian()};
-        const FateRecord record = decode_fate(read(fate_slot(name)));
+        const StatusRecord record = decode_status(read(status_slot(name)));
         found.push_back({.name = name, .record = record, .bundle = {}});
         if (detail == BundleDetail::moves) found.back().bundle = begun.find(name, record.since);
     }

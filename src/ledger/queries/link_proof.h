@@ -41,7 +41,7 @@ std::vector<chain::Bundle> decided_bundles(const Reader& reader, Height height);
 /// A bundle that this ledger has not cleared.
 struct OpenBundle {
     Hash32 name;
-    FateRecord record;
+    StatusRecord record;
     std::optional<chain::Bundle> bundle;  ///< null: this node never had its block
 };
 enum class BundleDetail : uint8_t { names, moves };

@@ -9,7 +9,7 @@
 namespace holdfast::ledger {
 namespace {
 
-using chain::Fate;
+using chain::BundleStatus;
 using Parts = std::map<Hash32, BundlePart>;
 
 bool has_place(uint64_t places, size_t place) {
@@ -24,15 +24,15 @@ class Payments {
 
     /// It has done its part, or can tell that it never will.
     [[nodiscard]] bool is_done(const BundlePart& part) const {
-        return is_over(part.record.fate) ||
-               (part.record.fate == Fate::unknown && part.time >= bundle_.deadline);
+        return is_over(part.record.status) ||
+               (part.record.status == BundleStatus::unknown && part.time >= bundle_.deadline);
     }
     /// Somebody may still need the statement of the one at that place. Before rules 6 a ledger
     /// keeps it only until `forget`.
     [[nodiscard]] bool is_needed(size_t place) const {
         const auto needs_it = [&](const Hash32& other) {
             const auto part = parts_.find(other);
-            if (part != parts_.end() && part->second.record.fate != Fate::held)
+            if (part != parts_.end() && part->second.record.status != BundleStatus::held)
                 return has_place(part->second.record.awaited, place);
             return has_place(sources_of(bundle_, other, true), place);
         };
@@ -42,7 +42,9 @@ class Payments {
     /// If it lost its decision, the money still arrives; if it has forgotten, nothing happens.
     void remind(const BundlePart& coordinator, std::vector<LinkStep>& steps) const {
         const Hash32& decides = bundle_.coordinator();
-        if (coordinator.record.fate != Fate::unknown || coordinator.time < bundle_.deadline) return;
+        if (coordinator.record.status != BundleStatus::unknown ||
+            coordinator.time < bundle_.deadline)
+            return;
         for (const Hash32& ledger : all_) {
             const auto part = parts_.find(ledger);
             const bool has_paid = std::ranges::any_of(bundle_.moves, [&](const chain::Move& move) {
@@ -50,7 +52,7 @@ class Payments {
                        !move.amount.is_zero();
             });
             if (has_paid && part != parts_.end() && !part->second.record.is_kept &&
-                part->second.record.fate == Fate::committed &&
+                part->second.record.status == BundleStatus::committed &&
                 part->second.time >= bundle_.deadline)
                 steps.push_back({.act = LinkAct::acknowledge, .at = decides, .proof_from = ledger});
         }
@@ -75,11 +77,12 @@ class Payments {
 
 }  // namespace
 
-bool is_over(Fate fate) {
-    return fate == Fate::committed || fate == Fate::aborted || fate == Fate::refused;
+bool is_over(BundleStatus status) {
+    return status == BundleStatus::committed || status == BundleStatus::aborted ||
+           status == BundleStatus::refused;
 }
 
-bool have_all_reported(const FateRecord& coordinator, const chain::Bundle& bundle) {
+bool have_all_reported(const StatusRecord& coordinator, const chain::Bundle& bundle) {
     return coordinator.reporters == (uint64_t{1} << bundle.participants().size()) - 1;
 }
 
@@ -108,46 +111,48 @@ std::vector<LinkStep> next_steps(const chain::Bundle& bundle,
     const auto coordinator = parts.find(decides);
     const auto participants = bundle.participants();
     const auto is_late = [&](const BundlePart& part) { return part.time >= bundle.deadline; };
-    const FateRecord decided =
-        coordinator == parts.end() ? FateRecord{} : coordinator->second.record;
-    const bool is_preparing = decided.fate == Fate::preparing;
+    const StatusRecord decided =
+        coordinator == parts.end() ? StatusRecord{} : coordinator->second.record;
+    const bool is_preparing = decided.status == BundleStatus::preparing;
     const Payments payments(bundle, parts);
     payments.add_steps(steps);
     if (coordinator != parts.end()) payments.remind(coordinator->second, steps);
     for (size_t i = 0; i < participants.size(); ++i) {
         const auto part = parts.find(participants[i]);
-        if (part == parts.end() || !is_over(part->second.record.fate) || !is_late(part->second))
+        if (part == parts.end() || !is_over(part->second.record.status) || !is_late(part->second))
             continue;
         // While its proof may still count, it stays.
         // A coordinator that has lost its decision takes that proof from its own deadline on.
-        const bool is_early = coordinator != parts.end() && decided.fate == Fate::unknown &&
+        const bool is_early = coordinator != parts.end() &&
+                              decided.status == BundleStatus::unknown &&
                               !is_late(coordinator->second);
         if (!is_preparing && !is_early && !part->second.record.is_kept &&
             part->second.record.awaited == 0 && !payments.is_needed(i))
             steps.push_back({.act = LinkAct::forget, .at = participants[i], .proof_from = {}});
     }
-    const bool is_lost = coordinator != parts.end() && decided.fate == Fate::unknown &&
+    const bool is_lost = coordinator != parts.end() && decided.status == BundleStatus::unknown &&
                          coordinator->second.time >= bundle.deadline + loss_is_certain_after;
-    if (!is_preparing && !is_over(decided.fate) && !is_lost) return steps;
+    if (!is_preparing && !is_over(decided.status) && !is_lost) return steps;
 
     for (size_t i = 0; i < participants.size(); ++i) {
         const Hash32& ledger = participants[i];
         const auto part = parts.find(ledger);
         if (part == parts.end()) continue;
-        const Fate fate = part->second.record.fate;
+        const BundleStatus status = part->second.record.status;
         const bool has_reported = (decided.reporters >> i & 1) != 0;
         // It was held there once. Whether that is lost, or over and forgotten, the ledger can tell.
-        const bool is_gone = fate == Fate::unknown && decided.fate == Fate::committed &&
+        const bool is_gone = status == BundleStatus::unknown &&
+                             decided.status == BundleStatus::committed &&
                              (!is_late(part->second) || is_late(coordinator->second));
-        if (is_gone || (fate == Fate::held && !is_preparing))
+        if (is_gone || (status == BundleStatus::held && !is_preparing))
             steps.push_back({.act = LinkAct::finish, .at = ledger, .proof_from = decides});
-        if (is_lost || (fate == Fate::held && !is_preparing)) continue;
-        if (fate == Fate::unknown && is_preparing && !is_late(part->second))
+        if (is_lost || (status == BundleStatus::held && !is_preparing)) continue;
+        if (status == BundleStatus::unknown && is_preparing && !is_late(part->second))
             steps.push_back({.act = LinkAct::prepare, .at = ledger, .proof_from = decides});
-        else if (fate != Fate::unknown && is_preparing && !has_reported) {
+        else if (status != BundleStatus::unknown && is_preparing && !has_reported) {
             if (part->second.is_provable || !is_late(coordinator->second))
                 steps.push_back({.act = LinkAct::vote, .at = decides, .proof_from = ledger});
-        } else if (!is_preparing && !has_reported && (is_over(fate) || is_late(part->second)))
+        } else if (!is_preparing && !has_reported && (is_over(status) || is_late(part->second)))
             steps.push_back({.act = LinkAct::acknowledge, .at = decides, .proof_from = ledger});
     }
     if (is_lost || !is_late(coordinator->second)) return steps;

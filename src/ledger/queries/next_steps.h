@@ -12,16 +12,16 @@ namespace holdfast::ledger {
 
 /// One ledger's side, as its newest certified block has it.
 struct BundlePart {
-    FateRecord record;
+    StatusRecord record;
     uint64_t time = 0;  ///< of that block, in seconds
     /// False: for long the coordinator has not accepted its vote. After the deadline that ends it.
     bool is_provable = true;
 };
 
 /// Decided, and settled or undone there.
-bool is_over(chain::Fate fate);
+bool is_over(chain::BundleStatus status);
 /// The coordinator knows that all others have done their part.
-bool have_all_reported(const FateRecord& coordinator, const chain::Bundle& bundle);
+bool have_all_reported(const StatusRecord& coordinator, const chain::Bundle& bundle);
 
 enum class LinkAct : uint8_t { prepare, vote, cancel, finish, acknowledge, forget };
 std::string_view to_string(LinkAct act);

@@ -6,7 +6,7 @@
 namespace holdfast::ledger {
 namespace {
 
-using chain::Fate;
+using chain::BundleStatus;
 
 // The coordinator restarted from a backup: it waits again for a ledger that has finished. From
 // rules 6 on it takes that for a vote. Under rules 5 it does not, so relayers give the vote up.
@@ -23,10 +23,11 @@ TEST(NextSteps, WhatWasDecidedInLostBlocksIsDecidedAgainOrCancelled) {
                                           .amount = U256(1)}}};
     const auto steps_at = [&](uint64_t time, bool is_provable) {
         return next_steps(
-            bundle,
-            {{coordinator, {.record = {.fate = Fate::preparing}, .time = time}},
-             {participant,
-              {.record = {.fate = Fate::committed}, .time = time, .is_provable = is_provable}}});
+            bundle, {{coordinator, {.record = {.status = BundleStatus::preparing}, .time = time}},
+                     {participant,
+                      {.record = {.status = BundleStatus::committed},
+                       .time = time,
+                       .is_provable = is_provable}}});
     };
     const LinkStep vote{.act = LinkAct::vote, .at = coordinator, .proof_from = participant};
     const LinkStep cancel{.act = LinkAct::cancel, .at = coordinator, .proof_from = {}};

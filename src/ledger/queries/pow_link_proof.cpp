@@ -29,7 +29,7 @@ Result<chain::StorageProof> pow_link_proof(const Reader& reader, const Hash32& b
     if (height >= reader.final())
         return fail(errc::not_certified, fmt::format("no block above {} is final yet", height));
     auto header = reader.header(height);
-    auto proof = TRY(reader.proof(links_address(), {fate_slot(bundle)}, height));
+    auto proof = TRY(reader.proof(links_address(), {status_slot(bundle)}, height));
     const auto next = reader.header(height.next());
     const auto extra = next ? chain::extra_of(*next) : fail(errc::unknown_height);
     auto checkpoint = reader.checkpoint(height.next());

@@ -62,7 +62,7 @@ class LinkedLedger {
         chain.certify_head();
         const Reader reader = chain.reader();
         const Height head = reader.head();
-        auto evidence = prove_slot(reader, links_address(), fate_slot(bundle), head).value();
+        auto evidence = prove_slot(reader, links_address(), status_slot(bundle), head).value();
         auto claim = std::get<chain::SlotClaim>(std::move(evidence.claim));
         return {.members = reader.members(head.previous()).value(),
                 .block = std::move(evidence.block),
@@ -72,8 +72,8 @@ class LinkedLedger {
     [[nodiscard]] U256 slot(const Hash32& key) {
         return chain.reader().slot(links_address(), key, chain.ledger().head()).value();
     }
-    [[nodiscard]] chain::Fate fate(const Hash32& bundle) {
-        return decode_fate(slot(fate_slot(bundle))).fate;
+    [[nodiscard]] chain::BundleStatus status(const Hash32& bundle) {
+        return decode_status(slot(status_slot(bundle))).status;
     }
     [[nodiscard]] U256 balance(const Address& address) { return chain.account(address).balance; }
     /// The first word that a view function returns.

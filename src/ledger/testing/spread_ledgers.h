@@ -101,7 +101,7 @@ class HomesTest : public ::testing::Test {
             return why;
         if (auto why = to.call(mover, encode_finish(bundle, from.proof(name))); !why.empty())
             return why;
-        if (decode_fate(from.slot(fate_slot(name))).awaited == 0) return "";
+        if (decode_status(from.slot(status_slot(name))).awaited == 0) return "";
         return from.call(mover, encode_acknowledge(to.id, bundle, to.proof(name)));
     }
     static std::vector<Astray> astray(LinkedLedger& at) {

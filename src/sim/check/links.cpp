@@ -1,4 +1,4 @@
-// No fate is reversed; each ledger holds what its bundles left there; no ledger has more of
+// No status is reversed; each ledger holds what its bundles left there; no ledger has more of
 // another's money than is locked for it; no bundle ends in two ways; in the end, nothing is open.
 #include "sim/check/links.h"
 
@@ -11,7 +11,7 @@
 namespace holdfast::sim {
 namespace {
 
-using chain::Fate;
+using chain::BundleStatus;
 using Chains = std::shared_ptr<LinkedChains>;
 
 std::string short_name(const Hash32& hash) {
@@ -19,9 +19,9 @@ std::string short_name(const Hash32& hash) {
 }
 
 /// Comes first: the others read the model that it keeps.
-class LinksFate final : public Checker {
+class LinksStatus final : public Checker {
   public:
-    LinksFate(const Stage& stage, Chains chains, size_t place)
+    LinksStatus(const Stage& stage, Chains chains, size_t place)
         : stage_(stage), chains_(std::move(chains)), place_(place) {}
     [[nodiscard]] std::string_view name() const override { return "links-fate"; }
 
@@ -78,8 +78,8 @@ U256 in_hands(const LinkedChain& ledger, const Hash32& asset) {
 /// ledger may have paid out before this one learns of it.
 U256 locked_for(const LinkedChain& home, const LinkedChain& other) {
     U256 sum = home.state().there.at({other.id(), home.id()});
-    for (const auto& [name, fate] : home.state().fates) {
-        if (!is_under_way(fate)) continue;
+    for (const auto& [name, status] : home.state().statuses) {
+        if (!is_under_way(status)) continue;
         const chain::Bundle& bundle = home.model().parts().at(name).bundle;
         for (const chain::Move& move : bundle.moves) {
             const bool is_out = move.from_ledger == home.id() && move.to_ledger == other.id();
@@ -146,21 +146,22 @@ class LinksOneEnd final : public LinksLook {
     }
     void compare(const Hash32& name, const LinkModel::Part& part, const LinkedChain& other) {
         const auto place = other.model().parts().find(name);
-        const Fate there =
-            place == other.model().parts().end() ? Fate::unknown : place->second.fate;
-        const auto is_not = [](Fate fate) {
-            return fate == Fate::aborted || fate == Fate::refused;
+        const BundleStatus there =
+            place == other.model().parts().end() ? BundleStatus::unknown : place->second.status;
+        const auto is_not = [](BundleStatus status) {
+            return status == BundleStatus::aborted || status == BundleStatus::refused;
         };
-        const bool differ = (part.fate == Fate::committed && is_not(there)) ||
-                            (is_not(part.fate) && there == Fate::committed);
+        const bool differ = (part.status == BundleStatus::committed && is_not(there)) ||
+                            (is_not(part.status) && there == BundleStatus::committed);
         // The coordinator has heard from all others that they hold it.
         const auto all = part.bundle.participants();
-        const bool is_alone = part.fate == Fate::committed && there == Fate::unknown &&
+        const bool is_alone = part.status == BundleStatus::committed &&
+                              there == BundleStatus::unknown &&
                               part.bundle.coordinator() == here().id() &&
                               std::ranges::find(all, other.id()) != all.end();
         if (differ || is_alone)
             violated(fmt::format("bundle {} is {} on one ledger and {} on another",
-                                 to_hex(name.view()), to_string(part.fate), to_string(there)));
+                                 to_hex(name.view()), to_string(part.status), to_string(there)));
     }
 };
 
@@ -197,12 +198,12 @@ class LinksRest final : public Checker {
   private:
     [[nodiscard]] std::string picture(const LinkedChain& home) const {
         std::string text;
-        for (const auto& [name, fate] : home.state().fates) {
-            if (fate == Fate::unknown) continue;
-            text += fmt::format(" {} is {};", short_name(name), to_string(fate));
+        for (const auto& [name, status] : home.state().statuses) {
+            if (status == BundleStatus::unknown) continue;
+            text += fmt::format(" {} is {};", short_name(name), to_string(status));
             for (const LinkedChain& other : chains_->all)
-                if (const auto at = other.state().fates.find(name);
-                    &other != &home && at != other.state().fates.end())
+                if (const auto at = other.state().statuses.find(name);
+                    &other != &home && at != other.state().statuses.end())
                     text += fmt::format(" {} there;", to_string(at->second));
         }
         return text;
@@ -217,7 +218,7 @@ class LinksRest final : public Checker {
 
 std::vector<CheckerPtr> make_link_checkers(const Chains& chains, size_t place, const Stage& stage) {
     std::vector<CheckerPtr> all;
-    all.push_back(std::make_unique<LinksFate>(stage, chains, place));
+    all.push_back(std::make_unique<LinksStatus>(stage, chains, place));
     all.push_back(std::make_unique<LinksMoney>(chains, place));
     all.push_back(std::make_unique<LinksOneEnd>(chains, place));
     all.push_back(std::make_unique<LinksRest>(stage, chains, place));

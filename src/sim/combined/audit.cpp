@@ -296,8 +296,8 @@ std::string Audit::state_of(const ledger::OpenBundle& open) const {
     for (const Site* site : sites_) {
         const ledger::Reader reader = site->newest();
         const auto record =
-            ledger::decode_fate(ledger::links_slots(reader)(ledger::fate_slot(open.name)));
-        text += fmt::format(" is {} at {} (heard {}, awaited {});", to_string(record.fate),
+            ledger::decode_status(ledger::links_slots(reader)(ledger::status_slot(open.name)));
+        text += fmt::format(" is {} at {} (heard {}, awaited {});", to_string(record.status),
                             site->name(), record.reporters, record.awaited);
     }
     return text;

@@ -298,8 +298,8 @@ bool CombinedRun::lose_a_cancellation(Party& party) {
     const bool is_held = script_.wait(4s, [&] {
         const ledger::Reader reader = other.newest();
         const auto slot = reader.slot(ledger::links_address(),
-                                      ledger::fate_slot(offer.bundle.name()), reader.certified());
-        return slot && ledger::decode_fate(*slot).fate == chain::Fate::held;
+                                      ledger::status_slot(offer.bundle.name()), reader.certified());
+        return slot && ledger::decode_status(*slot).status == chain::BundleStatus::held;
     });
     const Site::Backup backup = party.site.back_up();
     users_->keep_proofs(offer);

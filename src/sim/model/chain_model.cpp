@@ -311,7 +311,7 @@ void Interpreter::pay_for_bundles(Height height, const std::vector<BundleEvent>&
             payer -= amount;
             open(to, height).balance += amount;
         }
-    links_.take_problems();  // other checkers judge fates
+    links_.take_problems();  // other checkers judge statuses
 }
 
 void Interpreter::check_base_fee(Height height, const ChainBlock& block) {

@@ -12,16 +12,16 @@
 namespace holdfast::sim {
 namespace {
 
-using chain::Fate;
+using chain::BundleStatus;
 
-/// With this fate, the ledger has taken the bundle's money from its accounts.
-bool has_taken(Fate fate) {
-    return is_under_way(fate) || fate == Fate::committed;
+/// With this status, the ledger has taken the bundle's money from its accounts.
+bool has_taken(BundleStatus status) {
+    return is_under_way(status) || status == BundleStatus::committed;
 }
 
-Fate fate_in(const std::map<Hash32, Fate>& fates, const Hash32& name) {
-    const auto found = fates.find(name);
-    return found == fates.end() ? Fate::unknown : found->second;
+BundleStatus status_in(const std::map<Hash32, BundleStatus>& statuses, const Hash32& name) {
+    const auto found = statuses.find(name);
+    return found == statuses.end() ? BundleStatus::unknown : found->second;
 }
 
 }  // namespace
@@ -86,11 +86,11 @@ void IssuedMoney::add_payee(const Books& books, const Address& account) {
 void IssuedMoney::apply(Books& books, const Kept& block) {
     for (const BundleEvent& event : block.events) {
         if (event.payer) {  // `unknown`: the payer has lost the bundle, and never pays
-            books.paid[{event.name, *event.payer}] = event.fate == Fate::committed;
+            books.paid[{event.name, *event.payer}] = event.status == BundleStatus::committed;
             continue;
         }
-        if (event.fate != Fate::unknown) {
-            books.fates[event.name] = event.fate;
+        if (event.status != BundleStatus::unknown) {
+            books.statuses[event.name] = event.status;
             continue;
         }
         const auto note = [&](const Address& account, const Hash32& asset) {
@@ -108,10 +108,10 @@ void IssuedMoney::apply(Books& books, const Kept& block) {
 }
 
 void IssuedMoney::go_back(Books& books, size_t blocks) {
-    for (const auto& [name, fate] : books.fates)
-        if (has_taken(fate) && books.may_lose_blocks) books.lost_debits.insert(name);
+    for (const auto& [name, status] : books.statuses)
+        if (has_taken(status) && books.may_lose_blocks) books.lost_debits.insert(name);
     books.blocks.resize(blocks);
-    books.fates.clear();
+    books.statuses.clear();
     books.paid.clear();
     for (const Kept& block : books.blocks) apply(books, block);
 }
@@ -141,7 +141,7 @@ U256 IssuedMoney::paid_twice(const Hash32& asset) const {
     U256 sum;
     for (const Books& payer : books_)
         for (const Hash32& name : payer.lost_debits) {
-            if (has_taken(fate_in(payer.fates, name))) continue;
+            if (has_taken(status_in(payer.statuses, name))) continue;
             for (const chain::Move& move : payer.bundles.at(name).moves) {
                 if (move.from_ledger != payer.id || move.asset != asset) continue;
                 const auto payee = std::ranges::find(books_, move.to_ledger, &Books::id);
@@ -149,7 +149,7 @@ U256 IssuedMoney::paid_twice(const Hash32& asset) const {
                 const auto paid = payee->paid.find({name, payer.id});
                 const bool has_come = paid != payee->paid.end()
                                           ? paid->second
-                                          : has_taken(fate_in(payee->fates, name));
+                                          : has_taken(status_in(payee->statuses, name));
                 if (has_come) sum += move.amount;
             }
         }
@@ -158,9 +158,9 @@ U256 IssuedMoney::paid_twice(const Hash32& asset) const {
 
 bool IssuedMoney::is_half_paid(size_t decides) const {
     const Books& here = books_[decides];
-    const auto fate_at = [this](const Hash32& ledger, const Hash32& name) {
+    const auto status_at = [this](const Hash32& ledger, const Hash32& name) {
         const auto books = std::ranges::find(books_, ledger, &Books::id);
-        return books == books_.end() ? Fate::unknown : fate_in(books->fates, name);
+        return books == books_.end() ? BundleStatus::unknown : status_in(books->statuses, name);
     };
     return std::ranges::any_of(here.bundles, [&](const auto& known) {
         const Hash32& name = known.first;
@@ -168,8 +168,8 @@ bool IssuedMoney::is_half_paid(size_t decides) const {
         return bundle.coordinator() == here.id &&
                std::ranges::any_of(bundle.moves, [&](const chain::Move& move) {
                    return move.from_ledger != here.id && move.from_ledger != move.to_ledger &&
-                          is_under_way(fate_at(move.from_ledger, name)) &&
-                          fate_at(move.to_ledger, name) == Fate::committed;
+                          is_under_way(status_at(move.from_ledger, name)) &&
+                          status_at(move.to_ledger, name) == BundleStatus::committed;
                });
     });
 }
@@ -177,8 +177,10 @@ bool IssuedMoney::is_half_paid(size_t decides) const {
 uint64_t IssuedMoney::committed() const {
     uint64_t sum = 0;
     for (const Books& books : books_)
-        for (const auto& [name, fate] : books.fates)
-            if (fate == Fate::committed && books.bundles.at(name).coordinator() == books.id) ++sum;
+        for (const auto& [name, status] : books.statuses)
+            if (status == BundleStatus::committed &&
+                books.bundles.at(name).coordinator() == books.id)
+                ++sum;
     return sum;
 }
 

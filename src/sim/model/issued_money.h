@@ -57,7 +57,7 @@ class IssuedMoney {
         bool is_trusted = true, may_lose_blocks = false;
         std::deque<Kept> blocks;  ///< from the first one on
         std::map<Hash32, chain::Bundle> bundles;
-        std::map<Hash32, chain::Fate> fates;
+        std::map<Hash32, chain::BundleStatus> statuses;
         /// Whether another payer's money has arrived, by {bundle, payer}, once that is known.
         std::map<std::pair<Hash32, Hash32>, bool> paid;
         std::set<Hash32> lost_debits;  ///< bundles that took money in blocks that are lost

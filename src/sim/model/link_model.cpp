@@ -10,20 +10,20 @@
 namespace holdfast::sim {
 namespace {
 
-using chain::Fate;
+using chain::BundleStatus;
 
 constexpr size_t abi_word_bytes = 32;
 
-bool may_follow(Fate before, Fate after) {
+bool may_follow(BundleStatus before, BundleStatus after) {
     switch (before) {
-        case Fate::unknown:
-            return after != Fate::committed;
-        case Fate::preparing:
-        case Fate::held:
-            return after == Fate::committed || after == Fate::aborted;
-        case Fate::refused:
-        case Fate::committed:
-        case Fate::aborted:
+        case BundleStatus::unknown:
+            return after != BundleStatus::committed;
+        case BundleStatus::preparing:
+        case BundleStatus::held:
+            return after == BundleStatus::committed || after == BundleStatus::aborted;
+        case BundleStatus::refused:
+        case BundleStatus::committed:
+        case BundleStatus::aborted:
             return false;
     }
     return false;
@@ -43,7 +43,7 @@ std::optional<chain::Bundle> moves_in(ByteView data) {
 
 std::vector<BundleEvent> bundle_events_in(const chain::Receipt& receipt) {
     static const Hash32 begun = crypto::keccak256(view_of("BundleBegun(bytes32,address,bytes)"));
-    static const Hash32 fate = crypto::keccak256(view_of("BundleFate(bytes32,uint64)"));
+    static const Hash32 status = crypto::keccak256(view_of("BundleFate(bytes32,uint64)"));
     static const Hash32 paid = crypto::keccak256(view_of("BundlePaid(bytes32,bytes32,uint64)"));
     std::vector<BundleEvent> all;
     for (const chain::Log& log : receipt.logs) {
@@ -51,14 +51,14 @@ std::vector<BundleEvent> bundle_events_in(const chain::Receipt& receipt) {
         if (log.topics[0] == begun)
             if (auto bundle = moves_in(log.data))
                 all.push_back({.name = log.topics[1], .bundle = std::move(*bundle), .payer = {}});
-        if (log.topics[0] == fate)
+        if (log.topics[0] == status)
             all.push_back({.name = log.topics[1],
-                           .fate = static_cast<Fate>(log.topics[2].bytes.back()),
+                           .status = static_cast<BundleStatus>(log.topics[2].bytes.back()),
                            .bundle = {},
                            .payer = {}});
         if (log.topics[0] == paid && !log.data.empty())
             all.push_back({.name = log.topics[1],
-                           .fate = static_cast<Fate>(log.data.back()),
+                           .status = static_cast<BundleStatus>(log.data.back()),
                            .bundle = {},
                            .payer = log.topics[2]});
     }
@@ -68,29 +68,29 @@ std::vector<BundleEvent> bundle_events_in(const chain::Receipt& receipt) {
 std::vector<LinkModel::Payment> LinkModel::take(const BundleEvent& event) {
     Part& part = parts_[event.name];
     if (event.payer) {
-        on_payer_report(part, *event.payer, event.fate);
+        on_payer_report(part, *event.payer, event.status);
         return std::exchange(payments_, {});
     }
-    if (event.fate == Fate::unknown) {
+    if (event.status == BundleStatus::unknown) {
         if (!part.bundle.moves.empty())
             problems_.push_back(
                 fmt::format("bundle {} begins a second time", to_hex(event.name.view())));
         part.bundle = event.bundle;
         return {};
     }
-    const Fate before = std::exchange(part.fate, event.fate);
-    if (!may_follow(before, event.fate))
+    const BundleStatus before = std::exchange(part.status, event.status);
+    if (!may_follow(before, event.status))
         problems_.push_back(fmt::format("bundle {} was {} and is {}", to_hex(event.name.view()),
-                                        to_string(before), to_string(event.fate)));
+                                        to_string(before), to_string(event.status)));
     for (const chain::Move& move : part.bundle.moves) {
         const bool is_shown = is_shown_at_first(part.bundle, move);
-        if (is_under_way(event.fate) && is_shown) hold(move);
+        if (is_under_way(event.status) && is_shown) hold(move);
         if (!is_under_way(before)) continue;
-        if (event.fate == Fate::committed && !comes_later(part.bundle, move)) {
+        if (event.status == BundleStatus::committed && !comes_later(part.bundle, move)) {
             if (!is_shown) hold(move);
             if (!is_awaited(part.bundle, move)) settle(move);
         }
-        if (event.fate == Fate::aborted && is_shown) undo(move);
+        if (event.status == BundleStatus::aborted && is_shown) undo(move);
     }
     return std::exchange(payments_, {});
 }
@@ -110,12 +110,13 @@ bool LinkModel::is_awaited(const chain::Bundle& bundle, const chain::Move& move)
            move.to_ledger == here_ && move.from_ledger != here_;
 }
 
-void LinkModel::on_payer_report(const Part& part, const Hash32& payer, Fate fate) {
-    if (is_under_way(part.fate)) problems_.push_back("money comes before it is decided");
+void LinkModel::on_payer_report(const Part& part, const Hash32& payer, BundleStatus status) {
+    if (is_under_way(part.status)) problems_.push_back("money comes before it is decided");
     for (const chain::Move& move : part.bundle.moves) {
         if (move.to_ledger != here_ || move.from_ledger != payer) continue;
-        const bool is_reserved = part.fate == Fate::committed && is_awaited(part.bundle, move);
-        if (fate != Fate::committed) {
+        const bool is_reserved =
+            part.status == BundleStatus::committed && is_awaited(part.bundle, move);
+        if (status != BundleStatus::committed) {
             if (is_reserved) undo(move);
             continue;
         }

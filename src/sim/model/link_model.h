@@ -14,18 +14,18 @@
 
 namespace holdfast::sim {
 
-/// A log of the contract: the new fate of a bundle; or `unknown`, when the bundle is first known.
+/// A log of the contract: the new status of a bundle; or `unknown`, when the bundle is first known.
 struct BundleEvent {
     Hash32 name;
-    chain::Fate fate = chain::Fate::unknown;
+    chain::BundleStatus status = chain::BundleStatus::unknown;
     chain::Bundle bundle;  ///< only with `unknown`
-    /// If set, the fate is that of another ledger, which pays: its money arrives, or never will.
+    /// If set, the status is that of another ledger, which pays: its money arrives, or never will.
     std::optional<Hash32> payer;
 };
 std::vector<BundleEvent> bundle_events_in(const chain::Receipt& receipt);
 /// The ledger holds what the bundle takes from it.
-constexpr bool is_under_way(chain::Fate fate) {
-    return fate == chain::Fate::preparing || fate == chain::Fate::held;
+constexpr bool is_under_way(chain::BundleStatus status) {
+    return status == chain::BundleStatus::preparing || status == chain::BundleStatus::held;
 }
 
 class LinkModel {
@@ -37,7 +37,7 @@ class LinkModel {
     };
     struct Part {
         chain::Bundle bundle;
-        chain::Fate fate = chain::Fate::unknown;
+        chain::BundleStatus status = chain::BundleStatus::unknown;
     };
 
     /// `rules`: of all ledgers of the run.
@@ -62,7 +62,7 @@ class LinkModel {
     std::vector<std::string> take_problems() { return std::exchange(problems_, {}); }
 
   private:
-    void on_payer_report(const Part& part, const Hash32& payer, chain::Fate fate);
+    void on_payer_report(const Part& part, const Hash32& payer, chain::BundleStatus status);
     /// The money needs the payer's own proof, because neither ledger is the coordinator.
     [[nodiscard]] bool comes_later(const chain::Bundle& bundle, const chain::Move& move) const;
     /// The coordinator has reserved the money with its commit, and waits for the payer's.

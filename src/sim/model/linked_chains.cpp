@@ -12,11 +12,11 @@
 namespace holdfast::sim {
 namespace {
 
-using chain::Fate;
+using chain::BundleStatus;
 
-enum LinksArea : uint8_t { of_all = 1, placed = 4, fates = 5, supplied = 7, in_hands = 8 };
+enum LinksArea : uint8_t { of_all = 1, placed = 4, statuses = 5, supplied = 7, in_hands = 8 };
 constexpr uint8_t owed_number = 2, open_number = 4;
-constexpr uint64_t fate_bits = 0xff, kept_for_others = 0x200;
+constexpr uint64_t status_bits = 0xff, kept_for_others = 0x200;
 
 /// {area, 29 bytes of a hash, a number of two bytes}
 Hash32 links_slot(uint8_t area, const Hash32& of, uint8_t number = 0) {
@@ -64,7 +64,7 @@ void LinkedChain::follow() {
                 if (forgotten_.contains(event.name))
                     problems_.push_back(fmt::format("bundle {} was forgotten and is {} again",
                                                     to_hex(event.name.view()),
-                                                    to_string(event.fate)));
+                                                    to_string(event.status)));
                 model_.take(event);
             }
         }
@@ -80,11 +80,12 @@ void LinkedChain::read(const ledger::Reader& reader, std::span<const Hash32> led
     const auto slot = [&](const Hash32& key) {
         return reader.slot(contract, key, at_).value_or(U256{});
     };
-    LinkState now{.fates = {}, .there = {}, .supply = {}, .tokens = {}, .owed = {}, .balance = {}};
+    LinkState now{
+        .statuses = {}, .there = {}, .supply = {}, .tokens = {}, .owed = {}, .balance = {}};
     for (const auto& [name, part] : model_.parts()) {
         if (forgotten_.contains(name)) continue;
-        const uint64_t record = slot(links_slot(fates, name)).low64();
-        now.fates[name] = static_cast<Fate>(record & fate_bits);
+        const uint64_t record = slot(links_slot(statuses, name)).low64();
+        now.statuses[name] = static_cast<BundleStatus>(record & status_bits);
         if ((record & kept_for_others) != 0) forgotten_.insert(name);
     }
     for (const Hash32& other : ledgers)
@@ -98,20 +99,20 @@ void LinkedChain::read(const ledger::Reader& reader, std::span<const Hash32> led
     now.balance = account->balance;
     state_ = std::move(now);
     state_at_ = at_;
-    compare_fates();
+    compare_statuses();
 }
 
 // A bundle may be missing from storage only after its end and its deadline.
-void LinkedChain::compare_fates() {
-    for (const auto& [name, found] : state_.fates) {
+void LinkedChain::compare_statuses() {
+    for (const auto& [name, found] : state_.statuses) {
         const LinkModel::Part& part = model_.parts().at(name);
-        if (found == part.fate) continue;
-        if (found == Fate::unknown) forgotten_.insert(name);
-        const bool may_be_gone = found == Fate::unknown && !is_under_way(part.fate);
+        if (found == part.status) continue;
+        if (found == BundleStatus::unknown) forgotten_.insert(name);
+        const bool may_be_gone = found == BundleStatus::unknown && !is_under_way(part.status);
         if (may_be_gone && time_ >= part.bundle.deadline) continue;
-        problems_.push_back(fmt::format("bundle {} is {} by its storage and {} by its logs{}",
-                                        to_hex(name.view()), to_string(found), to_string(part.fate),
-                                        may_be_gone ? ", before its deadline" : ""));
+        problems_.push_back(fmt::format(
+            "bundle {} is {} by its storage and {} by its logs{}", to_hex(name.view()),
+            to_string(found), to_string(part.status), may_be_gone ? ", before its deadline" : ""));
     }
 }
 

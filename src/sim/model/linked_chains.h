@@ -10,7 +10,7 @@ namespace holdfast::sim {
 
 /// The contract's storage after a block, for all bundles, assets and owners that were ever named.
 struct LinkState {
-    std::map<Hash32, chain::Fate> fates;
+    std::map<Hash32, chain::BundleStatus> statuses;
     LinkModel::Placed there;
     std::map<Hash32, U256> supply;
     std::map<std::pair<Hash32, Address>, U256> tokens;
@@ -44,7 +44,7 @@ class LinkedChain {
   private:
     void follow();
     void read(const ledger::Reader& reader, std::span<const Hash32> ledgers);
-    void compare_fates();
+    void compare_statuses();
 
     Hash32 id_;
     Chain chain_;

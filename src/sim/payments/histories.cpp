@@ -15,8 +15,8 @@ HistoryId Histories::add(History history) {
     const LedgerState& state = graph_[history.now.state];
     for (size_t bundle = 0; bundle < state.bundles.size(); ++bundle) {
         history.published |= Statements{1} << state.bundles[bundle].statement;
-        const chain::Fate fate = state.bundles[bundle].part.record.fate;
-        if (fate != chain::Fate::unknown) history.now.fates[bundle] = fate;
+        const chain::BundleStatus status = state.bundles[bundle].part.record.status;
+        if (status != chain::BundleStatus::unknown) history.now.statuses[bundle] = status;
     }
     const auto [known, is_new] = ids_.try_emplace(history, static_cast<HistoryId>(size()));
     if (is_new)

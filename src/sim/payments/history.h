@@ -10,10 +10,10 @@ inline constexpr size_t funds_max = 4;
 
 struct History {
     enum class Backup : uint8_t { none, taken, used };
-    /// A state, and for each bundle the last fate in it or before it, other than `unknown`.
+    /// A state, and for each bundle the last status in it or before it, other than `unknown`.
     struct Point {
         StateId state = 0;
-        std::array<chain::Fate, bundles_max> fates{};
+        std::array<chain::BundleStatus, bundles_max> statuses{};
         auto operator<=>(const Point&) const = default;
     };
     Point now;

@@ -40,9 +40,10 @@ std::string describe_step(const Setting& setting, const Input& input) {
     if (names_a_ledger(input.act)) text += fmt::format(" for {}", letter_of(input.named));
     if (!input.source) return text;
     const Statement published = Statement::with_number(input.statement);
-    text += fmt::format(" with the statement \"{}\" of {}", to_string(published.fate),
+    text += fmt::format(" with the statement \"{}\" of {}", to_string(published.status),
                         letter_of(*input.source));
-    if (published.fate != chain::Fate::unknown && !setting.scenario.is_thorough()) return text;
+    if (published.status != chain::BundleStatus::unknown && !setting.scenario.is_thorough())
+        return text;
     constexpr std::array<std::string_view, periods> when{
         ", made before the deadline", ", made at the deadline or later", ", made a day later"};
     return text.append(when.at(static_cast<size_t>(published.period)));
@@ -51,21 +52,22 @@ std::string describe_step(const Setting& setting, const Input& input) {
 }  // namespace
 
 size_t Statement::number() const {
-    return (bundle * fates + static_cast<size_t>(fate)) * periods + static_cast<size_t>(period);
+    return (bundle * statuses + static_cast<size_t>(status)) * periods +
+           static_cast<size_t>(period);
 }
 
 Statement Statement::with_number(size_t number) {
-    return {.bundle = number / periods / fates,
-            .fate = static_cast<chain::Fate>(number / periods % fates),
+    return {.bundle = number / periods / statuses,
+            .status = static_cast<chain::BundleStatus>(number / periods % statuses),
             .period = static_cast<Period>(number % periods)};
 }
 
-Statement statement_of(const Setting& setting, size_t ledger, size_t bundle, chain::Fate fate,
-                       uint64_t time_s) {
-    Statement made{.bundle = bundle, .fate = fate};
+Statement statement_of(const Setting& setting, size_t ledger, size_t bundle,
+                       chain::BundleStatus status, uint64_t time_s) {
+    Statement made{.bundle = bundle, .status = status};
     const bool is_thorough = setting.scenario.is_thorough();
     const uint64_t deadline = setting.bundles[bundle].deadline;
-    if (time_s < deadline || (fate != chain::Fate::unknown && !is_thorough)) return made;
+    if (time_s < deadline || (status != chain::BundleStatus::unknown && !is_thorough)) return made;
     const bool is_day_later = time_s >= deadline + ledger::loss_is_certain_after &&
                               (is_thorough || ledger == setting.coordinator(bundle));
     made.period = is_day_later ? Statement::Period::day_later : Statement::Period::from_deadline;

@@ -10,20 +10,21 @@ namespace holdfast::sim::payments {
 struct Statement {
     enum class Period : uint8_t { before_deadline, from_deadline, day_later };
     size_t bundle = 0;
-    chain::Fate fate = chain::Fate::unknown;
+    chain::BundleStatus status = chain::BundleStatus::unknown;
     Period period = Period::before_deadline;
 
     /// Below `statements_max`: its bit in a set of statements.
     [[nodiscard]] size_t number() const;
     static Statement with_number(size_t number);
 };
-inline constexpr size_t fates = 6, periods = 3, statements_max = bundles_max * fates * periods;
+inline constexpr size_t statuses = 6, periods = 3,
+                        statements_max = bundles_max * statuses * periods;
 using Statements = uint64_t;
 static_assert(statements_max <= 8 * sizeof(Statements));
 
-/// The statement of a ledger with this fate at this time.
-Statement statement_of(const Setting& setting, size_t ledger, size_t bundle, chain::Fate fate,
-                       uint64_t time_s);
+/// The statement of a ledger with this status at this time.
+Statement statement_of(const Setting& setting, size_t ledger, size_t bundle,
+                       chain::BundleStatus status, uint64_t time_s);
 
 struct Input {
     enum class Kind : uint8_t { step, begin, agree, refuse, cancel, tick, backup, restart };

@@ -23,15 +23,16 @@ LedgerGraph::LedgerGraph(const Setting& setting, size_t ledger, Proofs& proofs)
 LedgerState::Bundle LedgerGraph::look_at(const LedgerImage& image, size_t bundle) {
     const Hash32& name = setting_.names[bundle];
     LedgerState::Bundle seen{.part = {.record = image.record(name), .time = image.time_s()}};
-    ledger::FateRecord& record = seen.part.record;
+    ledger::StatusRecord& record = seen.part.record;
     record.place = 0;
     record.since = {};
-    CHECK(static_cast<size_t>(record.fate) < fates, "a slot has a known fate");
-    seen.statement = statement_of(setting_, ledger_, bundle, record.fate, image.time_s()).number();
+    CHECK(static_cast<size_t>(record.status) < statuses, "a slot has a known fate");
+    seen.statement =
+        statement_of(setting_, ledger_, bundle, record.status, image.time_s()).number();
     if (auto& proof = proofs_[ledger_][seen.statement]; !proof) proof = image.statement(name);
     const auto view = static_cast<uint32_t>(views_.size());
     seen.view =
-        views_.try_emplace({ledger::encode_fate(record), image.time_s()}, view).first->second;
+        views_.try_emplace({ledger::encode_status(record), image.time_s()}, view).first->second;
     for (const chain::Move& move : setting_.bundles[bundle].moves)
         seen.received.push_back(
             setting_.holding(image, ledger_, setting_.number_of(move.asset), move.to));

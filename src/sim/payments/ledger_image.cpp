@@ -110,8 +110,8 @@ U256 LedgerImage::slot(const Hash32& key) const {
     return ledger::links_slots(now)(key);
 }
 
-ledger::FateRecord LedgerImage::record(const Hash32& bundle) const {
-    return ledger::decode_fate(slot(ledger::fate_slot(bundle)));
+ledger::StatusRecord LedgerImage::record(const Hash32& bundle) const {
+    return ledger::decode_status(slot(ledger::status_slot(bundle)));
 }
 
 U256 LedgerImage::balance(const Address& owner) const {
@@ -154,14 +154,14 @@ Hash32 LedgerImage::identity(std::span<const Hash32> bundles) const {
     std::vector<Hash32> records;
     records.reserve(bundles.size());
     for (const Hash32& name : bundles)
-        records.push_back(crypto::keccak256(ledger::fate_slot(name).view()));
+        records.push_back(crypto::keccak256(ledger::status_slot(name).view()));
     const Hash32 contract = crypto::keccak256(ledger::links_address().view());
     store_->scan(env::Column::slots, contract.view(), [&](ByteView key, ByteView stored) {
         if (!equal(key.first(Hash32::size_bytes), contract.view())) return false;
         U256 value = U256::from_big_endian(stored).value_or(U256{});
         const ByteView slot = key.subspan(Hash32::size_bytes);
         if (std::ranges::any_of(records, [&](const Hash32& it) { return equal(it.view(), slot); }))
-            value -= ledger::encode_fate({.since = ledger::decode_fate(value).since});
+            value -= ledger::encode_status({.since = ledger::decode_status(value).since});
         all.raw(key);
         all.raw(value.to_big_endian());
         return true;

@@ -26,7 +26,7 @@ class LedgerImage {
 
     [[nodiscard]] uint64_t time_s() const { return time_s_; }
     [[nodiscard]] U256 slot(const Hash32& key) const;  ///< of the links contract
-    [[nodiscard]] ledger::FateRecord record(const Hash32& bundle) const;
+    [[nodiscard]] ledger::StatusRecord record(const Hash32& bundle) const;
     [[nodiscard]] U256 balance(const Address& owner) const;
     [[nodiscard]] U256 sum_of_balances() const;
     /// The answer of a view function of the links contract.

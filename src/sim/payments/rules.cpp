@@ -13,7 +13,7 @@
 namespace holdfast::sim::payments {
 namespace {
 
-using chain::Fate;
+using chain::BundleStatus;
 
 constexpr std::string_view all_or_none = "payments-all-or-none", final_rule = "payments-final",
                            money_rule = "payments-money", paid_once = "payments-paid-once",
@@ -33,8 +33,9 @@ int first_of(unsigned bundles) {
     return std::countr_zero(bundles) + 1;
 }
 
-bool has_taken(Fate fate) {
-    return fate == Fate::preparing || fate == Fate::held || fate == Fate::committed;
+bool has_taken(BundleStatus status) {
+    return status == BundleStatus::preparing || status == BundleStatus::held ||
+           status == BundleStatus::committed;
 }
 
 int64_t small(const U256& amount) {
@@ -88,9 +89,9 @@ Summary PaymentRules::summarize(size_t ledger, const LedgerState& state,
         if ((history.published >> number & 1) == 0) continue;
         const Statement published = Statement::with_number(number);
         const unsigned bit = 1U << published.bundle;
-        if (has_taken(published.fate)) summary.ever_held |= bit;
-        if (published.fate == Fate::committed) summary.ever_committed |= bit;
-        if (published.fate == Fate::aborted || published.fate == Fate::refused)
+        if (has_taken(published.status)) summary.ever_held |= bit;
+        if (published.status == BundleStatus::committed) summary.ever_committed |= bit;
+        if (published.status == BundleStatus::aborted || published.status == BundleStatus::refused)
             summary.ever_failed |= bit;
     }
     for (size_t i = 0; i < scenario.funds.size(); ++i)
@@ -102,7 +103,7 @@ Summary PaymentRules::summarize(size_t ledger, const LedgerState& state,
         for (size_t i = 0; i < payments.size(); ++i) {
             summary.gains[payments[i].funds] += small(here.received[i]);
             if (payments[i].amount == 0 && scenario.funds[payments[i].funds].ledger == ledger &&
-                here.part.record.visible_state() == Fate::committed)
+                here.part.record.visible_state() == BundleStatus::committed)
                 summary.released |= 1U << bundle;
         }
     }
@@ -121,7 +122,7 @@ Finding PaymentRules::check_balances(size_t ledger, const Seen& seen) const {
                 return unsafe(paid_once,
                               fmt::format("a receiver on {} has {} from a payment of {}",
                                           letter_of(ledger), received.to_decimal(), due));
-            if (has_taken(seen.history->now.fates[bundle]))
+            if (has_taken(seen.history->now.statuses[bundle]))
                 taken[payments[i].funds] += payments[i].amount;
         }
     }
@@ -138,18 +139,18 @@ Finding PaymentRules::check_balances(size_t ledger, const Seen& seen) const {
 
 Finding PaymentRules::check_step(size_t ledger, const Seen& before, const Seen& after) const {
     for (size_t bundle = 0; bundle < setting_.bundles.size(); ++bundle) {
-        const Fate last = before.history->now.fates[bundle];
-        const Fate was = before.state->bundles[bundle].part.record.fate;
-        const Fate is = after.state->bundles[bundle].part.record.fate;
+        const BundleStatus last = before.history->now.statuses[bundle];
+        const BundleStatus was = before.state->bundles[bundle].part.record.status;
+        const BundleStatus is = after.state->bundles[bundle].part.record.status;
         // Only a bundle that is over may be forgotten, and nothing else may happen to it.
-        if (is != was && ledger::is_over(last) != (is == Fate::unknown))
+        if (is != was && ledger::is_over(last) != (is == BundleStatus::unknown))
             return unsafe(final_rule,
                           fmt::format("bundle {} was {} on {}{}, and is {} now", bundle + 1,
                                       to_string(last), letter_of(ledger),
                                       was == last ? "" : ", then forgotten", to_string(is)));
     }
     for (size_t bundle = 0; bundle < setting_.bundles.size(); ++bundle)
-        if (after.history->now.fates[bundle] == Fate::committed &&
+        if (after.history->now.statuses[bundle] == BundleStatus::committed &&
             !setting_.scenario.deals[bundle].can_commit)
             return unsafe(money_rule,
                           fmt::format("{} has committed bundle {}, which cannot be paid",
@@ -162,7 +163,7 @@ Finding PaymentRules::check_step(size_t ledger, const Seen& before, const Seen& 
     return check_balances(ledger, after);
 }
 
-Finding PaymentRules::check_fates(std::span<const Seen> all) const {
+Finding PaymentRules::check_statuses(std::span<const Seen> all) const {
     for (size_t at = 0; at < all.size(); ++at)
         for (size_t other = 0; other < all.size(); ++other) {
             const Summary &here = *all[at].summary, &there = *all[other].summary;
@@ -190,15 +191,16 @@ Finding PaymentRules::check_state(std::span<const Seen> all) const {
             return unsafe(money_rule,
                           fmt::format("the payer on {} and its receivers have {} more than before",
                                       letter_of(setting_.scenario.funds[i].ledger), gain));
-    return check_fates(all);
+    return check_statuses(all);
 }
 
 Finding PaymentRules::check_idle(std::span<const Seen> all, size_t bundle) const {
     // A coordinator that has lost a bundle cannot say so before the deadline.
     if (has_restarted(all)) return std::nullopt;
     for (size_t at = 0; at < all.size(); ++at) {
-        const ledger::FateRecord& record = all[at].state->bundles[bundle].part.record;
-        if (record.fate == Fate::preparing || record.visible_state() == Fate::held)
+        const ledger::StatusRecord& record = all[at].state->bundles[bundle].part.record;
+        if (record.status == BundleStatus::preparing ||
+            record.visible_state() == BundleStatus::held)
             return stuck(end_rule, fmt::format("bundle {} waits on {} before its deadline, and "
                                                "relayers find no step for it",
                                                bundle + 1, letter_of(at)));
@@ -209,11 +211,11 @@ Finding PaymentRules::check_idle(std::span<const Seen> all, size_t bundle) const
 Finding PaymentRules::check_end(std::span<const Seen> all) const {
     for (size_t at = 0; at < all.size(); ++at)
         for (size_t bundle = 0; bundle < setting_.bundles.size(); ++bundle) {
-            const ledger::FateRecord& record = all[at].state->bundles[bundle].part.record;
-            if (record.fate != Fate::unknown && !record.is_kept)
+            const ledger::StatusRecord& record = all[at].state->bundles[bundle].part.record;
+            if (record.status != BundleStatus::unknown && !record.is_kept)
                 return stuck(end_rule,
                              fmt::format("bundle {} stays {} on {}: no step of a relayer ends it",
-                                         bundle + 1, to_string(record.fate), letter_of(at)));
+                                         bundle + 1, to_string(record.status), letter_of(at)));
         }
     if (may_lack_money(all)) return std::nullopt;
     for (size_t i = 0; i < setting_.scenario.funds.size(); ++i)

@@ -45,7 +45,7 @@ class PaymentRules {
 
   private:
     [[nodiscard]] Finding check_balances(size_t ledger, const Seen& seen) const;
-    [[nodiscard]] Finding check_fates(std::span<const Seen> all) const;
+    [[nodiscard]] Finding check_statuses(std::span<const Seen> all) const;
     /// What payers and receivers have of this money on that ledger.
     [[nodiscard]] U256 holdings(const LedgerState& state, size_t ledger, size_t money) const;
 

@@ -138,8 +138,8 @@ std::string Search::describe(size_t ledger, HistoryId from, const Histories::Edg
         return text + describe_time(setting_, after.image.time_s());
     const LedgerState::Bundle &was = before.bundles[input.bundle],
                               &is = after.bundles[input.bundle];
-    if (is.part.record.fate != was.part.record.fate)
-        text += fmt::format(" -> {}", to_string(is.part.record.fate));
+    if (is.part.record.status != was.part.record.status)
+        text += fmt::format(" -> {}", to_string(is.part.record.status));
     if (is.received > was.received) text += ", and money arrives";
     return text;
 }

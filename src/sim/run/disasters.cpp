@@ -198,8 +198,8 @@ void Disasters::lie() {
         payment.amount = U256(riches);  // more than was ever sent to the dishonest ledger
     }
     const Hash32 name = bundle.name();
-    const auto waits = forged_statement(*ledgers_[victim_], name, chain::Fate::preparing);
-    const auto done = forged_statement(*ledgers_[victim_], name, chain::Fate::committed);
+    const auto waits = forged_statement(*ledgers_[victim_], name, chain::BundleStatus::preparing);
+    const auto done = forged_statement(*ledgers_[victim_], name, chain::BundleStatus::committed);
     if (!waits || !done) return;
     ledgers_[deceived]->call_links(ledger::encode_prepare(bundle, *waits));
     schedule_.at(schedule_.now() + 500ms, dice_.next(), [this, deceived, bundle, done] {
@@ -304,7 +304,7 @@ std::string Disasters::picture() {
         if (reader)
             for (const ledger::OpenBundle& open : ledger::open_bundles(*reader, 0, most))
                 text += fmt::format(" {} is {},", to_hex(open.name.view().first(4)),
-                                    to_string(open.record.fate));
+                                    to_string(open.record.status));
         text.back() = ';';
         text += ' ';
     }

@@ -22,16 +22,17 @@ BundleEnds ends_of(const LinkedChains& chains) {
     for (const LinkedChain& ledger : chains.all)
         for (const auto& [name, part] : ledger.model().parts()) {
             if (part.bundle.coordinator() != ledger.id()) continue;
-            ++(part.fate == chain::Fate::committed ? ends.committed
-               : part.fate == chain::Fate::aborted ? ends.aborted
-                                                   : ends.open);
+            ++(part.status == chain::BundleStatus::committed ? ends.committed
+               : part.status == chain::BundleStatus::aborted ? ends.aborted
+                                                             : ends.open);
         }
     return ends;
 }
 
 bool has_paid_across(const LinkedChain& ledger) {
     return std::ranges::any_of(ledger.model().parts(), [](const auto& it) {
-        return it.second.fate == chain::Fate::committed && !it.second.bundle.participants().empty();
+        return it.second.status == chain::BundleStatus::committed &&
+               !it.second.bundle.participants().empty();
     });
 }
 

@@ -154,7 +154,7 @@ bool Relayers::is_money_in_flight() {
         };
         return std::ranges::any_of(ledger::open_bundles(*reader, 0, open_max),
                                    [&](const auto& one) {
-                                       return is_under_way(one.record.fate) && one.bundle &&
+                                       return is_under_way(one.record.status) && one.bundle &&
                                               std::ranges::any_of(one.bundle->moves, pays_here);
                                    });
     });

@@ -23,22 +23,22 @@ chain::TrieUpdate trie_of(ByteView key, Bytes value) {
 ledger::BundlePart part_in(const chain::StorageProof& statement, const Hash32& bundle) {
     const auto slot =
         chain::check_slot(statement.block.header, {.address = ledger::links_address(),
-                                                   .slot = ledger::fate_slot(bundle),
+                                                   .slot = ledger::status_slot(bundle),
                                                    .account_proof = statement.account_proof,
                                                    .slot_proof = statement.slot_proof});
     CHECK(slot, "sim: what a node proves can be checked");
-    return {.record = ledger::decode_fate(slot->value), .time = statement.block.header.timestamp};
+    return {.record = ledger::decode_status(slot->value), .time = statement.block.header.timestamp};
 }
 
 std::optional<chain::StorageProof> forged_statement(Cluster& ledger, const Hash32& bundle,
-                                                    chain::Fate fate) {
+                                                    chain::BundleStatus status) {
     const auto reader = ledger.ask();
     const auto head = reader ? reader->header(reader->head()) : std::nullopt;
     const auto members = reader ? reader->members(reader->head()) : std::nullopt;
     if (!head || !members || head->number == Height{}) return std::nullopt;
     chain::rlp::Encoder record;
-    record.number(ledger::encode_fate({.fate = fate, .since = Height(1)}));
-    const auto storage = trie_of(ledger::fate_slot(bundle).view(), record.take());
+    record.number(ledger::encode_status({.status = status, .since = Height(1)}));
+    const auto storage = trie_of(ledger::status_slot(bundle).view(), record.take());
     chain::Account contract = chain::new_account();
     contract.storage_root = storage.root;
     const auto state = trie_of(ledger::links_address().view(), chain::encode_account(contract));

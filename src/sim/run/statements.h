@@ -11,6 +11,6 @@ ledger::BundlePart part_in(const chain::StorageProof& statement, const Hash32& b
 
 /// Signed by all members, and false. Null if no node of the ledger can be asked now.
 std::optional<chain::StorageProof> forged_statement(Cluster& ledger, const Hash32& bundle,
-                                                    chain::Fate fate);
+                                                    chain::BundleStatus status);
 
 }  // namespace holdfast::sim

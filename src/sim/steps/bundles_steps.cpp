@@ -13,11 +13,11 @@
 namespace holdfast::sim {
 namespace {
 
-using chain::Fate;
+using chain::BundleStatus;
 
-std::string_view fate_text(Fate fate) {
+std::string_view status_text(BundleStatus status) {
     constexpr std::array names{"Unknown", "Preparing", "Held", "Refused", "Committed", "Aborted"};
-    return names.at(static_cast<size_t>(fate));
+    return names.at(static_cast<size_t>(status));
 }
 
 /// The difference, which can be negative.
@@ -111,27 +111,28 @@ void BundlesObserver::learn(const BundleEvent& event) {
 }
 
 void BundlesObserver::take(const BundleEvent& event) {
-    if (!event.payer && event.fate == Fate::unknown) return learn(event);
+    if (!event.payer && event.status == BundleStatus::unknown) return learn(event);
     const size_t name = all_.names.of(event.name);
     has_new_steps_ = true;
     if (event.payer)
         return add(fmt::format("hear({}, {}, {}, {})", here_, name,
-                               all_.ledger_numbers.of(*event.payer), fate_text(event.fate)));
+                               all_.ledger_numbers.of(*event.payer), status_text(event.status)));
     open_.insert(event.name);
-    const bool is_decision = event.fate == Fate::committed || event.fate == Fate::aborted;
+    const bool is_decision =
+        event.status == BundleStatus::committed || event.status == BundleStatus::aborted;
     if (is_decision && !coordinated_.contains(event.name))
-        return add(fmt::format("finish({}, {}, {})", here_, name, fate_text(event.fate)));
+        return add(fmt::format("finish({}, {}, {})", here_, name, status_text(event.status)));
     constexpr std::array actions{"", "begin", "prepare", "refuse", "commit", "abort"};
-    add(fmt::format("{}({}, {})", actions.at(static_cast<size_t>(event.fate)), here_, name));
+    add(fmt::format("{}({}, {})", actions.at(static_cast<size_t>(event.status)), here_, name));
 }
 
 // Forgetting leaves no log.
 void BundlesObserver::find_forgotten(const ledger::Reader& reader) {
     std::erase_if(open_, [&](const Hash32& name) {
-        const auto slot = reader.slot(ledger::links_address(), ledger::fate_slot(name), height_);
+        const auto slot = reader.slot(ledger::links_address(), ledger::status_slot(name), height_);
         if (!slot) return false;
-        const ledger::FateRecord record = ledger::decode_fate(*slot);
-        if (record.fate != Fate::unknown && !record.is_kept) return false;
+        const ledger::StatusRecord record = ledger::decode_status(*slot);
+        if (record.status != BundleStatus::unknown && !record.is_kept) return false;
         add(fmt::format("forget({}, {}, {})", here_, all_.names.of(name), record.is_kept));
         return true;
     });

@@ -170,11 +170,11 @@ void Machine::die(Death why) {
     deferred_.clear();
     paused_ = false;
     journal_disk_.process_ended();
-    Random fate = random("power");
+    Random crash_random = random("power");
     // After a failed sync, it is not known which data the kernel still has. [Rebello ATC'20]
-    if (why == Death::power_lost || (why == Death::disk_failed && fate.chance(1, 2))) {
-        journal_disk_.lose_power(fate);
-        store_disk_.lose_power(fate);
+    if (why == Death::power_lost || (why == Death::disk_failed && crash_random.chance(1, 2))) {
+        journal_disk_.lose_power(crash_random);
+        store_disk_.lose_power(crash_random);
     }
 }
 

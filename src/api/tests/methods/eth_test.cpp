@@ -292,9 +292,10 @@ TEST_F(Eth, a_pending_transaction_is_seen_and_counted) {
     EXPECT_EQ(result("holdfast_transactionFate", param(hex(pending->hash))).at("status"),
               "pending");
     backend.mine();
-    const json::value fate = result("holdfast_transactionFate", param(hex(pending->hash)));
-    EXPECT_EQ(fate.at("status"), "executed");
-    EXPECT_EQ(fate.at("blockNumber"), "0x2");
+    const json::value reported_status =
+        result("holdfast_transactionFate", param(hex(pending->hash)));
+    EXPECT_EQ(reported_status.at("status"), "executed");
+    EXPECT_EQ(reported_status.at("blockNumber"), "0x2");
 }
 
 TEST_F(Eth, refusals_carry_the_words_that_clients_match_and_our_name) {
@@ -428,9 +429,10 @@ TEST_F(Eth, certificates_members_and_fates) {
     const auto doomed = led::make_transaction({.from = 5, .to = led::plain_address(1)});
     backend.submit(doomed, {});
     backend.drop(doomed->hash, {ledger::errc::fee_cap_below_base_fee, "7"});
-    const json::value fate = result("holdfast_transactionFate", param(hex(doomed->hash)));
-    EXPECT_EQ(fate.at("status"), "dropped");
-    EXPECT_EQ(fate.at("reason").at("code"), "transaction.fee_cap_below_base_fee");
+    const json::value reported_status =
+        result("holdfast_transactionFate", param(hex(doomed->hash)));
+    EXPECT_EQ(reported_status.at("status"), "dropped");
+    EXPECT_EQ(reported_status.at("reason").at("code"), "transaction.fee_cap_below_base_fee");
 }
 
 TEST_F(Eth, parts_of_proofs_fit_together) {

@@ -26,7 +26,7 @@ class Sending : public ServerTest {
             "POST", "/v1/transactions",
             fmt::format(R"({{"raw":"{}","wait":true}})", to_hex0x(transaction->raw)));
     }
-    json::value fate(const ledger::TransactionPtr& transaction) {
+    json::value reported_status(const ledger::TransactionPtr& transaction) {
         return result("holdfast_transactionFate", param(hex(transaction->hash)));
     }
     std::string waiters() {
@@ -46,7 +46,7 @@ TEST_F(Sending, WhoWaitsBehindAGapLearnsTheNonceToUse) {
     const json::value answer = json::parse(post(sync(ahead)).body);
     EXPECT_EQ(answer.at("error").at("code"), 6);
     EXPECT_EQ(answer.at("error").at("data"), "0x0");
-    EXPECT_EQ(fate(ahead).at("status"), "unknown");
+    EXPECT_EQ(reported_status(ahead).at("status"), "unknown");
     const HttpAnswer rest = post_and_wait(ahead);
     EXPECT_EQ(rest.status, 422);
     EXPECT_EQ(code_of(rest), "transaction.nonce_gap");
@@ -71,7 +71,7 @@ TEST_F(Sending, WhoWaitsWithoutPayingTheBaseFeeIsToldAtOnce) {
     const json::value answer = json::parse(post(sync(poor)).body);
     EXPECT_EQ(answer.at("error").at("code"), 5) << answer;
     EXPECT_EQ(answer.at("error").at("data"), json::value(json::string(hex(poor->hash))));
-    EXPECT_EQ(fate(poor).at("status"), "unknown");
+    EXPECT_EQ(reported_status(poor).at("status"), "unknown");
     EXPECT_EQ(waiters(), "0");
 }
 
@@ -81,9 +81,9 @@ TEST_F(Sending, WhatIsReplacedNamesItsSuccessorAndWhoWaitedForItIsTold) {
     const std::string body = sync(first);
     other.send(fmt::format("POST / HTTP/1.1\r\nHost: localhost\r\nContent-Length: {}\r\n\r\n{}",
                            body.size(), body));
-    while (fate(first).at("status") != "pending") std::this_thread::yield();
+    while (reported_status(first).at("status") != "pending") std::this_thread::yield();
     result("eth_sendRawTransaction", param(to_hex0x(better->raw)));
-    const json::value reason = fate(first).at("reason");
+    const json::value reason = reported_status(first).at("reason");
     EXPECT_EQ(reason.at("code"), "transaction.replaced");
     EXPECT_EQ(reason.at("replacedBy"), json::value(json::string(hex(better->hash))));
     EXPECT_TRUE(error_of(json::parse(other.answer().body)).ends_with(" transaction.replaced"));
