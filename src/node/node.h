@@ -42,7 +42,9 @@ class Node final : private EngineClient {
     void together(const std::function<void()>& calls);
     void read(Reads::Done done);
     /// An old block, from its pieces.
-    void recall(Height height, const Archive::Recalled& done) { archive_.recall(height, done); }
+    void fetch_range(Height height, const Archive::OnRange& done) {
+        archive_.fetch_range(height, done);
+    }
     [[nodiscard]] ArchiveStatus archive() const { return archive_.status(); }
     Status transfer_leadership(NodeId to);
     /// A peer greeted with another instance, and sent the recoveries that led to it.

@@ -112,7 +112,7 @@ class Backend {  // NOLINTBEGIN(performance-unnecessary-value-param): others kee
 
     /// The range with this block, from the nodes with its pieces: see archive::decode_range.
     /// Errors: archive.not_there, archive.out_of_reach.
-    virtual void recall(Height height, std::function<void(Result<Buffer>)> done) {
+    virtual void fetch_range(Height height, std::function<void(Result<Buffer>)> done) {
         done(fail(node::errc::not_archived, fmt::format("block {}", height)));
     }
 
@@ -130,7 +130,7 @@ class Backend {  // NOLINTBEGIN(performance-unnecessary-value-param): others kee
                             const std::function<void(Result<StorePiece>)>& done) {
         done(fail(errc::copies_busy));
     }
-    /// The bytes from `at` on of the range with block `height`. Errors: those of `recall`.
+    /// The bytes from `at` on of the range with block `height`. Errors: those of `fetch_range`.
     virtual void old_blocks(Height height, uint64_t /*at*/,
                             const std::function<void(Result<RangePart>)>& done) {
         done(fail(node::errc::not_archived, fmt::format("block {}", height)));

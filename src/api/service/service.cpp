@@ -157,8 +157,8 @@ void Service::read_once(const Reading& work, const Refuse& refuse, size_t fetche
         return refuse({errc::too_old, fmt::format("more than {} ranges of the archive: ask for "
                                                   "fewer blocks",
                                                   fetched)});
-    backend_.recall(*view->missing(), [weak = weak_from_this(), work, refuse,
-                                       fetched](const Result<Buffer>& range) {
+    backend_.fetch_range(*view->missing(), [weak = weak_from_this(), work, refuse,
+                                            fetched](const Result<Buffer>& range) {
         const auto self = weak.lock();
         if (self == nullptr) return;
         if (!range) return refuse(range.error());

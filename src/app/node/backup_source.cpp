@@ -107,7 +107,7 @@ void BackupSource::old_blocks(Height height, uint64_t at, PartDone done) {
     if (const auto range = find_range(height))
         return lanes_.run(
             env::Lane::bulk, [this, range = *range, at, done] { done(part_of(range, at)); }, [] {});
-    recall_(height, [this, at, done = std::move(done)](const Result<Buffer>& whole) {
+    fetch_range_(height, [this, at, done = std::move(done)](const Result<Buffer>& whole) {
         if (!whole) return done(std::unexpected(whole.error()));
         lanes_.run(
             env::Lane::bulk,

@@ -19,13 +19,13 @@ class BackupSource {
   public:
     using Done = std::function<void(Result<api::StorePiece>)>;
     using PartDone = std::function<void(Result<api::RangePart>)>;
-    /// As api::Backend::recall.
-    using Recall = std::function<void(Height, std::function<void(Result<Buffer>)>)>;
+    /// As api::Backend::fetch_range.
+    using FetchRange = std::function<void(Height, std::function<void(Result<Buffer>)>)>;
 
     /// All must outlive it.
     BackupSource(const env::StateStore& store, env::Lanes& lanes, const env::Clock& clock,
-                 Recall recall)
-        : store_(store), lanes_(lanes), clock_(clock), recall_(std::move(recall)) {}
+                 FetchRange fetch_range)
+        : store_(store), lanes_(lanes), clock_(clock), fetch_range_(std::move(fetch_range)) {}
 
     /// Where the store's files are, to estimate the size of a copy. Before the first call.
     void set_folder(std::filesystem::path store) { folder_ = std::move(store); }
@@ -33,7 +33,7 @@ class BackupSource {
     /// api::errc::copy_ended, copies_busy.
     void piece(uint64_t copy, Bytes cursor, Done done);
     /// Thread-safe. Of the range with block `height`, the bytes from `at` on. Errors: those of
-    /// api::Backend::recall.
+    /// api::Backend::fetch_range.
     void old_blocks(Height height, uint64_t at, PartDone done);
     /// Thread-safe. Drops old snapshots. Once for each block is enough: without new blocks, a
     /// snapshot keeps no data that the store does not have anyway.
@@ -61,7 +61,7 @@ class BackupSource {
     const env::StateStore& store_;
     env::Lanes& lanes_;
     const env::Clock& clock_;
-    Recall recall_;
+    FetchRange fetch_range_;
     std::filesystem::path folder_;
     Mutex mutex_;
     std::map<uint64_t, Moment> moments_ GUARDED_BY(mutex_);

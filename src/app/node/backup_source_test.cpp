@@ -42,10 +42,10 @@ class BackupSourceTest : public testing::Test {
     SameThread lanes;
     SetClock clock;
     Bytes whole;
-    int recalled = 0;
+    int fetched = 0;
     BackupSource source{*chain.store, lanes, clock,
                         [this](Height height, const std::function<void(Result<Buffer>)>& done) {
-                            ++recalled;
+                            ++fetched;
                             if (height < Height(2)) return done(fail(node::errc::not_archived));
                             done(make_buffer(whole));
                         }};
@@ -64,9 +64,9 @@ TEST_F(BackupSourceTest, GathersARangeOnceAndHandsItOutInParts) {
         append(got, part->part);
     }
     EXPECT_EQ(got, whole);
-    EXPECT_EQ(recalled, 1);
+    EXPECT_EQ(fetched, 1);
     EXPECT_TRUE(ask(Height(3), UINT64_MAX)->part.empty());
-    EXPECT_EQ(recalled, 2) << "what was handed out whole is not kept";
+    EXPECT_EQ(fetched, 2) << "what was handed out whole is not kept";
     EXPECT_EQ(ask(Height(1), 0).error().code, node::errc::not_archived);
 }
 
@@ -87,11 +87,11 @@ TEST_F(BackupSourceTest, ForgetsWhatNobodyGoesOnWith) {
     ASSERT_TRUE(ask(Height(3), 0));
     source.on_block();
     ASSERT_TRUE(ask(Height(3), 1));
-    EXPECT_EQ(recalled, 1);
+    EXPECT_EQ(fetched, 1);
     clock.at += 10min;
     source.on_block();
     ASSERT_TRUE(ask(Height(3), 1));
-    EXPECT_EQ(recalled, 2);
+    EXPECT_EQ(fetched, 2);
 }
 
 }  // namespace

@@ -28,7 +28,7 @@ NodeAdapter::NodeAdapter(const chain::Genesis& genesis, const Config& config,
       logger_(std::move(logger)),
       backups_(store, core, clock_,
                [this](Height height, std::function<void(Result<Buffer>)> done) {
-                   recall(height, std::move(done));
+                   fetch_range(height, std::move(done));
                }) {
     NodeAdapter::on_parameters(genesis);
 }
@@ -191,9 +191,9 @@ void NodeAdapter::linearizable(std::function<void(Result<Height>)> done) {
     if (!posted) done(std::unexpected(overloaded()));
 }
 
-void NodeAdapter::recall(Height height, std::function<void(Result<Buffer>)> done) {
+void NodeAdapter::fetch_range(Height height, std::function<void(Result<Buffer>)> done) {
     const bool posted = core_.post(
-        Source::call, [this, height, done] { node_->recall(height, done); }, Worth::less);
+        Source::call, [this, height, done] { node_->fetch_range(height, done); }, Worth::less);
     if (!posted) done(std::unexpected(overloaded()));
 }
 

@@ -40,7 +40,7 @@ class NodeAdapter final : public api::Backend, public node::Events {
                    std::function<void(Result<mempool::Mempool::OfSender>)> done) override;
     void pooled(std::function<void(Result<mempool::BySender>)> done) override;
     void linearizable(std::function<void(Result<Height>)> done) override;
-    void recall(Height height, std::function<void(Result<Buffer>)> done) override;
+    void fetch_range(Height height, std::function<void(Result<Buffer>)> done) override;
     void status(std::function<void(node::NodeStatus)> done) override;
     [[nodiscard]] std::vector<api::PeerStatus> peers() const override;
     [[nodiscard]] std::optional<std::vector<links::Difference>> link_differences() const override;

@@ -8,28 +8,28 @@
 
 namespace holdfast::bft {
 
-Core::Core(const Config& config, const consensus::Base& base, Recalled recalled, std::string note,
-           Instant now)
+Core::Core(const Config& config, const consensus::Base& base, RestoredState restored,
+           std::string note, Instant now)
     : config_(config),
       keys_(config),
       random_(config.seed ^ (config.self.value << 32)),
       now_(now),
       note_(std::move(note)),
       incarnation_(config.incarnation),
-      forgetful_(recalled.forgetful),
-      silenced_(!note_.empty() && !recalled.forgetful),
-      gate_(std::move(recalled.gate)),
+      forgetful_(restored.forgetful),
+      silenced_(!note_.empty() && !restored.forgetful),
+      gate_(std::move(restored.gate)),
       ledger_(base.applied),
       delivered_(base.applied),
       ledger_origin_(base.origin),
       candidates_(config.candidates_bytes_max),
-      recalled_(std::move(recalled)),
-      next_token_(recalled_.last.next()),
-      durable_(recalled_.last) {
+      restored_(std::move(restored)),
+      next_token_(restored_.last.next()),
+      durable_(restored_.last) {
     CHECK(config.self != NodeId{}, "no node has the id 0");
     CHECK(config.epoch_blocks > 0, "an epoch has blocks");
     CHECK(config.payload_bytes_max <= payload_bytes_max, "a payload must fit into a message");
-    if (!recalled_.incarnation) {
+    if (!restored_.incarnation) {
         record_.incarnation = incarnation_;
         record_.forgetful = forgetful_;
     }

@@ -16,8 +16,8 @@ namespace holdfast::bft {
 
 class Core final : public consensus::Engine {
   public:
-    Core(const Config& config, const consensus::Base& base, Recalled recalled, std::string note,
-         Instant now);
+    Core(const Config& config, const consensus::Base& base, RestoredState restored,
+         std::string note, Instant now);
     /// Delivers again what the journal knows to be final, and reports that the node has restarted.
     void begin(consensus::Effects& out);
     void step(Instant now, consensus::Input input, consensus::Effects& out) override;
@@ -110,7 +110,7 @@ class Core final : public consensus::Engine {
     void finish_sync(Height position, const consensus::Members& members,
                      const Checkpoint& checkpoint);
     void start_epoch(uint64_t number, const consensus::Members& members, Height root);
-    void recall_epoch();
+    void restore_epoch();
 
     // exchange.cpp: R8, R9
     void announce();
@@ -169,7 +169,7 @@ class Core final : public consensus::Engine {
     std::optional<consensus::Origin> ledger_origin_;  ///< of that block, if a sync brought it
     LedgerPlace ledger_place_;
     Candidates candidates_;
-    Recalled recalled_;  ///< of later epochs
+    RestoredState restored_;  ///< of later epochs
     // questions to the host
     void verify(Asked asked, std::vector<consensus::VerifyItem> items);
     [[nodiscard]] consensus::VerifyItem item(NodeId signer, const SignedStatement& one) const;

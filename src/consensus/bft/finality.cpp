@@ -180,12 +180,12 @@ void Core::start_epoch(uint64_t number, const consensus::Members& members, Heigh
     gate_.raise_floor({.epoch = number, .view = 0});
     current_ = 1;
     enter_view();
-    recall_epoch();
+    restore_epoch();
     changed_ = true;
 }
 
 // What the journal holds of this epoch, from before a restart.
-void Core::recall_epoch() {
+void Core::restore_epoch() {
     std::vector<Statement> own;
     for (const auto& [at, recorded] : gate_.all()) {
         if (at.epoch != epoch_.number) continue;
@@ -198,22 +198,22 @@ void Core::recall_epoch() {
                 slots_[view].proposed.push_back(one.statement.digest);
         });
     }
-    for (const Candidate& candidate : recalled_.candidates) {
+    for (const Candidate& candidate : restored_.candidates) {
         if (candidate.proposal.place.epoch != epoch_.number) continue;
         Known& known = candidates_.add(candidate);
         known.signature = Trust::good;
         known.validity = Validity::good;
     }
-    for (const Certificate& certificate : recalled_.certificates)
+    for (const Certificate& certificate : restored_.certificates)
         if (is_wanted(certificate.statement)) adopt(certificate);
     // A member with enough weight alone may have crashed before it counted its own vote.
     if (may_participate())
         for (const Statement& statement : own) certify(statement);
     const auto is_past = [this](uint64_t epoch) { return epoch <= epoch_.number; };
-    std::erase_if(recalled_.candidates, [&](const Candidate& candidate) {
+    std::erase_if(restored_.candidates, [&](const Candidate& candidate) {
         return is_past(candidate.proposal.place.epoch);
     });
-    std::erase_if(recalled_.certificates, [&](const Certificate& certificate) {
+    std::erase_if(restored_.certificates, [&](const Certificate& certificate) {
         return is_past(certificate.statement.epoch);
     });
 }

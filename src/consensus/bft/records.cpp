@@ -95,31 +95,31 @@ Result<Record> decode_record(ByteView bytes) {
     return record;
 }
 
-Result<Recalled> recall(const std::vector<consensus::JournalRecord>& records) {
-    Recalled recalled;
+Result<RestoredState> restore_state(const std::vector<consensus::JournalRecord>& records) {
+    RestoredState restored;
     for (const consensus::JournalRecord& stored : records) {
         auto record = decode_record(*stored.bytes);
         if (!record) return std::unexpected(record.error());
-        recalled.last = stored.token;
+        restored.last = stored.token;
         if (record->incarnation) {
-            if (recalled.incarnation && recalled.incarnation != record->incarnation)
+            if (restored.incarnation && restored.incarnation != record->incarnation)
                 return fail(codec_errc::bad_value, "records of two journals");
-            recalled.incarnation = record->incarnation;
-            recalled.forgetful = record->forgetful;
+            restored.incarnation = record->incarnation;
+            restored.forgetful = record->forgetful;
         }
         for (const SignedStatement& signed_statement : record->statements) {
             // A full record repeats the content of earlier records, which may still be here.
-            if (place_of(signed_statement.statement) <= recalled.gate.floor()) continue;
-            if (!recalled.gate.allows(signed_statement.statement))
+            if (place_of(signed_statement.statement) <= restored.gate.floor()) continue;
+            if (!restored.gate.allows(signed_statement.statement))
                 return fail(codec_errc::bad_value, "statements that contradict each other");
-            recalled.gate.record(signed_statement);
+            restored.gate.record(signed_statement);
         }
-        if (record->floor) recalled.gate.raise_floor(*record->floor);
-        if (record->closed) recalled.gate.close(*record->closed);
-        std::ranges::move(record->candidates, std::back_inserter(recalled.candidates));
-        std::ranges::move(record->certificates, std::back_inserter(recalled.certificates));
+        if (record->floor) restored.gate.raise_floor(*record->floor);
+        if (record->closed) restored.gate.close(*record->closed);
+        std::ranges::move(record->candidates, std::back_inserter(restored.candidates));
+        std::ranges::move(record->certificates, std::back_inserter(restored.certificates));
     }
-    return recalled;
+    return restored;
 }
 
 }  // namespace holdfast::bft

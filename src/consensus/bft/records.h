@@ -43,7 +43,7 @@ Buffer encode(const Record& record);
 Result<Record> decode_record(ByteView bytes);
 
 /// The content of a journal.
-struct Recalled {
+struct RestoredState {
     std::optional<uint64_t> incarnation;
     bool forgetful = false;
     Gate gate;
@@ -53,6 +53,6 @@ struct Recalled {
 };
 
 /// Errors: codec_errc, if the records cannot come from one honest node.
-Result<Recalled> recall(const std::vector<consensus::JournalRecord>& records);
+Result<RestoredState> restore_state(const std::vector<consensus::JournalRecord>& records);
 
 }  // namespace holdfast::bft

@@ -36,7 +36,7 @@ TEST(Records, AreSplitBeforeTheyOutgrowTheJournal) {
         journal.push_back({consensus::Token(journal.size() + 1), encode(part)});
         EXPECT_LE(journal.back().bytes->size(), record_bytes_max);
     }
-    const auto whole = recall(journal);
+    const auto whole = restore_state(journal);
     ASSERT_TRUE(whole);
     EXPECT_EQ(whole->candidates.size(), views);
     EXPECT_EQ(whole->gate.floor(), *record.floor);
@@ -56,11 +56,11 @@ TEST(Records, StayForgetfulIfTheLastPartIsTorn) {
     ASSERT_EQ(parts.size(), 2U);
     std::vector<consensus::JournalRecord> journal{{consensus::Token(1), encode(lost)},
                                                   {consensus::Token(2), encode(parts.front())}};
-    const auto torn = recall(journal);
+    const auto torn = restore_state(journal);
     ASSERT_TRUE(torn);
     EXPECT_TRUE(torn->forgetful);
     journal.push_back({consensus::Token(3), encode(parts.back())});
-    const auto whole = recall(journal);
+    const auto whole = restore_state(journal);
     ASSERT_TRUE(whole);
     EXPECT_FALSE(whole->forgetful);
     EXPECT_EQ(whole->gate.floor(), *found.floor);

@@ -29,29 +29,29 @@ std::unique_ptr<consensus::Engine> restore(const Config& config, const consensus
         "promises in this journal are lost: stop the node and run `holdfast init --rejoin "
         "--discard`";
     std::string note;
-    Recalled recalled;
-    for (const auto& record : records) recalled.last = std::max(recalled.last, record.token);
+    RestoredState restored;
+    for (const auto& record : records) restored.last = std::max(restored.last, record.token);
     if (health == JournalHealth::damaged) {
         // The journal has set it aside and begun another, which must remember that.
-        recalled.forgetful = true;
-    } else if (auto read = recall(records); !read) {
+        restored.forgetful = true;
+    } else if (auto read = restore_state(records); !read) {
         note = rejoin;
     } else {
-        recalled = std::move(*read);
+        restored = std::move(*read);
         // Records of another incarnation are not ours.
-        if (recalled.incarnation && *recalled.incarnation != config.incarnation) {
-            const consensus::Token last = recalled.last;
-            recalled = {};
-            recalled.last = last;
+        if (restored.incarnation && *restored.incarnation != config.incarnation) {
+            const consensus::Token last = restored.last;
+            restored = {};
+            restored.last = last;
             note = rejoin;
         }
     }
     // A lost journal counts as lost until the others have answered.
-    if (note.empty() && health == JournalHealth::lost && !recalled.incarnation)
-        recalled.forgetful = true;
-    if (note.empty() && recalled.forgetful)
+    if (note.empty() && health == JournalHealth::lost && !restored.incarnation)
+        restored.forgetful = true;
+    if (note.empty() && restored.forgetful)
         note = "the journal was lost: asking the others how far this node may have spoken";
-    auto core = std::make_unique<Core>(config, base, std::move(recalled), std::move(note), now);
+    auto core = std::make_unique<Core>(config, base, std::move(restored), std::move(note), now);
     core->begin(out);
     return core;
 }

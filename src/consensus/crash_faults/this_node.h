@@ -19,12 +19,12 @@ struct ThisNode {
     /// again only as a new voter.
     ThisNode(NodeId node, uint64_t incarnation, JournalHealth health, const Members& members);
 
-    /// Decides as which voter the node acts from now on. `recalled` starts as that of an empty
-    /// journal. `recall()` combines the records, and `decode` reads a single one.
-    template <class Recalled, class Recall, class Decode>
+    /// Decides as which voter the node acts from now on. `restored` starts as that of an empty
+    /// journal. `restore_state()` combines the records, and `decode` reads a single one.
+    template <class RestoredState, class Restore, class Decode>
     void read_journal(const std::vector<JournalRecord>& records, JournalHealth health,
-                      Recalled& recalled, Recall recall, Decode decode) {
-        for (const JournalRecord& one : records) recalled.last = std::max(recalled.last, one.token);
+                      RestoredState& restored, Restore restore_state, Decode decode) {
+        for (const JournalRecord& one : records) restored.last = std::max(restored.last, one.token);
         if (health == JournalHealth::damaged) {
             // Its records are not used. But if they show that this very incarnation has sent
             // messages, its promises are lost.
@@ -35,15 +35,15 @@ struct ThisNode {
             });
             if (used_identity) lose_promises();
         } else if (!records.empty()) {
-            if (auto read = recall()) {
-                recalled = std::move(*read);
-                resume(recalled.hard_state.identity);
+            if (auto read = restore_state()) {
+                restored = std::move(*read);
+                resume(restored.hard_state.identity);
             } else {
                 lose_promises();
             }
         }
-        recalled.hard_state.identity = identity;
-        boot = ++recalled.hard_state.boot;
+        restored.hard_state.identity = identity;
+        boot = ++restored.hard_state.boot;
     }
     void start(uint64_t seed, Duration timeout, Instant at);
 

@@ -7,20 +7,20 @@
 
 namespace holdfast::paxos {
 
-Core::Core(const Config& config, const consensus::Base& base, Recalled recalled,
+Core::Core(const Config& config, const consensus::Base& base, RestoredState restored,
            consensus::ThisNode self)
     : config_(config),
       self_(std::move(self)),
-      slots_(std::move(recalled.slots)),
-      hard_state_(recalled.hard_state),
-      round_seen_(recalled.hard_state.ballot.round),
-      out_(self_, recalled.last, base.applied) {
+      slots_(std::move(restored.slots)),
+      hard_state_(restored.hard_state),
+      round_seen_(restored.hard_state.ballot.round),
+      out_(self_, restored.last, base.applied) {
     CHECK(config.payload_bytes_max <= value_bytes_max, "a payload must fit into a value");
     CHECK(config.record_values_bytes_max <= value_bytes_max, "the journal limits its records");
     CHECK(config.alpha > 0, "a leader that may not go ahead at all never begins");
     // Without a checkpoint the store is at genesis, which may be far before the start of the slots.
     delivered_ = decoded<Checkpoint>(base.checkpoint).value_or(Checkpoint{}).slot;
-    start_changed_ = start_leaps_ = recalled.start_is_new;
+    start_changed_ = start_leaps_ = restored.start_is_new;
     // There is no other voter to wait for.
     if (now_in_force().voters.size() == 1) self_.election_at = self_.now;
 }

@@ -156,70 +156,70 @@ std::vector<consensus::JournalRecord> some_journal(uint64_t chosen) {
     return {{consensus::Token(1), encode(first)}, {consensus::Token(2), encode(second)}};
 }
 
-TEST(Recall, WhatTheJournalKnowsToBeChosenIsDelivered) {
-    const auto recalled = recall(some_checkpoint(3, 1), some_journal(5), alpha);
-    ASSERT_TRUE(recalled.has_value());
-    EXPECT_EQ(recalled->slots.start().slot, Slot(3));
-    EXPECT_EQ(recalled->slots.chosen(), Slot(5));
-    EXPECT_EQ(recalled->slots.chosen_position(), Height(2));
-    EXPECT_EQ(recalled->slots.schedule().newest().from, Slot(5 + alpha));
-    EXPECT_EQ(recalled->slots.last(), Slot(6));
-    EXPECT_FALSE(recalled->start_is_new);
+TEST(RestoreState, WhatTheJournalKnowsToBeChosenIsDelivered) {
+    const auto restored = restore_state(some_checkpoint(3, 1), some_journal(5), alpha);
+    ASSERT_TRUE(restored.has_value());
+    EXPECT_EQ(restored->slots.start().slot, Slot(3));
+    EXPECT_EQ(restored->slots.chosen(), Slot(5));
+    EXPECT_EQ(restored->slots.chosen_position(), Height(2));
+    EXPECT_EQ(restored->slots.schedule().newest().from, Slot(5 + alpha));
+    EXPECT_EQ(restored->slots.last(), Slot(6));
+    EXPECT_FALSE(restored->start_is_new);
 }
 
 // The store is ahead of what the journal knows: the journal's values up to there may be stale.
-TEST(Recall, StoreAheadOfTheJournal) {
-    const auto recalled = recall(some_checkpoint(5, 2), some_journal(4), alpha);
-    ASSERT_TRUE(recalled.has_value());
-    EXPECT_EQ(recalled->slots.start().slot, Slot(5));
-    EXPECT_TRUE(recalled->start_is_new);
-    EXPECT_EQ(recalled->slots.find(Slot(5)), nullptr);
-    EXPECT_NE(recalled->slots.find(Slot(6)), nullptr);
+TEST(RestoreState, StoreAheadOfTheJournal) {
+    const auto restored = restore_state(some_checkpoint(5, 2), some_journal(4), alpha);
+    ASSERT_TRUE(restored.has_value());
+    EXPECT_EQ(restored->slots.start().slot, Slot(5));
+    EXPECT_TRUE(restored->start_is_new);
+    EXPECT_EQ(restored->slots.find(Slot(5)), nullptr);
+    EXPECT_NE(restored->slots.find(Slot(6)), nullptr);
 }
 
 // The start was written for a store that was not flushed in time: the older records still count.
 // After a leap, they show what was accepted, but not what was chosen.
-TEST(Recall, StoreBehindTheStart) {
+TEST(RestoreState, StoreBehindTheStart) {
     auto journal = some_journal(6);
     Record later{.start = some_checkpoint(5, 2), .chosen = Slot(6)};
     journal.push_back({consensus::Token(3), encode(later)});
-    EXPECT_EQ(recall(some_checkpoint(3, 1), journal, alpha)->slots.start().slot, Slot(3));
-    EXPECT_EQ(recall(some_checkpoint(3, 1), journal, alpha)->slots.chosen(), Slot(6));
+    EXPECT_EQ(restore_state(some_checkpoint(3, 1), journal, alpha)->slots.start().slot, Slot(3));
+    EXPECT_EQ(restore_state(some_checkpoint(3, 1), journal, alpha)->slots.chosen(), Slot(6));
     auto leaping = some_journal(4);
     later.leaps = true;
     leaping.push_back({consensus::Token(3), encode(later)});
-    const auto leapt = recall(some_checkpoint(3, 1), leaping, alpha);
+    const auto leapt = restore_state(some_checkpoint(3, 1), leaping, alpha);
     EXPECT_EQ(leapt->slots.start().slot, Slot(3));
     EXPECT_EQ(leapt->slots.chosen(), Slot(4));
     EXPECT_NE(leapt->slots.find(Slot(5)), nullptr);
     journal.erase(journal.begin() + 1);
     later.leaps = false;
     journal.back().bytes = encode(later);
-    EXPECT_EQ(recall(some_checkpoint(3, 1), journal, alpha)->slots.start().slot, Slot(5))
+    EXPECT_EQ(restore_state(some_checkpoint(3, 1), journal, alpha)->slots.start().slot, Slot(5))
         << "forgotten";
 }
 
-TEST(Recall, AnotherLedgersStoreIsNoticed) {
-    EXPECT_FALSE(recall(some_checkpoint(4, 1), some_journal(5), alpha).has_value());
+TEST(RestoreState, AnotherLedgersStoreIsNoticed) {
+    EXPECT_FALSE(restore_state(some_checkpoint(4, 1), some_journal(5), alpha).has_value());
 }
 
-TEST(Recall, AJournalWithoutItsBeginningIsRefused) {
+TEST(RestoreState, AJournalWithoutItsBeginningIsRefused) {
     auto journal = some_journal(5);
     journal.erase(journal.begin());
-    EXPECT_FALSE(recall(some_checkpoint(3, 1), journal, alpha).has_value());
+    EXPECT_FALSE(restore_state(some_checkpoint(3, 1), journal, alpha).has_value());
 }
 
 // The newest value of a slot counts.
-TEST(Recall, LaterWordsReplaceEarlierOnes) {
+TEST(RestoreState, LaterWordsReplaceEarlierOnes) {
     auto journal = some_journal(3);
     Ballot higher = ballot;
     ++higher.round;
     const Record later{.accepted = {{Slot(4), higher, some_value(Kind::filler)}}};
     journal.push_back({consensus::Token(3), encode(later)});
-    const auto recalled = recall(some_checkpoint(3, 1), journal, alpha);
-    EXPECT_EQ(recalled->slots.find(Slot(4))->ballot, higher);
-    EXPECT_EQ(recalled->slots.find(Slot(4))->value.kind, Kind::filler);
-    EXPECT_EQ(recalled->slots.find(Slot(5))->ballot, ballot);
+    const auto restored = restore_state(some_checkpoint(3, 1), journal, alpha);
+    EXPECT_EQ(restored->slots.find(Slot(4))->ballot, higher);
+    EXPECT_EQ(restored->slots.find(Slot(4))->value.kind, Kind::filler);
+    EXPECT_EQ(restored->slots.find(Slot(5))->ballot, ballot);
 }
 
 TEST(Schedule, EachSlotHasOneConfiguration) {

@@ -11,13 +11,13 @@ std::unique_ptr<consensus::Engine> restore(const Config& config, const consensus
                                            consensus::Effects& out) {
     const Checkpoint applied = checkpoint_of(base);
     consensus::ThisNode self(config.self, config.incarnation, health, base.members);
-    Recalled recalled{
+    RestoredState restored{
         .hard_state = {}, .slots = Slots(applied, config.alpha), .start_is_new = true};
     self.read_journal(
-        records, health, recalled, [&] { return recall(applied, records, config.alpha); },
+        records, health, restored, [&] { return restore_state(applied, records, config.alpha); },
         decode_record);
     self.start(config.seed, config.election_timeout, now);
-    auto core = std::make_unique<Core>(config, base, std::move(recalled), std::move(self));
+    auto core = std::make_unique<Core>(config, base, std::move(restored), std::move(self));
     core->begin(out);
     return core;
 }

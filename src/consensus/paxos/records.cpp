@@ -106,8 +106,9 @@ Result<Record> decode_record(ByteView bytes) {
     return record;
 }
 
-Result<Recalled> recall(const Checkpoint& applied,
-                        const std::vector<consensus::JournalRecord>& records, size_t alpha) {
+Result<RestoredState> restore_state(const Checkpoint& applied,
+                                    const std::vector<consensus::JournalRecord>& records,
+                                    size_t alpha) {
     Replay replay;
     HardState hard_state;
     Token last;
@@ -139,7 +140,7 @@ Result<Recalled> recall(const Checkpoint& applied,
     const bool inside = applied.slot >= slots.start().slot && applied.slot <= slots.chosen();
     if (inside && slots.position_at(applied.slot) != applied.position)
         return fail(codec_errc::bad_value, "the ledger's store is not of this journal");
-    return Recalled{hard_state, std::move(slots), ahead, last};
+    return RestoredState{hard_state, std::move(slots), ahead, last};
 }
 
 }  // namespace holdfast::paxos

@@ -38,7 +38,7 @@ Buffer encode(const Record& record);
 Result<Record> decode_record(ByteView bytes);
 
 /// The content of a journal, combined with the ledger's store.
-struct Recalled {
+struct RestoredState {
     HardState hard_state;
     Slots slots;
     bool start_is_new = false;  ///< the journal lacks the start: write it again
@@ -46,7 +46,8 @@ struct Recalled {
 };
 
 /// `applied` is the store's checkpoint. Errors: codec_errc, if the records do not fit together.
-Result<Recalled> recall(const Checkpoint& applied,
-                        const std::vector<consensus::JournalRecord>& records, size_t alpha);
+Result<RestoredState> restore_state(const Checkpoint& applied,
+                                    const std::vector<consensus::JournalRecord>& records,
+                                    size_t alpha);
 
 }  // namespace holdfast::paxos

@@ -37,12 +37,12 @@ TEST(Records, ThatAreSplitClaimNoMoreThanTheyHold) {
     ASSERT_EQ(parts.size(), 3);
     for (uint64_t part = 1; part <= parts.size(); ++part) {
         journal.push_back({Token(1 + part), encode(parts[part - 1])});
-        const auto recalled = recall(genesis, journal, alpha_slots);
-        ASSERT_TRUE(recalled);
-        EXPECT_EQ(recalled->hard_state, promise);
-        EXPECT_EQ(recalled->slots.chosen(), Slot(std::min<uint64_t>(part, 2)));
+        const auto restored = restore_state(genesis, journal, alpha_slots);
+        ASSERT_TRUE(restored);
+        EXPECT_EQ(restored->hard_state, promise);
+        EXPECT_EQ(restored->slots.chosen(), Slot(std::min<uint64_t>(part, 2)));
         for (uint64_t slot = 1; slot <= part; ++slot)
-            EXPECT_EQ(recalled->slots.find(Slot(slot))->token, Token(1 + slot));
+            EXPECT_EQ(restored->slots.find(Slot(slot))->token, Token(1 + slot));
     }
 }
 

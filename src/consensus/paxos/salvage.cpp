@@ -28,11 +28,11 @@ Result<std::vector<consensus::Ordered>> salvage(const consensus::Base& base,
     std::map<Slot, Salvaged> accepted;
     for (const consensus::JournalRecords& records : journals) {
         if (records.empty()) continue;
-        const auto recalled = recall(applied, records, alpha_slots);
-        const bool is_far = recalled && recalled->slots.start().slot > applied.slot;
-        if ((!recalled || is_far) && gap == consensus::Gap::accept) continue;
-        if (!recalled) return fail(consensus::errc::salvage_gap, describe(recalled.error()));
-        const Slots& slots = recalled->slots;
+        const auto restored = restore_state(applied, records, alpha_slots);
+        const bool is_far = restored && restored->slots.start().slot > applied.slot;
+        if ((!restored || is_far) && gap == consensus::Gap::accept) continue;
+        if (!restored) return fail(consensus::errc::salvage_gap, describe(restored.error()));
+        const Slots& slots = restored->slots;
         if (is_far)
             return fail(consensus::errc::salvage_gap,
                         fmt::format("a journal begins after slot {}", slots.start().slot));

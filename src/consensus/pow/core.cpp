@@ -6,18 +6,19 @@
 
 namespace holdfast::pow {
 
-Core::Core(const Config& config, Recalled recalled, consensus::JournalHealth health, Instant now)
+Core::Core(const Config& config, RestoredState restored, consensus::JournalHealth health,
+           Instant now)
     : config_(config),
-      tree_(std::move(recalled.tree)),
+      tree_(std::move(restored.tree)),
       now_(now),
-      next_token_(recalled.last.next()),
-      delivered_(tree_.find(recalled.applied)),
+      next_token_(restored.last.next()),
+      delivered_(tree_.find(restored.applied)),
       delivered_at_(now),
       mines_(config.mines),
       refresh_at_(now),
       began_at_(now),
       announce_at_(now + config.announce_again),
-      announced_(recalled.applied) {
+      announced_(restored.applied) {
     CHECK(config.self != NodeId{}, "no node has the id 0");
     CHECK(delivered_ != nullptr, "the store's block is in its own tree");
     CHECK(config.rules.payload_bytes_max <= payload_bytes_limit, "a payload must fit a message");
@@ -104,8 +105,8 @@ void Core::on_durable(consensus::Token token) {
 // fact, whatever this engine would have chosen. The host has checked that each fetched block
 // follows the one before. Here, the checkpoints since the final one are checked again.
 void Core::on_synced(const consensus::Synced& synced) {
-    auto stored = recall_store(config_.rules, synced.position, synced.checkpoint, synced.earlier,
-                               config_.headers_max);
+    auto stored = restore_from_store(config_.rules, synced.position, synced.checkpoint,
+                                     synced.earlier, config_.headers_max);
     CHECK(stored, "the host stored blocks whose marks it had not checked");
     catch_up_again_at_.reset();
     changed_ = true;

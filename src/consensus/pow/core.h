@@ -13,7 +13,8 @@ namespace holdfast::pow {
 
 class Core final : public consensus::Engine {
   public:
-    Core(const Config& config, Recalled recalled, consensus::JournalHealth health, Instant now);
+    Core(const Config& config, RestoredState restored, consensus::JournalHealth health,
+         Instant now);
     void begin(consensus::Effects& out);
     void step(Instant now, consensus::Input input, consensus::Effects& out) override;
     [[nodiscard]] consensus::EngineStatus status() const override;

@@ -24,12 +24,12 @@ std::unique_ptr<consensus::Engine> restore(const Config& config, const consensus
                                            consensus::JournalHealth health, Instant now,
                                            consensus::Effects& out) {
     CHECK(problem_of(config.rules).empty(), "the genesis was checked when it was read");
-    auto recalled = recall(config.rules, base, records, config.headers_max);
-    if (!recalled)
+    auto restored = restore_state(config.rules, base, records, config.headers_max);
+    if (!restored)
         fatal(
             "the ledger's store holds marks that are none of this chain's: "
             "`holdfast init --rejoin --discard`");
-    auto core = std::make_unique<Core>(config, std::move(*recalled), health, now);
+    auto core = std::make_unique<Core>(config, std::move(*restored), health, now);
     core->begin(out);
     return core;
 }

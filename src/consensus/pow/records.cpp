@@ -17,8 +17,10 @@ std::optional<Checkpoint> checkpoint_of_chain(const Rules& rules, ByteView bytes
 
 }  // namespace
 
-std::optional<Recalled> recall_store(const Rules& rules, Height applied, const Bytes& checkpoint,
-                                     const std::vector<Bytes>& earlier, size_t headers_max) {
+std::optional<RestoredState> restore_from_store(const Rules& rules, Height applied,
+                                                const Bytes& checkpoint,
+                                                const std::vector<Bytes>& earlier,
+                                                size_t headers_max) {
     std::vector<Checkpoint> checkpoints;
     // More do not help: only after a standstill is the part that is not final so long.
     const size_t kept = headers_max - headers_max / 4;
@@ -29,7 +31,7 @@ std::optional<Recalled> recall_store(const Rules& rules, Height applied, const B
         checkpoints.push_back(std::move(*one));
     }
     if (applied == Height{})
-        return Recalled{
+        return RestoredState{
             .tree = Tree(rules, std::nullopt, headers_max), .applied = rules.genesis, .last = {}};
     auto newest = checkpoint_of_chain(rules, checkpoint);
     if (!newest || newest->header.height != applied) return std::nullopt;
@@ -44,7 +46,7 @@ std::optional<Recalled> recall_store(const Rules& rules, Height applied, const B
         addition.block->validity = Validity::good;
         tree.settle(*addition.block);
     }
-    return Recalled{.tree = std::move(tree), .applied = tip, .last = {}};
+    return RestoredState{.tree = std::move(tree), .applied = tip, .last = {}};
 }
 
 Buffer encode(const Record& record) {
@@ -74,16 +76,16 @@ Result<Record> decode_record(ByteView bytes) {
     return record;
 }
 
-std::optional<Recalled> recall(const Rules& rules, const consensus::Base& base,
-                               const std::vector<consensus::JournalRecord>& records,
-                               size_t headers_max) {
-    auto kept = recall_store(rules, base.applied, base.checkpoint, base.earlier, headers_max);
+std::optional<RestoredState> restore_state(const Rules& rules, const consensus::Base& base,
+                                           const std::vector<consensus::JournalRecord>& records,
+                                           size_t headers_max) {
+    auto kept = restore_from_store(rules, base.applied, base.checkpoint, base.earlier, headers_max);
     if (!kept) return std::nullopt;
-    Recalled recalled = std::move(*kept);
+    RestoredState restored = std::move(*kept);
     std::vector<std::pair<Record, consensus::Token>> blocks;
     std::vector<Hash32> finals;
     for (const consensus::JournalRecord& stored : records) {
-        recalled.last = std::max(recalled.last, stored.token);
+        restored.last = std::max(restored.last, stored.token);
         auto record = decode_record(*stored.bytes);
         if (!record) continue;
         finals.push_back(record->final);
@@ -92,25 +94,25 @@ std::optional<Recalled> recall(const Rules& rules, const consensus::Base& base,
     // Bodies may have arrived in any order. At equal height, the order of the records remains.
     std::ranges::stable_sort(blocks, {}, [](const auto& one) { return one.first.header->height; });
     for (auto& [record, token] : blocks) {
-        Block* block = recalled.tree.add(*record.header).block;
+        Block* block = restored.tree.add(*record.header).block;
         if (block != nullptr) block->token = token;
         if (block != nullptr) block->payload = std::move(record.payload);
     }
     std::ranges::sort(blocks, {}, [](const auto& one) { return one.second; });
     for (const auto& [record, token] : blocks) {
-        Block* block = recalled.tree.find(hash_of(*record.header));
-        if (block != nullptr && !block->whole && block->seen == 0) recalled.tree.settle(*block);
+        Block* block = restored.tree.find(hash_of(*record.header));
+        if (block != nullptr && !block->whole && block->seen == 0) restored.tree.settle(*block);
     }
     for (auto final = finals.rbegin(); final != finals.rend(); ++final) {
-        Block* block = recalled.tree.find(*final);
+        Block* block = restored.tree.find(*final);
         if (block == nullptr) continue;
-        recalled.tree.make_final(*block, U256{});  // the ledger may still be on another chain
+        restored.tree.make_final(*block, U256{});  // the ledger may still be on another chain
         break;
     }
-    Block* final = ancestor(recalled.tree.find(recalled.applied), base.final);
-    if (final != nullptr && is_in_past(recalled.tree.final(), *final))
-        recalled.tree.make_final(*final, U256{});
-    return recalled;
+    Block* final = ancestor(restored.tree.find(restored.applied), base.final);
+    if (final != nullptr && is_in_past(restored.tree.final(), *final))
+        restored.tree.make_final(*final, U256{});
+    return restored;
 }
 
 }  // namespace holdfast::pow

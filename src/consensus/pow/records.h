@@ -19,7 +19,7 @@ Buffer encode(const Record& record);
 Result<Record> decode_record(ByteView bytes);
 
 /// What the ledger's store knows, alone or combined with the journal.
-struct Recalled {
+struct RestoredState {
     Tree tree;
     Hash32 applied;         ///< the ledger's newest block
     consensus::Token last;  ///< 0 if the journal is empty, or was not used
@@ -28,12 +28,14 @@ struct Recalled {
 /// The store's chain as a tree, starting at the oldest checkpoint or at genesis. All its blocks
 /// count as good. Null if the checkpoints are of another chain, or do not follow each other: then
 /// no block can follow them.
-std::optional<Recalled> recall_store(const Rules& rules, Height applied, const Bytes& checkpoint,
-                                     const std::vector<Bytes>& earlier, size_t headers_max);
+std::optional<RestoredState> restore_from_store(const Rules& rules, Height applied,
+                                                const Bytes& checkpoint,
+                                                const std::vector<Bytes>& earlier,
+                                                size_t headers_max);
 
 /// Null as above.
-std::optional<Recalled> recall(const Rules& rules, const consensus::Base& base,
-                               const std::vector<consensus::JournalRecord>& records,
-                               size_t headers_max);
+std::optional<RestoredState> restore_state(const Rules& rules, const consensus::Base& base,
+                                           const std::vector<consensus::JournalRecord>& records,
+                                           size_t headers_max);
 
 }  // namespace holdfast::pow

@@ -7,13 +7,13 @@
 
 namespace holdfast::raft {
 
-Core::Core(const Config& config, const consensus::Base& base, Recalled recalled,
+Core::Core(const Config& config, const consensus::Base& base, RestoredState restored,
            consensus::ThisNode self)
     : config_(config),
       self_(std::move(self)),
-      log_(std::move(recalled.log)),
-      hard_state_(recalled.hard_state),
-      out_(self_, recalled.last, base.applied) {
+      log_(std::move(restored.log)),
+      hard_state_(restored.hard_state),
+      out_(self_, restored.last, base.applied) {
     CHECK(config.payload_bytes_max <= entry_bytes_max, "a payload must fit into an entry");
     // Without a checkpoint the store is at genesis, which may be far before the log's start.
     delivered_ = decoded<Checkpoint>(base.checkpoint).value_or(Checkpoint{}).index;
@@ -21,7 +21,7 @@ Core::Core(const Config& config, const consensus::Base& base, Recalled recalled,
     // Execute the block that decided on a membership even before there is a leader: without it,
     // this node would not know which members it needs to elect one.
     commit_ = std::max(commit_, log_.known_committed());
-    if (recalled.log_was_reset) start_changed_ = log_.start();
+    if (restored.log_was_reset) start_changed_ = log_.start();
     // There is no other voter to wait for.
     const Configuration& configuration = log_.configuration();
     if (configuration.voters.size() == 1 && !configuration.joint()) self_.election_at = self_.now;

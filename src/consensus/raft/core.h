@@ -16,7 +16,7 @@ namespace holdfast::raft {
 
 class Core final : public consensus::Engine {
   public:
-    Core(const Config& config, const consensus::Base& base, Recalled recalled,
+    Core(const Config& config, const consensus::Base& base, RestoredState restored,
          consensus::ThisNode self);
     /// The first step: records that the node has restarted, and sets the timer.
     void begin(consensus::Effects& out);

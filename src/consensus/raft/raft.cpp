@@ -11,11 +11,11 @@ std::unique_ptr<consensus::Engine> restore(const Config& config, const consensus
                                            consensus::Effects& out) {
     const Checkpoint applied = checkpoint_of(base);
     consensus::ThisNode self(config.self, config.incarnation, health, base.members);
-    Recalled recalled{.hard_state = {}, .log = Log(applied), .log_was_reset = true};
+    RestoredState restored{.hard_state = {}, .log = Log(applied), .log_was_reset = true};
     self.read_journal(
-        records, health, recalled, [&] { return recall(applied, records); }, decode_record);
+        records, health, restored, [&] { return restore_state(applied, records); }, decode_record);
     self.start(config.seed, config.election_timeout, now);
-    auto core = std::make_unique<Core>(config, base, std::move(recalled), std::move(self));
+    auto core = std::make_unique<Core>(config, base, std::move(restored), std::move(self));
     core->begin(out);
     return core;
 }

@@ -16,8 +16,8 @@ class Replay {
 
     void on_start(const Checkpoint& checkpoint);
     bool on_entries(Index first, const std::vector<Entry>& entries, consensus::Token token);
-    Result<Recalled> finish(const Checkpoint& applied, const HardState& hard_state,
-                            consensus::Token last) &&;
+    Result<RestoredState> finish(const Checkpoint& applied, const HardState& hard_state,
+                                 consensus::Token last) &&;
 
   private:
     void reset(Checkpoint start, bool known, consensus::Token token) {
@@ -70,8 +70,8 @@ bool Replay::on_entries(Index first, const std::vector<Entry>& entries, consensu
     return true;
 }
 
-Result<Recalled> Replay::finish(const Checkpoint& applied, const HardState& hard_state,
-                                consensus::Token last) && {
+Result<RestoredState> Replay::finish(const Checkpoint& applied, const HardState& hard_state,
+                                     consensus::Token last) && {
     if (!start_known_ && applied.index < log_.start().index)
         return fail(codec_errc::bad_value,
                     "entries between the ledger's store and the journal are gone");
@@ -89,7 +89,7 @@ Result<Recalled> Replay::finish(const Checkpoint& applied, const HardState& hard
         }
     }
     log_.on_durable(last);
-    return Recalled{hard_state, std::move(log_), was_reset, last};
+    return RestoredState{hard_state, std::move(log_), was_reset, last};
 }
 
 }  // namespace
@@ -129,8 +129,8 @@ Result<Record> decode_record(ByteView bytes) {
     return record;
 }
 
-Result<Recalled> recall(const Checkpoint& applied,
-                        const std::vector<consensus::JournalRecord>& records) {
+Result<RestoredState> restore_state(const Checkpoint& applied,
+                                    const std::vector<consensus::JournalRecord>& records) {
     Checkpoint genesis = applied;
     genesis.index = Index{};
     genesis.term = Term{};

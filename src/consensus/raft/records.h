@@ -28,7 +28,7 @@ Buffer encode(const Record& record);
 Result<Record> decode_record(ByteView bytes);
 
 /// The content of a journal, combined with the ledger's store.
-struct Recalled {
+struct RestoredState {
     HardState hard_state;
     Log log;
     bool log_was_reset = false;  ///< the journal lacks the log's start: write it again
@@ -36,7 +36,7 @@ struct Recalled {
 };
 
 /// `applied` is the store's checkpoint. Errors: codec_errc, if the records do not fit together.
-Result<Recalled> recall(const Checkpoint& applied,
-                        const std::vector<consensus::JournalRecord>& records);
+Result<RestoredState> restore_state(const Checkpoint& applied,
+                                    const std::vector<consensus::JournalRecord>& records);
 
 }  // namespace holdfast::raft

@@ -13,15 +13,15 @@ Result<std::vector<consensus::Ordered>> salvage(const consensus::Base& base,
     const Checkpoint applied = checkpoint_of(base);
     Log best(applied);
     for (const consensus::JournalRecords& records : journals) {
-        auto recalled = recall(applied, records);
+        auto restored = restore_state(applied, records);
         // After a lost disk, or long after a snapshot: the entries between are in no journal.
-        const bool is_far = recalled && recalled->log.start().index > applied.index;
-        if ((!recalled || is_far) && gap == consensus::Gap::accept) continue;
-        if (!recalled) return fail(consensus::errc::salvage_gap, describe(recalled.error()));
+        const bool is_far = restored && restored->log.start().index > applied.index;
+        if ((!restored || is_far) && gap == consensus::Gap::accept) continue;
+        if (!restored) return fail(consensus::errc::salvage_gap, describe(restored.error()));
         if (is_far)
             return fail(consensus::errc::salvage_gap, fmt::format("a journal begins after entry {}",
-                                                                  recalled->log.start().index));
-        if (recalled->log.last() > best.last()) best = std::move(recalled->log);
+                                                                  restored->log.start().index));
+        if (restored->log.last() > best.last()) best = std::move(restored->log);
     }
     std::vector<consensus::Ordered> ordered;
     for (Index index = applied.index.next(); index <= best.last_index(); ++index) {

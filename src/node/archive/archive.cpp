@@ -67,7 +67,7 @@ std::optional<Instant> Archive::deadline() const {
     return earliest;
 }
 
-void Archive::recall(Height height, const Recalled& done) {
+void Archive::fetch_range(Height height, const OnRange& done) {
     // After a start or a snapshot, a client can ask before the next look.
     if (is_on() && map_.find(height) == nullptr) is_followed_ = map_.follow(context_.reader());
     const ArchiveMap::Range* range = map_.find(height);

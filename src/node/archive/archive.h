@@ -27,8 +27,8 @@ class Archive {
 
     /// The range with this block, as archive::decode_range takes it. Errors: errc::not_archived,
     /// errc::out_of_reach.
-    using Recalled = std::function<void(Result<Buffer>)>;
-    void recall(Height height, const Recalled& done);
+    using OnRange = std::function<void(Result<Buffer>)>;
+    void fetch_range(Height height, const OnRange& done);
     /// This node keeps no blocks below. `then` gets those that may be deleted now: the archive does
     /// not need them, and this node's pieces of them are written.
     void before_prune(Height below, const std::function<void(Height from)>& then);

@@ -52,10 +52,10 @@ class ArchiveNodeTest : public NodeTest {
             ledger::keys::block_part(ledger::keys::BlockPart::body, Height(height)));
         return body.value_or(Bytes{});
     }
-    Result<Bytes> recalled(uint64_t id, uint64_t height) {
+    Result<Bytes> fetched(uint64_t id, uint64_t height) {
         std::optional<Result<Buffer>> answer;
-        machine(id).node->recall(Height(height),
-                                 [&](Result<Buffer> it) { answer = std::move(it); });
+        machine(id).node->fetch_range(Height(height),
+                                      [&](Result<Buffer> it) { answer = std::move(it); });
         for (int i = 0; i < 20 && !answer; ++i) pass(1s);
         if (!answer) return fail(errc::read_timeout);
         if (!*answer) return std::unexpected(answer->error());
@@ -79,7 +79,7 @@ TEST_F(ArchiveNodeTest, OldBlocksGoOnceAllHaveTheirPieces) {
     EXPECT_EQ(archive().pieces, 5U);
     for (uint64_t id = 1; id <= 5; ++id) {
         EXPECT_GT(lowest(id), Height(5)) << id;
-        EXPECT_EQ(recalled(id, 5).value(), old) << id;
+        EXPECT_EQ(fetched(id, 5).value(), old) << id;
         EXPECT_EQ(archive(id).at_risk + archive(id).out_of_reach + archive(id).lacking, 0U);
     }
 }
@@ -105,32 +105,32 @@ class ArchivedBlocks : public ArchiveNodeTest {
 TEST_F(ArchivedBlocks, AreThereWithAnyTwoOfFive) {
     for (const uint64_t id : {2U, 3U, 4U}) lose_pieces(id);
     for (const uint64_t id : {2U, 3U, 4U}) machine(id).start();
-    EXPECT_EQ(recalled(1, 5).value(), old_);
+    EXPECT_EQ(fetched(1, 5).value(), old_);
     pass(60s);
     for (uint64_t id = 1; id <= 5; ++id) {
         EXPECT_EQ(archive(id).lacking, 0U) << id;
         EXPECT_EQ(archive(id).at_risk, 0U) << id;
     }
     for (const uint64_t id : {1U, 5U}) lose_pieces(id);
-    EXPECT_EQ(recalled(3, 5).value(), old_) << "from the rebuilt pieces";
+    EXPECT_EQ(fetched(3, 5).value(), old_) << "from the rebuilt pieces";
 }
 
 TEST_F(ArchivedBlocks, CannotBeHadWhileTooManyAreAway) {
     cut_ = {2, 3, 4, 5};
     pass(10s);
-    const auto answer = recalled(1, 5);
+    const auto answer = fetched(1, 5);
     ASSERT_FALSE(answer);
     EXPECT_EQ(answer.error().code, errc::out_of_reach);
-    EXPECT_EQ(recalled(1, 100'000).error().code, errc::not_archived);
+    EXPECT_EQ(fetched(1, 100'000).error().code, errc::not_archived);
     cut_.clear();
     pass(10s);
-    EXPECT_EQ(recalled(1, 5).value(), old_);
+    EXPECT_EQ(fetched(1, 5).value(), old_);
 }
 
 TEST_F(ArchivedBlocks, AreReadRightAfterAStart) {
     machine(2).crash();
     machine(2).start();
-    EXPECT_EQ(recalled(2, 5).value_or(Bytes{}), old_);
+    EXPECT_EQ(fetched(2, 5).value_or(Bytes{}), old_);
 }
 
 // Members that a recovery has given up stay followers. Each request to one would wait in vain.
@@ -150,10 +150,10 @@ TEST_F(ArchivedBlocks, AreRequestedOnlyFromConnectedFollowers) {
             std::holds_alternative<PieceRequest>(decode_message(*item.bytes).value()))
             ++requests;
     };
-    EXPECT_EQ(recalled(1, 5).error().code, errc::out_of_reach);
+    EXPECT_EQ(fetched(1, 5).error().code, errc::out_of_reach);
     EXPECT_EQ(requests, 0U);
     machine(1).node->on_neighbours({NodeId(6)});
-    machine(1).node->recall(Height(5), [](const Result<Buffer>&) {});
+    machine(1).node->fetch_range(Height(5), [](const Result<Buffer>&) {});
     settle();
     EXPECT_GT(requests, 0U);
 }
@@ -198,7 +198,7 @@ TEST_F(ArchivedBlocks, NobodyIsTrustedWithAPiece) {
         reply->bytes[0] ^= 1;
         item.bytes = encode_message(*message);
     };
-    EXPECT_EQ(recalled(1, 5).value(), old_);
+    EXPECT_EQ(fetched(1, 5).value(), old_);
 }
 
 TEST_F(ArchivedBlocks, WhoIsAwayForLongIsReplaced) {
@@ -218,7 +218,7 @@ TEST_F(ArchivedBlocks, WhoIsAwayForLongIsReplaced) {
     pass(180s);
     EXPECT_EQ(archive(3).lacking, 0U);
     EXPECT_EQ(archive().at_risk, 0U);
-    EXPECT_EQ(recalled(3, 5).value(), old_);
+    EXPECT_EQ(fetched(3, 5).value(), old_);
     // No member keeps the pieces of another one.
     for (uint64_t id = 1; id <= 5; ++id) EXPECT_EQ(archive(id).files, archive(1).files) << id;
 }
@@ -236,7 +236,7 @@ TEST_F(ArchivedBlocks, StayWhenNoMemberHasRoom) {
         machine(id).start();
     }
     pass(10s);
-    EXPECT_EQ(recalled(2, 5).value(), old_);
+    EXPECT_EQ(fetched(2, 5).value(), old_);
     const uint64_t newest = ledger::Reader(machine(1).store.snapshot()).head().value - 10;
     EXPECT_FALSE(body_at(newest).empty());
     for (uint64_t id = 1; id <= 5; ++id) declare_capacity(id, 500);
@@ -254,7 +254,7 @@ TEST_F(ArchivedBlocks, CountAsReadableWhereOthersHaveThemAndNobodyHasRoom) {
     machine(3).start(0, {.epoch = 1, .members = {NodeId(1)}});
     pass(60s);
     ASSERT_GT(lowest(3), Height(newest));
-    EXPECT_TRUE(recalled(3, newest));
+    EXPECT_TRUE(fetched(3, newest));
     EXPECT_EQ(archive(3).out_of_reach, 0U);
     cut_ = {1, 2, 4, 5};
     pass(60s);
@@ -266,12 +266,12 @@ TEST_F(ArchivedBlocks, StayWhileTheOnlyMemberWithRoomIsAway) {
     pass(60s);
     cut_.insert(1);
     pass(180s);
-    EXPECT_EQ(recalled(2, 5).value(), old_);
+    EXPECT_EQ(fetched(2, 5).value(), old_);
     cut_.clear();
     pass(180s);
     machine(1).crash();
     machine(1).pieces.clear();
-    EXPECT_EQ(recalled(2, 5).value(), old_) << "one machine must not have the only copy";
+    EXPECT_EQ(fetched(2, 5).value(), old_) << "one machine must not have the only copy";
 }
 
 TEST_F(ArchiveNodeTest, WhoForgetsBlocksWritesItsPiecesFirst) {
@@ -286,7 +286,7 @@ TEST_F(ArchiveNodeTest, WhoForgetsBlocksWritesItsPiecesFirst) {
     EXPECT_GT(archive(2).files, 0U);
     machine(1).crash();
     machine(3).crash();
-    EXPECT_EQ(recalled(2, 5).value(), old);
+    EXPECT_EQ(fetched(2, 5).value(), old);
 }
 
 TEST_F(ArchiveNodeTest, WhoHasNoRoomForItsPiecesForgetsNoBlocks) {

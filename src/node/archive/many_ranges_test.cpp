@@ -73,7 +73,8 @@ class ManyRangesOnNodes : public testing::NodeTest {
     void expect_readable(uint64_t id, const std::map<Height, Bytes>& bodies) {
         for (const auto& [height, body] : bodies) {
             std::optional<Result<Buffer>> answer;
-            machine(id).node->recall(height, [&](Result<Buffer> it) { answer = std::move(it); });
+            machine(id).node->fetch_range(height,
+                                          [&](Result<Buffer> it) { answer = std::move(it); });
             run_and_deliver();
             for (int i = 0; i < 20 && !answer; ++i) pass(1s);
             ASSERT_TRUE(answer && *answer) << "block " << height.value;
