@@ -39,7 +39,7 @@ void visit_parameters(Of&& parameters, Visitor&& each) {
 template <class Of, class Visitor>
 void visit_later_parameters(Of&& parameters, Visitor&& each) {
     each.number("archiveRangeBytes", parameters.archive_range_bytes, 1, archive_range_bytes_max);
-    each.number("archivePatienceS", parameters.archive_patience_s, 1, 365 * 86'400);
+    each.number("archivePatienceS", parameters.archive_timeout_s, 1, 365 * 86'400);
     each.number("part", parameters.part, 0, Parameters::part_max);
     each.number("codeBytesMax", parameters.code_bytes_max, code_bytes_usual, code_bytes_most);
 }

@@ -20,7 +20,7 @@ struct Parameters {
     /// Old blocks are cut into pieces in ranges of this size.
     uint64_t archive_range_bytes = 4 << 20;
     /// A member that is silent for this long keeps no pieces until it is back.
-    uint64_t archive_patience_s = 6 * 3600;
+    uint64_t archive_timeout_s = 6 * 3600;
     uint64_t code_bytes_max = code_bytes_usual;  ///< of a contract
     /// Its number among the parts that accounts are spread over. 0: the first, or the only one.
     uint64_t part = 0;

@@ -40,7 +40,7 @@ void visit_terms(Of&& terms, EngineKind engine, Visitor&& each) {
     each("clockAheadMaxMs", parameters.clock_ahead_max_ms, 1, 86'400'000);
     each("certificateLagMax", parameters.certificate_lag_max, 1, 1'000'000);
     each("approvalBlocksMax", parameters.approval_blocks_max, 1, 1'000'000'000);
-    each("archivePatienceS", parameters.archive_patience_s, 1, 365 * 86'400);
+    each("archivePatienceS", parameters.archive_timeout_s, 1, 365 * 86'400);
     each("codeBytesMax", parameters.code_bytes_max, code_bytes_usual, code_bytes_most);
 }
 

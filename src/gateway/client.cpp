@@ -23,7 +23,7 @@ namespace json = boost::json;
 
 constexpr auto as_values = asio::as_tuple(asio::use_awaitable);
 /// A node on the same network answers much faster, unless it is down.
-constexpr std::chrono::milliseconds connect_patience{1'000};
+constexpr std::chrono::milliseconds connect_timeout_max{1'000};
 
 api::Answer answer_in(const rpc_client::Response& response) {
     if (response) return json::serialize(*response);
@@ -120,15 +120,17 @@ asio::awaitable<bool> Client::secure(api::TlsStream& stream, const std::string& 
 asio::awaitable<bool> Client::exchange(Connection& connection, const std::string& body,
                                        Asking how) {
     api::TlsStream& stream = connection.stream;
-    const auto deadline = std::chrono::steady_clock::now() + how.patience;
+    const auto deadline = std::chrono::steady_clock::now() + how.timeout;
     if (!stream.socket().is_open()) {
         const auto endpoint = address_.host_and_port();
         if (!endpoint) co_return false;
-        const sockets::Dialing dialing{.lookup_timeout = how.patience,
-                                       .connect_timeout = std::min(how.patience, connect_patience)};
+        const sockets::Dialing dialing{
+            .lookup_timeout = how.timeout,
+            .connect_timeout = std::min(how.timeout, connect_timeout_max)};
         const bool is_open = co_await dial_into(dialer_, *endpoint, dialing, stream.socket());
         if (!is_open || is_closed_) co_return false;
-        stream.expires_at(std::min(deadline, std::chrono::steady_clock::now() + connect_patience));
+        stream.expires_at(
+            std::min(deadline, std::chrono::steady_clock::now() + connect_timeout_max));
         boost::system::error_code ignored;
         static_cast<void>(stream.socket().set_option(asio::ip::tcp::no_delay(true), ignored));
         if (address_.is_https) {

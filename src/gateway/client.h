@@ -35,7 +35,7 @@ using Question = rpc_client::Request;
 using Answers = std::vector<api::Answer>;
 
 struct Asking {
-    std::chrono::milliseconds patience{3'000};  ///< for all: the name, the connection, the answer
+    std::chrono::milliseconds timeout{3'000};  ///< for all: the name, the connection, the answer
     bool is_linearizable = false;
 };
 

@@ -33,7 +33,7 @@ boost::asio::awaitable<api::Answer> GatewayRouter::logs_at(Asked asked, Hash32 l
     if (filter == nullptr) co_return co_await forward(asked, ledger);
     std::vector<Question> first;
     first.push_back({"eth_blockNumber"});
-    const Asking how{.patience = timeout_, .is_linearizable = is_linearizable(asked)};
+    const Asking how{.timeout = timeout_, .is_linearizable = is_linearizable(asked)};
     const Answers numbers = co_await ledgers_.ask(ledger, std::move(first), how);
     if (!numbers.front()) co_return numbers.front();
     const auto head = quantity_in(*numbers.front());
@@ -109,7 +109,7 @@ GatewayRouter::ask_about_filter(Asked asked) {
     const auto* known = filters_.find(std::string(*asked.call.params().text(0)));
     if (known == nullptr) co_return api::rpc_fail(api::rpc_code::server_error, "filter not found");
     std::vector<Awaitable<Answers>> steps;
-    const Asking how{.patience = timeout_, .is_linearizable = is_linearizable(asked)};
+    const Asking how{.timeout = timeout_, .is_linearizable = is_linearizable(asked)};
     for (const FilterAt& filter : *known) {
         std::vector<Question> questions;
         questions.push_back({std::string(asked.row->method), "[" + filter.id + "]"});

@@ -20,7 +20,7 @@ namespace json = boost::json;
 constexpr std::chrono::seconds contract_memory{10};
 
 /// An account moves within about a second. After a slow move, requests stop waiting for a while.
-constexpr std::chrono::seconds settling_patience{4};
+constexpr std::chrono::seconds settling_timeout{4};
 constexpr std::chrono::seconds settling_pause{60};
 constexpr std::chrono::milliseconds settling_poll{100};
 
@@ -207,7 +207,7 @@ Question GatewayRouter::question_of(const Asked& asked) const {
 boost::asio::awaitable<api::Answer> GatewayRouter::forward(Asked asked, Hash32 ledger) {
     std::vector<Question> questions;
     questions.push_back(question_of(asked));
-    const Asking how{.patience = timeout_, .is_linearizable = is_linearizable(asked)};
+    const Asking how{.timeout = timeout_, .is_linearizable = is_linearizable(asked)};
     Answers answers = co_await ledgers_.ask(ledger, std::move(questions), how);
     co_return std::move(answers.front());
 }
@@ -287,7 +287,7 @@ boost::asio::awaitable<std::expected<Hash32, api::RpcError>> GatewayRouter::home
 boost::asio::awaitable<std::expected<Hash32, api::RpcError>> GatewayRouter::settled_home_of(
     Address address, bool is_linearizable) {
     const auto* in_vain = unsettled_.find(address);
-    const auto end = Clock::now() + settling_patience;
+    const auto end = Clock::now() + settling_timeout;
     const bool waits = in_vain == nullptr || *in_vain < Clock::now();
     bool had_money = false;
     while (true) {

@@ -82,9 +82,9 @@ void Detector::on_heartbeat(Instant now, NodeId from, const Heartbeat& heartbeat
     wake_at_ = std::min(wake_at_, now);
 }
 
-Instant Detector::patience_ends(const Peer& peer) const {
+Instant Detector::timeout_at(const Peer& peer) const {
     const Instant silent =
-        peer.last_seen + peer.rhythm.patience(Limits::heartbeat, Limits::deviation);
+        peer.last_seen + peer.rhythm.timeout(Limits::heartbeat, Limits::deviation);
     return peer.unlinked_at ? std::min(silent, *peer.unlinked_at + Limits::relink) : silent;
 }
 
@@ -106,7 +106,7 @@ std::vector<Detector::HeartbeatTo> Detector::tick(Instant now,
     bool news = false, has_suspects = false;
     std::vector<NodeId> unreachable;
     for (auto& [id, peer] : peers_) {
-        const bool is_suspected = now >= patience_ends(peer);
+        const bool is_suspected = now >= timeout_at(peer);
         if (is_suspected && unreachable.size() < unreachable_max) unreachable.push_back(id);
         if (is_suspected == peer.suspected_at.has_value()) continue;
         news = true;
@@ -138,7 +138,7 @@ std::vector<Detector::HeartbeatTo> Detector::tick(Instant now,
 void Detector::settle(Instant now, NodeId id, Peer& peer) {
     peer.liveness = peer.is_reported ? Liveness::silent : Liveness::alive;
     if (!peer.suspected_at) {
-        wake_at_ = std::min(wake_at_, patience_ends(peer));
+        wake_at_ = std::min(wake_at_, timeout_at(peer));
         return;
     }
     const Instant witness_deadline = *peer.suspected_at + Limits::witness_wait;

@@ -63,7 +63,7 @@ class Detector {
     };
     void note_own_pause(Instant now);
     /// The time until which it counts as alive without further messages.
-    [[nodiscard]] Instant patience_ends(const Peer& peer) const;
+    [[nodiscard]] Instant timeout_at(const Peer& peer) const;
     [[nodiscard]] bool is_vouched_for(NodeId id, const Peer& peer) const;
     void settle(Instant now, NodeId id, Peer& peer);
 

@@ -247,11 +247,11 @@ TEST(Rhythm, PatienceEndsWherePhiSays) {
     for (const Duration spread : {Duration(5ms), Duration(50ms), Duration(200ms)}) {
         Rhythm rhythm;
         for (int i = 0; i < 100; ++i) rhythm.add(300ms + (i % 2 == 0 ? spread : -spread));
-        const Duration patience = rhythm.patience(gap_min, deviation_min);
-        EXPECT_NEAR(rhythm.phi(patience, gap_min, deviation_min), Limits::phi_max, 0.1);
+        const Duration timeout = rhythm.timeout(gap_min, deviation_min);
+        EXPECT_NEAR(rhythm.phi(timeout, gap_min, deviation_min), Limits::phi_max, 0.1);
         EXPECT_LT(rhythm.phi(300ms, gap_min, deviation_min), 1);
     }
-    EXPECT_EQ(Rhythm().patience(gap_min, deviation_min), Duration(6620));
+    EXPECT_EQ(Rhythm().timeout(gap_min, deviation_min), Duration(6620));
 }
 
 }  // namespace

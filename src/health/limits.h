@@ -16,7 +16,7 @@ struct Limits {
     /// regular peer can be silent for 1.6 s: one lost or late message is no failure.
     static constexpr Duration heartbeat = 500ms;
     static constexpr Duration deviation = 200ms;
-    /// The patience with an irregular peer grows until a silence has this phi: of 10^8 gaps like
+    /// The timeout for an irregular peer grows until a silence has this phi: of 10^8 gaps like
     /// those before, one lasts so long. In a normal distribution, a part of 10^-phi_max is above
     /// the mean by this many hundredths of a deviation.
     static constexpr int phi_max = 8;

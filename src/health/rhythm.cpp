@@ -1,4 +1,4 @@
-// Mean and deviation of the gaps, and the patience that follows from them.
+// Mean and deviation of the gaps, and the timeout that follows from them.
 #include "health/rhythm.h"
 
 #include <algorithm>
@@ -39,7 +39,7 @@ Rhythm::Spread Rhythm::spread(Duration gap_min, Duration deviation_min) const {
             .deviation = std::max(deviation_min, Duration(root_of(squares / known)))};
 }
 
-Duration Rhythm::patience(Duration gap_min, Duration deviation_min) const {
+Duration Rhythm::timeout(Duration gap_min, Duration deviation_min) const {
     const auto [mean, deviation] = spread(gap_min, deviation_min);
     return mean + deviation * Limits::deviations_per_cent / 100;
 }

@@ -18,7 +18,7 @@ class Rhythm {
     /// A longer silence has a phi above Limits::phi_max. It is never less than for gaps of
     /// `gap_min` that vary by `deviation_min`: without this minimum, the first short delay after a
     /// long regular time would count as a failure.
-    [[nodiscard]] Duration patience(Duration gap_min, Duration deviation_min) const;
+    [[nodiscard]] Duration timeout(Duration gap_min, Duration deviation_min) const;
 
     /// For display: -log10 of the chance that a gap like those before lasts so long.
     [[nodiscard]] double phi(Duration silence, Duration gap_min, Duration deviation_min) const;

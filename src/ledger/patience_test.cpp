@@ -14,7 +14,7 @@ namespace {
 
 using namespace testing;
 
-chain::Genesis patient_genesis(chain::Policy policy) {
+chain::Genesis grace_genesis(chain::Policy policy) {
     chain::Genesis genesis = epoch_genesis(policy);
     genesis.rules = {6};
     genesis.bft.committee_max = 5;
@@ -37,7 +37,7 @@ bool is_expected(const EpochChain& chain, uint64_t id) {
     return expected_member(chain.chain.reader(), chain.chain.genesis(), NodeId(id)).has_value();
 }
 
-class PatienceTest : public ::testing::TestWithParam<chain::Policy> {
+class GracePeriodTest : public ::testing::TestWithParam<chain::Policy> {
   protected:
     [[nodiscard]] bool is_pos() const { return GetParam() == chain::Policy::pos; }
     /// Runs `epochs` epochs with a block every five seconds. `silent` misses its turns.
@@ -46,10 +46,10 @@ class PatienceTest : public ::testing::TestWithParam<chain::Policy> {
         for (uint64_t i = 0; i < epochs; ++i) chain.end_epoch(silent);
         chain.between_ms = 0;
     }
-    EpochChain chain{patient_genesis(GetParam())};
+    EpochChain chain{grace_genesis(GetParam())};
 };
 
-TEST_P(PatienceTest, ASeatWaitsForTheNode) {
+TEST_P(GracePeriodTest, ASeatWaitsForTheNode) {
     ASSERT_TRUE(chain.stake(5, bond_of(5), ether * U256(40)));
     EXPECT_TRUE(is_expected(chain, 5));
     const auto expected = chain.view(validators_address(), encode_expected_call());
@@ -68,7 +68,7 @@ TEST_P(PatienceTest, ASeatWaitsForTheNode) {
     chain.chain.expect_sound();
 }
 
-TEST_P(PatienceTest, OnlyANewWordOfTheNodeCounts) {
+TEST_P(GracePeriodTest, OnlyANewWordOfTheNodeCounts) {
     ASSERT_TRUE(chain.stake(5, bond_of(5), ether));
     ASSERT_TRUE(arrive(chain, 5));
     const Bytes old_arrival = arrival_of(chain, 5, member_key(5));
@@ -87,7 +87,7 @@ TEST_P(PatienceTest, OnlyANewWordOfTheNodeCounts) {
 }
 
 // Their proposals come too late, but their votes in time: otherwise there would be no blocks.
-TEST_P(PatienceTest, ASlowNetworkCostsNobodyASeat) {
+TEST_P(GracePeriodTest, ASlowNetworkCostsNobodyASeat) {
     ASSERT_TRUE(chain.stake(5, bond_of(5), ether));
     ASSERT_TRUE(arrive(chain, 5));
     chain.end_epoch();
@@ -96,7 +96,7 @@ TEST_P(PatienceTest, ASlowNetworkCostsNobodyASeat) {
     EXPECT_EQ(chain.ids(), (Ids{1, 2, 3, 4, 5}));
 }
 
-TEST_P(PatienceTest, OtherKeysHaveToArriveWithoutASeatOnly) {
+TEST_P(GracePeriodTest, OtherKeysHaveToArriveWithoutASeatOnly) {
     ASSERT_TRUE(chain.stake(5, bond_of(5), ether));
     ASSERT_TRUE(arrive(chain, 5));
     const auto change = [&](uint64_t id) {
@@ -117,7 +117,7 @@ TEST_P(PatienceTest, OtherKeysHaveToArriveWithoutASeatOnly) {
     EXPECT_EQ(chain.ids(), (Ids{1, 2, 3, 4, 5}));
 }
 
-TEST_P(PatienceTest, SecondsAreNoAbsenceHoweverManyEpochsTheyTake) {
+TEST_P(GracePeriodTest, SecondsAreNoAbsenceHoweverManyEpochsTheyTake) {
     for (int epoch = 0; epoch < 40; ++epoch) chain.end_epoch({2});  // half a second a block
     EXPECT_EQ(chain.ids(), (Ids{1, 2, 3, 4}));
     chain.end_epochs(1);  // it is back, so the count starts again from zero
@@ -125,7 +125,7 @@ TEST_P(PatienceTest, SecondsAreNoAbsenceHoweverManyEpochsTheyTake) {
     EXPECT_EQ(chain.ids(), (Ids{1, 2, 3, 4}));
 }
 
-TEST_P(PatienceTest, TheOnlyTurnOfAnEpochIsNotEnough) {
+TEST_P(GracePeriodTest, TheOnlyTurnOfAnEpochIsNotEnough) {
     // It has one of 23 turns, and a missed one counts for at most 20 seconds.
     for (const uint64_t id : Ids{1, 2, 3})
         ASSERT_TRUE(chain.stake(id, encode_bond_more(NodeId(id)), ether * U256(6)));
@@ -134,7 +134,7 @@ TEST_P(PatienceTest, TheOnlyTurnOfAnEpochIsNotEnough) {
     EXPECT_EQ(chain.ids(), (Ids{1, 2, 3, 4}));
 }
 
-TEST_P(PatienceTest, WhoIsGoneLosesItsSeat) {
+TEST_P(GracePeriodTest, WhoIsGoneLosesItsSeat) {
     if (!is_pos()) {  // it loses its seat only to a standby
         ASSERT_TRUE(chain.stake(5, bond_of(5), ether));
         ASSERT_TRUE(arrive(chain, 5));
@@ -162,7 +162,7 @@ TEST_P(PatienceTest, WhoIsGoneLosesItsSeat) {
     chain.chain.expect_sound();
 }
 
-TEST_P(PatienceTest, AStandstillIsNobodysSilence) {
+TEST_P(GracePeriodTest, AStandstillIsNobodysSilence) {
     chain.end_epoch();
     chain.late_ms += 3'600'000;
     chain.end_epoch({2});
@@ -172,7 +172,7 @@ TEST_P(PatienceTest, AStandstillIsNobodysSilence) {
 
 TEST(Pools, StartAgainOnceTheyHaveLostEverything) {
     for (const uint64_t rules : {5U, 6U}) {
-        chain::Genesis genesis = patient_genesis(chain::Policy::dpos);
+        chain::Genesis genesis = grace_genesis(chain::Policy::dpos);
         genesis.rules = {rules};
         genesis.bft.slash_per_mille = 1000;
         EpochChain chain(genesis);
@@ -188,13 +188,13 @@ TEST(Pools, StartAgainOnceTheyHaveLostEverything) {
     }
 }
 
-INSTANTIATE_TEST_SUITE_P(Each, PatienceTest,
+INSTANTIATE_TEST_SUITE_P(Each, GracePeriodTest,
                          ::testing::Values(chain::Policy::pos, chain::Policy::dpos),
                          [](const auto& each) { return std::string(to_string(each.param)); });
 
 /// Golden results of rules 6.
 std::string run_fixed_stakes(chain::Policy policy) {
-    EpochChain chain(patient_genesis(policy));
+    EpochChain chain(grace_genesis(policy));
     std::string text = fmt::format("policy {}\n", to_string(policy));
     const auto note = [&](bool done) {
         EXPECT_TRUE(done);

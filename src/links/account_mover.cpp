@@ -21,7 +21,7 @@ constexpr size_t bundles_max = 64;
 constexpr size_t accounts_max = bundles_max * chain::bundle_moves_max;
 constexpr Duration contracts_interval = 5s;
 /// Parts learn of a new home one after the other.
-constexpr Duration dispute_patience = 30s;
+constexpr Duration dispute_timeout = 30s;
 
 }  // namespace
 
@@ -179,7 +179,7 @@ Status AccountMover::drop_disputed(LinkedLedger& ledger, Side& side, std::vector
                 since.reset();
             else if (!since && !TRY(home.has_code(accounts[i])))  // a contract stays anyway
                 since = now_;
-            if (!since || now_ < *since + dispute_patience || std::exchange(is_reported, true))
+            if (!since || now_ < *since + dispute_timeout || std::exchange(is_reported, true))
                 continue;
             round_.problems.push_back(
                 {fmt::format("{} and {}", ledger.name(), home.name()),

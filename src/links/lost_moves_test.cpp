@@ -47,7 +47,7 @@ struct Parts : ledger::testing::HomesTest {
         return count;
     }
     void expect_all_at_home() {
-        world.run_until(patience_s, [this] { return misplaced() == 0; });
+        world.run_until(timeout_s, [this] { return misplaced() == 0; });
         EXPECT_EQ(misplaced(), 0U);
     }
     void decide(const std::vector<uint64_t>& weights) { spread_all(weights); }
@@ -90,7 +90,7 @@ struct Parts : ledger::testing::HomesTest {
     const Address contract = plain_address(0xc0de0000), forwarder = plain_address(0xf0f00000);
     std::map<Address, U256> owned;
     testing::LossyLedgers world;
-    uint64_t patience_s = 50;
+    uint64_t timeout_s = 50;
 };
 
 /// The ring has all accounts on the first part, but the contract is on the second.

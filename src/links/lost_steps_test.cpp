@@ -56,7 +56,7 @@ struct Circle {
     /// Only the ledgers' time passes: the relayer's clock is far behind then.
     void end() {
         for (TestLedger* one : {&first, &bank, &shop}) one->pass(2 * within_s);
-        EXPECT_TRUE(world.run_until(patience_s, [this] {
+        EXPECT_TRUE(world.run_until(timeout_s, [this] {
             return std::ranges::all_of(std::array{&first, &bank, &shop}, [](TestLedger* one) {
                 return one->slot(ledger::open_count_slot()).is_zero();
             });
@@ -74,7 +74,7 @@ struct Circle {
     }
     void play() {
         begin({&bank, &shop});
-        EXPECT_TRUE(world.run_until(patience_s, [this] {
+        EXPECT_TRUE(world.run_until(timeout_s, [this] {
             return !tokens_at(shop.chain, bank.id).is_zero() &&
                    !tokens_at(bank.chain, first.id).is_zero();
         })) << "the money arrives";
@@ -90,7 +90,7 @@ struct Circle {
                          .moves = {move_of(first.id, bank.id, 1), move_of(bank.id, shop.id, 2),
                                    move_of(shop.id, first.id, 3)}};
     LossyLedgers world;
-    uint64_t patience_s = 50;
+    uint64_t timeout_s = 50;
 };
 
 /// The payer at the shop never agrees, so what the others hold must come back.
@@ -98,7 +98,7 @@ struct BrokenCircle : Circle {
     void play() {
         begin({&bank});
         EXPECT_TRUE(world.run_until(
-            patience_s, [this] { return bank.status(bundle.name()) == BundleStatus::held; }));
+            timeout_s, [this] { return bank.status(bundle.name()) == BundleStatus::held; }));
         end();
         expect_paid(0);
     }
@@ -143,7 +143,7 @@ struct ExchangeWithWork {
                     agree = ledger::encode_agree(bundle.name());
         EXPECT_TRUE(mined.call(ann, WorkDecides ? begin : agree));
         EXPECT_EQ(signing.call(ann, WorkDecides ? agree : begin), "");
-        EXPECT_TRUE(world.run_until(patience_s, [this] {
+        EXPECT_TRUE(world.run_until(timeout_s, [this] {
             return tokens_at(mined.chain, signing.id) == ether &&
                    tokens_at(signing.chain, mined.id) == ether * U256(2);
         }));
@@ -152,7 +152,7 @@ struct ExchangeWithWork {
     TestLedger signing{testing::make_ledger(2203)};
     ledger::testing::MinedLedger mined{mined_genesis()};
     LossyLedgers world;
-    uint64_t patience_s = 70;
+    uint64_t timeout_s = 70;
 };
 
 constexpr std::array worst_mishaps{Mishap::lost, Mishap::late, Mishap::restart};
@@ -178,7 +178,7 @@ TEST(LostSteps, APaymentArrivesOnceWhicheverQuestionGetsNoAnswer) {
     for (size_t question = 0; question < part && !HasFailure(); ++question) {
         SCOPED_TRACE(question);
         Circle story;
-        story.patience_s *= at_once;
+        story.timeout_s *= at_once;
         story.world.is_unanswered = [&](size_t one) {
             return one < plain.world.questions && one % part == question;
         };
@@ -189,7 +189,7 @@ TEST(LostSteps, APaymentArrivesOnceWhicheverQuestionGetsNoAnswer) {
 // Not only once: a relayer never gives up.
 TEST(LostSteps, EachCallIsLostSeveralTimes) {
     Circle story;
-    story.patience_s = 400;
+    story.timeout_s = 400;
     story.world.mishap_of = [&story](size_t) {
         return story.world.now.time_since_epoch() % 40s < 32s ? Mishap::lost : Mishap::none;
     };

@@ -184,7 +184,7 @@ void Relayer::look_at(const Hash32& name, Open& open) {
         const StepKey key{name, step.act, step.at, step.proof_from};
         seen_.insert(key);
         const Due& due = due_.try_emplace(key, Due{.since = now_, .sent = {}}).first->second;
-        const bool is_in_flight = due.sent && now_ < *due.sent + patience_with(step.at);
+        const bool is_in_flight = due.sent && now_ < *due.sent + timeout_for(step.at);
         if (!is_in_flight && now_ >= due.since + wait) add_step(name, open.bundle, step);
     }
 }
@@ -225,7 +225,7 @@ bool Relayer::rest(const Hash32& name, Open& open) const {
 bool Relayer::is_vote_stuck(const Hash32& name, const Hash32& at, const Hash32& of) {
     const StepKey key{name, ledger::LinkAct::vote, at, of};
     const auto due = due_.find(key);
-    if (due == due_.end() || now_ < due->second.since + vote_attempts * patience_with(at))
+    if (due == due_.end() || now_ < due->second.since + vote_attempts * timeout_for(at))
         return false;
     seen_.insert(key);
     return true;
@@ -328,7 +328,7 @@ void Relayer::send_member_step(LinkedLedger& at, LinkedLedger& of, const ledger:
     if (at.is_final_by_work()) {
         Instant& again = follow_again_[{at.ledger(), of.ledger()}];
         if (now_ < again) return;
-        again = now_ + patience_with(at.ledger());
+        again = now_ + timeout_for(at.ledger());
     }
     const auto rules = at.rules();
     calls_[at.ledger()].push_back(
@@ -360,7 +360,7 @@ void Relayer::show_work() {
         LinkedLedger* at = ledgers_.find(pair.first);
         LinkedLedger* other = ledgers_.find(pair.second);
         if (at == nullptr || other == nullptr) continue;
-        auto call = work_.next_call(*at, *other, view.trail, now_, patience_with(pair.first));
+        auto call = work_.next_call(*at, *other, view.trail, now_, timeout_for(pair.first));
         if (!call)
             round_.problems.push_back({other->name(), call.error()});
         else if (*call)
@@ -369,7 +369,7 @@ void Relayer::show_work() {
     work_.forget_wants();
 }
 
-Duration Relayer::patience_with(const Hash32& ledger) const {
+Duration Relayer::timeout_for(const Hash32& ledger) const {
     constexpr int64_t blocks = 4;  // with proof of work, one may be late
     uint64_t interval_ms = 0;
     for (const auto& [pair, view] : views_)

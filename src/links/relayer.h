@@ -85,7 +85,7 @@ class Relayer {
     void show_work();
     void send();
     /// A call that was sent is not sent again before it can be in a block.
-    [[nodiscard]] Duration patience_with(const Hash32& ledger) const;
+    [[nodiscard]] Duration timeout_for(const Hash32& ledger) const;
 
     Ledgers& ledgers_;
     Duration wait_;

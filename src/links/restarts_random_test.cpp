@@ -64,7 +64,7 @@ class RestartRun : testing::RestartingWorld {
         if (kind < 3)
             return begin(offers_.emplace_back(Offer{.bundle = drawn_bundle(), .proofs = {}}));
         if (kind < 6) return static_cast<void>(relay());
-        if (kind < 7) return pass(random_.between(1, patience_s));
+        if (kind < 7) return pass(random_.between(1, timeout_s));
         if (kind < 9) return back_up_or_restart();
         if (kind < 10) return lose_a_cancellation();
         // Most interference goes to the newest bundle, so that its steps meet.

@@ -104,7 +104,7 @@ TEST_F(RestartsWithOldBank, APayerThatForgetsItsCommitHasStillPaid) {
     ASSERT_TRUE(branch.call(ann, encode_begin(bundle)));
     ASSERT_TRUE(bank.call(ann, encode_prepare(bundle, branch.statement(bundle))));
     ASSERT_TRUE(branch.call(ann, encode_vote(bank.id, bundle, bank.statement(bundle))));
-    pass(patience_s);
+    pass(timeout_s);
     ASSERT_TRUE(bank.call(ben, encode_finish(bundle, branch.statement(bundle))));
     ASSERT_TRUE(bank.call(ben, encode_forget(bundle)));
     rest();
@@ -122,7 +122,7 @@ TEST_F(RestartsWithOldBank, APaymentThatArrivesAgainBeforeTheVoteIsNotMissing) {
     rest();
     for (RestartingLedger* far : {&shop, &branch}) ASSERT_TRUE(pay(*far, bank, ann, bank.id, 400));
     bank.restart_from(backup);
-    pass(patience_s);
+    pass(timeout_s);
     rest();
     bank.vote_for_rules();
     const Difference missing = only_difference();
@@ -143,7 +143,7 @@ TEST_F(RestartsWithOldBank, ACommitThatThePayerDoesNotKeepIsCreditedAtOnce) {
     const chain::Bundle bundle = bundle_of(
         {move(bank, ann, shop, ann, bank.id, 1), move(shop, ann, bank, ann, shop.id, 900)});
     commit_before_and_after_the_vote(bundle);
-    pass(patience_s);
+    pass(timeout_s);
     ASSERT_TRUE(shop.call(ben, encode_forget(bundle)));
     rest();
     EXPECT_EQ(bank.holding(shop.id, ann), U256(900));
@@ -154,7 +154,7 @@ TEST_F(RestartsWithOldBank, APayerKeepsItsCommitForACoordinatorThatMayWaitLater)
     const chain::Bundle bundle = bundle_of(
         {move(bank, ann, shop, ann, bank.id, 1), move(shop, ann, bank, ann, shop.id, 900)});
     commit_before_and_after_the_vote(bundle, true);
-    pass(patience_s);
+    pass(timeout_s);
     ASSERT_TRUE(shop.call(ben, encode_forget(bundle)));
     rest();
     EXPECT_EQ(bank.holding(shop.id, ann), U256(900));
@@ -220,7 +220,7 @@ TEST_F(Restarts, APayerKeepsItsCommitForTheCoordinator) {
     ASSERT_TRUE(bank.call(ann, encode_prepare(bundle, branch.statement(bundle))));
     ASSERT_TRUE(branch.call(ann, encode_vote(bank.id, bundle, bank.statement(bundle))));
     EXPECT_TRUE(differences().empty()) << "money in flight is not missing";
-    pass(patience_s);
+    pass(timeout_s);
     ASSERT_TRUE(bank.call(ben, encode_finish(bundle, branch.statement(bundle))));
     ASSERT_TRUE(bank.call(ben, encode_forget(bundle)));
     EXPECT_TRUE(differences().empty());
@@ -397,7 +397,7 @@ TEST_F(Restarts, ABundleThatStaysOpenHidesNoMissingMoney) {
     ASSERT_TRUE(branch.call(ann, encode_prepare(lost, bank.statement(lost))));
     ASSERT_TRUE(bank.call(ann, encode_vote(branch.id, lost, branch.statement(lost))));
     branch.restart_from(backup);
-    pass(patience_s);
+    pass(timeout_s);
     ASSERT_TRUE(branch.call(ben, encode_forget(bundle)));
     EXPECT_EQ(only_difference().amount, U256(500));
 }

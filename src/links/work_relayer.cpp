@@ -67,7 +67,7 @@ bool WorkRelayer::is_due(LinkedLedger& at, LinkedLedger& other, const ledger::Tr
 
 Result<std::optional<Bytes>> WorkRelayer::next_call(LinkedLedger& at, LinkedLedger& other,
                                                     const ledger::Trail& trail, Instant now,
-                                                    Duration patience) {
+                                                    Duration timeout) {
     const Pair pair{at.ledger(), other.ledger()};
     size_t place = trail.milestones.size();
     Result<WorkOnTop> found = fail(errc::other_work);
@@ -91,7 +91,7 @@ Result<std::optional<Bytes>> WorkRelayer::next_call(LinkedLedger& at, LinkedLedg
         return std::optional<Bytes>();
     }
     Due& due = due_.try_emplace(pair, Due{.since = now, .sent = {}, .work = {}}).first->second;
-    const bool is_in_flight = due.sent && due.work == trail.work && now < *due.sent + patience;
+    const bool is_in_flight = due.sent && due.work == trail.work && now < *due.sent + timeout;
     const uint64_t on_trial = from - trail.milestones[trail.final].height;
     if (is_in_flight || now < due.since + wait_ || on_trial >= pow::run_headers_max)
         return std::optional<Bytes>();

@@ -25,10 +25,10 @@ class WorkRelayer {
     void forget_wants() { wanted_.clear(); }
 
     /// The headers that `at` needs now, as a call; null: none. The same ones are not sent again
-    /// before `patience` has passed. Errors: those of LinkedLedger, errc::other_work.
+    /// before `timeout` has passed. Errors: those of LinkedLedger, errc::other_work.
     Result<std::optional<Bytes>> next_call(LinkedLedger& at, LinkedLedger& other,
                                            const ledger::Trail& trail, Instant now,
-                                           Duration patience);
+                                           Duration timeout);
 
   private:
     using Pair = std::pair<Hash32, Hash32>;  ///< who follows, and whom

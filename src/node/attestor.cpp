@@ -13,7 +13,7 @@ constexpr Duration repeat_interval = 500ms;
 constexpr Duration repeat_interval_by_post = 5s;
 constexpr size_t repeats_max = 64;
 /// An attestation is repeated so often before a later block's certificate is used instead.
-constexpr unsigned patience_repeats = 8;
+constexpr unsigned repeats_to_wait = 8;
 /// Own attestations wait this long, to be sent together. No receipt waits for them, and there are
 /// thousands of blocks a second if each has one transfer.
 constexpr Duration send_delay = 20ms;
@@ -339,7 +339,7 @@ void Attestor::advance() {
 void Attestor::pass_over() {
     if (slots_.empty()) return;
     const Slot& first = slots_.begin()->second;
-    if (!first.certified && first.repeats < patience_repeats) return;
+    if (!first.certified && first.repeats < repeats_to_wait) return;
     const auto later =
         std::ranges::find_if(slots_, [](const auto& item) { return item.second.certified; });
     if (later == slots_.end()) return;

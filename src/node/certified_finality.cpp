@@ -225,7 +225,7 @@ std::string CertifiedFinality::hold() const {
 // they may all be gone. In each case, another peer may have blocks. A node without a seat gets no
 // blocks unasked: it asks more often while there are any, so that it is close when it gets its
 // seat.
-Duration CertifiedFinality::patience() const {
+Duration CertifiedFinality::stall_timeout() const {
     constexpr Duration follower = 1s;
     constexpr Duration follower_at_work = 250ms;
     constexpr Duration least = 2s;
@@ -239,7 +239,7 @@ Duration CertifiedFinality::patience() const {
 void CertifiedFinality::ask_when_quiet() {
     if (!context_.traits.members_vote) return;  // then no peer has blocks for this node
     if (sync_.active()) moved_at_ = context_.now();
-    if (context_.now() < moved_at_ + patience()) return;
+    if (context_.now() < moved_at_ + stall_timeout()) return;
     moved_at_ = context_.now();
     sync_.explore();
 }
@@ -256,7 +256,8 @@ std::optional<Instant> CertifiedFinality::deadline() const {
         if (at && (!earliest || *at < *earliest)) earliest = at;
     };
     consider(sync_.deadline());
-    if (context_.traits.members_vote && !context_.is_member()) consider(moved_at_ + patience());
+    if (context_.traits.members_vote && !context_.is_member())
+        consider(moved_at_ + stall_timeout());
     return earliest;
 }
 

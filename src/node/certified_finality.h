@@ -37,7 +37,7 @@ class CertifiedFinality final : public Finality {
     [[nodiscard]] Height head_for_engine() const;
     void log_if_outside() const;
     void ask_when_quiet();
-    [[nodiscard]] Duration patience() const;
+    [[nodiscard]] Duration stall_timeout() const;
 
     Attestor attestor_;
     Sync sync_;

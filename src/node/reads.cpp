@@ -15,7 +15,7 @@ std::optional<consensus::ReadId> Reads::begin(Done done) {
         return std::nullopt;
     }
     ++last_;
-    waiting_.emplace(last_, Waiting{std::move(done), context_.now() + patience, std::nullopt});
+    waiting_.emplace(last_, Waiting{std::move(done), context_.now() + timeout, std::nullopt});
     return last_;
 }
 

@@ -34,7 +34,7 @@ class Reads {
     void answer(std::map<consensus::ReadId, Waiting>::iterator place, Result<Height> result);
 
     static constexpr size_t waiting_max = 8192;
-    static constexpr Duration patience = 5s;
+    static constexpr Duration timeout = 5s;
 
     const Context& context_;
     std::map<consensus::ReadId, Waiting> waiting_;  ///< by id, so by age as well

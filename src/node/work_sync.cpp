@@ -8,7 +8,7 @@
 namespace holdfast::node {
 namespace {
 
-constexpr Duration patience = 2s;
+constexpr Duration work_retry_timeout = 2s;
 /// Kept in memory until they have more work than the blocks here. Fewer blocks than this are not
 /// final.
 constexpr size_t chain_blocks_max = 4096;
@@ -18,7 +18,7 @@ constexpr Duration finding_kept = 60s;
 /// Longer, since it took a whole chain to find this.
 constexpr Duration outweighed_kept = 600s;
 /// For fetching that chain. How much work it has is not known before all of it is here.
-constexpr Duration parted_patience = 60s;
+constexpr Duration parted_timeout = 60s;
 
 constexpr std::string_view parted = "its chain parts from what is final here";
 constexpr std::string_view too_old = "it keeps no blocks so old";
@@ -56,7 +56,7 @@ void WorkSync::request() {
     if (source_ == NodeId{} && !context_.neighbours.empty()) source_ = context_.neighbours.front();
     if (source_ == NodeId{}) return finish("nobody can be reached");
     phase_ = Phase::asking;
-    retry_at_ = context_.now() + patience;
+    retry_at_ = context_.now() + work_retry_timeout;
     context_.send(source_, env::Priority::bulk, BlocksRequest{next_});
 }
 
@@ -80,7 +80,7 @@ void WorkSync::ask_next_peer(std::string_view why) {
 bool WorkSync::step_back() {
     // This chain was compared not long ago.
     if (source_ == outweighed_by_ && context_.now() < outweighed_until_) return false;
-    if (from_ == first_) give_up_at_ = context_.now() + parted_patience;
+    if (from_ == first_) give_up_at_ = context_.now() + parted_timeout;
     const uint64_t distance = first_ - from_ + 1;  // twice as far each time
     const Height from(from_.value > distance ? from_.value - distance : 1);
     const ledger::Reader reader = context_.reader();

@@ -82,8 +82,8 @@ void LineWriter::add(std::string line) {
     queue_->changed.notify_all();
 }
 
-bool LineWriter::flush(Duration patience) {
-    const auto deadline = std::chrono::steady_clock::now() + patience;
+bool LineWriter::flush(Duration timeout) {
+    const auto deadline = std::chrono::steady_clock::now() + timeout;
     UniqueLock lock(queue_->mutex);
     while (!queue_->is_idle())
         if (queue_->changed.wait_until(lock.native(), deadline) == std::cv_status::timeout)

@@ -28,7 +28,7 @@ class LineWriter {
     /// `line` has its line end.
     void add(std::string line);
     /// Whether all earlier lines were written in that time.
-    bool flush(Duration patience);
+    bool flush(Duration timeout);
 
   private:
     struct Queue;

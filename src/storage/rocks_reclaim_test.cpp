@@ -54,8 +54,8 @@ uint64_t blocks_in(const env::StateView& view) {
 
 /// Waits until the folder has at most `bytes_max`, and returns its size at the end.
 uintmax_t wait_until_at_most(const TemporaryFolder& folder, uintmax_t bytes_max,
-                             std::chrono::milliseconds patience = 30s) {
-    const auto until = std::chrono::steady_clock::now() + patience;
+                             std::chrono::milliseconds timeout = 30s) {
+    const auto until = std::chrono::steady_clock::now() + timeout;
     while (test::folder_bytes(folder.path()) > bytes_max &&
            std::chrono::steady_clock::now() < until)
         std::this_thread::sleep_for(10ms);

@@ -66,7 +66,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
     void on_sent(beast::error_code error, bool close);
     void linger();
     void await_rest_deadline();
-    void wait_at_most(std::chrono::milliseconds patience);
+    void wait_at_most(std::chrono::milliseconds time_limit);
     void stop_waiting();
 
     std::shared_ptr<Service> service_;
@@ -142,8 +142,8 @@ void HttpSession::read_head() {
         [self = shared_from_this()](beast::error_code error, size_t) { self->on_head(error); });
 }
 
-void HttpSession::wait_at_most(std::chrono::milliseconds patience) {
-    timer_.expires_after(patience);
+void HttpSession::wait_at_most(std::chrono::milliseconds time_limit) {
+    timer_.expires_after(time_limit);
     // The read keeps the session alive. The timer must not, in case the client has gone.
     timer_.async_wait([weak = weak_from_this(), wait = ++waits_](beast::error_code error) {
         const auto self = weak.lock();

@@ -131,9 +131,9 @@ class RealServer final : public Server {
 
     /// Without a close frame, a client takes the end for a broken network. [RFC 6455 §7.4.1]
     void drain_websockets() {
-        constexpr Duration patience = 500ms, pause = 5ms;
+        constexpr Duration timeout = 500ms, pause = 5ms;
         service_->post([service = service_] { service->close_websockets(); });
-        for (Duration waited{}; waited < patience && service_->metrics().websockets_open > 0;
+        for (Duration waited{}; waited < timeout && service_->metrics().websockets_open > 0;
              waited += pause)
             std::this_thread::sleep_for(pause);
     }

@@ -16,7 +16,7 @@ namespace asio = boost::asio;
 
 namespace {
 
-constexpr std::chrono::seconds close_patience{5};
+constexpr std::chrono::seconds close_timeout{5};
 constexpr size_t close_reason_bytes_max = 123;  // [RFC 6455 §5.5]
 /// After so many pings without a sign of life, the client counts as gone, whatever TCP reports.
 constexpr unsigned silent_pings_max = 3;
@@ -196,7 +196,7 @@ void WebsocketSession::close(websocket::close_code code, std::string_view why) {
     closing_ = true;
     service_->post([self = shared_from_this(), code, reason = std::string(why)] {
         self->gone();
-        self->cut_.expires_after(close_patience);
+        self->cut_.expires_after(close_timeout);
         self->cut_.async_wait(
             [self](beast::error_code) { beast::get_lowest_layer(self->stream_).close(); });
         self->stream_.async_close({code, reason},

@@ -46,7 +46,7 @@ class Waiting : public std::enable_shared_from_this<Waiting> {
     Waiting(Service& service, Instant deadline, std::function<void(const Awaited&)> on_outcome)
         : service_(service.weak_from_this()),
           deadline_(deadline),
-          gap_until_(std::min(deadline, service.now() + gap_patience)),
+          gap_until_(std::min(deadline, service.now() + gap_timeout)),
           on_outcome_(std::move(on_outcome)) {}
 
     void start(Service& service, Bytes raw) {

@@ -15,7 +15,7 @@ namespace holdfast::api {
 inline constexpr size_t raw_bytes_max = 2 * chain::transaction_bytes_max;
 /// How long a transaction that waits for its receipt waits for earlier nonces: they may have been
 /// sent at the same time, or to a node that is a block ahead.
-inline constexpr Duration gap_patience = 1s;
+inline constexpr Duration gap_timeout = 1s;
 
 /// Call it on the loop's thread. `done` comes on any thread, with the hash once the pool has it.
 void send(Service& service, Bytes raw, const std::function<void(const Result<Hash32>&)>& done);

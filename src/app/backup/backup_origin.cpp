@@ -29,8 +29,8 @@ namespace {
 namespace json = boost::json;
 
 constexpr size_t piece_bytes = 1 << 20;
-constexpr uint64_t patience_ms = 60'000;
-constexpr uint64_t status_patience_ms = 3'000;
+constexpr uint64_t copy_timeout_ms = 60'000;
+constexpr uint64_t status_timeout_ms = 3'000;
 
 /// A node that does not know the method is older, or was asked at its public listener.
 Error explain_refusal(const CallError& error, const std::string& endpoint) {
@@ -161,7 +161,7 @@ bool may_lack_blocks(const std::filesystem::path& data) {
 
 /// `config` has what is known of the node; if it is null, the node is asked for its genesis.
 Result<BackupOrigin> begin_running(const OperatorDoor& door, const Config* config) {
-    const auto client = std::make_shared<RpcClient>(door.endpoint, patience_ms);
+    const auto client = std::make_shared<RpcClient>(door.endpoint, copy_timeout_ms);
     client->set_token(door.token);
     BackupOrigin origin;
     origin.genesis =
@@ -249,7 +249,7 @@ Result<OperatorDoor> door_of(const Config& config) {
 std::optional<int> rank_of(const Config& config) {
     const auto door = door_of(config);
     if (!door) return std::nullopt;
-    RpcClient client(door->endpoint, status_patience_ms);
+    RpcClient client(door->endpoint, status_timeout_ms);
     client.set_token(door->token);
     const auto status = client.call("holdfast_status");
     if (!status) return std::nullopt;

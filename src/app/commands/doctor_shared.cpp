@@ -16,7 +16,7 @@
 namespace holdfast::app {
 namespace {
 
-constexpr uint64_t shared_patience_ms = 3'000;
+constexpr uint64_t shared_timeout_ms = 3'000;
 /// A day of a group that is hardly used: each minute, a member posts its attestation, and perhaps
 /// the empty block.
 constexpr uint64_t posts_of_a_day = 2 * 1'440, least_post_bytes = 1'100;
@@ -46,7 +46,7 @@ Result<std::string> examine_shared(const Config& config, const chain::Genesis& g
     const auto key = TRY(read_account_key(config.key_source(config.shared.key)));
     std::string last = "shared.nodes is empty";
     for (const std::string& node : config.shared.nodes) {
-        RpcClient shared(node, shared_patience_ms);
+        RpcClient shared(node, shared_timeout_ms);
         shared.read_as(key);
         const auto first = ask_first_block(shared);
         if (!first) {

@@ -15,7 +15,7 @@
 namespace holdfast::app {
 namespace {
 
-constexpr uint64_t ready_patience_ms = 60'000;
+constexpr uint64_t ready_timeout_ms = 60'000;
 
 struct LocalArguments {
     InitOptions init;
@@ -47,7 +47,7 @@ Result<Clusters> make_once(LocalArguments options) {
 
 Status start(const Clusters& clusters) {
     for (const auto& cluster : clusters) TRY(cluster->start_all());
-    for (const auto& cluster : clusters) TRY(cluster->wait_ready(ready_patience_ms));
+    for (const auto& cluster : clusters) TRY(cluster->wait_ready(ready_timeout_ms));
     return clusters.size() > 1 ? join_parts(clusters) : Status{};
 }
 

@@ -69,12 +69,13 @@ Result<MemberJournal> read_journal(const std::filesystem::path& folder, const Ha
 /// True if a program listens there. A member that the plan removes must not continue the old
 /// ledger.
 bool answers(const std::string& endpoint) {
-    constexpr Duration lookup_patience = 30s, patience = 2s;
+    constexpr Duration probe_lookup_timeout = 30s, probe_timeout = 2s;
     const auto place = sockets::parse_endpoint(endpoint);
     if (!place) return false;
     boost::asio::io_context io;
-    return sockets::dial_now(io, *place,
-                             {.lookup_timeout = lookup_patience, .connect_timeout = patience})
+    return sockets::dial_now(
+               io, *place,
+               {.lookup_timeout = probe_lookup_timeout, .connect_timeout = probe_timeout})
         .has_value();
 }
 

@@ -44,8 +44,8 @@ Result<pid_t> spawn(std::string program, int input, int output) {
 }
 
 /// The wait status. Null: it was killed for taking too long, or for printing too much.
-std::optional<int> wait_for(pid_t child, const storage::FileHandle& output, uint64_t patience_ms) {
-    const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(patience_ms);
+std::optional<int> wait_for(pid_t child, const storage::FileHandle& output, uint64_t timeout_ms) {
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(timeout_ms);
     int status = 0;
     while (::waitpid(child, &status, WNOHANG) == 0) {
         if (std::chrono::steady_clock::now() > deadline || size_of(output) > output_bytes_max) {
@@ -61,20 +61,20 @@ std::optional<int> wait_for(pid_t child, const storage::FileHandle& output, uint
 }  // namespace
 
 Result<std::string> run_compiler(const std::string& program, std::string_view input,
-                                 uint64_t patience_ms) {
+                                 uint64_t timeout_ms) {
     const storage::FileHandle in(::memfd_create("input", MFD_CLOEXEC));
     const storage::FileHandle out(::memfd_create("output", MFD_CLOEXEC));
     if (!in || !out ||
         std::cmp_not_equal(::pwrite(in.fd(), input.data(), input.size(), 0), input.size()))
         return fail(errc::no_compiler, "no memory for its input: " + storage::errno_text());
     const pid_t child = TRY(spawn(program, in.fd(), out.fd()));
-    const auto status = wait_for(child, out, patience_ms);
+    const auto status = wait_for(child, out, timeout_ms);
     if (size_of(out) > output_bytes_max)
         return fail(errc::no_compiler,
                     fmt::format("{} printed more than {} bytes", program, output_bytes_max));
     if (!status)
         return fail(errc::no_compiler,
-                    fmt::format("{} did not end within {} ms (--wait-ms)", program, patience_ms));
+                    fmt::format("{} did not end within {} ms (--wait-ms)", program, timeout_ms));
     if (*status != 0)
         return fail(errc::no_compiler,
                     fmt::format("{} ended with {}", program, describe_end(*status)));

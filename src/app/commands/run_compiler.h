@@ -15,6 +15,6 @@ inline constexpr Errc no_compiler{"contract.no_compiler"};
 /// What `PROGRAM --standard-json` prints for this input. No shell is used. Errors:
 /// errc::no_compiler.
 Result<std::string> run_compiler(const std::string& program, std::string_view input,
-                                 uint64_t patience_ms);
+                                 uint64_t timeout_ms);
 
 }  // namespace holdfast::app

@@ -14,7 +14,7 @@ namespace holdfast::app {
 namespace {
 
 namespace json = boost::json;
-constexpr uint64_t patience_ms = 3'000;
+constexpr uint64_t status_timeout_ms = 3'000;
 
 /// A field by its path, as text: numbers may be JSON numbers or hexadecimal quantities.
 std::string field(const json::value& value, std::initializer_list<std::string_view> path) {
@@ -135,7 +135,7 @@ ExitCode show_status(const std::vector<std::string>& endpoints, bool as_json, bo
     std::vector<Asked> all;
     bool all_answer = true;
     for (const std::string& endpoint : endpoints) {
-        RpcClient client(endpoint, patience_ms);
+        RpcClient client(endpoint, status_timeout_ms);
         all.push_back(
             {.endpoint = client.url(), .status = client.call("holdfast_status"), .parameters = {}});
         all_answer = all_answer && all.back().status.has_value();

@@ -27,8 +27,8 @@ using Clock = std::chrono::steady_clock;
 constexpr Errc tour_failed{"tour.failed"};
 
 constexpr uint16_t ports_needed = 4 * 10;  // up to four nodes, with ten ports each
-constexpr uint64_t ready_patience_ms = 30'000;
-constexpr uint64_t catch_up_patience_ms = 60'000;
+constexpr uint64_t ready_timeout_ms = 30'000;
+constexpr uint64_t catch_up_timeout_ms = 60'000;
 constexpr size_t window = 2;  // transfers in flight of each account: a load to watch
 
 class Tour {
@@ -67,7 +67,7 @@ class Tour {
         TRY(init_ledger(ledger_));
         cluster_.emplace(home);
         TRY(cluster_->start_all());
-        TRY(cluster_->wait_ready(ready_patience_ms));
+        TRY(cluster_->wait_ready(ready_timeout_ms));
         is_pow_ = cluster_->is_pow();
         if (is_pow_)
             print_line("All {} nodes answer, and mine.", cluster_->nodes().size());
@@ -117,7 +117,7 @@ class Tour {
     /// Waits until all transfers with a receipt are final.
     Status wait_final() {
         const uint64_t upto = cluster_->highest();
-        const auto end = Clock::now() + std::chrono::milliseconds(catch_up_patience_ms);
+        const auto end = Clock::now() + std::chrono::milliseconds(catch_up_timeout_ms);
         for (const ClusterNode& node : cluster_->nodes())
             while (cluster_->final(node.id).value_or(0) < upto) {
                 if (Clock::now() > end) return failed("block {} does not become final", upto);
@@ -138,7 +138,7 @@ class Tour {
         load_.reset();
         print_line("The load ends: {} sent, {} acknowledged, {} without an answer.", report_.sent,
                    report_.acknowledged, report_.unacknowledged);
-        while (Clock::now() - start < std::chrono::milliseconds(catch_up_patience_ms)) {
+        while (Clock::now() - start < std::chrono::milliseconds(catch_up_timeout_ms)) {
             const auto mine = cluster_->head(killed_);
             uint64_t highest = 0;
             for (const ClusterNode& node : cluster_->nodes())

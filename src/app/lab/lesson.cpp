@@ -13,7 +13,7 @@ namespace {
 constexpr std::array<std::string_view, 5> lesson_names{"quorum", "fork", "payment", "disk",
                                                        "private"};
 constexpr uint16_t lesson_ports = 7 * ports_per_node;
-constexpr uint64_t lesson_patience_ms = 60'000;
+constexpr uint64_t lesson_timeout_ms = 60'000;
 /// Both sides of a cut would make their own branch final, and never join again. With this depth a
 /// reader has minutes before that.
 constexpr uint64_t fork_final_depth = 1'000;
@@ -81,7 +81,7 @@ Result<WorldLedger> Lesson::add_ledger(const std::string& name, InitOptions opti
 }
 
 Status Lesson::wait_ready() {
-    for (const auto& cluster : clusters_) TRY(cluster->wait_ready(lesson_patience_ms));
+    for (const auto& cluster : clusters_) TRY(cluster->wait_ready(lesson_timeout_ms));
     return {};
 }
 

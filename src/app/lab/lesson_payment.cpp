@@ -16,7 +16,7 @@ namespace {
 
 constexpr uint64_t alice_pays_ether = 10, bob_pays_ether = 4;
 constexpr uint64_t payment_within_s = 600;
-constexpr uint64_t payment_timeout_ms = 1'000, step_patience_ms = 15'000;
+constexpr uint64_t payment_timeout_ms = 1'000, step_timeout_ms = 15'000;
 constexpr std::chrono::milliseconds payment_pause{250}, proof_pause{20};
 
 Status call_links(LinkedNode& node, const crypto::AccountKey& key, Bytes data) {
@@ -24,13 +24,13 @@ Status call_links(LinkedNode& node, const crypto::AccountKey& key, Bytes data) {
                 {.to = ledger::links_address(),
                  .value = {},
                  .data = std::move(data),
-                 .wait_ms = step_patience_ms}));
+                 .wait_ms = step_timeout_ms}));
     return {};
 }
 
 /// Waits until a certified block has this status, so that other ledgers can check it.
 Result<links::Report> proven(LinkedNode& node, const Hash32& bundle, chain::BundleStatus status) {
-    const auto end = RunLog::Clock::now() + std::chrono::milliseconds(step_patience_ms);
+    const auto end = RunLog::Clock::now() + std::chrono::milliseconds(step_timeout_ms);
     for (; RunLog::Clock::now() < end; std::this_thread::sleep_for(proof_pause)) {
         auto reports = TRY(node.reports({bundle}));
         if (reports.at(0).part.record.status == status) return reports[0];

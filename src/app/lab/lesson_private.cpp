@@ -14,7 +14,7 @@
 namespace holdfast::app {
 namespace {
 
-constexpr uint64_t private_timeout_ms = 3'000, secret_patience_ms = 15'000;
+constexpr uint64_t private_timeout_ms = 3'000, secret_timeout_ms = 15'000;
 constexpr std::chrono::milliseconds secret_pause{50};
 constexpr uint64_t searched_blocks_max = 5'000;
 constexpr size_t search_step_bytes = 1 << 20, shown_post_bytes = 32;
@@ -97,7 +97,7 @@ class PrivatePlot final : public Plot {
                                       {.to = writer.address,
                                        .value = {},
                                        .data = to_bytes(text),
-                                       .wait_ms = secret_patience_ms}));
+                                       .wait_ms = secret_timeout_ms}));
         const uint64_t upto = TRY(ask_number(shared, "eth_blockNumber"));
         secret_ = {.text = text, .transaction = done.transaction, .after = after, .upto = upto};
         for (const ClusterNode& node : group_) wait_for_block(node, done.height());

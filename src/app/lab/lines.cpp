@@ -8,7 +8,7 @@
 namespace holdfast::app {
 namespace {
 
-constexpr std::chrono::milliseconds reconnect_patience{1'000}, reconnect_poll{5};
+constexpr std::chrono::milliseconds reconnect_timeout{1'000}, reconnect_poll{5};
 
 }  // namespace
 
@@ -53,7 +53,7 @@ Status Lines::set(const std::vector<Way>& ways, LineState state, const std::set<
 }
 
 void Lines::wait_until_carried(const std::vector<Way>& ways) const {
-    const auto end = std::chrono::steady_clock::now() + reconnect_patience;
+    const auto end = std::chrono::steady_clock::now() + reconnect_timeout;
     for (const auto& [from, to] : ways)
         while (!relay_->is_carrying(from, to) && std::chrono::steady_clock::now() < end)
             std::this_thread::sleep_for(reconnect_poll);

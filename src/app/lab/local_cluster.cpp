@@ -17,7 +17,7 @@
 namespace holdfast::app {
 namespace {
 
-constexpr uint64_t stop_patience_ms = 20'000;
+constexpr uint64_t stop_timeout_ms = 20'000;
 constexpr uint64_t ask_timeout_ms = 1'000;
 constexpr size_t log_tail_bytes = 600;
 
@@ -71,7 +71,7 @@ bool LocalCluster::stop_all() {
     bool all_clean = true;
     for (auto& [id, process] : processes_) {
         // The signal has been sent. A second one would end the node at once.
-        for (uint64_t waited = 0; waited < stop_patience_ms && !process.ended(); waited += 10)
+        for (uint64_t waited = 0; waited < stop_timeout_ms && !process.ended(); waited += 10)
             std::this_thread::sleep_for(std::chrono::milliseconds(10));
         const auto status = process.ended();
         if (!status || *status != 0) all_clean = false;
@@ -89,8 +89,8 @@ std::vector<std::pair<uint64_t, std::string>> LocalCluster::take_ended() {
     return ended;
 }
 
-Status LocalCluster::wait_ready(uint64_t patience_ms) {
-    const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(patience_ms);
+Status LocalCluster::wait_ready(uint64_t timeout_ms) {
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(timeout_ms);
     while (std::chrono::steady_clock::now() < deadline) {
         if (const auto ended = take_ended(); !ended.empty())
             return fail(errc::not_ready, fmt::format("node {} ended with {}: {}", ended[0].first,
@@ -103,7 +103,7 @@ Status LocalCluster::wait_ready(uint64_t patience_ms) {
     }
     return fail(errc::not_ready,
                 fmt::format("the nodes have no leader after {} ms; their logs are {}/node*/log",
-                            patience_ms, folder_.string()));
+                            timeout_ms, folder_.string()));
 }
 
 std::optional<uint64_t> LocalCluster::leader() {

@@ -32,8 +32,8 @@ class LocalCluster {
     [[nodiscard]] size_t running() const { return processes_.size(); }
 
     /// Waits until every running node answers, and there is a leader, if the engine has one.
-    /// Errors: errc::not_ready if a node ended, with the end of its log, or after `patience_ms`.
-    Status wait_ready(uint64_t patience_ms);
+    /// Errors: errc::not_ready if a node ended, with the end of its log, or after `timeout_ms`.
+    Status wait_ready(uint64_t timeout_ms);
     /// Null while there is no leader.
     std::optional<uint64_t> leader();
     /// Null if the node does not answer.

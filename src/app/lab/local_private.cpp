@@ -15,7 +15,7 @@ namespace holdfast::app {
 namespace {
 
 constexpr std::string_view group_name = "group";
-constexpr uint64_t start_patience_ms = 30'000;
+constexpr uint64_t start_timeout_ms = 30'000;
 
 Result<PrivateMember> member_of(const LocalCluster& cluster, uint64_t id) {
     const auto node = std::ranges::find(cluster.nodes(), id, &ClusterNode::id);
@@ -27,13 +27,12 @@ Result<PrivateMember> member_of(const LocalCluster& cluster, uint64_t id) {
 /// Each member asks its own node, which may not have executed yet what another member just sent.
 Status wait_for_same_blocks(const LocalCluster& cluster, const std::vector<uint64_t>& members) {
     constexpr std::chrono::milliseconds pause{20};
-    const auto end =
-        std::chrono::steady_clock::now() + std::chrono::milliseconds(start_patience_ms);
+    const auto end = std::chrono::steady_clock::now() + std::chrono::milliseconds(start_timeout_ms);
     std::vector<ClusterNode> nodes = cluster.nodes();
     std::erase_if(nodes,
                   [&](const auto& node) { return std::ranges::count(members, node.id) == 0; });
     const auto head = [](const ClusterNode& node) {
-        RpcClient client(node.api, start_patience_ms);
+        RpcClient client(node.api, start_timeout_ms);
         return ask_number(client, "eth_blockNumber").value_or(0);
     };
     uint64_t newest = 0;
@@ -78,7 +77,7 @@ Result<std::vector<PrivateNodes>> start_private(const LocalCluster& cluster,
         all.push_back(std::make_unique<LocalCluster>(member.folder()));
         all.back()->set_options(how.processes);
         TRY(all.back()->start_all());
-        TRY(all.back()->wait_ready(start_patience_ms));
+        TRY(all.back()->wait_ready(start_timeout_ms));
     }
     return all;
 }

@@ -147,9 +147,9 @@ void Process::send_signal(int signal) const {
     if (!status_ && pid_ > 0) ::kill(pid_, signal);
 }
 
-bool Process::stop(uint64_t patience_ms) {
+bool Process::stop(uint64_t timeout_ms) {
     send_signal(SIGTERM);
-    for (uint64_t waited = 0; waited < patience_ms; waited += 10) {
+    for (uint64_t waited = 0; waited < timeout_ms; waited += 10) {
         if (ended()) return true;
         std::this_thread::sleep_for(std::chrono::milliseconds(10));
     }

@@ -45,8 +45,8 @@ class Process {
     void send_signal(int signal) const;
     /// Never blocks. False if the child has no input, or does not read it.
     [[nodiscard]] bool write_input(std::string_view text) const;
-    /// False if it had to be killed after `patience_ms`.
-    bool stop(uint64_t patience_ms);
+    /// False if it had to be killed after `timeout_ms`.
+    bool stop(uint64_t timeout_ms);
     void kill();
     [[nodiscard]] pid_t pid() const { return pid_; }
 

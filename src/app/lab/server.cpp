@@ -25,7 +25,7 @@ using HttpStep = std::function<void(boost::system::error_code, size_t)>;
 
 /// Browsers send the cookies of all other servers on this machine too.
 constexpr uint32_t lab_header_bytes_max = 32 << 10;
-constexpr std::chrono::seconds exchange_patience{30};
+constexpr std::chrono::seconds exchange_timeout{30};
 constexpr std::chrono::milliseconds lab_accept_pause{100};
 
 unsigned http_status_of(Errc code) {
@@ -53,7 +53,7 @@ class LabConnection : public std::enable_shared_from_this<LabConnection> {
         parser_.emplace();
         parser_->header_limit(lab_header_bytes_max);
         parser_->body_limit(lab_body_bytes_max);
-        stream_.expires_after(exchange_patience);
+        stream_.expires_after(exchange_timeout);
         const HttpStep done = [self = shared_from_this()](auto error, size_t) {
             if (!error) return self->handle();
             if (error == http::error::body_limit || error == http::error::header_limit)
@@ -111,7 +111,7 @@ class LabConnection : public std::enable_shared_from_this<LabConnection> {
             response_.body() = boost::json::serialize(boost::json::object{{"error", error}});
         }
         response_.prepare_payload();
-        stream_.expires_after(exchange_patience);
+        stream_.expires_after(exchange_timeout);
         const HttpStep done = [self = shared_from_this(), stays](auto error, size_t) {
             if (!error && stays) self->read();
         };

@@ -18,7 +18,7 @@ namespace {
 
 constexpr size_t log_waiting_bytes_max = size_t{4} << 20;
 /// How long a process that ends waits for the reader of its log.
-constexpr Duration log_patience = 2s;
+constexpr Duration log_timeout = 2s;
 
 std::string_view name_of(LogLevel level) {
     constexpr auto names = std::to_array<std::string_view>({"debug", "info", "warning", "error"});
@@ -116,16 +116,16 @@ Result<Logger> start_logging(const Config& config) {
 Status reopen_log() {
     if (process_log == nullptr || process_log->file.empty()) return {};
     const storage::FileHandle file(TRY(open_log(process_log->file)));
-    process_log->writer.flush(log_patience);
+    process_log->writer.flush(log_timeout);
     // The writer keeps its number, which now names the new file.
     if (::dup3(file.fd(), process_log->fd, O_CLOEXEC) >= 0) return {};
     return fail(storage::errc::cannot_write, "log.file: " + storage::errno_text());
 }
 
 void flush_logging() {
-    if (process_log != nullptr) process_log->writer.flush(log_patience);
+    if (process_log != nullptr) process_log->writer.flush(log_timeout);
     pollfd output{.fd = STDERR_FILENO, .events = POLLOUT, .revents = 0};
-    if (::poll(&output, 1, log_patience / 1ms) != 0) return;
+    if (::poll(&output, 1, log_timeout / 1ms) != 0) return;
     const storage::FileHandle nowhere(::open("/dev/null", O_WRONLY | O_CLOEXEC));
     if (!nowhere || ::dup2(nowhere.fd(), STDERR_FILENO) < 0) ::close(STDERR_FILENO);
 }

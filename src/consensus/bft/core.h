@@ -68,7 +68,7 @@ class Core final : public consensus::Engine {
     [[nodiscard]] bool fits_parent(const Known& known, Height parent_height) const;
     [[nodiscard]] std::optional<Height> height_of(View view, const Hash32& digest) const;
     [[nodiscard]] std::optional<Instant> skip_at() const;
-    [[nodiscard]] Duration patience(uint64_t deltas) const;
+    [[nodiscard]] Duration grown_timeout(uint64_t deltas) const;
 
     // leading.cpp: R2
     void lead();

@@ -19,7 +19,7 @@ constexpr Duration catch_up_again = 1s;
 void Core::announce() {
     broadcast(Standing{.floor = place(final_view_), .current = current_, .final = delivered_});
     announcements_ = std::min(announcements_ + 1, announce_growth_max);
-    announce_at_ = now_ + patience(4) * (uint64_t{1} << announcements_);
+    announce_at_ = now_ + grown_timeout(4) * (uint64_t{1} << announcements_);
 }
 
 void Core::on_standing(NodeId from, const Standing& standing) {

@@ -14,7 +14,7 @@ namespace holdfast::bft {
 namespace {
 
 constexpr size_t reads_max = 1024;
-constexpr Duration reads_patience = 5s;
+constexpr Duration reads_timeout = 5s;
 /// Older programs do not report what they have notarized.
 constexpr unsigned times_asked_max = 3;
 
@@ -104,7 +104,7 @@ void Core::on_read(consensus::ReadId id) {
         return;
     }
     if (reads_next_.empty() && reads_pending_.empty() && !round_)
-        reads_expire_at_ = now_ + reads_patience;
+        reads_expire_at_ = now_ + reads_timeout;
     reads_next_.push_back(id);
     inquire();
     changed_ = true;
@@ -139,7 +139,7 @@ void Core::serve_reads() {
 
 void Core::expire_reads() {
     if (now_ < reads_expire_at_) return;
-    reads_expire_at_ = now_ + reads_patience;
+    reads_expire_at_ = now_ + reads_timeout;
     const std::string why = "no quorum of validators answers; see which are down or cut off";
     const auto refuse = [&](consensus::ReadId id) {
         deliveries_.emplace_back(consensus::ReadRefused{.id = id, .why = why});

@@ -41,7 +41,7 @@ std::vector<std::string> Core::broken_invariants() const {
                "nothing is skipped and finalized");
         expect(at > gate_.floor(), "below the floor nothing is said");
     }
-    expect(patience(1) <= config_.delta * 8, "timers are capped");
+    expect(grown_timeout(1) <= config_.delta * 8, "timers are capped");
     return broken;
 }
 

@@ -29,8 +29,8 @@ class Keys {
     /// Nothing is signed up to here any more. Returns the requests that are no longer needed.
     std::vector<consensus::AskId> forget(Place floor);
     /// The device has signed nothing for so long, although it was asked to.
-    [[nodiscard]] bool is_stuck(Instant now, Duration patience) const {
-        return waiting_since_ && now >= *waiting_since_ + patience;
+    [[nodiscard]] bool is_stuck(Instant now, Duration timeout) const {
+        return waiting_since_ && now >= *waiting_since_ + timeout;
     }
 
   private:

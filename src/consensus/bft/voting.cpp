@@ -8,14 +8,15 @@ namespace {
 
 /// After so many views without finality, the timers grow by half in each view, up to a limit:
 /// doubling without a limit once led to rounds of an hour (besu #7642). Only finality resets them.
-constexpr View patient_views = 3;
+constexpr View views_before_growth = 3;
 constexpr uint64_t growth_max = 8;
 /// The timer of a view can always grow to this. Otherwise a delta that is too short for the disks
 /// would end all finality, also that of a vote for a longer one.
 constexpr Duration grown_view_timeout = 4s;
 
 Duration grown_for(View waiting, Duration usual, Duration most) {
-    for (View extra = patient_views; extra < waiting && usual < most; ++extra) usual += usual / 2;
+    for (View extra = views_before_growth; extra < waiting && usual < most; ++extra)
+        usual += usual / 2;
     return std::min(usual, most);
 }
 
@@ -46,12 +47,12 @@ void Core::enter_view() {
     entered_at_ = leader_last_seen_ = now_;
     proposal_at_.reset();
     announcements_ = 0;
-    announce_at_ = now_ + patience(4);
+    announce_at_ = now_ + grown_timeout(4);
     if (const Slot* here = slot(current_); here != nullptr && !here->proposed.empty())
         proposal_at_ = now_;
 }
 
-Duration Core::patience(uint64_t deltas) const {
+Duration Core::grown_timeout(uint64_t deltas) const {
     return grown_for(current_ - final_view_, config_.delta, config_.delta * growth_max) * deltas;
 }
 
@@ -230,7 +231,7 @@ std::optional<Instant> Core::skip_at() const {
         return std::nullopt;
     const NodeId leader = epoch_.leader_of(current_);
     const Duration grown = grown_for(current_ - final_view_, config_.delta, grown_view_timeout / 2);
-    const Duration timeout = std::max({patience(2), 2 * grown, view_timeout_min_});
+    const Duration timeout = std::max({grown_timeout(2), 2 * grown, view_timeout_min_});
     if (proposal_at_) return *proposal_at_ + timeout;
     if (idle_leaders_.contains(leader)) return entered_at_;
     return std::min(leader_last_seen_, entered_at_ + config_.empty_interval) + timeout;

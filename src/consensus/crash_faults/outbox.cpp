@@ -30,9 +30,9 @@ void Outbox::deliver(Deliver block) {
 }
 
 void Outbox::catch_up(Height upto, NodeId source) {
-    constexpr int patience_timeouts = 8;
+    constexpr int timeouts_to_wait = 8;
     if (upto <= delivered || (catch_up_again_at && self->now < *catch_up_again_at)) return;
-    catch_up_again_at = self->now + patience_timeouts * self->election_timeout;
+    catch_up_again_at = self->now + timeouts_to_wait * self->election_timeout;
     deliveries.emplace_back(CatchUp{.from = delivered.next(), .upto = upto, .source = source});
 }
 

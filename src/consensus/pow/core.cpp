@@ -207,8 +207,8 @@ std::string Core::note() const {
         return "more work goes on below what is final here: ask others, or `holdfast init --rejoin "
                "--discard`";
     if (!miner_note_.empty()) return miner_note_;
-    const std::chrono::milliseconds patience(config_.rules.final_depth * config_.rules.interval_ms);
-    if (old_since_ && now_ >= *old_since_ + patience)
+    const std::chrono::milliseconds timeout(config_.rules.final_depth * config_.rules.interval_ms);
+    if (old_since_ && now_ >= *old_since_ + timeout)
         return "far behind, and nobody keeps the blocks between: `holdfast restore` a newer backup";
     const bool is_behind = std::ranges::any_of(
         peers_, [](const auto& one) { return one.second.standing == Peer::Standing::far_ahead; });
@@ -216,7 +216,7 @@ std::string Core::note() const {
     if (old_since_)
         return fmt::format(
             "the newest block here is old: asking others for more before mining, for up to {} s",
-            patience / 1s);
+            timeout / 1s);
     return journal_note_;
 }
 

@@ -133,10 +133,10 @@ void Judge::look(const std::map<NodeId, consensus::Machine>& machines) {
 }
 
 bool Judge::is_later(const Header& header, WallMillis wall_ms) const {
-    constexpr WallMillis patience_ms = 5000;
+    constexpr WallMillis timeout_ms = 5000;
     const Known* one = &headers_.at(hash_of(header));
     for (size_t i = 0; i < 30 && one->header.height != Height{}; ++i) {
-        if (one->header.time_ms + patience_ms > wall_ms) return true;
+        if (one->header.time_ms + timeout_ms > wall_ms) return true;
         one = &headers_.at(one->header.parent);
     }
     return false;

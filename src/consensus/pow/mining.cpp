@@ -61,8 +61,8 @@ WallMillis Core::time_min() const {
 // neighbours cannot delay a node longer if another one tells the truth. If all that answer are far
 // ahead, a chain mined here would become final for this node alone.
 bool Core::may_be_left_behind(WallMillis time_ms) {
-    const uint64_t patience_ms = config_.rules.final_depth * config_.rules.interval_ms;
-    if (time_ms <= delivered_->header.time_ms + patience_ms) {
+    const uint64_t timeout_ms = config_.rules.final_depth * config_.rules.interval_ms;
+    if (time_ms <= delivered_->header.time_ms + timeout_ms) {
         old_since_.reset();
         return false;
     }
@@ -76,7 +76,7 @@ bool Core::may_be_left_behind(WallMillis time_ms) {
     };
     const bool is_level = stand(Peer::Standing::known),
                is_behind = stand(Peer::Standing::far_ahead);
-    const bool is_over = now_ >= *old_since_ + std::chrono::milliseconds(patience_ms);
+    const bool is_over = now_ >= *old_since_ + std::chrono::milliseconds(timeout_ms);
     if (is_behind ? is_level && is_over : is_level || is_over) return false;
     HF_SOMETIMES("pow.asks_before_it_mines");
     ask_all_peers();

@@ -175,10 +175,9 @@ void Core::send_ahead(NodeId to) {
 
 // If the leader is only late, or was just replaced, a leader sends everything itself.
 void Core::on_ahead(NodeId from, const Ahead& ahead) {
-    constexpr int patience_timeouts = 4;
-    const Instant patient_until =
-        self_.leader_last_seen + patience_timeouts * self_.election_timeout;
-    if (self_.leads() || self_.now < patient_until) return;
+    constexpr int timeouts_to_wait = 4;
+    const Instant wait_until = self_.leader_last_seen + timeouts_to_wait * self_.election_timeout;
+    if (self_.leads() || self_.now < wait_until) return;
     HF_SOMETIMES("raft.blocks_of_a_refuser");
     out_.catch_up(ahead.upto, from);
 }

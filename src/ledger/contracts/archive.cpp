@@ -187,7 +187,7 @@ std::vector<placement::Keeper> keepers_now(Storage& storage, const Rules& rules,
     std::vector<placement::Keeper> keepers;
     for (const chain::Member& member : members.members) {
         const auto faults = decode_member_faults(storage.read(member_faults_slot(member.id)));
-        if (faults.is_silent_for(rules.parameters.archive_patience_s, now)) continue;
+        if (faults.is_silent_for(rules.parameters.archive_timeout_s, now)) continue;
         keepers.push_back(keeper_of(note_of(storage, member.id)));
     }
     return keepers;

@@ -15,7 +15,7 @@ using chain::Bundle;
 using chain::BundleStatus;
 
 constexpr uint64_t ledgers = 3, holders = 4;
-constexpr uint64_t patience = 50;
+constexpr uint64_t bundle_timeout_s = 50;
 
 chain::Genesis make_one(uint64_t number) {
     chain::Genesis genesis = make_genesis();
@@ -40,7 +40,7 @@ class World {
 
     void step() {
         if (begun_.size() < 4 || random_.chance(1, 12)) return begin();
-        if (random_.chance(1, 20)) return any().pass(random_.below(patience));
+        if (random_.chance(1, 20)) return any().pass(random_.below(bundle_timeout_s));
         act(begun_[begun_.size() - 1 - random_.below(std::min<size_t>(begun_.size(), 6))]);
     }
     void carry_one() {
@@ -191,7 +191,7 @@ class World {
         LinkedLedger& decides = any_payer();
         const uint64_t who = random_.below(holders);
         Bundle bundle{.deadline = decides.chain.ledger().head_block().header.timestamp +
-                                  random_.between(1, patience),
+                                  random_.between(1, bundle_timeout_s),
                       .salt = random_.next(),
                       .moves = {}};
         for (uint64_t moves = random_.between(1, 3); moves > 0; --moves) {

@@ -35,7 +35,7 @@ class ArchiveChain : public TestChain {
     static chain::Genesis five_members() {
         chain::Genesis genesis = make_genesis(8, 5);
         genesis.rules = chain::newest_rules;
-        genesis.parameters.archive_patience_s = 2;
+        genesis.parameters.archive_timeout_s = 2;
         return genesis;
     }
 };

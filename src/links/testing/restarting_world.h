@@ -11,7 +11,7 @@ class RestartingWorld {
   public:
     /// Accounts. The operators pay debts from the treasury, and release money to it.
     static constexpr uint64_t ann = 2, ben = 3, treasury = 4;
-    static constexpr uint64_t patience_s = 20;
+    static constexpr uint64_t timeout_s = 20;
 
     explicit RestartingWorld(chain::RuleSet of_bank = chain::newest_rules)
         : bank(RestartingLedger::genesis_of(6001, {}, of_bank), seconds),
@@ -41,7 +41,7 @@ class RestartingWorld {
                 .asset = asset,
                 .amount = amount};
     }
-    chain::Bundle bundle_of(std::vector<chain::Move> moves, uint64_t within_s = patience_s) {
+    chain::Bundle bundle_of(std::vector<chain::Move> moves, uint64_t within_s = timeout_s) {
         return {.deadline = bank.now() + within_s, .salt = ++salt_, .moves = std::move(moves)};
     }
     /// From an account to itself on another ledger, until it has arrived or is stuck.
@@ -67,7 +67,7 @@ class RestartingWorld {
     /// Until each bundle is cleared that can be.
     void rest() {
         relay_all();
-        for (const uint64_t more_s : {patience_s, ledger::loss_is_certain_after}) {
+        for (const uint64_t more_s : {timeout_s, ledger::loss_is_certain_after}) {
             if (is_at_rest()) return;
             pass(more_s);
             relay_all();

@@ -32,7 +32,7 @@ void in_storms(uint64_t seeds) {
         Story story;
         story.world.worker_count = 1 + seed % 2;
         story.world.storm(random, 3);
-        story.patience_s *= 6;
+        story.timeout_s *= 6;
         story.play();
     }
 }

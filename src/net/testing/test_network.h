@@ -21,7 +21,7 @@ inline crypto::NodeSeed test_seed(uint64_t number) {
 }
 
 /// Enough for any machine and any sanitizer. A test that passes never waits so long.
-inline constexpr std::chrono::seconds test_patience{60};
+inline constexpr std::chrono::seconds test_timeout{60};
 
 class TestNode {
   public:
@@ -74,7 +74,7 @@ class TestNode {
     /// Waits until `done`, which may use the accessors below.
     bool wait(const std::function<bool()>& done) {
         std::unique_lock lock(mutex_);
-        return changed_.wait_for(lock, test_patience, done);
+        return changed_.wait_for(lock, test_timeout, done);
     }
     // Call these inside `wait`, or when the network has stopped.
     [[nodiscard]] uint64_t last_from(const TestNode& node) { return last_[node.id()]; }
@@ -102,7 +102,7 @@ class TestNode {
     }
     /// Checks the peer's info repeatedly, yielding, until it satisfies `good`.
     bool wait_info(const TestNode& node, const std::function<bool(const PeerInfo&)>& good) const {
-        const auto end = std::chrono::steady_clock::now() + test_patience;
+        const auto end = std::chrono::steady_clock::now() + test_timeout;
         while (std::chrono::steady_clock::now() < end) {
             if (good(info(node))) return true;
             std::this_thread::yield();

@@ -17,7 +17,7 @@ class ArchiveNodeTest : public NodeTest {
             genesis.rules = chain::newest_rules;
             genesis.alloc[account(5)].balance = genesis.alloc[account(1)].balance;
             genesis.parameters.archive_range_bytes = 8000;
-            genesis.parameters.archive_patience_s = 60;
+            genesis.parameters.archive_timeout_s = 60;
         });
         for (auto& one : machines_) {
             one->report_key = account_key(static_cast<uint8_t>(one->id));

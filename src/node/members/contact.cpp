@@ -131,9 +131,9 @@ bool Contact::is_reachable(NodeId id) const {
 
 bool Contact::is_silent(const Peer& peer) const {
     const std::chrono::milliseconds interval(context_.genesis.parameters.empty_interval_ms);
-    const auto patience =
+    const auto timeout =
         std::max<Duration>(health::Limits::idle, health::Limits::idle_intervals * interval);
-    return progress_at_ > peer.last_seen + patience;
+    return progress_at_ > peer.last_seen + timeout;
 }
 
 bool Contact::is_here(NodeId id) const {

@@ -20,7 +20,7 @@ using consensus::ReadId;
 constexpr Duration repeat_after = 5s;
 constexpr Duration follow_pause = 1s;
 /// After this time, a client has to ask again.
-constexpr Duration read_patience = 5s;
+constexpr Duration read_timeout = 5s;
 /// Between the turns of two members to post an empty payload.
 constexpr Duration turn = 2s;
 /// Clients that wait for confirmations wait for blocks on top of their own. So after one with
@@ -236,7 +236,7 @@ class Engine final : public consensus::Engine {
             post(now, std::move(empty_->payload), out);
         }
         std::erase_if(reads_, [&](const auto& read) {
-            if (now < read.second + read_patience) return false;
+            if (now < read.second + read_timeout) return false;
             out.emplace_back(consensus::ReadRefused{
                 .id = read.first, .why = "the shared ledger has not said yet how far it is"});
             return true;
@@ -248,7 +248,7 @@ class Engine final : public consensus::Engine {
         const auto consider = [&next](Instant at) { next = next ? std::min(*next, at) : at; };
         if (posted_) consider(posted_->last_sent_at + repeat_after);
         if (empty_ && !condition_.wants_no_empty) consider(empty_->due);
-        for (const auto& [id, since] : reads_) consider(since + read_patience);
+        for (const auto& [id, since] : reads_) consider(since + read_timeout);
         if (!next || next == armed_) return;
         armed_ = next;
         out.emplace_back(consensus::SetTimer{*next});

@@ -77,7 +77,7 @@ std::unique_ptr<FaultAtlas> PrivateLedger::make_atlas(const FaultAtlas::Machines
 }
 
 // Nothing is read before it is final, and a payload may wait for a new key.
-Duration PrivateLedger::patience() const {
+Duration PrivateLedger::progress_timeout() const {
     const Plan& shared = setup_.shared.plan();
     return shared.is_pow() ? 12 * time_to_final(shared) : 0s;
 }
@@ -220,7 +220,7 @@ void PrivateLedger::bring_back() {
         for (const auto& [id, machine] : run_->machines())
             if (!machine->up()) machine->start();
         is_back_ = true;
-    } else if (run_->now() > lost_since_ + time_to_return + patience()) {
+    } else if (run_->now() > lost_since_ + time_to_return + progress_timeout()) {
         run_->broke("private-back",
                     fmt::format("all disks were lost at block {}, and the sealing key of node {} "
                                 "brings back {}",

@@ -30,7 +30,7 @@ class PrivateLedger final : public Outside {
     [[nodiscard]] bool takes_messages() const override { return true; }
     void take(Machine& from, NodeId to, const Buffer& message) override;
     [[nodiscard]] bool may_heal() const override { return setup_.shared.is_outlasting(); }
-    [[nodiscard]] Duration patience() const override;
+    [[nodiscard]] Duration progress_timeout() const override;
 
   private:
     struct Boot {

@@ -16,7 +16,7 @@
 namespace holdfast::sim {
 namespace {
 
-constexpr Duration audit_patience = 120s;
+constexpr Duration audit_timeout = 120s;
 constexpr uint64_t payment_s = 20;
 
 U256 balances_outside_links(const ledger::Reader& reader) {
@@ -75,7 +75,7 @@ void Audit::run() {
     script_.note("users withdraw");
     // A withdrawal in flight returns when the clocks pass its deadline.
     for (int rounds = 3; rounds > 0 && !withdraw(); --rounds) {
-        script_.demand("withdraw", audit_patience, "all deposits are withdrawn",
+        script_.demand("withdraw", audit_timeout, "all deposits are withdrawn",
                        paced(script_, [this] { return withdraw(); }));
         settle();
     }
@@ -252,7 +252,7 @@ void Audit::correct(const links::Difference& difference, uint64_t number) {
         is_debt ? repay(debtor, it) : release(debtor, it);
         return false;
     };
-    script_.demand("withdraw", audit_patience, "the correction of a " + text_of(difference),
+    script_.demand("withdraw", audit_timeout, "the correction of a " + text_of(difference),
                    paced(script_, step));
 }
 

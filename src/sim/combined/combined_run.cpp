@@ -18,7 +18,7 @@ namespace holdfast::sim {
 namespace {
 
 /// The longest time-outs that a vote can set take minutes, if several members fail.
-constexpr Duration healing_patience = 400s;
+constexpr Duration healing_timeout = 400s;
 
 struct Party {
     Party(Founded founded, Script& script)
@@ -332,7 +332,7 @@ void CombinedRun::heal() {
     for (Party& party : parties_) {
         Site& site = party.site;
         const auto demand = [&](std::string_view rule, std::string_view what, const auto& is_done) {
-            if (script_.wait(healing_patience, is_done)) return;
+            if (script_.wait(healing_timeout, is_done)) return;
             script_.violate(rule, fmt::format("{} {}: {}{}", site.name(), what, site.picture(),
                                               group_ ? group_->picture() : ""));
         };

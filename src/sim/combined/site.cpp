@@ -143,13 +143,13 @@ Machine* Site::any_server() {
 
 // A transaction that waits for long may offer too little, so the next one replaces it.
 uint64_t Site::nonce_at(const Machine& node, uint64_t account) {
-    constexpr Duration patience = 4s;
+    constexpr Duration timeout = 4s;
     const Address sender = sim::account(account);
     const uint64_t executed =
         ledger::next_nonce(ledger::reader_at_head(node.store_disk()), sender, genesis().parameters);
     const uint64_t pooled = std::max(executed, node.node()->pool().next_nonce(sender));
     Waiting& waiting = waiting_[account];
-    const bool is_stuck = waiting.nonce == executed && script_.now() > waiting.since + patience;
+    const bool is_stuck = waiting.nonce == executed && script_.now() > waiting.since + timeout;
     if (is_stuck || waiting.nonce != executed || pooled == executed)
         waiting = {.nonce = executed, .since = script_.now()};
     return is_stuck ? executed : pooled;

@@ -157,7 +157,7 @@ bool MemberModel::place(const Call& call) {
     for (const auto& [id, weight] : weights_) {
         const FaultHistory& history = fault_histories_[id];
         if (!history.is_silent ||
-            call.time_s < history.since_s + genesis_.parameters.archive_patience_s)
+            call.time_s < history.since_s + genesis_.parameters.archive_timeout_s)
             keepers.emplace(id, capacities_.contains(id) ? capacities_.at(id) : weight_usual);
     }
     return std::exchange(keepers_, keepers) != keepers;

@@ -182,7 +182,7 @@ chain::Genesis make_genesis(const Plan& plan) {
     genesis.rules = {plan.rules};
     if (plan.archive_range_bytes != 0) {
         genesis.parameters.archive_range_bytes = plan.archive_range_bytes;
-        genesis.parameters.archive_patience_s = 10;
+        genesis.parameters.archive_timeout_s = 10;
     }
     if (plan.portions != 0) {
         genesis.parameters.approval_blocks_max = 10 * plan.portions;

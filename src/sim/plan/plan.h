@@ -81,8 +81,9 @@ struct Plan {
     uint64_t age_ms = 0;             ///< of the ledger and of all machines, when the run starts
     uint64_t operators = 0;      ///< so few run all members, each with one account for its reports
     uint64_t slate_percent = 0;  ///< of transfers: they call the contract of slate.h
-    uint64_t patient_percent = 0;  ///< of transfers, with pow: not sent again while a node has them
-    uint64_t more_lies = 0;        ///< a dishonest node adds so many versions of a message
+    uint64_t no_resend_percent =
+        0;                   ///< of transfers, with pow: not sent again while a node has them
+    uint64_t more_lies = 0;  ///< a dishonest node adds so many versions of a message
     // Only for bft, except `reporters`.
     uint64_t epoch_blocks = 256;
     uint64_t delta_us = 150'000;          ///< the message delay that its timers assume

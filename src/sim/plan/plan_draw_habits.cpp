@@ -62,7 +62,7 @@ void draw_habits(Plan& plan, const Allowed& allowed) {
         plan.slate_percent = random.between(5, 30);
     if (Random random = draw(plan.seed, "patient");
         plan.is_pow() && plan.pool_transactions == 0 && random.chance(2, 3))
-        plan.patient_percent = random.between(50, 100);
+        plan.no_resend_percent = random.between(50, 100);
     if (Random random = draw(plan.seed, "more lies"); plan.byzantine != 0 && random.chance(1, 2))
         plan.more_lies = random.between(1, 3);
 }

@@ -75,7 +75,7 @@ constexpr std::array settings{
     Setting{"age-ms", &Plan::age_ms, Form::number, 0, age_ms_max, Of::some},
     Setting{"operators", &Plan::operators, Form::number, 0, 16, Of::some},
     Setting{"slate-percent", &Plan::slate_percent, Form::number, 0, 100, Of::some},
-    Setting{"patient-percent", &Plan::patient_percent, Form::number, 0, 100, Of::some},
+    Setting{"patient-percent", &Plan::no_resend_percent, Form::number, 0, 100, Of::some},
     Setting{"more-lies", &Plan::more_lies, Form::number, 0, 16, Of::some},
 };
 

@@ -14,7 +14,7 @@ constexpr uint64_t client_delay_us = 400;
 }  // namespace
 
 // With proof of work, only a final block is an answer.
-Duration Clients::patience() const {
+Duration Clients::retry_timeout() const {
     constexpr Duration usual = 1500ms;
     constexpr int64_t attempts = 8;
     return around_.plan.is_pow() ? std::max(usual, time_to_final(around_.plan) / attempts) : usual;
@@ -198,13 +198,13 @@ Bytes Clients::slander_of(NodeId candidate) {
 void Clients::send(uint64_t account, uint64_t nonce, uint64_t variant, std::set<Hash32> rivals,
                    NodeId first) {
     const Plan& plan = around_.plan;
-    const bool is_patient =
+    const bool avoids_resend =
         plan.is_pow() && rivals.empty() &&
-        draw(plan.seed, "patient", account, nonce).below(100) < plan.patient_percent;
+        draw(plan.seed, "patient", account, nonce).below(100) < plan.no_resend_percent;
     send({.call = {.account = account},
           .transaction = made(account, nonce, variant),
           .variant = variant,
-          .is_patient = is_patient,
+          .avoids_resend = avoids_resend,
           .rivals = std::move(rivals)},
          first);
 }
@@ -261,14 +261,14 @@ void Clients::ask(const Hash32& hash, NodeId node) {
             if (still != waiting_.end()) ask_at(node, still->second);
         });
     });
-    around_.schedule.at(now + patience(), dice.next(), [this, hash] {
+    around_.schedule.at(now + retry_timeout(), dice.next(), [this, hash] {
         const auto at = waiting_.find(hash);
         if (at == waiting_.end()) return;
         if (at->second.asks_one_node && is_seated_(at->second.call.node))
             return ask(hash, at->second.call.node);
         Waiting& waiting = at->second;
         waiting.asks_one_node = false;
-        if (waiting.is_patient) {
+        if (waiting.avoids_resend) {
             const Machine& asked = *machines_.at(waiting.asked);
             if (asked.up() && asked.boots() == waiting.admitted_in) return ask(hash, waiting.asked);
             waiting.admitted_in = 0;
@@ -293,7 +293,7 @@ void Clients::ask_at(NodeId node, Waiting& waiting) {
     }
     // A node loses what it admitted only when its process ends, or when its pool is full.
     const bool relies =
-        (waiting.asks_one_node || waiting.is_patient) && around_.plan.pool_transactions == 0;
+        (waiting.asks_one_node || waiting.avoids_resend) && around_.plan.pool_transactions == 0;
     if (relies && waiting.admitted_in == machine.boots()) {
         const uint64_t nonce = reader.account_at_head(transaction->sender).nonce;
         if (nonce > transaction->transaction.nonce) waiting_.erase(hash);  // and was pruned

@@ -64,9 +64,9 @@ class Clients {
         uint64_t variant = 0, bid = 0;
         bool outbid = false;
         bool asks_one_node = false;
-        bool is_patient = false;   ///< it asks another node only if this one may have lost it
-        uint64_t admitted_in = 0;  ///< in this boot of the only node that it asks
-        std::set<Hash32> rivals;   ///< others with this nonce: only one is executed
+        bool avoids_resend = false;  ///< it asks another node only if this one may have lost it
+        uint64_t admitted_in = 0;    ///< in this boot of the only node that it asks
+        std::set<Hash32> rivals;     ///< others with this nonce: only one is executed
     };
     void send(Waiting waiting, NodeId first);
     void send(uint64_t account, uint64_t nonce, uint64_t variant, std::set<Hash32> rivals,
@@ -90,7 +90,7 @@ class Clients {
     void ask_at(NodeId node, Waiting& waiting);
     void read(uint64_t account, NodeId node);
     void answer_read(const Call& call, const Machine& machine, Height height);
-    [[nodiscard]] Duration patience() const;
+    [[nodiscard]] Duration retry_timeout() const;
     void acknowledge(const Hash32& hash, NodeId node, Height height);
     [[nodiscard]] NodeId honest(NodeId node) const;
     [[nodiscard]] NodeId someone(Random& random) const;

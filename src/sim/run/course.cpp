@@ -149,12 +149,13 @@ void Run::demand_progress() {
     for (const NodeId id : core_)
         clients_.begin_at_one_node(
             {.kind = OperationKind::transfer, .account = id.value % plan_.accounts, .node = id});
-    play(schedule_.now() + patience(),
+    play(schedule_.now() + progress_timeout(),
          [this, goal = std::optional<Height>()]() mutable { return settled(goal); });
 }
 
-Duration Run::patience() const {
-    const Duration outside = options_.outside == nullptr ? 0s : options_.outside->patience();
+Duration Run::progress_timeout() const {
+    const Duration outside =
+        options_.outside == nullptr ? 0s : options_.outside->progress_timeout();
     return time_to_settle + outside + (plan_.is_pow() ? 4 * time_to_final(plan_) : 0s);
 }
 
@@ -167,7 +168,7 @@ bool Run::judge_standstill(bool everybody) {
         watch_.violation("liveness", fmt::format("{} after {} s without faults: {}",
                                                  everybody ? "the cluster did not settle"
                                                            : "the healed core did not settle",
-                                                 patience() / 1s, picture()));
+                                                 progress_timeout() / 1s, picture()));
     return unrecoverable_;
 }
 

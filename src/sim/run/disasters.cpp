@@ -156,12 +156,12 @@ chain::Move Disasters::drawn_move(size_t from, size_t to) {
 
 // It begins at the ledger of the first payer, which then coordinates it.
 void Disasters::begin_bundle() {
-    constexpr uint64_t patience_max_s = 12, moves_max = 3;
+    constexpr uint64_t deadline_max_s = 12, moves_max = 3;
     const size_t decides = any();
     const auto reader = ledgers_[decides]->ask();
     const auto head = reader ? reader->header(reader->head()) : std::nullopt;
     if (!head) return;
-    chain::Bundle bundle{.deadline = head->timestamp + dice_.between(3, patience_max_s),
+    chain::Bundle bundle{.deadline = head->timestamp + dice_.between(3, deadline_max_s),
                          .salt = dice_.next(),
                          .moves = {drawn_move(decides, any())}};
     for (uint64_t more = dice_.below(moves_max); more > 0; --more) {
@@ -262,8 +262,8 @@ Outcome Disasters::run() {
     ledgers_[victim_]->back_up();
     play(Duration(until_strike));
     // Prefers the worst time to any other.
-    constexpr Duration patience = 5s;
-    if (dice_.chance(3, 4)) play(patience, [this] { return books_->money.is_half_paid(victim_); });
+    constexpr Duration timeout = 5s;
+    if (dice_.chance(3, 4)) play(timeout, [this] { return books_->money.is_half_paid(victim_); });
     strike();
     play(lasts_ - Duration(until_backup + until_strike));
 

@@ -107,12 +107,12 @@ void LinkTraffic::begin_bundles(size_t at) {
 }
 
 void LinkTraffic::begin(size_t at) {
-    constexpr uint64_t patience_max_s = 8, moves_max = 4, unit = 1'000;
+    constexpr uint64_t deadline_max_s = 8, moves_max = 4, unit = 1'000;
     const auto reader = ask(at);
     if (!reader) return;
     const auto head = reader->header(reader->head());
     if (!head) return;
-    const uint64_t seconds = random_.between(1, patience_max_s * slowness_);
+    const uint64_t seconds = random_.between(1, deadline_max_s * slowness_);
     const auto any_mover = [this] { return mover_number(random_.below(movers)); };
     const auto any = [this] { return random_.below(runs_.size()); };
     chain::Bundle bundle{
@@ -137,12 +137,12 @@ void LinkTraffic::begin(size_t at) {
     for (const auto& [ledger, who] : payers)
         if (random_.chance(11, 12)) send(ledger, who, ledger::encode_agree(name));
     send(at, payers.front().second, ledger::encode_begin(bundle), 50ms);
-    const auto patience = std::chrono::seconds(seconds);
+    const auto timeout = std::chrono::seconds(seconds);
     begun_.push_back({.bundle = std::move(bundle),
                       .name = name,
-                      .patience = patience,
+                      .timeout = timeout,
                       .left_out = random_.below(2 * runs_.size()),
-                      .left_out_until = now_ + 2 * patience,
+                      .left_out_until = now_ + 2 * timeout,
                       .payers = std::move(payers)});
 }
 
@@ -223,7 +223,7 @@ void LinkTraffic::take_step(uint64_t relayer, const Begun& one, const ledger::Li
         call[call.size() - 1 - random_.below(call.size() / 2)] ^=
             static_cast<uint8_t>(1U << random_.below(8));
     const auto late = [&] {
-        const auto most = static_cast<uint64_t>(one.patience.count()) * deadlines_max;
+        const auto most = static_cast<uint64_t>(one.timeout.count()) * deadlines_max;
         return random_.chance(1, 8) ? microseconds(random_.below(most)) : Duration{};
     };
     if (random_.chance(1, 8)) send(at, caller, call, late());

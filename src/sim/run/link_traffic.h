@@ -25,7 +25,7 @@ class LinkTraffic {
     struct Begun {
         chain::Bundle bundle;
         Hash32 name;
-        Duration patience{};  ///< from its beginning to its deadline
+        Duration timeout{};  ///< from its beginning to its deadline
         /// Dishonest relayers keep the decision from this ledger until then; from none if there is
         /// no ledger at that place.
         size_t left_out = 0;

@@ -23,7 +23,7 @@ class Outside {
     /// Faults last until this is true, and at least as long as planned.
     [[nodiscard]] virtual bool may_heal() const { return true; }
     /// How much longer than other ledgers this one may take for its progress.
-    [[nodiscard]] virtual Duration patience() const { return {}; }
+    [[nodiscard]] virtual Duration progress_timeout() const { return {}; }
 };
 
 }  // namespace holdfast::sim

@@ -78,7 +78,7 @@ class Run final : public Stage {
     void demand_progress();
     /// Clocks matter if other ledgers depend on them.
     [[nodiscard]] bool needs_true_time() const { return plan_.is_pow() || !ends_.empty(); }
-    [[nodiscard]] Duration patience() const;
+    [[nodiscard]] Duration progress_timeout() const;
     [[nodiscard]] bool settled(std::optional<Height>& goal) const;
     [[nodiscard]] bool are_in_touch() const;
     /// Whether no progress can be demanded. Otherwise a rule is broken.

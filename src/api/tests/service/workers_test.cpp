@@ -9,7 +9,7 @@
 namespace holdfast::api {
 namespace {
 
-constexpr std::chrono::seconds patience{60};  // a test that passes never waits for it
+constexpr std::chrono::seconds worker_timeout{60};  // a test that passes never waits for it
 
 TEST(Workers, ShortReadsDoNotWaitForLongOnes) {
     std::promise<void> end;
@@ -19,9 +19,9 @@ TEST(Workers, ShortReadsDoNotWaitForLongOnes) {
     for (int i = 0; i < 20; ++i)
         ASSERT_TRUE(workers.run(Work::long_read, [until] { until.wait(); }));
     ASSERT_TRUE(workers.run(Work::read, [&] { read.set_value(); }));
-    EXPECT_EQ(read.get_future().wait_for(patience), std::future_status::ready);
+    EXPECT_EQ(read.get_future().wait_for(worker_timeout), std::future_status::ready);
     ASSERT_TRUE(workers.run(Work::recover, [&] { recovered.set_value(); }));
-    EXPECT_EQ(recovered.get_future().wait_for(patience), std::future_status::ready);
+    EXPECT_EQ(recovered.get_future().wait_for(worker_timeout), std::future_status::ready);
     EXPECT_EQ(workers.queued(Work::long_read), 19U);
     end.set_value();
 }
@@ -36,7 +36,7 @@ TEST(Workers, LongReadsHaveTheirTurnAmongShortOnes) {
     };
     for (int i = 0; i < 4; ++i) ASSERT_TRUE(workers.run(Work::read, again));
     ASSERT_TRUE(workers.run(Work::long_read, [&] { read_long.set_value(); }));
-    EXPECT_EQ(read_long.get_future().wait_for(patience), std::future_status::ready);
+    EXPECT_EQ(read_long.get_future().wait_for(worker_timeout), std::future_status::ready);
     is_done = true;
 }
 
