@@ -56,12 +56,12 @@ void print_ratio(double per_second, double hashes) {
                whole(hashes));
 }
 
-void measure_engines(double lasts) {
+void measure_engines(double duration) {
     Engines world(nodes, 1);
     double took = 0;
     const double hashes = beside_hashes([&] {
         const auto from = Clock::now();
-        while (since(from) < lasts) world.run(engine_events);
+        while (since(from) < duration) world.run(engine_events);
         took = since(from);
     });
     const EngineEvents& events = world.events();
@@ -79,12 +79,12 @@ void measure_engines(double lasts) {
     print_ratio(all / took, hashes);
 }
 
-void measure_nodes(const std::string& profile, double lasts, uint64_t calls_per_second) {
+void measure_nodes(const std::string& profile, double duration, uint64_t calls_per_second) {
     sim::Tally tally;
     double took = 0;
     const double hashes = beside_hashes([&] {
         const auto from = Clock::now();
-        for (uint64_t seed = 1; since(from) < lasts; ++seed) {
+        for (uint64_t seed = 1; since(from) < duration; ++seed) {
             const auto plan = sim::draw_plan({.profile = profile,
                                               .nodes = nodes,
                                               .seed = seed,

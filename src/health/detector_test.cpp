@@ -30,8 +30,8 @@ class Cluster {
     /// Every node regularly sends a message to every other.
     void chatter(Duration gap) { chatter_ = gap; }
 
-    void run(Duration lasts) {
-        for (const Instant end = now_ + lasts; now_ < end; now_ += step) {
+    void run(Duration duration) {
+        for (const Instant end = now_ + duration; now_ < end; now_ += step) {
             deliver();
             for (auto& [id, node] : nodes_) {
                 if (paused_.contains(id)) continue;

@@ -26,7 +26,7 @@ namespace {
 struct OwnArguments {
     Connection connection;
     std::string key, endpoint, config, voting_key, transport_key, proof, zone;
-    std::chrono::seconds lasts{};
+    std::chrono::seconds duration{};
     uint64_t id = 0, gigabytes = 0, wait_ms = 30'000;
     bool json = false;
 };
@@ -159,7 +159,7 @@ Result<ExitCode> set_capacity(const OwnArguments& options) {
 }
 
 Result<ExitCode> leave(const OwnArguments& options) {
-    const auto until = std::chrono::system_clock::now() + options.lasts;
+    const auto until = std::chrono::system_clock::now() + options.duration;
     const auto seconds = std::chrono::duration_cast<std::chrono::seconds>(until.time_since_epoch());
     return send(options,
                 ledger::encode_set_away(NodeId(options.id), static_cast<uint64_t>(seconds.count())),
@@ -220,7 +220,8 @@ void add_own_member_commands(CLI::App& member, Run& chosen) {
     const std::map<std::string, int64_t> units{{"m", 60}, {"h", 3'600}, {"d", 86'400}};
     leaving
         ->add_option_function<int64_t>(
-            "--for", [options](int64_t seconds) { options->lasts = std::chrono::seconds(seconds); },
+            "--for",
+            [options](int64_t seconds) { options->duration = std::chrono::seconds(seconds); },
             "Maximum duration, such as 90m, 36h or 3d; up to a week")
         ->required()
         ->transform(CLI::AsNumberWithUnit(units, CLI::AsNumberWithUnit::UNIT_REQUIRED, "TIME"));

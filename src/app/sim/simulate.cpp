@@ -105,7 +105,7 @@ sim::Runner runner_of(const SimArguments& arguments) {
             no_disasters = arguments.no_disasters](const sim::Plan& plan,
                                                    const sim::RunOptions& run) mutable {
         options.seed = plan.seed;
-        options.lasts = plan.lasts;
+        options.duration = plan.duration;
         auto plans = sim::draw_linked_plans(options, ledgers);
         while (no_disasters && plans && sim::is_disaster_planned(*plans)) {
             options.seed = sim::mix(options.seed, ledgers);
@@ -162,7 +162,7 @@ class Simulation {
     }
 
     Status find_plans() {
-        options_.plan.lasts = Duration(static_cast<int64_t>(options_.minutes * 60e6));
+        options_.plan.duration = Duration(static_cast<int64_t>(options_.minutes * 60e6));
         if (options_.scenario.empty()) return {};
         scenario_ = TRY(read_scenario(options_.scenario));
         if (!options_.seed_given) options_.plan.seed = scenario_->seed;

@@ -17,7 +17,7 @@ Plan drawn(std::string_view engine, std::string_view profile, uint64_t seed, uin
                                 .profile = std::string(profile),
                                 .nodes = engine == "bft" ? uint64_t{4} : uint64_t{3},
                                 .seed = seed,
-                                .lasts = 8s,
+                                .duration = 8s,
                                 .load_per_second = 4},
                                ledgers);
     EXPECT_TRUE(plan);
@@ -45,7 +45,8 @@ TEST(PrivateRun, EveryRuleHolds) {
 TEST(PrivateRun, ALinkedOnePaysAndIsPaid) {
     bool has_paid = false;
     for (uint64_t seed = 1; seed <= 100 && !has_paid; ++seed) {
-        const auto plans = draw_linked_plans({.seed = seed, .lasts = 12s, .load_per_second = 1}, 3);
+        const auto plans =
+            draw_linked_plans({.seed = seed, .duration = 12s, .load_per_second = 1}, 3);
         if (plans.value().front().private_ledgers == 0) continue;
         const Outcome outcome = run_linked_with_private_ledgers(*plans);
         EXPECT_EQ(story_of(outcome), "") << "seed " << seed;

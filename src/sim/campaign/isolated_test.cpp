@@ -172,7 +172,7 @@ TEST(Isolated, PlansAndOutcomesSurviveTheWire) {
     recorder.boots = {{.from = 1s, .to = 2s, .node = NodeId(3), .end = "killed"}};
     recorder.roles = {{.at = 1s, .node = NodeId(3), .role = "leader", .view = 9}};
     recorder.faults = {{.at = 2s,
-                        .lasts = 3s,
+                        .duration = 3s,
                         .fault = {.at = 2s, .kind = FaultKind::wipe, .node = NodeId(1)},
                         .why_not = "the atlas refuses"}};
     recorder.progress = {{.at = 4s, .node = NodeId(2), .height = Height(77)}};

@@ -79,11 +79,11 @@ class Search {
     /// What comes after the violation cannot be its cause.
     void cut_the_end() {
         const Duration end = just_after(outcome_.violations.front().at);
-        if (end >= best_.lasts) return;
+        if (end >= best_.duration) return;
         Plan plan = best_;
         std::erase_if(plan.faults, [&](const Fault& it) { return it.at > end; });
         std::erase_if(plan.operations, [&](const Operation& it) { return it.at > end; });
-        plan.lasts = end;
+        plan.duration = end;
         adopt(plan);
     }
 
@@ -123,13 +123,13 @@ class Search {
         if (!best_.faults.empty()) last = best_.faults.back().at;
         if (!best_.operations.empty()) last = std::max(last, best_.operations.back().at);
         last = std::max(Duration(1s), just_after(last));
-        if (last >= best_.lasts) return false;
-        const Duration spare = best_.lasts - last;
+        if (last >= best_.duration) return false;
+        const Duration spare = best_.duration - last;
         constexpr size_t steps = 5;
         return first_of(steps,
                         [&](size_t index) {
                             Plan plan = best_;
-                            plan.lasts =
+                            plan.duration =
                                 last + (index == 0 ? Duration{} : spare / (1 << (steps - index)));
                             return std::optional(std::move(plan));
                         })

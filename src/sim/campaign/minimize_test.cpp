@@ -40,7 +40,7 @@ Plan big_plan() {
                                .kind = i % 7 == 0   ? FaultKind::kill
                                        : i % 7 == 1 ? FaultKind::pause
                                                     : FaultKind::loss,
-                               .lasts = 1s,
+                               .duration = 1s,
                                .node = NodeId(1 + static_cast<uint64_t>(i) % 3),
                                .amount = 100});
         plan.operations.push_back(
@@ -65,7 +65,7 @@ TEST(Minimize, KeepsJustWhatTheRuleNeeds) {
     EXPECT_EQ(small.plan.nodes, 2U);
     EXPECT_EQ(small.plan.segment_bytes, Plan{}.segment_bytes);
     EXPECT_EQ(small.plan.delay_us, Plan{}.delay_us);
-    EXPECT_LT(small.plan.lasts, plan.lasts);
+    EXPECT_LT(small.plan.duration, plan.duration);
     EXPECT_EQ(small.plan.seed, plan.seed);
     EXPECT_LT(small.tries, 400U);
     const auto again = parse_plan(to_text(small.plan));
@@ -79,7 +79,7 @@ TEST(Minimize, CutsWhatComesAfterTheViolationAtOnce) {
     const auto early = [&](const Plan& it) {
         ++runs;
         if (runs == 1) {
-            EXPECT_LE(it.lasts, Duration(2s));
+            EXPECT_LE(it.duration, Duration(2s));
             EXPECT_LE(it.faults.back().at, Duration(2s));
         }
         return has(it, FaultKind::kill, 1) ? failure(it, "early", 1s) : Outcome{};

@@ -16,7 +16,7 @@ namespace {
 
 constexpr size_t jobs = 2;
 constexpr uint64_t seeds_each = 3;
-constexpr Duration lasts = 10s;
+constexpr Duration duration = 10s;
 
 std::string story(const Outcome& outcome) {
     std::string text(to_string(outcome.verdict));
@@ -31,7 +31,7 @@ Plan drawn(std::string_view profile, uint64_t nodes, uint64_t seed,
                            .profile = std::string(profile),
                            .nodes = nodes,
                            .seed = seed,
-                           .lasts = lasts});
+                           .duration = duration});
     EXPECT_TRUE(plan);
     return plan.value_or(Plan{});
 }
@@ -42,7 +42,7 @@ Plan drawn_bft(std::string_view profile, uint64_t nodes, uint64_t seed,
                            .profile = std::string(profile),
                            .nodes = nodes,
                            .seed = seed,
-                           .lasts = lasts,
+                           .duration = duration,
                            .byzantine = byzantine,
                            .policy = std::string(policy)});
     EXPECT_TRUE(plan);
@@ -190,7 +190,7 @@ TEST(Smoke, NoScenarioBreaksARuleAgain) {
 // Of two members, one is removed and disconnected. The other lacks the certificate of the removal.
 TEST(Smoke, NoProgressIsDemandedWithoutTheCertificateOfAChange) {
     const auto plan =
-        draw_plan({.engine = "raft", .profile = "swarm", .nodes = 3, .seed = 679, .lasts = 60s});
+        draw_plan({.engine = "raft", .profile = "swarm", .nodes = 3, .seed = 679, .duration = 60s});
     run_all({plan.value()}, [](const Plan&, const Outcome& outcome) {
         EXPECT_EQ(outcome.verdict, Verdict::held) << story(outcome);
     });

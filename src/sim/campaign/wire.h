@@ -23,7 +23,7 @@ inline void text(Writer& out, std::string_view it) {
 void fields(auto& codec, Like<Fault> auto& it) {
     codec(it.at);
     codec.one_of(it.kind, FaultKind{}, FaultKind(fault_kind_count - 1));
-    codec(it.lasts, it.node, it.peer, it.amount, it.ambush, it.wait);
+    codec(it.duration, it.node, it.peer, it.amount, it.ambush, it.wait);
     text(codec, it.point);
 }
 void fields(auto& codec, Like<Operation> auto& it) {
@@ -42,7 +42,7 @@ void fields(auto& codec, Like<Plan> auto& it) {
           it.reporters, it.evidence_epochs, it.misled_percent, it.committee_max,
           it.unbonding_epochs, it.block_reward, it.slash_per_mille, it.accuser_per_mille,
           it.missed_per_mille, it.jail_epochs, it.offences_max, it.interval_us, it.half_life_us,
-          it.final_depth, it.power_max, it.selfish_percent, it.core, it.lasts, it.streams,
+          it.final_depth, it.power_max, it.selfish_percent, it.core, it.duration, it.streams,
           it.private_ledgers, it.portions, it.pool_transactions, it.age_ms, it.operators,
           it.slate_percent, it.no_resend_percent, it.more_lies);
     codec.list(it.faults, count_max);
@@ -77,7 +77,7 @@ void fields(auto& codec, Like<Recorder::Role> auto& it) {
     text(codec, it.role);
 }
 void fields(auto& codec, Like<Recorder::Done> auto& it) {
-    codec(it.at, it.lasts, it.fault);
+    codec(it.at, it.duration, it.fault);
     text(codec, it.why_not);
 }
 void fields(auto& codec, Like<Recorder::Progress> auto& it) {

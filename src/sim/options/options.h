@@ -20,7 +20,7 @@ inline constexpr uint64_t linked_ledgers_max = 3, private_ledgers_max = 2;
 struct PlanOptions {
     std::string engine = "raft", profile = "swarm";
     uint64_t nodes = 3, seed = 1;
-    Duration lasts{60'000'000};
+    Duration duration{60'000'000};
     uint64_t load_per_second = 10;
     /// Number of dishonest members. If it is drawn, they have less than a third of the weight.
     std::optional<uint64_t> byzantine;

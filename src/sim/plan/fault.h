@@ -43,7 +43,7 @@ enum class FaultKind : uint8_t {
     lose_pieces,   ///< all of them are gone
     // Clocks.
     drift,       ///< runs `amount` per mille of real time
-    clock_step,  ///< wall time jumps by `amount` - 1'000'000'000 ms, permanently if `lasts` is 0
+    clock_step,  ///< wall time jumps by `amount` - 1'000'000'000 ms, permanently if `duration` is 0
     // What operators do.
     transfer_leadership,  ///< to `node`
     add_member,           ///< `node`, a spare
@@ -73,9 +73,9 @@ constexpr bool is_role(NodeId node) {
 struct Fault {
     Duration at{};
     FaultKind kind{};
-    Duration lasts{};  ///< if it ends a process: the time until the node restarts
-    NodeId node;       ///< 0: all
-    NodeId peer;       ///< of `cut` and single links; 0: all
+    Duration duration{};  ///< if it ends a process: the time until the node restarts
+    NodeId node;          ///< 0: all
+    NodeId peer;          ///< of `cut` and single links; 0: all
     uint64_t amount = 0;
     std::string point = {};  ///< from `at` on, it waits until a node passes this HF_SOMETIMES
     /// Faults with one number are a chain: each waits until the one before has struck. 0: none.

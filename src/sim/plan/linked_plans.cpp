@@ -15,13 +15,13 @@ namespace {
 
 /// All nodes get their stores back from an old backup at once. Their journals reach back that far.
 void restore_all(Plan& plan, Random& dice) {
-    const auto lasts = static_cast<uint64_t>(plan.lasts / 1ms);
-    const uint64_t at = dice.between(lasts / 4, lasts);
+    const auto duration = static_cast<uint64_t>(plan.duration / 1ms);
+    const uint64_t at = dice.between(duration / 4, duration);
     plan.log_bytes_retained = plan.segment_bytes = 32 << 20;
     plan.blocks_kept = plan.block_bytes_kept = 0;
     plan.faults.push_back({.at = std::chrono::milliseconds(at),
                            .kind = FaultKind::restore,
-                           .lasts = std::chrono::milliseconds(dice.between(1, 3'000)),
+                           .duration = std::chrono::milliseconds(dice.between(1, 3'000)),
                            .node = {},
                            .peer = {},
                            .amount = dice.between(1, at)});

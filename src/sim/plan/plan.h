@@ -57,12 +57,12 @@ inline constexpr uint64_t holders_max = 4;  ///< accounts that delegate have the
 struct Plan {
     std::string engine = "raft", profile = "swarm";
     uint64_t seed = 0;
-    uint64_t rules = 1;          ///< that genesis names
-    uint64_t old = 0;            ///< nodes that know only the first rules, as a bit set
-    uint64_t nodes = 3;          ///< founding members, ids 1 to this
-    uint64_t spares = 0;         ///< more machines, which may be added
-    Duration lasts{60'000'000};  ///< the time with faults; then progress is demanded
-    bool streams = true;         ///< sessions over connections; else bare messages
+    uint64_t rules = 1;             ///< that genesis names
+    uint64_t old = 0;               ///< nodes that know only the first rules, as a bit set
+    uint64_t nodes = 3;             ///< founding members, ids 1 to this
+    uint64_t spares = 0;            ///< more machines, which may be added
+    Duration duration{60'000'000};  ///< the time with faults; then progress is demanded
+    bool streams = true;            ///< sessions over connections; else bare messages
     uint64_t accounts = 8;
     uint64_t segment_bytes = 32 << 20;  ///< of journals: small segments are soon deleted
     uint64_t blocks_kept = 0;

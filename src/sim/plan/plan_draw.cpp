@@ -45,7 +45,7 @@ struct Shape {
     FaultKind kind;
     Class of;
     uint64_t per_minute_max;  ///< the run's own rate is drawn below it
-    uint64_t lasts_mean_ms;
+    uint64_t duration_mean_ms;
     uint64_t amount_low, amount_high;
 };
 constexpr std::array shapes{
@@ -121,15 +121,15 @@ void aim(Fault& fault, const Plan& plan, NodeId weak, Random& random) {
 /// Some nodes die again just after their restart, from the same cause, or during their recovery: so
 /// they meet half-finished work.
 void draw_series(Plan& plan, const Fault& first, const Mask& mask, Random random) {
-    constexpr uint64_t early_effects = 12, remembered = 200, replay_lasts_us = 500'000;
+    constexpr uint64_t early_effects = 12, remembered = 200, replay_duration_us = 500'000;
     constexpr uint64_t alone_us = 10 * second_us;
     if (!ends_the_process(first)) return;
-    const Duration back_at = first.at + first.lasts;
-    if (mask[network] && first.node != NodeId{} && back_at < plan.lasts && random.chance(1, 8)) {
+    const Duration back_at = first.at + first.duration;
+    if (mask[network] && first.node != NodeId{} && back_at < plan.duration && random.chance(1, 8)) {
         // It restarts, but reaches no other node.
         plan.faults.push_back({.at = back_at,
                                .kind = FaultKind::isolate,
-                               .lasts = Duration(static_cast<int64_t>(random.below(alone_us))),
+                               .duration = Duration(static_cast<int64_t>(random.below(alone_us))),
                                .node = first.node,
                                .peer = {},
                                .amount = 0});
@@ -139,26 +139,27 @@ void draw_series(Plan& plan, const Fault& first, const Mask& mask, Random random
     if (may_repeat && random.chance(1, 2)) {
         // Messages to the previous boot are delivered again to this one.
         again.kind = FaultKind::replay;
-        again.at += first.lasts + Duration(static_cast<int64_t>(random.below(replay_lasts_us)));
-        again.lasts = Duration(static_cast<int64_t>(replay_lasts_us));
+        again.at +=
+            first.duration + Duration(static_cast<int64_t>(random.below(replay_duration_us)));
+        again.duration = Duration(static_cast<int64_t>(replay_duration_us));
         again.amount = random.between(10, remembered);
     } else if (!random.chance(1, 4)) {
         return;
     } else if (mask[crash] && random.chance(1, 2)) {
         again.kind = FaultKind::kill_within;
         again.at += Duration(
-            static_cast<int64_t>(random.below(1 + static_cast<uint64_t>(first.lasts.count()))));
+            static_cast<int64_t>(random.below(1 + static_cast<uint64_t>(first.duration.count()))));
         again.amount = random.between(0, early_effects);
         if (again.node == NodeId{}) again.node = NodeId(random.between(1, plan.nodes));
     } else {
-        again.at += first.lasts + Duration(static_cast<int64_t>(random.below(3 * second_us)));
+        again.at += first.duration + Duration(static_cast<int64_t>(random.below(3 * second_us)));
     }
-    if (again.at < plan.lasts) plan.faults.push_back(again);
+    if (again.at < plan.duration) plan.faults.push_back(again);
 }
 
 /// While members change, the leader may die or be cut off.
 void draw_fault_during_change(Plan& plan, const Fault& change, const Mask& mask, Random random) {
-    constexpr uint64_t soon_us = 2 * second_us, lasts_us = 4 * second_us;
+    constexpr uint64_t soon_us = 2 * second_us, duration_us = 4 * second_us;
     constexpr std::array<FaultKind, 4> kinds{FaultKind::kill, FaultKind::power, FaultKind::isolate,
                                              FaultKind::mute};
     const FaultKind kind = kinds.at(random.below(kinds.size()));
@@ -167,11 +168,11 @@ void draw_fault_during_change(Plan& plan, const Fault& change, const Mask& mask,
         return;
     const Fault follow_up{.at = change.at + Duration(static_cast<int64_t>(random.below(soon_us))),
                           .kind = kind,
-                          .lasts = Duration(static_cast<int64_t>(random.below(lasts_us))),
+                          .duration = Duration(static_cast<int64_t>(random.below(duration_us))),
                           .node = current_leader,
                           .peer = {},
                           .amount = 0};
-    if (follow_up.at < plan.lasts) plan.faults.push_back(follow_up);
+    if (follow_up.at < plan.duration) plan.faults.push_back(follow_up);
 }
 
 /// The power fails everywhere at the last moment, and only the healed core restarts. The newest
@@ -179,18 +180,19 @@ void draw_fault_during_change(Plan& plan, const Fault& change, const Mask& mask,
 void draw_final_power_cut(Plan& plan, const Mask& mask) {
     Random random = draw(plan.seed, "dark end");
     if (!mask[crash] || !random.chance(1, mask[membership] ? 3 : 8)) return;
-    plan.faults.push_back({.at = plan.lasts - 1us,
+    plan.faults.push_back({.at = plan.duration - 1us,
                            .kind = FaultKind::power_all,
-                           .lasts = plan.lasts,
+                           .duration = plan.duration,
                            .node = {},
                            .peer = {},
                            .amount = 0});
     if (!mask[membership] || !random.chance(1, 2)) return;
     constexpr uint64_t just_before_us = 2 * second_us;
     plan.faults.push_back(
-        {.at = plan.lasts - Duration(static_cast<int64_t>(random.between(1'000, just_before_us))),
+        {.at =
+             plan.duration - Duration(static_cast<int64_t>(random.between(1'000, just_before_us))),
          .kind = random.chance(2, 3) ? FaultKind::add_member : FaultKind::remove_member,
-         .lasts = {},
+         .duration = {},
          .node = NodeId(random.between(1, plan.nodes + plan.spares)),
          .peer = {},
          .amount = 0});
@@ -203,7 +205,7 @@ void draw_early_loss(Plan& plan, const Mask& mask) {
     if (!mask[damage] || !random.chance(1, 6)) return;
     const Fault loss{.at = Duration(static_cast<int64_t>(random.between(second_us / 2, early_us))),
                      .kind = FaultKind::lose_journal,
-                     .lasts = Duration(static_cast<int64_t>(random.below(second_us))),
+                     .duration = Duration(static_cast<int64_t>(random.below(second_us))),
                      .node = NodeId(random.between(1, plan.nodes)),
                      .peer = {},
                      .amount = 0};
@@ -223,10 +225,10 @@ void draw_permanent_loss(Plan& plan, const Mask& mask, NodeId weak) {
     const bool possible = mask[kind < FaultKind::kill ? network : crash];
     const bool wanted = random.chance(1, 4);
     if (!possible || !wanted) return;
-    const auto lasts = static_cast<uint64_t>(plan.lasts.count());
-    Fault fault{.at = Duration(static_cast<int64_t>(random.below(lasts))),
+    const auto duration = static_cast<uint64_t>(plan.duration.count());
+    Fault fault{.at = Duration(static_cast<int64_t>(random.below(duration))),
                 .kind = kind,
-                .lasts = plan.lasts,
+                .duration = plan.duration,
                 .node = {},
                 .peer = {},
                 .amount = 0};
@@ -239,34 +241,34 @@ void draw_permanent_loss(Plan& plan, const Mask& mask, NodeId weak) {
 void draw_cut_off(Plan& plan, const Mask& mask) {
     constexpr uint64_t late_us = 10 * second_us, away_us = 3 * second_us;
     Random random = draw(plan.seed, "unheard");
-    const auto lasts = static_cast<uint64_t>(plan.lasts.count());
+    const auto duration = static_cast<uint64_t>(plan.duration.count());
     // A connection needs both directions: only bare messages get through in one.
     const bool wanted = random.chance(1, plan.streams ? 8 : 2);
-    if (!mask[network] || plan.nodes < 2 || lasts <= late_us || !wanted) return;
+    if (!mask[network] || plan.nodes < 2 || duration <= late_us || !wanted) return;
     const uint64_t node = random.between(1, plan.nodes);
     const uint64_t other = 1 + (node - 1 + random.between(1, plan.nodes - 1)) % plan.nodes;
-    Fault away{.at = Duration(static_cast<int64_t>(lasts - random.between(away_us, late_us))),
+    Fault away{.at = Duration(static_cast<int64_t>(duration - random.between(away_us, late_us))),
                .kind = mask[crash] ? FaultKind::kill : FaultKind::isolate,
-               .lasts = Duration(static_cast<int64_t>(random.below(away_us))),
+               .duration = Duration(static_cast<int64_t>(random.below(away_us))),
                .node = NodeId(node),
                .peer = {},
                .amount = 0};
     Fault cut_off = away;
     cut_off.kind = FaultKind::cut;
     cut_off.peer = random.chance(1, 2) ? current_leader : NodeId(other);
-    cut_off.lasts = plan.lasts;
+    cut_off.duration = plan.duration;
     std::erase_if(plan.faults, [&](const Fault& it) { return it.at >= away.at; });
     plan.faults.push_back(away);
     plan.faults.push_back(cut_off);
     if (!mask[membership] || !random.chance(1, 2)) return;
     // The leader is removed, and does not hear all members that stay.
-    plan.faults.push_back(
-        {.at = away.at + away.lasts + Duration(static_cast<int64_t>(random.below(2 * second_us))),
-         .kind = FaultKind::remove_member,
-         .lasts = {},
-         .node = current_leader,
-         .peer = {},
-         .amount = 0});
+    plan.faults.push_back({.at = away.at + away.duration +
+                                 Duration(static_cast<int64_t>(random.below(2 * second_us))),
+                           .kind = FaultKind::remove_member,
+                           .duration = {},
+                           .node = current_leader,
+                           .peer = {},
+                           .amount = 0});
 }
 
 /// A fault at a random time hardly ever hits a state that lasts for one effect or a millisecond. So
@@ -286,13 +288,13 @@ void draw_faults_at_points(Plan& plan, const Mask& mask) {
         const bool possible = mask[kind == FaultKind::kill_within ? crash
                                    : kind == FaultKind::disk_slow ? disk
                                                                   : network];
-        const auto lasts = static_cast<uint64_t>(plan.lasts.count());
-        const Duration at(static_cast<int64_t>(random.below(lasts)));
+        const auto duration = static_cast<uint64_t>(plan.duration.count());
+        const Duration at(static_cast<int64_t>(random.below(duration)));
         if (!possible || !random.chance(1, 6)) continue;
         Fault fault{.at = at, .kind = kind, .point = point};
         if (kind == FaultKind::kill_within) fault.amount = random.below(effects_max);
         if (kind == FaultKind::disk_slow) fault.amount = random.between(2, slow_ms);
-        if (kind == FaultKind::disk_slow) fault.lasts = std::chrono::milliseconds(away_ms);
+        if (kind == FaultKind::disk_slow) fault.duration = std::chrono::milliseconds(away_ms);
         plan.faults.push_back(std::move(fault));
     }
 }
@@ -309,21 +311,21 @@ void draw_faults(Plan& plan, const Mask& mask) {
         // Some runs have many of a kind, some few, some none.
         if (random.chance(1, 3)) continue;
         const uint64_t rate = random.between(1, shape.per_minute_max);
-        const auto lasts = static_cast<uint64_t>(plan.lasts.count());
-        const uint64_t count = (rate * lasts + 60 * second_us - 1) / (60 * second_us);
+        const auto duration = static_cast<uint64_t>(plan.duration.count());
+        const uint64_t count = (rate * duration + 60 * second_us - 1) / (60 * second_us);
         for (uint64_t i = 0; i < count; ++i) {
             Random one = draw(plan.seed, "fault", number, i);
             Random more = draw(plan.seed, "more", number, i);
-            Fault fault{.at = Duration(static_cast<int64_t>(one.below(lasts))),
+            Fault fault{.at = Duration(static_cast<int64_t>(one.below(duration))),
                         .kind = shape.kind,
-                        .lasts = {},
+                        .duration = {},
                         .node = {},
                         .peer = {},
                         .amount = one.between(shape.amount_low, shape.amount_high)};
-            if (shape.lasts_mean_ms != 0) {
-                uint64_t ms = 1 + exponential(one, shape.lasts_mean_ms);
+            if (shape.duration_mean_ms != 0) {
+                uint64_t ms = 1 + exponential(one, shape.duration_mean_ms);
                 if (more.chance(1, 12)) ms *= long_outage;
-                fault.lasts = Duration(static_cast<int64_t>(ms * 1000));
+                fault.duration = Duration(static_cast<int64_t>(ms * 1000));
             }
             aim(fault, plan, more.chance(2, 3) ? weak : NodeId{}, one);
             plan.faults.push_back(fault);
@@ -338,7 +340,7 @@ void draw_faults(Plan& plan, const Mask& mask) {
     draw_faults_at_points(plan, mask);
     // Faults that follow others, or have a fixed distance from the end, may be outside the run.
     std::erase_if(plan.faults,
-                  [&](const Fault& it) { return it.at < Duration{} || it.at >= plan.lasts; });
+                  [&](const Fault& it) { return it.at < Duration{} || it.at >= plan.duration; });
     std::ranges::stable_sort(plan.faults, {}, &Fault::at);
 }
 
@@ -350,10 +352,10 @@ void draw_rules(Plan& plan, const Mask& mask) {
     const bool is_quiet = std::ranges::none_of(mask, std::identity());
     if (plan.rules >= chain::final_rules.number || plan.is_pow() || is_quiet || random.chance(1, 3))
         return;
-    const auto lasts = static_cast<uint64_t>(plan.lasts.count());
-    plan.faults.push_back({.at = Duration(static_cast<int64_t>(random.below(lasts))),
+    const auto duration = static_cast<uint64_t>(plan.duration.count());
+    plan.faults.push_back({.at = Duration(static_cast<int64_t>(random.below(duration))),
                            .kind = FaultKind::adopt_rules,
-                           .lasts = {},
+                           .duration = {},
                            .node = {},
                            .peer = {},
                            .amount = 0});
@@ -370,9 +372,9 @@ void draw_rules(Plan& plan, const Mask& mask) {
 void draw_parameters(Plan& plan, const Mask& mask) {
     Random random = draw(plan.seed, "parameters");
     if (plan.is_pow() || std::ranges::none_of(mask, std::identity()) || random.chance(1, 2)) return;
-    const auto lasts = static_cast<uint64_t>(plan.lasts.count());
+    const auto duration = static_cast<uint64_t>(plan.duration.count());
     for (uint64_t left = random.between(1, 3); left > 0; --left)
-        plan.faults.push_back({.at = Duration(static_cast<int64_t>(random.below(lasts))),
+        plan.faults.push_back({.at = Duration(static_cast<int64_t>(random.below(duration))),
                                .kind = FaultKind::change_parameters});
     std::ranges::stable_sort(plan.faults, {}, &Fault::at);
 }
@@ -383,16 +385,16 @@ void draw_other_keys(Plan& plan, const Mask& mask) {
     Random random = draw(plan.seed, "other keys");
     const bool is_quiet = std::ranges::none_of(mask, std::identity());
     if (plan.rules < first_rules || plan.is_pow() || is_quiet || !random.chance(1, 3)) return;
-    const auto lasts = static_cast<uint64_t>(plan.lasts.count());
-    const uint64_t from = random.below(lasts);
+    const auto duration = static_cast<uint64_t>(plan.duration.count());
+    const uint64_t from = random.below(duration);
     const bool is_all = random.chance(1, 2);
     const uint64_t one = random.between(1, plan.nodes);
     for (uint64_t id = 1; id <= plan.nodes; ++id) {
         for (uint64_t left = random.between(1, 2); left > 0 && (is_all || id == one); --left)
             plan.faults.push_back({.at = Duration(static_cast<int64_t>(
-                                       std::min(from + random.below(together_us), lasts - 1))),
+                                       std::min(from + random.below(together_us), duration - 1))),
                                    .kind = FaultKind::change_keys,
-                                   .lasts = {},
+                                   .duration = {},
                                    .node = NodeId(id),
                                    .peer = {},
                                    .amount = 0});
@@ -441,7 +443,7 @@ Result<Plan> draw_plan(const PlanOptions& options) {
         return fail(errc::bad_options, "nodes must be 1 to 16");
     if (options.load_per_second == 0 || options.load_per_second > load_max)
         return fail(errc::bad_options, "load must be 1 to 1000 a second");
-    if (options.lasts < Duration(1s) || options.lasts > Duration(24h))
+    if (options.duration < Duration(1s) || options.duration > Duration(24h))
         return fail(errc::bad_options, "a run lasts from a second to a day");
 
     Plan plan;
@@ -449,7 +451,7 @@ Result<Plan> draw_plan(const PlanOptions& options) {
     plan.profile = options.profile;
     plan.seed = options.seed;
     plan.nodes = options.nodes;
-    plan.lasts = options.lasts;
+    plan.duration = options.duration;
     Random random = draw(plan.seed, "mask");
     const Mask mask = draw_mask(*profile, random);
     draw_constants(plan, mask);

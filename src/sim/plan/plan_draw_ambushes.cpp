@@ -132,11 +132,11 @@ Fault drawn_blow(const Blow& blow, Random& random) {
         fault.amount = random.below(random.chance(2, 3) ? 6 : 40);
     } else if (blow.kind == FaultKind::stall) {
         fault.amount = static_cast<uint64_t>(blow.lane);
-        fault.lasts = milliseconds(random.between(900, 3'000));
+        fault.duration = milliseconds(random.between(900, 3'000));
     } else if (blow.kind <= FaultKind::wipe) {
         // Long enough for an election; or for the others to delete what the node lacks.
         const bool is_long = !is_role(blow.node) && blow.point.empty();
-        fault.lasts =
+        fault.duration =
             milliseconds(is_long ? random.between(2'000, 9'000) : random.between(400, 1'200));
         if (blow.point.empty()) fault.wait = milliseconds(random.below(100));
     } else {
@@ -154,8 +154,8 @@ void draw_ambushes(Plan& plan, const Allowed& allowed) {
     const bool is_fragile =
         std::ranges::count(plan.faults, FaultKind::hash_rate, &Fault::kind) != 0;
     if (is_fragile || !some.chance(1, 2)) return;
-    const auto lasts_ms = static_cast<uint64_t>(plan.lasts / 1ms);
-    const uint64_t count = 2 + some.below(1 + per_minute_max * lasts_ms / 60'000);
+    const auto duration_ms = static_cast<uint64_t>(plan.duration / 1ms);
+    const uint64_t count = 2 + some.below(1 + per_minute_max * duration_ms / 60'000);
     for (uint64_t number = 1; number <= count; ++number) {
         Random random = draw(plan.seed, "an ambush", number);
         const NodeId one(random.between(1, plan.nodes));
@@ -165,7 +165,7 @@ void draw_ambushes(Plan& plan, const Allowed& allowed) {
             keeps_few && random.chance(1, 2) ? snapshot_patterns(one) : crash_patterns(one, random);
         if (changes)
             patterns = member_patterns(one, NodeId(plan.nodes + random.between(1, plan.spares)));
-        const auto at = std::chrono::milliseconds(random.below(lasts_ms * 3 / 4));
+        const auto at = std::chrono::milliseconds(random.below(duration_ms * 3 / 4));
         if (!changes && !allowed.crash) continue;
         for (const Blow& blow : patterns.at(random.below(patterns.size()))) {
             if (!is_allowed(plan, allowed, blow.kind)) continue;

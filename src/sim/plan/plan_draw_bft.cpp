@@ -115,7 +115,7 @@ void draw_bft(Plan& plan, const PlanOptions& options, bool may_lie) {
 void draw_late_newcomers(Plan& plan) {
     constexpr uint64_t all_started_us = 250'000, bond_within_us = 5'000'000;
     if (!plan.has_stakes()) return;
-    const auto lasts = static_cast<uint64_t>(plan.lasts.count());
+    const auto duration = static_cast<uint64_t>(plan.duration.count());
     for (uint64_t id = plan.nodes + 1; id <= plan.nodes + plan.spares; ++id) {
         Random random = draw(plan.seed, "late newcomer", id);
         if (!random.chance(1, 2)) continue;
@@ -123,16 +123,18 @@ void draw_late_newcomers(Plan& plan) {
         plan.faults.push_back(
             {.at = Duration(all_started_us),
              .kind = FaultKind::kill,
-             .lasts = never ? 2 * plan.lasts : Duration(static_cast<int64_t>(random.below(lasts))),
+             .duration =
+                 never ? 2 * plan.duration : Duration(static_cast<int64_t>(random.below(duration))),
              .node = NodeId(id),
              .peer = {},
              .amount = 0});
         const uint64_t bonds_at = all_started_us + random.below(bond_within_us);
-        plan.operations.push_back({.at = Duration(static_cast<int64_t>(std::min(bonds_at, lasts))),
-                                   .kind = OperationKind::stake,
-                                   .node = NodeId(random.between(1, plan.nodes)),
-                                   .candidate = NodeId(id),
-                                   .amount = random.between(1'000, 3'000)});
+        plan.operations.push_back(
+            {.at = Duration(static_cast<int64_t>(std::min(bonds_at, duration))),
+             .kind = OperationKind::stake,
+             .node = NodeId(random.between(1, plan.nodes)),
+             .candidate = NodeId(id),
+             .amount = random.between(1'000, 3'000)});
     }
 }
 
@@ -141,11 +143,11 @@ void draw_devices(Plan& plan) {
     Random random = draw(plan.seed, "devices");
     if (!random.chance(1, 4)) return;
     plan.devices = random.between(1, (uint64_t{1} << plan.nodes) - 1);
-    const auto lasts = static_cast<uint64_t>(plan.lasts.count());
+    const auto duration = static_cast<uint64_t>(plan.duration.count());
     for (uint64_t left = random.between(1, 8); left > 0; --left)
-        plan.faults.push_back({.at = Duration(static_cast<int64_t>(random.below(lasts))),
+        plan.faults.push_back({.at = Duration(static_cast<int64_t>(random.below(duration))),
                                .kind = FaultKind::device_hang,
-                               .lasts = Duration(static_cast<int64_t>(random.below(hangs_us))),
+                               .duration = Duration(static_cast<int64_t>(random.below(hangs_us))),
                                .node = NodeId(random.between(1, plan.nodes)),
                                .peer = {},
                                .amount = 0});
@@ -157,10 +159,10 @@ void draw_upgrade(Plan& plan) {
     Random random = draw(plan.seed, "upgrade");
     if (!plan.has_stakes() || !random.chance(1, 4)) return;
     Duration at(static_cast<int64_t>(random.between(1'000'000, between_us)));
-    for (uint64_t id = 1; id <= plan.nodes && at < plan.lasts; ++id) {
+    for (uint64_t id = 1; id <= plan.nodes && at < plan.duration; ++id) {
         plan.faults.push_back({.at = at,
                                .kind = FaultKind::kill,
-                               .lasts = Duration(static_cast<int64_t>(random.below(away_us))),
+                               .duration = Duration(static_cast<int64_t>(random.below(away_us))),
                                .node = NodeId(id),
                                .peer = {},
                                .amount = 0});
@@ -172,11 +174,11 @@ void draw_stake_operations(Plan& plan) {
     Random shape = draw(plan.seed, "stakes");
     if (shape.chance(1, 6)) return;
     const uint64_t per_minute = plan.has_stakes() ? shape.between(5, 90) : shape.between(1, 5);
-    const auto lasts = static_cast<uint64_t>(plan.lasts.count());
-    const uint64_t count = (per_minute * lasts + 59'999'999) / 60'000'000;
+    const auto duration = static_cast<uint64_t>(plan.duration.count());
+    const uint64_t count = (per_minute * duration + 59'999'999) / 60'000'000;
     for (uint64_t i = 0; i < count; ++i) {
         Random one = draw(plan.seed, "stake", i);
-        const Duration at(static_cast<int64_t>(one.below(lasts)));
+        const Duration at(static_cast<int64_t>(one.below(duration)));
         plan.operations.push_back(draw_stake_operation(plan, one));
         plan.operations.back().at = at;
     }

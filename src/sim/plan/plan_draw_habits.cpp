@@ -31,7 +31,7 @@ void draw_age(Plan& plan) {
     Random random = draw(plan.seed, "age");
     if (plan.is_pow() || !random.chance(1, 4)) return;
     const uint64_t edge_ms = edges_ms.at(random.below(edges_ms.size()));
-    plan.age_ms = edge_ms - random.below(static_cast<uint64_t>(plan.lasts / 1ms));
+    plan.age_ms = edge_ms - random.below(static_cast<uint64_t>(plan.duration / 1ms));
 }
 
 // Everything that expires does so at once. With stakes, an absence would rightly cost the seat.
@@ -41,7 +41,7 @@ void draw_leaps(Plan& plan) {
     if (plan.is_pow() || plan.has_stakes() || !random.chance(1, 4)) return;
     for (uint64_t left = random.between(1, 4); left > 0; --left) {
         const uint64_t most = most_ms.at(random.below(most_ms.size()));
-        const uint64_t at_ms = random.below(static_cast<uint64_t>(plan.lasts / 1ms));
+        const uint64_t at_ms = random.below(static_cast<uint64_t>(plan.duration / 1ms));
         plan.faults.push_back({.at = std::chrono::milliseconds(at_ms),
                                .kind = FaultKind::leap,
                                .amount = random.between(most / 4, most)});

@@ -15,10 +15,10 @@ void draw_reads_after_restarts(Plan& plan) {
         Random random = draw(plan.seed, "greeting", i);
         const bool is_one = fault.node != NodeId{} && fault.node != current_leader;
         const bool greeted = ends_the_process(fault) && is_one && random.chance(1, 2);
-        Duration at = fault.at + fault.lasts;
+        Duration at = fault.at + fault.duration;
         for (uint64_t n = 0; greeted && n < asked; ++n) {
             at += Duration(static_cast<int64_t>(random.between(1'000, 100'000)));
-            if (at >= plan.lasts) break;
+            if (at >= plan.duration) break;
             plan.operations.push_back({.at = at,
                                        .kind = OperationKind::read,
                                        .account = random.below(plan.accounts),
@@ -39,7 +39,7 @@ void draw_load_around_faults(Plan& plan) {
         for (uint64_t n = random.between(5, crowd_max); n > 0; --n) {
             const Duration at = fault.at + Duration(static_cast<int64_t>(random.below(around_us))) -
                                 Duration(around_us / 2);
-            if (at < Duration{} || at >= plan.lasts) continue;
+            if (at < Duration{} || at >= plan.duration) continue;
             plan.operations.push_back({.at = at,
                                        .kind = OperationKind::transfer,
                                        .account = random.below(plan.accounts),
@@ -63,7 +63,7 @@ void draw_operations(Plan& plan, uint64_t per_second) {
     const uint64_t spacing = pace.chance(1, 2) ? pace.between(1'000, 20'000) : 0;
     const uint64_t mean = burst * 1'000'000 / per_second;
     const uint64_t excesses = shape.chance(1, 3) ? shape.between(1, 5) : 0;  // percent
-    const auto lasts = static_cast<uint64_t>(plan.lasts.count());
+    const auto duration = static_cast<uint64_t>(plan.duration.count());
     uint64_t at = 0;
     for (uint64_t i = 0;; ++i) {
         Random one = draw(plan.seed, "operation", i);
@@ -71,7 +71,7 @@ void draw_operations(Plan& plan, uint64_t per_second) {
             at += 1 + exponential(one, mean);
         else if (spacing != 0)
             at += draw(plan.seed, "spacing", i).below(2 * spacing);
-        if (at >= lasts) break;
+        if (at >= duration) break;
         const uint64_t dice = one.below(100);
         plan.operations.push_back({.at = Duration(static_cast<int64_t>(at)),
                                    .kind = dice < reads               ? OperationKind::read

@@ -21,7 +21,7 @@ void limit_network_faults(Plan& plan) {
     std::erase_if(plan.faults, [&](Fault& fault) {
         if (!is_of_the_network(fault)) return false;
         const int64_t left = faulty_us - fault.at.count() % round;
-        fault.lasts = std::min(fault.lasts, Duration(left));
+        fault.duration = std::min(fault.duration, Duration(left));
         return left <= 0;
     });
 }
@@ -32,10 +32,10 @@ void limit_clock_faults(Plan& plan) {
         Fault& fault = plan.faults[i];
         const uint64_t most = static_cast<uint64_t>(time_to_final(plan).count()) / 4;
         if (fault.kind == FaultKind::clock_step)
-            fault.lasts =
+            fault.duration =
                 Duration(static_cast<int64_t>(draw(plan.seed, "set right", i).between(1, most)));
         if (fault.kind == FaultKind::drift)
-            fault.lasts = std::min(fault.lasts, Duration(static_cast<int64_t>(most)));
+            fault.duration = std::min(fault.duration, Duration(static_cast<int64_t>(most)));
     }
 }
 
@@ -58,20 +58,20 @@ void draw_standstill(Plan& plan) {
                fault.kind == FaultKind::pause || fault.kind == FaultKind::slow ||
                fault.kind == FaultKind::disk_slow;
     });
-    const auto lasts = static_cast<uint64_t>(plan.lasts.count());
-    const uint64_t still = random.between(lasts / 4, lasts / 2);
-    const uint64_t from = random.chance(1, 2) ? 0 : random.below(lasts / 4);
+    const auto duration = static_cast<uint64_t>(plan.duration.count());
+    const uint64_t still = random.between(duration / 4, duration / 2);
+    const uint64_t from = random.chance(1, 2) ? 0 : random.below(duration / 4);
     const auto rate = [&](uint64_t at, uint64_t for_us, NodeId node, uint64_t per_mille) {
         plan.faults.push_back({.at = Duration(static_cast<int64_t>(at)),
                                .kind = FaultKind::hash_rate,
-                               .lasts = Duration(static_cast<int64_t>(for_us)),
+                               .duration = Duration(static_cast<int64_t>(for_us)),
                                .node = node,
                                .peer = {},
                                .amount = per_mille});
     };
     rate(from, still, {}, 1);
     const NodeId strong(random.chance(1, 2) ? random.between(1, plan.nodes) : 0);
-    rate(from + still + 1, lasts, strong, usual * random.between(5, 60));
+    rate(from + still + 1, duration, strong, usual * random.between(5, 60));
     std::ranges::stable_sort(plan.faults, {}, &Fault::at);
 }
 

@@ -15,7 +15,7 @@ constexpr uint64_t capacity_second_us = 1'000'000, capacity_usual = 1'000;
 Fault capacity_fault(uint64_t id, uint64_t at_us, uint64_t gigabytes) {
     return {.at = Duration(static_cast<int64_t>(at_us)),
             .kind = FaultKind::capacity,
-            .lasts = {},
+            .duration = {},
             .node = NodeId(id),
             .peer = {},
             .amount = gigabytes};
@@ -35,12 +35,13 @@ void draw_archive(Plan& plan) {
 void draw_capacities(Plan& plan) {
     Random random = draw(plan.seed, "rooms");
     const bool has_archive = plan.archive_range_bytes != 0 && plan.rules >= rules_with_archive;
-    const auto lasts = static_cast<uint64_t>(plan.lasts.count());
-    if (!has_archive || plan.nodes < members_with_archive || lasts < 4 * capacity_second_us ||
+    const auto duration = static_cast<uint64_t>(plan.duration.count());
+    if (!has_archive || plan.nodes < members_with_archive || duration < 4 * capacity_second_us ||
         !random.chance(1, 2))
         return;
-    const uint64_t from = random.below(lasts / 2), back = random.between(lasts / 2, lasts - 1);
-    const uint64_t spread = random.chance(1, 2) ? 0 : random.below(lasts / 4);
+    const uint64_t from = random.below(duration / 2),
+                   back = random.between(duration / 2, duration - 1);
+    const uint64_t spread = random.chance(1, 2) ? 0 : random.below(duration / 4);
     const bool is_any = random.chance(1, 4), comes_back = random.chance(3, 4);
     const uint64_t last_one = random.chance(1, 2) ? random.between(1, plan.nodes) : 0;
     for (uint64_t id = 1; id <= plan.nodes; ++id) {
@@ -53,7 +54,7 @@ void draw_capacities(Plan& plan) {
     if (last_one != 0)
         plan.faults.push_back({.at = Duration(static_cast<int64_t>(from + spread)),
                                .kind = FaultKind::isolate,
-                               .lasts = Duration(static_cast<int64_t>(random.between(
+                               .duration = Duration(static_cast<int64_t>(random.between(
                                    10 * capacity_second_us, 60 * capacity_second_us))),
                                .node = NodeId(last_one),
                                .peer = {},

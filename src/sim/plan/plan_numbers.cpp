@@ -45,7 +45,8 @@ std::optional<uint64_t> whole_number(std::string_view word) {
 std::optional<uint64_t> time_of(std::string_view word) {
     if (word.ends_with("us")) return without(word, "us", 1);
     if (word.ends_with("ms")) return without(word, "ms", 1000);
-    if (const auto minutes = without(word, "m", us_per_second); minutes && *minutes < lasts_max_us)
+    if (const auto minutes = without(word, "m", us_per_second);
+        minutes && *minutes < duration_max_us)
         return *minutes * 60;
     return without(word, "s", us_per_second);
 }

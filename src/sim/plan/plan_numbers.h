@@ -9,7 +9,7 @@
 namespace holdfast::sim {
 
 inline constexpr uint64_t us_per_second = 1'000'000;
-inline constexpr uint64_t lasts_max_us = 24 * 3600 * us_per_second;
+inline constexpr uint64_t duration_max_us = 24 * 3600 * us_per_second;
 
 /// All of `word`, in decimal.
 std::optional<uint64_t> whole_number(std::string_view word);

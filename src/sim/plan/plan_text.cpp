@@ -64,7 +64,7 @@ constexpr std::array settings{
     Setting{"guilts-max", &Plan::offences_max, Form::number, 1, 1'000'000, Of::stakes},
     Setting{"block-interval", &Plan::interval_us, Form::time, 10'000, 3'600 * us_per_second,
             Of::pow},
-    Setting{"half-life", &Plan::half_life_us, Form::time, 10'000, lasts_max_us, Of::pow},
+    Setting{"half-life", &Plan::half_life_us, Form::time, 10'000, duration_max_us, Of::pow},
     Setting{"final-depth", &Plan::final_depth, Form::number, 1, 1000, Of::pow},
     Setting{"power-max", &Plan::power_max, Form::number, 1, 1'000, Of::pow},
     Setting{"selfish-percent", &Plan::selfish_percent, Form::number, 0, 90, Of::pow},
@@ -120,8 +120,8 @@ std::string fault_line(const Fault& fault) {
         text += fmt::format(" {} {}", row.keyword, amount_text(row.unit, fault.amount));
     else if (fault.amount != 0)
         text += fmt::format(" amount {}", fault.amount);
-    if (fault.lasts != Duration{})
-        text += " for " + exact_time(static_cast<uint64_t>(fault.lasts.count()));
+    if (fault.duration != Duration{})
+        text += " for " + exact_time(static_cast<uint64_t>(fault.duration.count()));
     if (!fault.point.empty()) text += " upon " + fault.point;
     if (fault.wait != Duration{})
         text += " after " + exact_time(static_cast<uint64_t>(fault.wait.count()));
@@ -241,8 +241,9 @@ class Parser {
         }
         if (name == "lasts") {
             const auto us = time_of(value);
-            if (!us || *us == 0 || *us > lasts_max_us) return refuse(value, "1us to 24h, as 60s");
-            plan_.lasts = Duration(static_cast<int64_t>(*us));
+            if (!us || *us == 0 || *us > duration_max_us)
+                return refuse(value, "1us to 24h, as 60s");
+            plan_.duration = Duration(static_cast<int64_t>(*us));
             return true;
         }
         const auto known = std::ranges::find(settings, name, &Setting::name);
@@ -272,7 +273,7 @@ class Parser {
         if (plan_.faults.size() + plan_.operations.size() == events_max)
             return refuse(peek(), "too many lines");
         const auto us = time_of(peek());
-        if (!us || *us > lasts_max_us) return refuse(peek(), "a time, as 12.300s");
+        if (!us || *us > duration_max_us) return refuse(peek(), "a time, as 12.300s");
         word();
         const Duration at(static_cast<int64_t>(*us));
         const std::string_view name = word();
@@ -375,7 +376,7 @@ class Parser {
                 return refuse(value, fmt::format("not an amount of {}", row.name));
             made.amount = *amount;
         }
-        if (!time_after("for", made.lasts)) return false;
+        if (!time_after("for", made.duration)) return false;
         if (peek() == "upon") {
             word();
             made.point = word();
@@ -392,7 +393,7 @@ class Parser {
         word();
         const std::string_view value = word();
         const auto us = time_of(value);
-        if (!us || *us > lasts_max_us) return refuse(value, "how long, as 400ms");
+        if (!us || *us > duration_max_us) return refuse(value, "how long, as 400ms");
         time = Duration(static_cast<int64_t>(*us));
         return true;
     }
@@ -412,8 +413,9 @@ class Parser {
         if (plan_.operators > plan_.nodes) refuse("operators", "are more than the founders");
         if (plan_.evidence_epochs >= plan_.unbonding_epochs)
             refuse("unbonding-epochs", "must be above evidence-epochs");
-        const bool late = (!plan_.faults.empty() && plan_.faults.back().at > plan_.lasts) ||
-                          (!plan_.operations.empty() && plan_.operations.back().at > plan_.lasts);
+        const bool late =
+            (!plan_.faults.empty() && plan_.faults.back().at > plan_.duration) ||
+            (!plan_.operations.empty() && plan_.operations.back().at > plan_.duration);
         if (late) refuse("lasts", "ends before the last fault or operation");
     }
 
@@ -434,7 +436,7 @@ std::string to_text(const Plan& plan) {
     for (const Setting& it : settings)
         if (has(plan, it)) text += fmt::format("{} {}\n", it.name, value_text(it, plan.*it.field));
     text += fmt::format(
-        "lasts {}\nstreams {}\ncore {}\n", exact_time(static_cast<uint64_t>(plan.lasts.count())),
+        "lasts {}\nstreams {}\ncore {}\n", exact_time(static_cast<uint64_t>(plan.duration.count())),
         plan.streams ? "yes" : "no", plan.core == 0 ? "drawn" : node_list(plan.core));
     if (!plan.faults.empty() || !plan.operations.empty()) text += '\n';
     auto fault = plan.faults.begin();

@@ -67,7 +67,7 @@ Plan random_plan(uint64_t seed) {
     plan.seed = random.next();
     plan.nodes = random.between(1, 16);
     plan.spares = random.below(3);
-    plan.lasts = us(random.between(1, 3'600'000'000));
+    plan.duration = us(random.between(1, 3'600'000'000));
     plan.streams = random.chance(1, 2);
     plan.accounts = random.between(1, 64);
     plan.segment_bytes = random.between(1000, 1 << 30);
@@ -83,12 +83,12 @@ Plan random_plan(uint64_t seed) {
     const uint64_t machines = plan.nodes + plan.spares;
     if (random.chance(1, 2)) add_agreement(plan, random);
     if (random.chance(1, 2)) plan.core = random.below(uint64_t{1} << machines);
-    const auto last = static_cast<uint64_t>(plan.lasts.count()) + 1;
+    const auto last = static_cast<uint64_t>(plan.duration.count()) + 1;
     for (uint64_t i = random.below(60); i > 0; --i) {
         const KindRow& row = kind_table[random.below(fault_kind_count)];
         plan.faults.push_back({.at = us(random.below(last)),
                                .kind = row.kind,
-                               .lasts = us(random.below(3) * random.below(10'000'000)),
+                               .duration = us(random.below(3) * random.below(10'000'000)),
                                .node = random_target(machines, random),
                                .peer = random_target(machines, random),
                                .amount = random_amount(row, machines, random)});
@@ -118,7 +118,7 @@ void expect_read_back(const PlanOptions& options) {
     ASSERT_TRUE(plan);
     const std::string what =
         fmt::format("{} {} seed {}, {} nodes, {}", options.engine, options.profile, options.seed,
-                    options.nodes, rough_time(options.lasts));
+                    options.nodes, rough_time(options.duration));
     const auto back = parse_plan(to_text(*plan));
     ASSERT_TRUE(back) << what << ": " << back.error().detail;
     EXPECT_EQ(*back, *plan) << what;
@@ -135,14 +135,14 @@ TEST(PlanText, ReadsBackPlansAsTheyAreDrawn) {
     uint64_t seed = 0;
     for (const std::string_view engine : {"raft", "paxos", "bft", "pow"})
         for (const std::string_view profile : profiles)
-            for (const Duration lasts : lengths)
+            for (const Duration duration : lengths)
                 for (const uint64_t nodes : {1U, 2U, 3U, 5U, 16U})
                     for (int i = 0; i < 4; ++i)
                         expect_read_back({.engine = std::string(engine),
                                           .profile = std::string(profile),
                                           .nodes = nodes,
                                           .seed = ++seed,
-                                          .lasts = lasts});
+                                          .duration = duration});
 }
 
 TEST(PlanText, IsPleasantToRead) {
@@ -150,14 +150,17 @@ TEST(PlanText, IsPleasantToRead) {
     plan.seed = 17;
     plan.core = 0b111;
     plan.faults = {
-        {.at = us(500'000), .kind = FaultKind::split, .lasts = us(3'000'000), .amount = 0b11},
+        {.at = us(500'000), .kind = FaultKind::split, .duration = us(3'000'000), .amount = 0b11},
         {.at = us(700'000),
          .kind = FaultKind::loss,
-         .lasts = us(4'000'000),
+         .duration = us(4'000'000),
          .node = NodeId(3),
          .peer = NodeId(5),
          .amount = 125},
-        {.at = us(12'300'000), .kind = FaultKind::power, .lasts = us(400'000), .node = NodeId(3)},
+        {.at = us(12'300'000),
+         .kind = FaultKind::power,
+         .duration = us(400'000),
+         .node = NodeId(3)},
         {.at = us(12'300'001),
          .kind = FaultKind::clock_step,
          .node = NodeId(1),
@@ -221,10 +224,10 @@ TEST(PlanText, TakesWhatAPersonWrites) {
         "1.5s  power-all for 800ms   # later in the file, earlier in time\n"
         "2s read 0 at 1");
     ASSERT_TRUE(plan) << plan.error().detail;
-    EXPECT_EQ(plan->lasts, Duration(60s));
+    EXPECT_EQ(plan->duration, Duration(60s));
     ASSERT_EQ(plan->faults.size(), 2U);
     EXPECT_EQ(plan->faults[0].kind, FaultKind::power_all);
-    EXPECT_EQ(plan->faults[1].lasts, Duration(1500ms));
+    EXPECT_EQ(plan->faults[1].duration, Duration(1500ms));
     EXPECT_EQ(plan->operations.size(), 1U);
 }
 
@@ -304,13 +307,14 @@ TEST(PlanText, NamesLineAndWordOfWhatIsWrong) {
 TEST(PlanText, SaysEachFaultInASentence) {
     EXPECT_EQ(describe(Fault{.at = us(12'300'000),
                              .kind = FaultKind::power,
-                             .lasts = us(400'000),
+                             .duration = us(400'000),
                              .node = NodeId(3)}),
               "at 12.3 s node 3 loses power for 400 ms");
-    EXPECT_EQ(
-        describe(Fault{
-            .at = us(1'000'000), .kind = FaultKind::loss, .lasts = us(2'000'000), .amount = 300}),
-        "at 1 s 30% of messages are lost on all links for 2 s");
+    EXPECT_EQ(describe(Fault{.at = us(1'000'000),
+                             .kind = FaultKind::loss,
+                             .duration = us(2'000'000),
+                             .amount = 300}),
+              "at 1 s 30% of messages are lost on all links for 2 s");
     Fault within{.kind = FaultKind::kill_within, .node = NodeId(2), .amount = 4};
     EXPECT_EQ(describe(within), "at 0 s node 2 is killed, 4 effects into what it does");
     within.amount = 5;

@@ -79,7 +79,7 @@ std::string describe(const Fault& fault) {
     replace(text, "{dies}", loses_power(fault) ? "loses power" : "is killed");
     replace(text, "{amount}", amount_text(row.unit, fault.amount));
     text = "at " + rough_time(fault.at) + " " + text;
-    if (fault.lasts != Duration{}) text += " for " + rough_time(fault.lasts);
+    if (fault.duration != Duration{}) text += " for " + rough_time(fault.duration);
     if (!fault.point.empty()) text += ", upon " + fault.point;
     if (fault.wait != Duration{}) text += ", after " + rough_time(fault.wait);
     if (fault.ambush != 0) text += fmt::format(", in ambush {}", fault.ambush);

@@ -36,20 +36,20 @@ bool is_for_private_ledgers(const Fault& fault) {
 void draw_losses(Plan& plan) {
     Random dice = draw(plan.seed, "private losses");
     if (std::ranges::none_of(plan.faults, is_for_private_ledgers)) return;
-    const auto lasts = static_cast<uint64_t>(plan.lasts.count());
-    const auto moment = [&] { return Duration(static_cast<int64_t>(dice.below(lasts))); };
+    const auto duration = static_cast<uint64_t>(plan.duration.count());
+    const auto moment = [&] { return Duration(static_cast<int64_t>(dice.below(duration))); };
     const auto a_while = [&] { return std::chrono::milliseconds(dice.between(1, 4'000)); };
     if (dice.chance(1, 4)) {
         const Duration at = moment();
         for (uint64_t id = 1; id <= plan.nodes + plan.spares; ++id)
             plan.faults.push_back(
-                {.at = at, .kind = FaultKind::wipe, .lasts = a_while(), .node = NodeId(id)});
+                {.at = at, .kind = FaultKind::wipe, .duration = a_while(), .node = NodeId(id)});
     }
     if (dice.chance(1, 3)) {
         const Duration at = moment();
         plan.faults.push_back({.at = at,
                                .kind = FaultKind::restore,
-                               .lasts = a_while(),
+                               .duration = a_while(),
                                .node = NodeId(dice.below(plan.nodes + 1)),
                                .amount = 1 + dice.below(1 + static_cast<uint64_t>(at / 1ms))});
     }
@@ -66,10 +66,10 @@ Plan drawn_private(const Plan& host, uint64_t number, uint64_t load_per_second) 
                            .profile = is_known ? host.profile : "none",
                            .nodes = dice.between(2, std::clamp(honest, uint64_t{2}, members_max)),
                            .seed = mix(host.seed, number),
-                           .lasts = std::clamp<Duration>(host.lasts, 1s, 24h),
+                           .duration = std::clamp<Duration>(host.duration, 1s, 24h),
                            .load_per_second = load_per_second})
                     .value_or(Plan{.engine = "hosted"});
-    plan.lasts = host.lasts;
+    plan.duration = host.duration;
     plan.ledger = number;
     plan.rules = chain::final_rules.number;
     plan.streams = false;

@@ -25,7 +25,7 @@ struct Recorder {
     };
     struct Done {
         Duration at{};
-        Duration lasts{};
+        Duration duration{};
         Fault fault;
         std::string why_not;  ///< empty if it took effect; else what the atlas or the world said
     };

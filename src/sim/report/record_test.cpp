@@ -13,7 +13,7 @@ Plan recorded_plan(const std::string& engine) {
     PlanOptions options;
     options.engine = engine;
     options.nodes = 4;
-    options.lasts = 2s;
+    options.duration = 2s;
     return draw_plan(options).value();
 }
 

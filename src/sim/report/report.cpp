@@ -215,7 +215,7 @@ bool is_lasting(FaultKind kind) {
 std::string fault_data(const Recorder::Done& done, Duration healed) {
     const Fault& fault = done.fault;
     const bool is_refused = !done.why_not.empty(), is_split = fault.kind == FaultKind::split;
-    const Duration end = done.at + done.lasts;
+    const Duration end = done.at + done.duration;
     return fmt::format(
         "{{at:{},to:{},node:{},kind:{},lasts:{},side:{},refused:{},style:\"{}{}\",text:{}}}",
         done.at.count(), (healed > done.at ? std::min(healed, end) : end).count(), fault.node,
@@ -229,11 +229,11 @@ std::string run_data(const Report& report) {
     // Of a run that died without a message, only the plan is known.
     if (!report.recorder)
         for (const Fault& fault : report.plan.faults)
-            recorder.faults.push_back({.at = fault.at, .lasts = fault.lasts, .fault = fault});
+            recorder.faults.push_back({.at = fault.at, .duration = fault.duration, .fault = fault});
     const Duration simulated = report.outcome.simulated;
     const bool has_end = report.recorder && simulated > Duration{};
     const Duration end =
-        has_end ? simulated : std::max({simulated, report.plan.lasts, Duration(1s)});
+        has_end ? simulated : std::max({simulated, report.plan.duration, Duration(1s)});
     std::string broken = "null";
     if (!report.outcome.violations.empty())
         broken = fmt::format("{{at:{},rule:{}}}", report.outcome.violations.front().at.count(),

@@ -41,7 +41,7 @@ std::string ill_formed(std::string_view page) {
 }
 
 Report sample() {
-    Report report{.plan = {.nodes = 3, .spares = 1, .lasts = 10s},
+    Report report{.plan = {.nodes = 3, .spares = 1, .duration = 10s},
                   .outcome = {.seed = 5, .verdict = Verdict::safety, .simulated = 12s},
                   .recorder = {},
                   .campaign = {},
@@ -52,20 +52,20 @@ Report sample() {
     report.outcome.violations = {
         {.checker = "agreement", .what = "height 7 has <a> & \"b\"", .at = 11s}};
     Recorder recorder;
-    const Fault kill{.at = 2s, .kind = FaultKind::kill, .lasts = 1s, .node = NodeId(1)};
-    const Fault split{.at = 4s, .kind = FaultKind::split, .lasts = 20s, .amount = 0b11};
-    const Fault wipe{.at = 5s, .kind = FaultKind::wipe, .lasts = 1s, .node = NodeId(2)};
-    const Fault pause{.at = 6s, .kind = FaultKind::pause, .lasts = 1s, .node = NodeId(3)};
+    const Fault kill{.at = 2s, .kind = FaultKind::kill, .duration = 1s, .node = NodeId(1)};
+    const Fault split{.at = 4s, .kind = FaultKind::split, .duration = 20s, .amount = 0b11};
+    const Fault wipe{.at = 5s, .kind = FaultKind::wipe, .duration = 1s, .node = NodeId(2)};
+    const Fault pause{.at = 6s, .kind = FaultKind::pause, .duration = 1s, .node = NodeId(3)};
     report.plan.faults = {kill, split, wipe, pause};
     recorder.boots = {{.from = 0s, .to = 2s, .node = NodeId(1), .end = "killed <hard>"},
                       {.from = 3s, .to = 12s, .node = NodeId(1), .end = {}}};
     recorder.roles = {{.at = 1s, .node = NodeId(1), .role = "leader", .view = 41},
                       {.at = 1s, .node = NodeId(2), .role = "follower", .view = 41},
                       {.at = 5s, .node = NodeId(2), .role = "\"new\"", .view = 42}};
-    recorder.faults = {{.at = 2s, .lasts = 1s, .fault = kill, .why_not = {}},
-                       {.at = 4s, .lasts = 20s, .fault = split, .why_not = {}},
-                       {.at = 5s, .lasts = 1s, .fault = wipe, .why_not = "the last <copy>"},
-                       {.at = 6s, .lasts = 1s, .fault = pause, .why_not = {}}};
+    recorder.faults = {{.at = 2s, .duration = 1s, .fault = kill, .why_not = {}},
+                       {.at = 4s, .duration = 20s, .fault = split, .why_not = {}},
+                       {.at = 5s, .duration = 1s, .fault = wipe, .why_not = "the last <copy>"},
+                       {.at = 6s, .duration = 1s, .fault = pause, .why_not = {}}};
     for (uint64_t i = 1; i < 50; ++i)
         recorder.progress.push_back({.at = Duration(100'000) * static_cast<int64_t>(i),
                                      .node = NodeId(1 + i % 2),
@@ -156,7 +156,7 @@ TEST(Report, IsWellFormedWhateverTheRun) {
         Recorder recorder;
         for (const Fault& it : plan->faults)
             recorder.faults.push_back({.at = it.at,
-                                       .lasts = it.lasts,
+                                       .duration = it.duration,
                                        .fault = it,
                                        .why_not = random.chance(1, 5) ? "refused" : ""});
         report.plan = *plan;

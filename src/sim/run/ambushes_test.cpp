@@ -15,7 +15,7 @@ Plan busy(const std::string& text) {
     auto plan = parse_plan(text);
     EXPECT_TRUE(plan) << plan.error().detail;
     if (!plan) return {};
-    for (uint64_t i = 0; Duration(50ms) * i < plan->lasts; ++i)
+    for (uint64_t i = 0; Duration(50ms) * i < plan->duration; ++i)
         plan->operations.push_back({.at = Duration(50ms) * i,
                                     .account = i % plan->accounts,
                                     .node = NodeId(1 + i % plan->nodes)});

@@ -44,7 +44,7 @@ class Accountant final : public Checker {
 
 /// On links that are faster than the check of a quorum's votes, as in one data center.
 double checked_for_a_block(uint64_t nodes, uint64_t calls) {
-    Plan plan{.engine = "bft", .nodes = nodes, .lasts = cost_until + 1s, .streams = false};
+    Plan plan{.engine = "bft", .nodes = nodes, .duration = cost_until + 1s, .streams = false};
     plan.delay_us = 100;
     for (uint64_t i = 0; i < calls; ++i)
         plan.operations.push_back({.at = cost_until * i / calls,

@@ -36,7 +36,7 @@ void Run::handle_next() {
 
 Course Run::course() {
     set_the_stage();
-    play(plan_.lasts, {});
+    play(plan_.duration, {});
     co_await Course::Wait{};
     if (options_.outside != nullptr) {
         play(Duration::max(), [this] { return options_.outside->may_heal(); });

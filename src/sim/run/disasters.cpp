@@ -49,7 +49,7 @@ class Disasters {
     Outcome run();
 
   private:
-    void play(Duration lasts, const std::function<bool()>& until = {});
+    void play(Duration duration, const std::function<bool()>& until = {});
     void every(Duration mean, void (Disasters::*action)());
     void begin_bundle();
     void lie();
@@ -70,7 +70,7 @@ class Disasters {
     const bool are_parts_;
     Disaster disaster_ = Disaster::none;
     size_t victim_;
-    Duration lasts_;
+    Duration duration_;
     Schedule schedule_;
     std::vector<std::unique_ptr<Cluster>> ledgers_;
     std::shared_ptr<LinkedBooks> books_;
@@ -85,7 +85,7 @@ Disasters::Disasters(std::span<const Plan> plans)
       dice_(draw(plans.front().seed, "disasters")),
       are_parts_(dice_.chance(1, 3)),
       victim_(dice_.below(plans.size())),
-      lasts_(std::min(plans.front().lasts, strikes_within)) {
+      duration_(std::min(plans.front().duration, strikes_within)) {
     crypto::remember_verdicts();
     CoveragePoint::forget();
     constexpr std::array among_parts{Disaster::none, Disaster::none, Disaster::backup,
@@ -124,8 +124,8 @@ Disasters::Disasters(std::span<const Plan> plans)
     if (are_parts_) clients_.emplace(all, schedule_, *books_, plans_.front().seed);
 }
 
-void Disasters::play(Duration lasts, const std::function<bool()>& until) {
-    const Duration end = schedule_.now() + lasts;
+void Disasters::play(Duration duration, const std::function<bool()>& until) {
+    const Duration end = schedule_.now() + duration;
     while (!is_broken() && *schedule_.next() < end && !(until && until())) {
         const auto action = schedule_.take();
         trace_ = mix(trace_, static_cast<uint64_t>(schedule_.now().count()));
@@ -255,9 +255,9 @@ Outcome Disasters::run() {
         every(400ms, &Disasters::lie);
     }
     const auto until_backup =
-        static_cast<int64_t>(dice_.between(1, static_cast<uint64_t>(lasts_.count()) / 2));
+        static_cast<int64_t>(dice_.between(1, static_cast<uint64_t>(duration_.count()) / 2));
     const auto until_strike =
-        static_cast<int64_t>(dice_.between(1, static_cast<uint64_t>(lasts_.count()) / 2));
+        static_cast<int64_t>(dice_.between(1, static_cast<uint64_t>(duration_.count()) / 2));
     play(Duration(until_backup));
     ledgers_[victim_]->back_up();
     play(Duration(until_strike));
@@ -265,7 +265,7 @@ Outcome Disasters::run() {
     constexpr Duration timeout = 5s;
     if (dice_.chance(3, 4)) play(timeout, [this] { return books_->money.is_half_paid(victim_); });
     strike();
-    play(lasts_ - Duration(until_backup + until_strike));
+    play(duration_ - Duration(until_backup + until_strike));
 
     is_calm_ = true;
     relayers_->calm_down();

@@ -11,7 +11,7 @@ namespace holdfast::sim {
 namespace {
 
 Outcome disaster(uint64_t seed, uint64_t rules) {
-    auto plans = draw_linked_plans({.seed = seed, .lasts = 10s, .load_per_second = 2}, 3);
+    auto plans = draw_linked_plans({.seed = seed, .duration = 10s, .load_per_second = 2}, 3);
     EXPECT_TRUE(plans);
     for (Plan& plan : *plans) plan.rules = rules;
     return run_disasters(*plans);

@@ -74,7 +74,7 @@ class Drill final : public Stage {
         outcome_.story += fmt::format(format, std::forward<Args>(args)...) + "; ";
     }
     void note(NodeId node, const ledger::Executed& executed);
-    void play(Duration lasts, const std::function<bool()>& until = {});
+    void play(Duration duration, const std::function<bool()>& until = {});
     void send_to(Machine& to);
     void send_something();
     [[nodiscard]] Machine& machine(NodeId id) { return *machines_.at(id); }
@@ -129,8 +129,8 @@ void Drill::note(NodeId /*node*/, const ledger::Executed& executed) {
     for (const auto& one : executed.block.transactions) is_done_ |= one->hash == sent_;
 }
 
-void Drill::play(Duration lasts, const std::function<bool()>& until) {
-    const Duration end = schedule_.now() + lasts;
+void Drill::play(Duration duration, const std::function<bool()>& until) {
+    const Duration end = schedule_.now() + duration;
     while (schedule_.next() && *schedule_.next() < end && !(until && until())) {
         const auto action = schedule_.take();
         if (schedule_.stands_still())

@@ -40,11 +40,12 @@ std::string Run::strike(const Fault& fault) {
     const FaultKind kind = fault.kind;
     if (kind <= FaultKind::bandwidth) {
         network_.begin(fault);
-        later(fault.lasts, [this, fault] { network_.end(fault); });
+        later(fault.duration, [this, fault] { network_.end(fault); });
         return {};
     }
     if (kind == FaultKind::power_all) {
-        for (const auto& [id, machine] : machines_) kill(*machine, Death::power_lost, fault.lasts);
+        for (const auto& [id, machine] : machines_)
+            kill(*machine, Death::power_lost, fault.duration);
         return {};
     }
     if (kind == FaultKind::hash_rate) {
@@ -80,7 +81,7 @@ std::string Run::strike(const Fault& fault) {
     if (kind <= FaultKind::clock_step) return strike_clock(fault, machine);
     if (kind == FaultKind::device_hang) {
         if (!Plan::is_in(plan_.devices, fault.node)) return "its key is in memory";
-        machine.stall(env::Lane::sign, schedule_.now() + fault.lasts);
+        machine.stall(env::Lane::sign, schedule_.now() + fault.duration);
         return {};
     }
     return operate(fault, machine);
@@ -89,13 +90,13 @@ std::string Run::strike(const Fault& fault) {
 std::string Run::strike_clock(const Fault& fault, Machine& machine) {
     if (fault.kind == FaultKind::clock_step) {
         machine.clock().step_wall(static_cast<int64_t>(fault.amount) - 1'000'000'000);
-        if (fault.lasts != Duration{})
-            later(fault.lasts, [&machine] { machine.clock().correct_wall_clock(); });
+        if (fault.duration != Duration{})
+            later(fault.duration, [&machine] { machine.clock().correct_wall_clock(); });
         return {};
     }
     machine.clock().set_rate(static_cast<int64_t>(fault.amount));
     machine.clock_changed();
-    later(fault.lasts, [this, &machine] {
+    later(fault.duration, [this, &machine] {
         machine.clock().set_rate(1000);
         if (plan_.is_pow()) machine.clock().correct_wall_clock();
         machine.clock_changed();
@@ -116,7 +117,8 @@ std::string Run::leap(Duration time) {
 // Current searches keep their speed: each is soon replaced by a new one.
 void Run::change_hash_rate(const Fault& fault, Machine& machine) {
     machine.set_hash_rate(fault.amount);
-    if (fault.lasts != Duration{}) later(fault.lasts, [&machine] { machine.set_hash_rate(1000); });
+    if (fault.duration != Duration{})
+        later(fault.duration, [&machine] { machine.set_hash_rate(1000); });
 }
 
 void Run::back_up() {
@@ -135,7 +137,7 @@ std::string Run::restore(const Fault& fault) {
     const auto backups = std::exchange(backups_, {});
     if (backups.empty()) return "there is no backup";
     for (Machine* machine : restored) {
-        kill(*machine, Death::killed, fault.lasts);
+        kill(*machine, Death::killed, fault.duration);
         machine->store_disk().restore(backups.at(machine->id()));
     }
     return {};
@@ -159,11 +161,11 @@ void Run::restart_later(NodeId node, Duration after) {
 std::string Run::strike_process(const Fault& fault, Machine& machine) {
     if (fault.kind == FaultKind::slow) {
         machine.set_slowness(fault.amount);
-        later(fault.lasts, [&machine] { machine.set_slowness(1); });
+        later(fault.duration, [&machine] { machine.set_slowness(1); });
         return {};
     }
     if (fault.kind == FaultKind::stall) {
-        machine.stall(static_cast<env::Lane>(fault.amount), schedule_.now() + fault.lasts);
+        machine.stall(static_cast<env::Lane>(fault.amount), schedule_.now() + fault.duration);
         return {};
     }
     const bool within = ends_within(fault.kind);
@@ -171,11 +173,11 @@ std::string Run::strike_process(const Fault& fault, Machine& machine) {
     const Death death = loses_power(fault) ? Death::power_lost : Death::killed;
     if (fault.kind == FaultKind::pause) {
         machine.pause();
-        later(fault.lasts, [&machine] { machine.resume(); });
+        later(fault.duration, [&machine] { machine.resume(); });
     } else if (within) {
         machine.die_within(fault.amount, death);
     } else {
-        kill(machine, death, fault.lasts);
+        kill(machine, death, fault.duration);
     }
     return {};
 }
@@ -183,7 +185,7 @@ std::string Run::strike_process(const Fault& fault, Machine& machine) {
 std::string Run::strike_disk(const Fault& fault, Machine& machine) {
     if (fault.kind == FaultKind::disk_slow) {
         machine.set_sync_latency(std::chrono::milliseconds(fault.amount));
-        later(fault.lasts, [&machine] { machine.set_sync_latency({}); });
+        later(fault.duration, [&machine] { machine.set_sync_latency({}); });
         return {};
     }
     if (fault.kind == FaultKind::disk_error) {
@@ -192,13 +194,13 @@ std::string Run::strike_disk(const Fault& fault, Machine& machine) {
     }
     if (fault.kind == FaultKind::disk_full) {
         machine.journal_disk().set_full(true);
-        later(fault.lasts,
+        later(fault.duration,
               [this, node = fault.node] { machines_.at(node)->journal_disk().set_full(false); });
         return {};
     }
     if (plan_.lies(fault.node)) return "it lies, which is worse";
     if (plan_.is_hosted()) {  // all of it is on another ledger
-        kill(machine, Death::killed, fault.lasts);
+        kill(machine, Death::killed, fault.duration);
         if (!machine.up()) machine.lose_journal(true);
         return {};
     }
@@ -216,7 +218,7 @@ std::string Run::strike_disk(const Fault& fault, Machine& machine) {
         if (!harmed) return "nothing is there to be harmed";
         machine.note_harm();
     } else {
-        kill(machine, Death::killed, fault.lasts);
+        kill(machine, Death::killed, fault.duration);
         machine.lose_journal(fault.kind == FaultKind::wipe);
     }
     atlas_->damaged(fault.node);

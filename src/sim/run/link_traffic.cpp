@@ -100,7 +100,7 @@ void LinkTraffic::send(size_t at, uint64_t caller, Bytes call, Duration after) {
 }
 
 void LinkTraffic::begin_bundles(size_t at) {
-    if (now_ >= runs_[at]->plan().lasts) return;
+    if (now_ >= runs_[at]->plan().duration) return;
     begin(at);
     later(at, microseconds(1 + exponential(random_, begins_every_us)),
           [this, at] { begin_bundles(at); });

@@ -12,7 +12,7 @@ namespace {
 
 Outcome linked(std::string_view profile, uint64_t seed, BundleEnds* ends = nullptr) {
     const auto plans = draw_linked_plans(
-        {.profile = std::string(profile), .seed = seed, .lasts = 10s, .load_per_second = 2}, 3);
+        {.profile = std::string(profile), .seed = seed, .duration = 10s, .load_per_second = 2}, 3);
     EXPECT_TRUE(plans);
     return run_linked(*plans, {}, ends);
 }

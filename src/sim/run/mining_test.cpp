@@ -51,8 +51,9 @@ class Diary final : public Checker {
     Seen& seen_;
 };
 
-Plan peaceful(uint64_t nodes, uint64_t lasts_blocks) {
-    Plan plan{.engine = "pow", .nodes = nodes, .lasts = blocks(lasts_blocks), .streams = false};
+Plan peaceful(uint64_t nodes, uint64_t duration_blocks) {
+    Plan plan{
+        .engine = "pow", .nodes = nodes, .duration = blocks(duration_blocks), .streams = false};
     plan.interval_us = interval_us;
     plan.half_life_us = 60 * interval_us;
     plan.final_depth = 30;
@@ -114,11 +115,11 @@ TEST(Mining, PartitionsOfMinutesEndOnOneChain) {
         for (uint64_t at = 20; at < 200; at += 60) {
             plan.faults.push_back({.at = blocks(at),
                                    .kind = FaultKind::split,
-                                   .lasts = 4min,
+                                   .duration = 4min,
                                    .amount = (uint64_t{1} << nodes / 4) - 1});
             plan.faults.push_back({.at = blocks(at + 5),
                                    .kind = FaultKind::kill,
-                                   .lasts = 1min,
+                                   .duration = 1min,
                                    .node = NodeId(nodes)});
         }
         const Seen seen = lived(plan);

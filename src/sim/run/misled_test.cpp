@@ -13,7 +13,7 @@ TEST(Misled, NothingButTurnsRestsOnWhoIsTakenForSilent) {
         auto plan = draw_plan({.engine = "bft",
                                .nodes = 4 + seed % 4,
                                .seed = seed,
-                               .lasts = 20s,
+                               .duration = 20s,
                                .byzantine = std::nullopt,
                                .policy = {},
                                .weight_max = std::nullopt});

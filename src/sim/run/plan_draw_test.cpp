@@ -62,7 +62,7 @@ class Obituary final : public Checker {
 };
 
 TEST(Ambush, BefallsWhoeverPassesTheMarkOnce) {
-    Plan plan{.lasts = 10s, .segment_bytes = 2000};
+    Plan plan{.duration = 10s, .segment_bytes = 2000};
     for (uint64_t i = 0; i < 200; ++i)
         plan.operations.push_back({.at = Duration(50ms) * i, .node = NodeId(1 + i % 3)});
     const auto deaths_with = [&plan](std::vector<Fault> faults) {
@@ -95,9 +95,9 @@ TEST(PlanDraw, ReachesWhatIsRare) {
         quiet += plan.operations.size() < 300 ? 1U : 0U;
         for (const Fault& first : plan.faults) {
             long_ones +=
-                first.kind <= FaultKind::bandwidth && first.lasts > Duration(20s) ? 1U : 0U;
+                first.kind <= FaultKind::bandwidth && first.duration > Duration(20s) ? 1U : 0U;
             if (first.kind != FaultKind::kill && first.kind != FaultKind::power) continue;
-            const Duration back = first.at + first.lasts;
+            const Duration back = first.at + first.duration;
             again += std::ranges::any_of(plan.faults, [&](const Fault& it) {
                 return it.kind == FaultKind::kill_within && it.node == first.node &&
                        it.at > first.at && it.at < back;
@@ -124,7 +124,7 @@ TEST(PlanDraw, TroubleFindsTheLeaderAndTheBusy) {
         const auto at_leaders = std::ranges::count(plan.faults, current_leader, &Fault::node);
         leaders += at_leaders * 2 > std::ssize(plan.faults) ? 1U : 0U;
         const Fault last = plan.faults.empty() ? Fault{} : plan.faults.back();
-        dark += last.kind == FaultKind::power_all && last.at > plan.lasts - 1ms ? 1U : 0U;
+        dark += last.kind == FaultKind::power_all && last.at > plan.duration - 1ms ? 1U : 0U;
         for (const Fault& fault : plan.faults) {
             const auto is_near = [&](Duration at) {
                 return at > fault.at - 60ms && at < fault.at + 60ms;
@@ -177,14 +177,14 @@ TEST(PlanDraw, EachPolicyHasItsStakesAndItsLiars) {
 TEST(PlanDraw, WhereWorkDecidesTheNetworkIsWholeNowAndThen) {
     uint64_t with_faults = 0, selfish = 0, unequal = 0;
     for (uint64_t seed = 1; seed <= seeds; ++seed) {
-        const auto plan = draw_plan({.engine = "pow", .nodes = 5, .seed = seed, .lasts = 10min});
+        const auto plan = draw_plan({.engine = "pow", .nodes = 5, .seed = seed, .duration = 10min});
         ASSERT_TRUE(plan);
         EXPECT_TRUE(chain::validate_genesis(make_genesis(*plan))) << seed;
         EXPECT_EQ(parse_plan(to_text(*plan)).value(), *plan) << seed;
         const Duration round = time_to_final(*plan) / 2;
         for (const Fault& it : plan->faults) {
             if (it.kind > FaultKind::bandwidth) continue;
-            EXPECT_LE((it.at % round + it.lasts) * 3, round * 2) << seed;
+            EXPECT_LE((it.at % round + it.duration) * 3, round * 2) << seed;
             ++with_faults;
         }
         selfish += plan->selfish_percent != 0 ? 1U : 0U;
@@ -214,8 +214,8 @@ TEST(PlanDraw, SomeRunsHaveAWeakMachine) {
 
 TEST(World, ANodeCanDieWhileItRecovers) {
     Plan plan;
-    plan.lasts = 6s;
-    plan.faults = {{.at = 1s, .kind = FaultKind::kill, .lasts = 1s, .node = NodeId(2)},
+    plan.duration = 6s;
+    plan.faults = {{.at = 1s, .kind = FaultKind::kill, .duration = 1s, .node = NodeId(2)},
                    {.at = 1500ms, .kind = FaultKind::kill_within, .node = NodeId(2), .amount = 2}};
     Recorder recorder;
     const Outcome outcome = run_plan(plan, {.recorder = &recorder});
@@ -233,8 +233,8 @@ TEST(World, ANodeCanDieWhileItRecovers) {
 
 TEST(World, AFaultFindsWhoeverLeads) {
     Plan plan;
-    plan.lasts = 9s;
-    plan.faults = {{.at = 3s, .kind = FaultKind::kill, .lasts = 20s, .node = current_leader},
+    plan.duration = 9s;
+    plan.faults = {{.at = 3s, .kind = FaultKind::kill, .duration = 20s, .node = current_leader},
                    {.at = 6s, .kind = FaultKind::cut, .node = NodeId(1), .peer = current_leader}};
     for (const std::string_view engine : {"raft", "paxos"}) {
         plan.engine = engine;
@@ -251,8 +251,8 @@ TEST(World, AFaultFindsWhoeverLeads) {
 
 TEST(World, AHealedNodeLivesOn) {
     Plan plan;
-    plan.lasts = 2s;
-    plan.faults = {{.at = 1s, .kind = FaultKind::kill, .lasts = 9s, .node = NodeId(2)},
+    plan.duration = 2s;
+    plan.faults = {{.at = 1s, .kind = FaultKind::kill, .duration = 9s, .node = NodeId(2)},
                    {.at = 1500ms, .kind = FaultKind::kill_within, .node = NodeId(2), .amount = 2}};
     Recorder recorder;
     EXPECT_EQ(run_plan(plan, {.recorder = &recorder}).verdict, Verdict::held);
@@ -272,7 +272,7 @@ TEST(World, AReplayBringsTheLastMessagesAgain) {
     const auto play = [&] {
         while (const auto action = schedule.take()) action();
     };
-    const Fault replay{.kind = FaultKind::replay, .lasts = 1s, .node = NodeId(2), .amount = 2};
+    const Fault replay{.kind = FaultKind::replay, .duration = 1s, .node = NodeId(2), .amount = 2};
     EXPECT_FALSE(network.replay(replay)) << "nothing was ever said";
     for (int i = 0; i < 3; ++i) network.send(NodeId(1), NodeId(2), make_buffer({1}));
     play();

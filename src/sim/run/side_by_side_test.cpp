@@ -13,7 +13,7 @@ class TimeSeen final : public Checker {
 
     void on_effects(NodeId /*node*/, const consensus::Engine& /*engine*/,
                     std::span<const consensus::Effect> /*effects*/) override {
-        if (stage_.now() < stage_.plan().lasts) seen_.push_back(stage_.now());
+        if (stage_.now() < stage_.plan().duration) seen_.push_back(stage_.now());
     }
 
   private:
@@ -24,7 +24,8 @@ class TimeSeen final : public Checker {
 TEST(SideBySide, EachLedgerGoesAsIfItWereAloneAndAllAtOneTime) {
     std::vector<Plan> plans;
     for (const std::string engine : {"raft", "bft", "paxos"})
-        plans.push_back(draw_plan({.engine = engine, .nodes = 4, .seed = 7, .lasts = 5s}).value());
+        plans.push_back(
+            draw_plan({.engine = engine, .nodes = 4, .seed = 7, .duration = 5s}).value());
     std::vector<Duration> seen;
     const auto together = run_plans(plans, {.onlooker = [&](const Stage& stage) {
                                         return std::make_unique<TimeSeen>(stage, seen);

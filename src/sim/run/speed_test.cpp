@@ -12,7 +12,7 @@ namespace holdfast::sim {
 namespace {
 
 constexpr uint64_t second_us = 1'000'000;
-constexpr Duration run_lasts = 16s, settled_at = 6s;
+constexpr Duration run_duration = 16s, settled_at = 6s;
 
 Duration us(uint64_t count) {
     return Duration(static_cast<int64_t>(count));
@@ -69,12 +69,12 @@ class Stopwatch final : public Checker {
 
 /// A constant delay on every link, disks that take no time, and steady load on the first nodes.
 Plan steady(uint64_t nodes, uint64_t delay_us, uint64_t calls_per_second, uint64_t asked) {
-    Plan plan{.engine = "bft", .nodes = nodes, .lasts = run_lasts, .streams = false};
+    Plan plan{.engine = "bft", .nodes = nodes, .duration = run_duration, .streams = false};
     plan.delay_us = delay_us;
     plan.jitter_percent = 0;
     plan.sync_us = 0;
     plan.delta_us = 4 * delay_us;
-    const uint64_t calls = static_cast<uint64_t>(run_lasts / 1s) * calls_per_second;
+    const uint64_t calls = static_cast<uint64_t>(run_duration / 1s) * calls_per_second;
     for (uint64_t i = 0; i < calls; ++i)
         plan.operations.push_back({.at = us(i * second_us / calls_per_second),
                                    .kind = OperationKind::transfer,
@@ -84,7 +84,7 @@ Plan steady(uint64_t nodes, uint64_t delay_us, uint64_t calls_per_second, uint64
 }
 
 Figures measured(const Plan& plan) {
-    Figures figures{.from = settled_at, .to = run_lasts};
+    Figures figures{.from = settled_at, .to = run_duration};
     const Outcome outcome = run_plan(plan, {.onlooker = [&](const Stage& stage) {
                                          return std::make_unique<Stopwatch>(stage, figures);
                                      }});
@@ -118,7 +118,7 @@ TEST(Speed, WhoIsDeadCostsTheOthersNextToNothing) {
         const Plan all = steady(nodes, delay_us, calls_per_second, nodes - 1);
         Plan fewer = all;
         fewer.faults.push_back(
-            {.at = 1s, .kind = FaultKind::kill, .lasts = all.lasts, .node = NodeId(nodes)});
+            {.at = 1s, .kind = FaultKind::kill, .duration = all.duration, .node = NodeId(nodes)});
         const Figures before = measured(all), after = measured(fewer);
         EXPECT_GE(10 * after.blocks, 9 * before.blocks) << nodes;
         EXPECT_GE(10 * after.latencies.size(), 9 * before.latencies.size()) << nodes;
@@ -134,7 +134,7 @@ TEST(Speed, ThreeSilentOfTenCostAQuarterAtMost) {
     Plan fewer = all;
     for (const uint64_t dead : {uint64_t{8}, uint64_t{9}, uint64_t{10}})
         fewer.faults.push_back(
-            {.at = 1s, .kind = FaultKind::kill, .lasts = all.lasts, .node = NodeId(dead)});
+            {.at = 1s, .kind = FaultKind::kill, .duration = all.duration, .node = NodeId(dead)});
     const Figures before = measured(all), after = measured(fewer);
     const auto median = [](const Figures& it) { return it.latencies[it.latencies.size() / 2]; };
     ASSERT_GT(before.latencies.size(), 5 * calls_per_second);

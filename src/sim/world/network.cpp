@@ -146,7 +146,7 @@ bool Network::replay(const Fault& fault) {
             const Buffer& message = recent[recent.size() - count + i];
             Random dice = random(from, to);
             for (uint64_t n = 0; n < 1 + replayed_about / amount; ++n) {
-                const uint64_t us = dice.below(1 + static_cast<uint64_t>(fault.lasts.count()));
+                const uint64_t us = dice.below(1 + static_cast<uint64_t>(fault.duration.count()));
                 at(schedule_.now() + Duration(static_cast<int64_t>(us)), to,
                    [this, from, to, message] { hand_over(from, to, message); });
             }

@@ -248,8 +248,10 @@ void Watch::fault(const Fault& fault, std::string why_not) {
     if (why_not.empty()) ++faults[std::string(sim::to_string(fault.kind))];
     if (recorder_ == nullptr) return;
     line(NodeId{}, describe(fault) + (why_not.empty() ? "" : " - not done: " + why_not));
-    recorder_->faults.push_back(
-        {.at = stage_.now(), .lasts = fault.lasts, .fault = fault, .why_not = std::move(why_not)});
+    recorder_->faults.push_back({.at = stage_.now(),
+                                 .duration = fault.duration,
+                                 .fault = fault,
+                                 .why_not = std::move(why_not)});
 }
 
 void Watch::line(NodeId node, std::string text) {
