@@ -54,7 +54,7 @@ Answer reset(const Request& request) {
     if (field == nullptr && wish != nullptr && wish->is_object() &&
         (wish->get_object().contains("jsonRpcUrl") || wish->get_object().contains("blockNumber")))
         field = wish;
-    fork::Forking* forking = request.desk.forking;
+    fork::Forking* forking = request.context.forking;
     fork::RemotePtr remote;
     if (field != nullptr && field->is_object()) {
         fork::Options options = forking != nullptr ? forking->options : fork::Options{};
@@ -62,44 +62,45 @@ Answer reset(const Request& request) {
             return api::bad_param(0, problem);
         if (!options.http.url.empty()) {
             if (forking == nullptr) return api::bad_param(0, "forking is not supported here");
-            auto connected = fork::connect(options, request.desk.network.genesis());
+            auto connected = fork::connect(options, request.context.network.genesis());
             if (!connected) return api::rpc_fail(connected.error());
             remote = std::move(*connected);
             forking->options = std::move(options);
         }
     }
-    crypto::random_bytes(request.desk.instance.bytes);
+    crypto::random_bytes(request.context.instance.bytes);
     if (remote == nullptr && (forking == nullptr || forking->store.remote() == nullptr)) {
-        request.desk.network.with_chain([](Chain& chain) { chain.reset(); });
+        request.context.network.with_chain([](Chain& chain) { chain.reset(); });
         return request.done();
     }
-    request.desk.network.restart([&] {
-        const Status created = fork::create(forking->store, request.desk.network.genesis(), remote);
+    request.context.network.restart([&] {
+        const Status created =
+            fork::create(forking->store, request.context.network.genesis(), remote);
         CHECK(created.has_value(), "the same genesis was valid before");
     });
     return request.done();
 }
 
-void write_forked_network(api::JsonOut& out, const Desk& desk) {
-    if (desk.forking == nullptr || desk.forking->store.remote() == nullptr) return;
-    const ledger::ForkPoint& point = desk.forking->store.remote()->point();
+void write_forked_network(api::JsonOut& out, const DevContext& context) {
+    if (context.forking == nullptr || context.forking->store.remote() == nullptr) return;
+    const ledger::ForkPoint& point = context.forking->store.remote()->point();
     out.key("forkedNetwork").object().key("chainId").number(point.chain_id);
     out.key("forkBlockNumber").number(point.header.number.value);
     out.key("forkBlockHash").data(point.hash).end_object();
 }
 
 // The URL without its secret part: clients need no more.
-void write_fork_config(api::JsonOut& out, const Desk& desk) {
+void write_fork_config(api::JsonOut& out, const DevContext& context) {
     out.key("forkConfig").object();
-    if (desk.forking == nullptr || desk.forking->store.remote() == nullptr) {
+    if (context.forking == nullptr || context.forking->store.remote() == nullptr) {
         for (const auto* name : {"forkUrl", "forkBlockNumber", "forkRetryBackoff"})
             out.key(name).null();
     } else {
-        const fork::RemoteState& remote = *desk.forking->store.remote();
+        const fork::RemoteState& remote = *context.forking->store.remote();
         out.key("forkUrl").text(remote.node_name());
         out.key("forkBlockNumber").number(remote.point().header.number.value);
         out.key("forkRetryBackoff")
-            .number(static_cast<uint64_t>(desk.forking->options.retry.backoff / 1ms));
+            .number(static_cast<uint64_t>(context.forking->options.retry.backoff / 1ms));
     }
     out.end_object();
 }

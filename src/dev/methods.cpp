@@ -20,28 +20,28 @@ namespace rpc_code = api::rpc_code;
 Answer accounts(const Request& request) {
     api::JsonOut out;
     out.array();
-    for (const Address& address : request.desk.wallet.addresses()) out.data(address);
+    for (const Address& address : request.context.wallet.addresses()) out.data(address);
     return out.end_array().take();
 }
 
 Answer impersonate(const Request& request) {
     const auto address = request.params.address(0);
     if (!address) return std::unexpected(address.error());
-    request.desk.wallet.impersonate(*address);
+    request.context.wallet.impersonate(*address);
     return request.done();
 }
 
 Answer stop_impersonating(const Request& request) {
     const auto address = request.params.address(0);
     if (!address) return std::unexpected(address.error());
-    const bool did = request.desk.wallet.stop_impersonating(*address);
+    const bool did = request.context.wallet.stop_impersonating(*address);
     return did || request.is_anvil_call ? request.done() : "false";
 }
 
 Answer set_impersonate_all(const Request& request) {
     const auto on = request.params.boolean(0, true);
     if (!on) return std::unexpected(on.error());
-    request.desk.wallet.impersonates_all = *on;
+    request.context.wallet.impersonates_all = *on;
     return request.done();
 }
 
@@ -54,12 +54,12 @@ Error dropped() {
 Answer drop_transaction(const Request& request) {
     const auto hash = request.params.hash(0);
     if (!hash) return std::unexpected(hash.error());
-    if (request.desk.network.reader().place_of(*hash))
+    if (request.context.network.reader().place_of(*hash))
         return api::rpc_fail(rpc_code::invalid_params,
                              fmt::format("Transaction {} cannot be dropped because it's already "
                                          "mined",
                                          to_hex0x(hash->view())));
-    const bool was_there = request.desk.network.with_chain([&](Chain& chain) {
+    const bool was_there = request.context.network.with_chain([&](Chain& chain) {
         const bool found = chain.pool().find(*hash) != nullptr;
         if (found) chain.pool().drop(*hash, dropped());
         return found;
@@ -71,7 +71,7 @@ Answer drop_transaction(const Request& request) {
 /// Drops what `wanted` returns from the pool.
 Answer drop_all(const Request& request,
                 const std::function<std::vector<ledger::TransactionPtr>(Chain& chain)>& wanted) {
-    request.desk.network.with_chain([&](Chain& chain) {
+    request.context.network.with_chain([&](Chain& chain) {
         for (const ledger::TransactionPtr& transaction : wanted(chain))
             chain.pool().drop(transaction->hash, dropped());
     });
@@ -100,25 +100,25 @@ Answer version(const Request& request) {
 }
 
 Answer coinbase(const Request& request) {
-    return request.desk.network.with_chain(
+    return request.context.network.with_chain(
         [](Chain& chain) { return api::json_data(chain.settings().coinbase.view()); });
 }
 
 Answer metadata(const Request& request) {
-    return request.desk.network.with_chain([&](Chain& chain) {
+    return request.context.network.with_chain([&](Chain& chain) {
         api::JsonOut out;
         out.object().key("clientVersion").text(client_version(request));
         out.key("chainId").number(chain.genesis().chain_id);
-        out.key("instanceId").data(request.desk.instance);
+        out.key("instanceId").data(request.context.instance);
         out.key("latestBlockNumber").number(chain.head().header.number.value);
         out.key("latestBlockHash").data(chain.head().hash);
-        write_forked_network(out, request.desk);
+        write_forked_network(out, request.context);
         return out.end_object().take();
     });
 }
 
 Answer node_info(const Request& request) {
-    return request.desk.network.with_chain([&](Chain& chain) {
+    return request.context.network.with_chain([&](Chain& chain) {
         const ledger::BlockOverride next = chain.next_block();
         api::JsonOut out;
         out.object().key("currentBlockNumber").quantity(chain.head().header.number);
@@ -131,7 +131,7 @@ Answer node_info(const Request& request) {
         out.key("gasPrice")
             .quantity(next.base_fee.value_or(U256{}) + api::suggested_tip(chain.genesis()))
             .end_object();
-        write_fork_config(out, request.desk);
+        write_fork_config(out, request.context);
         return out.end_object().take();
     });
 }
@@ -139,7 +139,7 @@ Answer node_info(const Request& request) {
 Answer set_logging(const Request& request) {
     const auto on = request.params.boolean(0, true);
     if (!on) return std::unexpected(on.error());
-    request.desk.network.report().is_on = *on;
+    request.context.network.report().is_on = *on;
     return request.done();
 }
 
@@ -150,7 +150,7 @@ Answer add_compilation(const Request& request) {
     const json::value *const input = request.params.at(1), *const output = request.params.at(2);
     if (input == nullptr) return api::bad_param(1, "expected the compiler's input");
     if (output == nullptr) return api::bad_param(2, "expected the compiler's output");
-    return request.answer(request.desk.network.report().compilations.add(*input, *output));
+    return request.answer(request.context.network.report().compilations.add(*input, *output));
 }
 
 // --------------------------------------------------------------------------------------- table
@@ -254,10 +254,10 @@ constexpr auto refused = std::to_array<Refused>({
 
 }  // namespace
 
-api::OwnMethods methods_of(Desk& desk) {
+api::OwnMethods methods_of(DevContext& context) {
     api::OwnMethods methods;
     methods.json_depth_max = json_depth_max;
-    add_reads(methods, desk);
+    add_reads(methods, context);
     for (const Refused& method : refused)
         methods.by_name[method.name] = {
             .name = method.name,
@@ -268,17 +268,17 @@ api::OwnMethods methods_of(Desk& desk) {
     const auto add = [&](std::string_view name, const Row& row, bool is_anvil_call) {
         methods.by_name[name] = {.name = name,
                                  .params_max = row.params_max,
-                                 .run = [&desk, is_anvil_call, run = row.run](
+                                 .run = [&context, is_anvil_call, run = row.run](
                                             api::Service& service, const api::Call& call) {
-                                     return run({desk, service, call.params(), is_anvil_call});
+                                     return run({context, service, call.params(), is_anvil_call});
                                  }};
     };
     for (const Row& row : table) {
         add(row.name, row, row.name.starts_with("anvil_"));
         if (!row.anvil_name.empty()) add(row.anvil_name, row, true);
     }
-    if (desk.forking != nullptr) fork::add_earlier_blocks(methods, desk.forking->store);
-    report_all(methods, desk);
+    if (context.forking != nullptr) fork::add_earlier_blocks(methods, context.forking->store);
+    report_all(methods, context);
     return methods;
 }
 

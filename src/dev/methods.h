@@ -7,7 +7,7 @@
 
 namespace holdfast::dev {
 
-/// `desk` must outlive them.
-api::OwnMethods methods_of(Desk& desk);
+/// `context` must outlive them.
+api::OwnMethods methods_of(DevContext& context);
 
 }  // namespace holdfast::dev

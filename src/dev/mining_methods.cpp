@@ -19,7 +19,7 @@ template <auto read, class Set>
 Answer set(const Request& request, Set into) {
     const auto value = (request.params.*read)(0);
     if (!value) return std::unexpected(value.error());
-    request.desk.network.with_chain([&](Chain& chain) { into(chain, *value); });
+    request.context.network.with_chain([&](Chain& chain) { into(chain, *value); });
     return request.done();
 }
 
@@ -27,7 +27,8 @@ std::expected<Status, api::RpcError> mine_blocks(const Request& request,
                                                  const Chain::Several& several) {
     if (several.count > blocks_at_once_max)
         return api::bad_param(0, fmt::format("more than {} blocks", blocks_at_once_max));
-    return request.desk.network.with_chain([&](Chain& chain) { return chain.mine_many(several); });
+    return request.context.network.with_chain(
+        [&](Chain& chain) { return chain.mine_many(several); });
 }
 
 /// What evm_mine was asked for: a time, or an object that can also ask for several, as with
@@ -58,7 +59,7 @@ std::expected<Wanted, api::RpcError> read_wanted(const api::Params& params) {
 }
 
 std::expected<void, api::RpcError> mine_wanted(const Request& request, const Wanted& wanted) {
-    const Status ok = request.desk.network.with_chain([&](Chain& chain) -> Status {
+    const Status ok = request.context.network.with_chain([&](Chain& chain) -> Status {
         const auto& timestamp = wanted.timestamp;
         // The newest block's own time means "as soon as possible", as with Hardhat.
         if (timestamp.value_or(0) == 0 || *timestamp == chain.head().header.timestamp) return {};
@@ -102,7 +103,7 @@ Answer mine_detailed(const Request& request) {
         return api::bad_param(0, fmt::format("more than {} blocks", blocks_shown_max));
     const auto mined = mine_wanted(request, *wanted);
     if (!mined) return std::unexpected(mined.error());
-    const ledger::Reader reader = request.desk.network.reader();
+    const ledger::Reader reader = request.context.network.reader();
     api::JsonOut out;
     out.array();
     for (Height height = Height(reader.head().value - wanted->count + 1); height <= reader.head();
@@ -114,15 +115,15 @@ Answer mine_detailed(const Request& request) {
 }
 
 Answer get_automine(const Request& request) {
-    return request.desk.network.mines_at_once ? "true" : "false";
+    return request.context.network.mines_at_once ? "true" : "false";
 }
 
 // Anvil has one way to make blocks at a time: each of its two setters ends the other way.
 Answer set_automine(const Request& request) {
     const auto on = request.params.boolean(0, true);
     if (!on) return std::unexpected(on.error());
-    request.desk.network.mines_at_once = *on;
-    if (request.is_anvil_call && *on) request.desk.network.mine_each(Duration{});
+    request.context.network.mines_at_once = *on;
+    if (request.is_anvil_call && *on) request.context.network.mine_each(Duration{});
     return request.done();
 }
 
@@ -132,15 +133,15 @@ Answer set_interval_mining(const Request& request) {
     const auto interval = request.params.quantity(0);
     if (!interval) return std::unexpected(interval.error());
     const bool is_seconds = request.is_anvil_call || *interval < seconds_below;
-    if (request.is_anvil_call) request.desk.network.mines_at_once = false;
-    request.desk.network.mine_each(std::chrono::milliseconds(
+    if (request.is_anvil_call) request.context.network.mines_at_once = false;
+    request.context.network.mine_each(std::chrono::milliseconds(
         std::min<uint64_t>(*interval, UINT32_MAX) * (is_seconds ? 1000 : 1)));
     return request.done();
 }
 
 /// In seconds; null: no block comes by the clock.
 Answer get_interval_mining(const Request& request) {
-    const Duration interval = request.desk.network.interval();
+    const Duration interval = request.context.network.interval();
     if (interval == Duration{}) return "null";
     return std::to_string(std::chrono::ceil<std::chrono::seconds>(interval).count());
 }
@@ -170,7 +171,7 @@ Answer set_prev_randao(const Request& request) {
 Answer increase_time(const Request& request) {
     const auto seconds = request.params.quantity(0);
     if (!seconds) return std::unexpected(seconds.error());
-    const auto ahead = request.desk.network.with_chain(
+    const auto ahead = request.context.network.with_chain(
         [&](Chain& chain) { return chain.increase_time(*seconds); });
     if (!ahead) return api::rpc_fail(ahead.error());
     return request.is_anvil_call ? std::to_string(*ahead) : api::json_text(std::to_string(*ahead));
@@ -183,7 +184,7 @@ Answer set_time(const Request& request) {
     constexpr uint64_t milliseconds_above = 1'000'000'000'000;  // as anvil reads Ganache's unit
     const uint64_t seconds = *timestamp > milliseconds_above ? *timestamp / 1000 : *timestamp;
     const auto moved =
-        request.desk.network.with_chain([&](Chain& chain) { return chain.set_time(seconds); });
+        request.context.network.with_chain([&](Chain& chain) { return chain.set_time(seconds); });
     if (!moved) return api::rpc_fail(moved.error());
     return std::to_string(std::max<int64_t>(*moved, 0));
 }
@@ -191,7 +192,7 @@ Answer set_time(const Request& request) {
 Answer set_next_timestamp(const Request& request) {
     const auto timestamp = request.params.quantity(0);
     if (!timestamp) return std::unexpected(timestamp.error());
-    const Status set = request.desk.network.with_chain(
+    const Status set = request.context.network.with_chain(
         [&](Chain& chain) { return chain.set_next_timestamp(*timestamp); });
     if (!set || request.is_anvil_call) return request.answer(set);
     return api::json_text(std::to_string(*timestamp));
@@ -200,12 +201,12 @@ Answer set_next_timestamp(const Request& request) {
 Answer set_timestamp_interval(const Request& request) {
     const auto seconds = request.params.quantity(0);
     if (!seconds) return std::unexpected(seconds.error());
-    return request.answer(request.desk.network.with_chain(
+    return request.answer(request.context.network.with_chain(
         [&](Chain& chain) { return chain.set_interval(*seconds); }));
 }
 
 Answer remove_timestamp_interval(const Request& request) {
-    return request.desk.network.with_chain([](Chain& chain) {
+    return request.context.network.with_chain([](Chain& chain) {
         const bool had = chain.settings().interval_s.has_value();
         chain.remove_interval();
         return had ? "true" : "false";
@@ -213,7 +214,7 @@ Answer remove_timestamp_interval(const Request& request) {
 }
 
 Answer genesis_time(const Request& request) {
-    return std::to_string(request.desk.network.genesis().timestamp);
+    return std::to_string(request.context.network.genesis().timestamp);
 }
 
 }  // namespace holdfast::dev

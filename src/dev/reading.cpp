@@ -135,7 +135,7 @@ Answer checked(Answer answer) {
 
 // Test suites expect many failures, so only the test that fails asks for its lines.
 Answer failing_lines(const Request& request) {
-    Network& network = request.desk.network;
+    Network& network = request.context.network;
     const auto asked = request.params.call(0, network.genesis().chain_id);
     if (!asked) return std::unexpected(asked.error());
     const ledger::Reader reader = network.reader();
@@ -149,8 +149,8 @@ Answer failing_lines(const Request& request) {
     return out.end_array().take();
 }
 
-void add_reads(api::OwnMethods& methods, Desk& desk) {
-    Network& network = desk.network;
+void add_reads(api::OwnMethods& methods, DevContext& context) {
+    Network& network = context.network;
     const auto add = [&](std::string_view name, const api::OwnMethod& run) {
         api::Method method = *api::find_method(name);
         method.run = run;
@@ -183,10 +183,10 @@ void add_reads(api::OwnMethods& methods, Desk& desk) {
 }
 
 // The server runs short and long reads alike on the loop's thread here: see is_for_one.
-void report_all(api::OwnMethods& methods, Desk& desk) {
+void report_all(api::OwnMethods& methods, DevContext& context) {
     for (const api::Method& method : api::methods())
         methods.by_name.try_emplace(method.name, method);
-    Network& network = desk.network;
+    Network& network = context.network;
     for (auto& [name, method] : methods.by_name) {
         const auto report = [&network, name] { network.report().request(name); };
         if (const auto* own = std::get_if<api::OwnMethod>(&method.run)) {

@@ -10,7 +10,7 @@
 namespace holdfast::dev {
 
 /// State that the methods share. Used on the loop's thread only.
-struct Desk {
+struct DevContext {
     Network& network;
     Wallet wallet;
     Hash32 instance;                   ///< random; changes with each start and reset
@@ -18,7 +18,7 @@ struct Desk {
 };
 
 struct Request {
-    Desk& desk;
+    DevContext& context;
     api::Service& service;
     const api::Params& params;
     bool is_anvil_call;  ///< called by anvil's name: it answers "done" differently
@@ -82,14 +82,14 @@ Answer sign_typed_data(const Request& request);
 // fork_methods.cpp
 Answer reset(const Request& request);
 /// The members of hardhat_metadata and anvil_nodeInfo about the other network.
-void write_forked_network(api::JsonOut& out, const Desk& desk);
-void write_fork_config(api::JsonOut& out, const Desk& desk);
+void write_forked_network(api::JsonOut& out, const DevContext& context);
+void write_fork_config(api::JsonOut& out, const DevContext& context);
 
 // reading.cpp
 /// Replaces methods of nodes, so that `pending` includes the pool, and calls show what they log.
-void add_reads(api::OwnMethods& methods, Desk& desk);
+void add_reads(api::OwnMethods& methods, DevContext& context);
 /// Lets each method, also those of nodes, name itself in the terminal first.
-void report_all(api::OwnMethods& methods, Desk& desk);
+void report_all(api::OwnMethods& methods, DevContext& context);
 /// The lines of Solidity where a call would fail now, the innermost first. Empty if it would not.
 Answer failing_lines(const Request& request);
 

@@ -38,9 +38,9 @@ std::expected<Filled, RpcError> fill(const Request& request) {
     const chain::TxRules& rules = request.service.tx_rules();
     auto wish = api::read_to_fill(request.params, rules.chain_id);
     if (!wish) return std::unexpected(wish.error());
-    const Address from = wish->from.value_or(request.desk.wallet.first());
+    const Address from = wish->from.value_or(request.context.wallet.first());
     chain::Transaction& transaction = wish->transaction;
-    request.desk.network.with_chain([&](Chain& chain) {
+    request.context.network.with_chain([&](Chain& chain) {
         const ledger::BlockOverride next = chain.next_block();
         transaction.nonce = wish->nonce.value_or(chain.pool().next_nonce(from));
         if (transaction.gas_limit == 0)
@@ -70,9 +70,9 @@ std::optional<RpcError> failure_of(const Request& request, const ledger::Execute
     const auto found = std::ranges::find(transactions, hash, &chain::RecoveredTransaction::hash);
     const auto index = static_cast<size_t>(found - transactions.begin());
     if (found == transactions.end() || executed.receipts[index].success) return std::nullopt;
-    const ledger::Reader reader = request.desk.network.reader();
-    const auto replay =
-        ledger::Replay::begin(reader, request.desk.network.genesis(), executed.block.header.number);
+    const ledger::Reader reader = request.context.network.reader();
+    const auto replay = ledger::Replay::begin(reader, request.context.network.genesis(),
+                                              executed.block.header.number);
     ConsoleTracer tracer;
     if (replay)
         for (size_t i = 0; i <= index; ++i) (*replay)->next(i == index ? &tracer : nullptr);
@@ -90,7 +90,7 @@ Answer send(const Request& request, Wallet& wallet) {
     const auto transaction = make_transaction(request, wallet);
     if (!transaction) return std::unexpected(transaction.error());
     const Hash32& hash = (*transaction)->hash;
-    const auto sent = request.desk.network.send(*transaction, mempool::Admit::any);
+    const auto sent = request.context.network.send(*transaction, mempool::Admit::any);
     if (!sent) return api::rpc_fail(sent.error());
     request.service.hub().on_pending(hash);
     if (*sent != nullptr)
@@ -102,7 +102,7 @@ Answer send(const Request& request, Wallet& wallet) {
 Answer sign(const Request& request, size_t signer_at, const Hash32& digest) {
     const auto signer = request.params.address(signer_at);
     if (!signer) return std::unexpected(signer.error());
-    const auto signature = request.desk.wallet.sign_digest(digest, *signer);
+    const auto signature = request.context.wallet.sign_digest(digest, *signer);
     if (!signature) return api::rpc_fail(signature.error());
     return api::json_data(*signature);
 }
@@ -132,21 +132,21 @@ std::expected<ledger::TransactionPtr, RpcError> make_transaction(const Request& 
 }
 
 Answer send_transaction(const Request& request) {
-    return send(request, request.desk.wallet);
+    return send(request, request.context.wallet);
 }
 
 Answer send_unsigned_transaction(const Request& request) {
-    Wallet wallet_for_all = request.desk.wallet;
+    Wallet wallet_for_all = request.context.wallet;
     wallet_for_all.impersonates_all = true;
     return send(request, wallet_for_all);
 }
 
 // The receipt needs no second request. [EIP-7966]
 Answer send_transaction_sync(const Request& request) {
-    const Answer sent = send(request, request.desk.wallet);
+    const Answer sent = send(request, request.context.wallet);
     if (!sent) return sent;
     const auto hash = fixed_from_hex<Hash32>(std::string_view(*sent).substr(1, sent->size() - 2));
-    const auto placed = request.service.blocks().load_transaction(request.desk.network.reader(),
+    const auto placed = request.service.blocks().load_transaction(request.context.network.reader(),
                                                                   hash.value_or(Hash32{}));
     if (!placed)
         return api::rpc_fail(api::rpc_code::sync_timeout, "it waits for a block: see evm_mine",
@@ -155,7 +155,7 @@ Answer send_transaction_sync(const Request& request) {
 }
 
 Answer sign_transaction(const Request& request) {
-    const auto transaction = make_transaction(request, request.desk.wallet);
+    const auto transaction = make_transaction(request, request.context.wallet);
     if (!transaction) return std::unexpected(transaction.error());
     return api::json_data((*transaction)->raw);
 }

@@ -14,9 +14,9 @@ namespace json = boost::json;
 
 Answer give(const Request& request, const ledger::AccountOverride& account) {
     const Nonce nonce = request.is_anvil_call ? Nonce::any : Nonce::rises;
-    if (account.code) request.desk.network.report().look_at(*account.code);
-    return request.answer(
-        request.desk.network.with_chain([&](Chain& chain) { return chain.give(account, nonce); }));
+    if (account.code) request.context.network.report().look_at(*account.code);
+    return request.answer(request.context.network.with_chain(
+        [&](Chain& chain) { return chain.give(account, nonce); }));
 }
 
 /// An address, and the value behind it.
@@ -32,7 +32,8 @@ auto address_and(const Request& request) {
 }
 
 Answer remove_blocks(const Request& request, uint64_t count) {
-    if (!request.desk.network.with_chain([&](Chain& chain) { return chain.remove_blocks(count); }))
+    if (!request.context.network.with_chain(
+            [&](Chain& chain) { return chain.remove_blocks(count); }))
         return api::bad_param(0, fmt::format("there are fewer than {} blocks", count));
     return request.done();
 }
@@ -42,8 +43,8 @@ std::expected<ledger::TransactionPtr, api::RpcError> read_transaction(const Requ
                                                                       const api::Params& params) {
     const json::value* given = params.at(0);
     if (given == nullptr || !given->is_string())
-        return make_transaction({request.desk, request.service, params, request.is_anvil_call},
-                                request.desk.wallet);
+        return make_transaction({request.context, request.service, params, request.is_anvil_call},
+                                request.context.wallet);
     const auto raw = api::scalar::data(*given);
     if (!raw) return api::bad_param(1, raw.error());
     auto recovered = chain::recover_transaction(*raw, request.service.tx_rules());
@@ -64,8 +65,8 @@ std::expected<void, api::RpcError> add_transactions(const Request& request, cons
         if (*params.quantity(1) != block) continue;
         const auto transaction = read_transaction(request, params);
         if (!transaction) return std::unexpected(transaction.error());
-        const Status added =
-            request.desk.network.with_chain([&](Chain& chain) { return chain.add(*transaction); });
+        const Status added = request.context.network.with_chain(
+            [&](Chain& chain) { return chain.add(*transaction); });
         if (!added) return api::rpc_fail(added.error());
     }
     return {};
@@ -85,7 +86,7 @@ Answer add_balance(const Request& request) {
     const auto given = address_and<&api::Params::amount>(request);
     if (!given) return std::unexpected(given.error());
     const auto& [address, more] = *given;
-    const U256 now = request.desk.network.reader().account_at_head(address).balance;
+    const U256 now = request.context.network.reader().account_at_head(address).balance;
     return give(request,
                 {.address = address, .balance = checked_add(now, more).value_or(U256{} - U256(1))});
 }
@@ -121,7 +122,7 @@ Answer set_storage_at(const Request& request) {
 
 Answer dump_state(const Request& request) {
     return api::json_data(
-        request.desk.network.with_chain([](Chain& chain) { return dump_state(chain); }));
+        request.context.network.with_chain([](Chain& chain) { return dump_state(chain); }));
 }
 
 // The accounts are part of the next block. Block numbers continue, and no nonce gets lower, so that
@@ -131,7 +132,7 @@ Answer load_state(const Request& request) {
     if (!data) return std::unexpected(data.error());
     const auto dump = read_dump(*data);
     if (!dump) return api::bad_param(0, dump.error());
-    const Status done = request.desk.network.with_chain([&](Chain& chain) -> Status {
+    const Status done = request.context.network.with_chain([&](Chain& chain) -> Status {
         const ledger::Reader before = chain.reader();
         for (ledger::AccountOverride account : dump->accounts) {
             const uint64_t nonce = before.account_at_head(account.address).nonce;
@@ -144,7 +145,7 @@ Answer load_state(const Request& request) {
     });
     if (!done) return api::rpc_fail(done.error());
     for (const ledger::AccountOverride& account : dump->accounts)
-        if (account.code) request.desk.network.report().look_at(*account.code);
+        if (account.code) request.context.network.report().look_at(*account.code);
     return "true";
 }
 
@@ -152,13 +153,13 @@ Answer load_state(const Request& request) {
 
 Answer take_snapshot(const Request& request) {
     return api::json_quantity(
-        request.desk.network.with_chain([](Chain& chain) { return chain.take_snapshot(); }));
+        request.context.network.with_chain([](Chain& chain) { return chain.take_snapshot(); }));
 }
 
 Answer restore_snapshot(const Request& request) {
     const auto snapshot = request.params.quantity(0);
     if (!snapshot) return std::unexpected(snapshot.error());
-    return request.desk.network.with_chain(
+    return request.context.network.with_chain(
                [&](Chain& chain) { return chain.restore_snapshot(*snapshot); })
                ? "true"
                : "false";
@@ -185,7 +186,7 @@ Answer reorganize(const Request& request) {
         if (list != nullptr)
             if (auto added = add_transactions(request, list->get_array(), block); !added)
                 return std::unexpected(added.error());
-        request.desk.network.with_chain([](Chain& chain) { chain.mine(); });
+        request.context.network.with_chain([](Chain& chain) { chain.mine(); });
     }
     return request.done();
 }

@@ -41,7 +41,7 @@ Answer set_token(const Request& request, size_t accounts, std::string_view funct
     if (!token) return std::unexpected(token.error());
     const auto value = request.params.amount(accounts + 1);
     if (!value) return std::unexpected(value.error());
-    Network& network = request.desk.network;
+    Network& network = request.context.network;
     const auto slot = slot_behind(network.reader(), network.genesis(),
                                   {.from = {}, .to = *token, .data = data.take()}, *value);
     if (!slot) return api::bad_param(accounts, "this token does not store it in a slot of its own");

@@ -29,32 +29,32 @@ Status Listener::listen(const std::string& endpoint) {
         shared_.logger.info("net", "{} stands for {}", endpoint, open->meaning);
     port_ = open->port;
     for (tcp::acceptor& one : open->acceptors)
-        accept(doors_.emplace_back(Door{std::move(one), boost::asio::steady_timer(shared_.io)}));
+        accept(ports_.emplace_back(Port{std::move(one), boost::asio::steady_timer(shared_.io)}));
     return {};
 }
 
 void Listener::stop() {
     error_code ignored;
-    for (Door& door : doors_) {
-        std::ignore = door.acceptor.close(ignored);
-        door.retry.cancel();
+    for (Port& bound : ports_) {
+        std::ignore = bound.acceptor.close(ignored);
+        bound.retry.cancel();
     }
     for (const Pending& guest : pending_) guest.connection->close();
     pending_.clear();
 }
 
-void Listener::accept(Door& door) {
-    door.acceptor.async_accept([this, &door](error_code error, tcp::socket socket) {
-        if (!door.acceptor.is_open()) return;
+void Listener::accept(Port& bound) {
+    bound.acceptor.async_accept([this, &bound](error_code error, tcp::socket socket) {
+        if (!bound.acceptor.is_open()) return;
         if (!error) {
             start_handshake(std::move(socket));
-            return accept(door);
+            return accept(bound);
         }
-        if (error == boost::asio::error::connection_aborted) return accept(door);
+        if (error == boost::asio::error::connection_aborted) return accept(bound);
         log_refusal("anybody", error.message());
-        door.retry.expires_after(accept_retry);
-        door.retry.async_wait([this, &door](error_code cancelled) {
-            if (!cancelled && door.acceptor.is_open()) accept(door);
+        bound.retry.expires_after(accept_retry);
+        bound.retry.async_wait([this, &bound](error_code cancelled) {
+            if (!cancelled && bound.acceptor.is_open()) accept(bound);
         });
     });
 }

@@ -33,7 +33,7 @@ class Listener final : public Connection::Handler {
     [[nodiscard]] bool is_in_handshake(const ClientRandom& random) const;
 
   private:
-    struct Door {
+    struct Port {
         tcp::acceptor acceptor;
         boost::asio::steady_timer retry;
     };
@@ -51,7 +51,7 @@ class Listener final : public Connection::Handler {
     void on_written(Connection& connection) override;
     void on_ended(Connection& connection, const std::string& why) override;
 
-    void accept(Door& door);
+    void accept(Port& bound);
     void start_handshake(tcp::socket socket);
     bool within_rate(const boost::asio::ip::address& address);
     void make_space(const boost::asio::ip::address& address);
@@ -60,7 +60,7 @@ class Listener final : public Connection::Handler {
 
     Shared& shared_;
     Admit admit_;
-    std::list<Door> doors_;  ///< one for each address
+    std::list<Port> ports_;  ///< one for each address
     uint16_t port_ = 0;
     std::list<Pending> pending_;  ///< oldest first
     std::map<boost::asio::ip::address, Bucket> buckets_;

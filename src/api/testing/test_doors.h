@@ -7,13 +7,13 @@
 
 namespace holdfast::api::testing {
 
-struct Door {
+struct GuardedCall {
     std::string_view name;           ///< a method, or a route as in "GET /v1/chain"
     std::string_view ask;            ///< its parameters; for a route: target, blank, body
     std::string_view reader_marker;  ///< only in the response to a reader
 };
 
-inline constexpr auto doors = std::to_array<Door>({
+inline constexpr auto guarded_calls = std::to_array<GuardedCall>({
     {"debug_getRawBlock", R"(["$block"])", "$data"},
     {"debug_getRawHeader", R"(["$block"])", "$fee"},
     {"debug_getRawReceipts", R"(["$block"])", "$kept"},
@@ -126,12 +126,12 @@ inline constexpr auto doors = std::to_array<Door>({
 });
 
 /// Only with proof of work.
-inline constexpr auto mined_doors = std::to_array<Door>({
+inline constexpr auto mined_calls = std::to_array<GuardedCall>({
     {"holdfast_workOnTop", R"(["0x1"])", R"("mark":"0x)"},
 });
 
 /// By name; `ask` has the topic and its options.
-inline constexpr auto subscriptions = std::to_array<Door>({
+inline constexpr auto subscriptions = std::to_array<GuardedCall>({
     {"newHeads", R"(["newHeads"])", "$fee"},
     {"logs", R"(["logs",{"address":"$teller"}])", "$kept"},
     {"newPendingTransactions", R"(["newPendingTransactions"])", "$sent"},
@@ -140,12 +140,12 @@ inline constexpr auto subscriptions = std::to_array<Door>({
 });
 
 /// A method that never shows the ledger's data.
-struct OpenDoor {
+struct OpenCall {
     std::string_view name, ask;
     std::string_view why;
 };
 
-inline constexpr auto open_doors = std::to_array<OpenDoor>({
+inline constexpr auto open_calls = std::to_array<OpenCall>({
     {"debug_getBadBlocks", "[]", "there are none"},
     {"eth_accounts", "[]", "no node holds keys of its clients"},
     {"eth_blobBaseFee", "[]", "blobs are not supported"},

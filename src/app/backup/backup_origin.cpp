@@ -160,9 +160,9 @@ bool may_lack_blocks(const std::filesystem::path& data) {
 }
 
 /// `config` has what is known of the node; if it is null, the node is asked for its genesis.
-Result<BackupOrigin> begin_running(const OperatorDoor& door, const Config* config) {
-    const auto client = std::make_shared<RpcClient>(door.endpoint, copy_timeout_ms);
-    client->set_token(door.token);
+Result<BackupOrigin> begin_running(const OperatorAccess& access, const Config* config) {
+    const auto client = std::make_shared<RpcClient>(access.endpoint, copy_timeout_ms);
+    client->set_token(access.token);
     BackupOrigin origin;
     origin.genesis =
         TRY(config == nullptr ? ask_genesis(*client) : read_genesis(config->path(config->genesis)));
@@ -231,26 +231,26 @@ Result<BackupOrigin> origin_stopped(const Config& config, storage::FolderLock lo
             }};
 }
 
-Result<OperatorDoor> door_of(const Config& config) {
+Result<OperatorAccess> access_of(const Config& config) {
     if (config.listen.operators.empty())
         return fail(errc::config_invalid,
                     fmt::format("node {} runs and has no listen.operator: set it, or stop the node "
                                 "for the backup",
                                 config.id));
-    OperatorDoor door{.endpoint = local_address(config, config.listen.operators).text(),
-                      .token = {}};
-    if (config.listen.operator_token.empty()) return door;
+    OperatorAccess access{.endpoint = local_address(config, config.listen.operators).text(),
+                          .token = {}};
+    if (config.listen.operator_token.empty()) return access;
     const auto key = TRY(read_node_key(config.path(config.listen.operator_token)));
-    door.token = to_hex(key.view());
-    return door;
+    access.token = to_hex(key.view());
+    return access;
 }
 
 /// The lowest is the best; null: the node does not answer.
 std::optional<int> rank_of(const Config& config) {
-    const auto door = door_of(config);
-    if (!door) return std::nullopt;
-    RpcClient client(door->endpoint, status_timeout_ms);
-    client.set_token(door->token);
+    const auto access = access_of(config);
+    if (!access) return std::nullopt;
+    RpcClient client(access->endpoint, status_timeout_ms);
+    client.set_token(access->token);
     const auto status = client.call("holdfast_status");
     if (!status) return std::nullopt;
     const bool is_well = text_at(*status, "/state") == "running";
@@ -266,15 +266,15 @@ Height settled_in(const Config& config) {
 
 }  // namespace
 
-Result<BackupOrigin> origin_running(const OperatorDoor& door) {
-    return begin_running(door, nullptr);
+Result<BackupOrigin> origin_running(const OperatorAccess& access) {
+    return begin_running(access, nullptr);
 }
 
 Result<BackupOrigin> origin_of(const Config& config) {
     auto lock = storage::FolderLock::take_to_read(config.path(config.data));
     if (lock) return origin_stopped(config, std::move(*lock));
     if (lock.error().code != storage::errc::in_use) return std::unexpected(lock.error());
-    return begin_running(TRY(door_of(config)), &config);
+    return begin_running(TRY(access_of(config)), &config);
 }
 
 Result<BackupOrigin> origin_in(const std::filesystem::path& cluster) {

@@ -6,12 +6,12 @@
 namespace holdfast::app {
 
 /// The operator's listener of a running node. `token`: the one that it asks for; empty: none.
-struct OperatorDoor {
+struct OperatorAccess {
     std::string endpoint;
     std::string token;
 };
 /// Errors: rpc.*.
-Result<BackupOrigin> origin_running(const OperatorDoor& door);
+Result<BackupOrigin> origin_running(const OperatorAccess& access);
 /// The node with these settings: over its API if it runs, otherwise from its folder. Errors: also
 /// storage.*, and errc::config_invalid for a running node without an operator's listener.
 Result<BackupOrigin> origin_of(const Config& config);

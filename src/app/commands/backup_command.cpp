@@ -74,13 +74,13 @@ Result<BackupOrigin> find_origin(const BackupArguments& options) {
     if (!options.config.empty()) {
         return origin_of(TRY(read_config(options.config)));
     }
-    OperatorDoor door{.endpoint = options.rpc.empty() ? Config{}.listen.operators : options.rpc,
-                      .token = {}};
+    OperatorAccess access{.endpoint = options.rpc.empty() ? Config{}.listen.operators : options.rpc,
+                          .token = {}};
     if (!options.token.empty()) {
         const auto key = TRY(read_node_key(options.token));
-        door.token = to_hex(key.view());
+        access.token = to_hex(key.view());
     }
-    return origin_running(door);
+    return origin_running(access);
 }
 
 void print_result(const BackupArguments& options, const Manifest& made,

@@ -79,12 +79,12 @@ ExitCode run_dev(DevArguments options) {
         std::chrono::duration<double>(options.no_mining ? 0 : options.block_time_s)));
 
     dev::fork::Forking forking{.store = *ledger->store, .options = options.ledger.fork};
-    dev::Desk desk{.network = **network,
-                   .wallet = dev::Wallet(wallet_accounts(*ledger)),
-                   .instance = {},
-                   .forking = &forking};
-    crypto::random_bytes(desk.instance.bytes);
-    const api::OwnMethods methods = dev::methods_of(desk);
+    dev::DevContext context{.network = **network,
+                            .wallet = dev::Wallet(wallet_accounts(*ledger)),
+                            .instance = {},
+                            .forking = &forking};
+    crypto::random_bytes(context.instance.bytes);
+    const api::OwnMethods methods = dev::methods_of(context);
     api::takes_any_number() = true;
     api::ServerConfig config = options.serving.config();
     config.request_bytes_max = size_t{256} << 20;  // a whole state, for hardhat_loadState

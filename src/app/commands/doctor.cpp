@@ -110,7 +110,7 @@ class Examination {
     void look_at_store(const fs::path& data);
     void look_at_disk();
     void check_listeners();
-    void report_port_user(std::string_view door, const std::string& where, uint16_t port);
+    void report_port_user(std::string_view listener, const std::string& where, uint16_t port);
     void check_process();
     void look_at_machine();
     void compare_with(const std::string& rpc);
@@ -185,7 +185,7 @@ void Examination::look_at_report_key() {
 /// node's API.
 void Examination::ask_own_members() {
     if (!running_ || running_->is_suspended || genesis_->traits().is_open) return;
-    RpcClient client(own_door(config_), answer_ms_max);
+    RpcClient client(own_endpoint(config_), answer_ms_max);
     if (auto members = ask_members(client)) members_ = std::move(*members);
 }
 
@@ -328,12 +328,12 @@ void Examination::look_at_disk() {
 void Examination::check_listeners() {
     boost::asio::io_context io;
     std::list<Result<sockets::Listening>> open;  // until the end: two may have one address
-    const std::pair<std::string_view, std::string> doors[] = {
+    const std::pair<std::string_view, std::string> listeners[] = {
         {"listen.peers", config_.listen.peers},
         {"listen.api", config_.listen.api},
         {"listen.operator", config_.listen.operators},
         {"listen.gateway", config_.listen.gateway}};
-    for (const auto& [name, where] : doors) {
+    for (const auto& [name, where] : listeners) {
         const auto endpoint = parse_endpoint(where);
         if (!endpoint) continue;  // no listener is configured
         if (is_hosted() && name == "listen.peers") continue;
@@ -360,20 +360,21 @@ void Examination::check_listeners() {
     }
 }
 
-void Examination::report_port_user(std::string_view door, const std::string& where, uint16_t port) {
+void Examination::report_port_user(std::string_view listener, const std::string& where,
+                                   uint16_t port) {
     const auto other = who_listens(port);
     if (!other)
         return add(
-            door, Health::bad, where + " is in use",
+            listener, Health::bad, where + " is in use",
             fmt::format("stop the program that uses it (ss -ltnp shows which), or correct {}",
-                        door));
+                        listener));
     const std::string found =
         fmt::format("{} is in use by process {}, {}", where, other->pid, other->name);
     if (other->name == "holdfast")  // this node does not run, so it is another one
         return add(
-            door, Health::bad, found,
-            fmt::format("another ledger may need that process: correct {}, or stop it", door));
-    add(door, Health::bad, found, fmt::format("stop that process, or correct {}", door),
+            listener, Health::bad, found,
+            fmt::format("another ledger may need that process: correct {}, or stop it", listener));
+    add(listener, Health::bad, found, fmt::format("stop that process, or correct {}", listener),
         fmt::format("kill {}", other->pid));
 }
 

@@ -43,7 +43,7 @@ std::vector<Diagnosis> examine_running(const Config& config,
 std::vector<Diagnosis> examine_links(const boost::json::value& links);
 
 /// Where a command on this machine asks the node with these settings.
-std::string own_door(const Config& config);
+std::string own_endpoint(const Config& config);
 
 /// What the shared ledger says to the node of a private one. Errors: errc shared.*, rpc.*, those of
 /// the key.

@@ -194,7 +194,7 @@ Diagnosis diagnose_node(const NodeState& state, const std::string& command,
     return node;
 }
 
-std::optional<Diagnosis> examine_rules(RpcClient& client, const std::string& door) {
+std::optional<Diagnosis> examine_rules(RpcClient& client, const std::string& endpoint) {
     const auto rules = client.call("holdfast_rules");
     if (!rules) return std::nullopt;
     const std::string risk = risk_under({static_cast<uint64_t>(number(*rules, "/rules"))});
@@ -205,12 +205,12 @@ std::optional<Diagnosis> examine_rules(RpcClient& client, const std::string& doo
                      .repair = fmt::format("the operators should vote for rules {}; with "
                                            "proof of work, upgrade all nodes",
                                            chain::final_rules.number),
-                     .command = "holdfast rules show --rpc " + door};
+                     .command = "holdfast rules show --rpc " + endpoint};
 }
 
 }  // namespace
 
-std::string own_door(const Config& config) {
+std::string own_endpoint(const Config& config) {
     return local_address(config,
                          config.listen.api.empty() ? config.listen.operators : config.listen.api)
         .text();
@@ -225,8 +225,8 @@ std::vector<Diagnosis> examine_running(const Config& config,
                  .found = fmt::format("process {} is suspended", process.pid),
                  .repair = "resume it",
                  .command = fmt::format("kill -CONT {}", process.pid)}};
-    RpcClient client(own_door(config), status_ms_max);
-    const std::string& door = client.url();
+    RpcClient client(own_endpoint(config), status_ms_max);
+    const std::string& endpoint = client.url();
     const auto status = client.call("holdfast_status");
     if (!status && status.error().code == errc::rpc_tls) {
         // The node may be well: the files here are no longer, or not yet, those that it uses.
@@ -239,7 +239,7 @@ std::vector<Diagnosis> examine_running(const Config& config,
         return {{.subject = "node",
                  .health = Health::bad,
                  .found = fmt::format("process {} is running, but does not answer at {}: {}",
-                                      process.pid, door, status.error().detail),
+                                      process.pid, endpoint, status.error().detail),
                  .repair = "if it has just started, wait; otherwise stop it and start it again"}};
     const std::string problem = text_at(*status, "/trouble"), phase = text_at(*status, "/phase");
     const std::string note = text_at(*status, "/agreement/note");
@@ -272,7 +272,7 @@ std::vector<Diagnosis> examine_running(const Config& config,
              .health = Health::warning,
              .found = "overloaded: the node rejects " + refused,
              .repair = "send some clients to other nodes, or give this node more processors"});
-    if (auto risk = examine_rules(client, own_door(config))) all.push_back(std::move(*risk));
+    if (auto risk = examine_rules(client, own_endpoint(config))) all.push_back(std::move(*risk));
     if (auto change = examine_unsigned_change(config)) all.push_back(std::move(*change));
     if (const auto links = client.call("holdfast_linkedLedgers"))
         std::ranges::move(examine_links(*links), std::back_inserter(all));

@@ -68,9 +68,9 @@ ExitCode print_ledger(const InitOptions& ledger, const ImportedState& imported) 
 
 /// A node that finds another one there does not start, and founders have sent the address by then.
 std::vector<std::string> warnings_about_ports(size_t first, size_t nodes) {
-    constexpr size_t doors = 3;  // API, peers, operator
+    constexpr size_t ports_used = 3;  // API, peers, operator
     for (size_t i = 0; i < nodes; ++i)
-        for (size_t port = first + i * ports_per_node, end = port + doors; port < end; ++port)
+        for (size_t port = first + i * ports_per_node, end = port + ports_used; port < end; ++port)
             if (is_port_in_use(static_cast<uint16_t>(port)))
                 return {
                     fmt::format("port {} of this machine is in use. If another node has it, "

@@ -37,9 +37,10 @@ Result<Observer> make_observer(Config& config, const chain::Genesis& genesis) {
         if (!config.tls.clients.empty() && config.listen.operator_token.empty())
             config.listen.operators.clear();
         config.tls = {};  // so only for this machine
-        for (std::string* door :
+        for (std::string* endpoint :
              {&config.listen.api, &config.listen.operators, &config.listen.gateway})
-            if (!door->empty()) *door = fmt::format("127.0.0.1:{}", parse_endpoint(*door)->port);
+            if (!endpoint->empty())
+                *endpoint = fmt::format("127.0.0.1:{}", parse_endpoint(*endpoint)->port);
     }
     config.mining.on = false;
     config.report_key.clear();

@@ -22,8 +22,8 @@ class DevMethods : public ::testing::Test {
         std::vector<Account> accounts;
         for (uint64_t i = 0; i < 2; ++i)
             accounts.push_back({led::account_address(i), led::secret_key(i)});
-        desk.emplace(*network, Wallet(std::move(accounts)), Hash32{});
-        methods = methods_of(*desk);
+        context.emplace(*network, Wallet(std::move(accounts)), Hash32{});
+        methods = methods_of(*context);
         api::takes_any_number() = true;
         auto serving = api::Server::start({.listen = "127.0.0.1:0",
                                            .is_for_one = true,
@@ -66,7 +66,7 @@ class DevMethods : public ::testing::Test {
     chain::Genesis genesis = make_genesis();
     TestClock clock;
     std::unique_ptr<Network> network;
-    std::optional<Desk> desk;
+    std::optional<DevContext> context;
     api::OwnMethods methods;
     std::unique_ptr<api::Server> server;
     std::unique_ptr<Socket> http;

@@ -56,7 +56,7 @@ class Visitor {
     WebSocket websocket_;
 };
 
-class Doors : public PopulatedLedger {
+class ReadAccess : public PopulatedLedger {
   protected:
     void SetUp() override {
         PopulatedLedger::SetUp();
@@ -86,29 +86,29 @@ class Doors : public PopulatedLedger {
     std::optional<Visitor> reader, stranger;
 };
 
-TEST_F(Doors, TellReadersOnly) {
-    for (const Door& door : doors) {
-        const std::string to_reader = ask(*reader, door.name, door.ask);
-        EXPECT_TRUE(reveals(to_reader, fill(door.reader_marker)))
-            << door.name << ": " << to_reader.substr(0, 2000);
-        const std::string to_stranger = ask(*stranger, door.name, door.ask);
-        EXPECT_FALSE(reveals(to_stranger, fill(door.reader_marker)))
-            << door.name << ": " << to_stranger;
-        expect_nothing_in(to_stranger, door.name);
+TEST_F(ReadAccess, TellReadersOnly) {
+    for (const GuardedCall& entry : guarded_calls) {
+        const std::string to_reader = ask(*reader, entry.name, entry.ask);
+        EXPECT_TRUE(reveals(to_reader, fill(entry.reader_marker)))
+            << entry.name << ": " << to_reader.substr(0, 2000);
+        const std::string to_stranger = ask(*stranger, entry.name, entry.ask);
+        EXPECT_FALSE(reveals(to_stranger, fill(entry.reader_marker)))
+            << entry.name << ": " << to_stranger;
+        expect_nothing_in(to_stranger, entry.name);
     }
 }
 
-TEST_F(Doors, ThatAreOpenTellNothing) {
-    for (const OpenDoor& door : open_doors) {
-        EXPECT_FALSE(door.why.empty()) << door.name;
-        const std::string to_reader = ask(*reader, door.name, door.ask);
-        EXPECT_TRUE(door.name.contains(' ') || to_reader.contains(R"("result":)")) << to_reader;
-        expect_nothing_in(to_reader, door.name);
-        expect_nothing_in(ask(*stranger, door.name, door.ask), door.name);
+TEST_F(ReadAccess, ThatAreOpenTellNothing) {
+    for (const OpenCall& entry : open_calls) {
+        EXPECT_FALSE(entry.why.empty()) << entry.name;
+        const std::string to_reader = ask(*reader, entry.name, entry.ask);
+        EXPECT_TRUE(entry.name.contains(' ') || to_reader.contains(R"("result":)")) << to_reader;
+        expect_nothing_in(to_reader, entry.name);
+        expect_nothing_in(ask(*stranger, entry.name, entry.ask), entry.name);
     }
 }
 
-TEST_F(Doors, OfOperatorsAreShutToAllOthers) {
+TEST_F(ReadAccess, OfOperatorsAreShutToAllOthers) {
     size_t found = 0;
     const auto expect_shut = [&](std::string_view name, std::string_view what) {
         ++found;
@@ -128,19 +128,20 @@ TEST_F(Doors, OfOperatorsAreShutToAllOthers) {
     EXPECT_FALSE(backend.mining);
 }
 
-TEST_F(Doors, SendNoticesToReadersOnly) {
+TEST_F(ReadAccess, SendNoticesToReadersOnly) {
     // When its receipt arrives, all notifications about it have been sent.
-    const auto received_by = [&](Visitor& visitor, const Door& door) {
-        visitor.over_websocket(question("eth_subscribe", fill(door.ask)));
+    const auto received_by = [&](Visitor& visitor, const GuardedCall& entry) {
+        visitor.over_websocket(question("eth_subscribe", fill(entry.ask)));
         const std::string receipt = ask(*reader, "eth_sendRawTransactionSync", R"(["$signed"])");
         EXPECT_TRUE(reveals(receipt, fill("$kept"))) << receipt;
         return visitor.over_websocket(question("eth_chainId", "[]")).notices;
     };
-    for (const Door& door : subscriptions) {
+    for (const GuardedCall& entry : subscriptions) {
         Visitor subscriber(server->port(), pass());
-        const std::string to_reader = received_by(subscriber, door);
-        EXPECT_TRUE(reveals(to_reader, fill(door.reader_marker))) << door.name << ": " << to_reader;
-        EXPECT_EQ(received_by(*stranger, door), "") << door.name;
+        const std::string to_reader = received_by(subscriber, entry);
+        EXPECT_TRUE(reveals(to_reader, fill(entry.reader_marker)))
+            << entry.name << ": " << to_reader;
+        EXPECT_EQ(received_by(*stranger, entry), "") << entry.name;
     }
 }
 
@@ -178,21 +179,21 @@ class MinedBackend : public Backend {
     led::MinedLedger mined_{make_mined()};
 };
 
-TEST(DoorsWhereWorkDecides, TellReadersOnly) {
+TEST(ReadAccessWithPow, TellReadersOnly) {
     MinedBackend backend;
     const auto server = Server::start({.listen = "127.0.0.1:0"}, backend, {});
     ASSERT_TRUE(server);
     const auto pass =
         sign_pass(backend.genesis_hash(), UINT32_MAX, led::secret_key(led::administrator));
     Visitor reader((*server)->port(), to_token(*pass)), stranger((*server)->port(), "");
-    for (const Door& door : mined_doors) {
-        const std::string body = question(door.name, door.ask);
+    for (const GuardedCall& entry : mined_calls) {
+        const std::string body = question(entry.name, entry.ask);
         const std::string to_reader = reader.over_http("POST", "/", body);
-        EXPECT_TRUE(reveals(to_reader, std::string(door.reader_marker)))
-            << door.name << ": " << to_reader;
+        EXPECT_TRUE(reveals(to_reader, std::string(entry.reader_marker)))
+            << entry.name << ": " << to_reader;
         const std::string to_stranger = stranger.over_http("POST", "/", body);
-        EXPECT_FALSE(reveals(to_stranger, std::string(door.reader_marker)))
-            << door.name << ": " << to_stranger;
+        EXPECT_FALSE(reveals(to_stranger, std::string(entry.reader_marker)))
+            << entry.name << ": " << to_stranger;
     }
 }
 
@@ -203,14 +204,14 @@ void expect_same(const std::set<std::string>& listed, const std::set<std::string
         EXPECT_TRUE(served.contains(name)) << name << " is in test_doors.h, and is not served";
 }
 
-TEST(DoorsTable, HasAllThatAreServed) {
+TEST(ReadAccessTable, HasAllThatAreServed) {
     std::set<std::string> listed, served;
     const auto list = [&](std::string_view name) {
         EXPECT_TRUE(listed.emplace(name).second) << name << " is there twice";
     };
-    for (const Door& door : doors) list(door.name);
-    for (const Door& door : mined_doors) list(door.name);
-    for (const OpenDoor& door : open_doors) list(door.name);
+    for (const GuardedCall& entry : guarded_calls) list(entry.name);
+    for (const GuardedCall& entry : mined_calls) list(entry.name);
+    for (const OpenCall& entry : open_calls) list(entry.name);
     for (const Method& method : methods())
         if (method.trust != Trust::operators) served.emplace(method.name);
     for (const RestRoute& route : rest_routes())
@@ -219,7 +220,7 @@ TEST(DoorsTable, HasAllThatAreServed) {
     expect_same(listed, served);
 
     std::set<std::string> subscribed, all_topics;
-    for (const Door& door : subscriptions) subscribed.emplace(door.name);
+    for (const GuardedCall& entry : subscriptions) subscribed.emplace(entry.name);
     for (const NamedTopic& topic : topics()) all_topics.emplace(topic.name);
     expect_same(subscribed, all_topics);
 }

@@ -220,17 +220,17 @@ TEST_F(Https, SpeaksOnlyHttp1) {
 
 TEST_F(Https, CertificatesAreLikeTokens) {
     const Issued authority("clients"), others("others");
-    const Issued desk("desk", {.issuer = &authority}), guest("guest", {.issuer = &authority}),
-        false_desk("desk", {.issuer = &others}),
-        old_desk("desk", {.issuer = &authority, .ends_in = -60});
+    const Issued laptop("desk", {.issuer = &authority}), guest("guest", {.issuer = &authority}),
+        false_laptop("desk", {.issuer = &others}),
+        old_laptop("desk", {.issuer = &authority, .ends_in = -60});
     begin({.rights = {{.name = "desk", .is_operator = true, .reader = {}}}}, &authority);
-    EXPECT_TRUE(get("/health", &desk, true).starts_with(ok_line));
+    EXPECT_TRUE(get("/health", &laptop, true).starts_with(ok_line));
     for (const Issued* wrong : {&guest, static_cast<const Issued*>(nullptr)})
         EXPECT_TRUE(get("/health", wrong, true).starts_with("HTTP/1.1 401"));
     for (const Issued* none : {&guest, static_cast<const Issued*>(nullptr)})
         EXPECT_TRUE(get("/health", none).starts_with(ok_line)) << "anyone may call here";
-    for (const auto& [wrong, why] : {std::pair{&false_desk, "unable to get local issuer"},
-                                     std::pair{&old_desk, "certificate has expired"}}) {
+    for (const auto& [wrong, why] : {std::pair{&false_laptop, "unable to get local issuer"},
+                                     std::pair{&old_laptop, "certificate has expired"}}) {
         const std::string answer = get("/health", wrong);
         EXPECT_TRUE(answer.starts_with("HTTP/1.1 403")) << answer;
         EXPECT_NE(answer.find(why), std::string::npos) << answer;
