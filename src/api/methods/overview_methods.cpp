@@ -83,24 +83,24 @@ void write_sample(JsonOut& out, const console::Sample& sample) {
 }
 
 std::string recent_overview(Service& service, const node::NodeStatus& status, bool is_reader) {
-    const auto& chronicle = service.config().chronicle;
+    const auto& telemetry = service.config().telemetry;
     const std::string variant = is_reader ? "reader" : "stranger";
-    if (chronicle)
-        if (auto kept = chronicle->overviews().find(variant)) return std::move(*kept);
+    if (telemetry)
+        if (auto kept = telemetry->overviews().find(variant)) return std::move(*kept);
     console::Overview overview =
         console::overview_of(status, service.backend().genesis().engine, contacts_of(service));
     if (!is_reader) console::hide_places(overview);
     std::string text =
         overview_json(overview, status, is_reader ? service.config().config_file : "");
-    if (chronicle) chronicle->overviews().keep(variant, text);
+    if (telemetry) telemetry->overviews().keep(variant, text);
     return text;
 }
 
 }  // namespace
 
 std::vector<console::Contact> contacts_of(Service& service) {
-    const auto& chronicle = service.config().chronicle;
-    auto contacts = chronicle ? chronicle->contacts() : std::vector<console::Contact>{};
+    const auto& telemetry = service.config().telemetry;
+    auto contacts = telemetry ? telemetry->contacts() : std::vector<console::Contact>{};
     for (PeerStatus& peer : service.backend().peers()) {
         auto known = std::ranges::find(contacts, peer.id, &console::Contact::id);
         if (known == contacts.end()) known = contacts.insert(known, {.id = peer.id});
@@ -133,8 +133,8 @@ Answer method::history(Service& service, const Call& call, const ledger::Reader&
     JsonOut out;
     out.object().key("fromMs").number(steps.from_ms).key("stepMs").number(*step);
     out.key("toMs").number(steps.from_ms + history_steps_max * *step).key("samples").array();
-    if (const auto& chronicle = service.config().chronicle)
-        for (const console::Sample& sample : chronicle->history(steps))
+    if (const auto& telemetry = service.config().telemetry)
+        for (const console::Sample& sample : telemetry->history(steps))
             if (sample.ran_ms != 0) write_sample(out, sample);
     return out.end_array().end_object().take();
 }
@@ -142,11 +142,11 @@ Answer method::history(Service& service, const Call& call, const ledger::Reader&
 Answer method::events(Service& service, const Call& call, const ledger::Reader& /*reader*/) {
     const auto after = call.params().quantity_or(0, 0);
     if (!after) return std::unexpected(after.error());
-    const auto& chronicle = service.config().chronicle;
+    const auto& telemetry = service.config().telemetry;
     JsonOut out;
     out.object().key("events").array();
     for (const console::Event& event :
-         chronicle ? chronicle->events_after(*after) : std::vector<console::Event>{}) {
+         telemetry ? telemetry->events_after(*after) : std::vector<console::Event>{}) {
         const console::HappeningName& name = name_of(event.what);
         out.object().key("number").number(event.number).key("timeMs").number(event.time_ms);
         out.key("code").text(name.code).key("args").object();

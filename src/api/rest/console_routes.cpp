@@ -36,10 +36,10 @@ RestResponse health_response(console::HealthPage page) {
 
 /// Without the parts that would only cause the page to be written again.
 RestRequest with_plain_query(Service& service, RestRequest request) {
-    const auto& chronicle = service.config().chronicle;
+    const auto& telemetry = service.config().telemetry;
     const bool has_pass = service.readers().are_required() && !request.caller.refusal;
     request.query = console::health_query(console::Links(request.query), has_pass,
-                                          chronicle ? chronicle->closed_until() : 0);
+                                          telemetry ? telemetry->closed_until() : 0);
     return request;
 }
 
@@ -52,7 +52,7 @@ std::string variant_of(const RestRequest& request) {
 console::HealthPage write_health_page(Service& service, const RestRequest& request,
                                       const node::NodeStatus& status) {
     const console::Links links(request.query, request.path);
-    const auto& chronicle = service.config().chronicle;
+    const auto& telemetry = service.config().telemetry;
     console::PageFacts facts{.status = status,
                              .genesis = service.backend().genesis(),
                              .version = service.client_version(),
@@ -60,9 +60,9 @@ console::HealthPage write_health_page(Service& service, const RestRequest& reque
                              .api = request.host,
                              .contacts = contacts_of(service),
                              .is_for_reader = !request.caller.refusal};
-    if (chronicle) facts.past = chronicle->past(console::plot_range(links.range()));
+    if (telemetry) facts.past = telemetry->past(console::plot_range(links.range()));
     console::HealthPage page = console::health_page(facts, texts_for(request, links), links);
-    if (chronicle) chronicle->pages().keep(variant_of(request), page);
+    if (telemetry) telemetry->pages().keep(variant_of(request), page);
     return page;
 }
 
@@ -71,8 +71,8 @@ console::HealthPage write_health_page(Service& service, const RestRequest& reque
 void get_console(Service& service, const RestRequest& request, std::string_view /*argument*/,
                  const RestReply& reply) {
     const RestRequest plain = with_plain_query(service, request);
-    if (const auto& chronicle = service.config().chronicle)
-        if (auto page = chronicle->pages().find(variant_of(plain)))
+    if (const auto& telemetry = service.config().telemetry)
+        if (auto page = telemetry->pages().find(variant_of(plain)))
             return reply(health_response(std::move(*page)));
     with_status(service, [plain, reply](Service& self, const node::NodeStatus& status) {
         reply(health_response(write_health_page(self, plain, status)));

@@ -273,10 +273,10 @@ std::string render_metrics(Service& service, const node::NodeStatus& status) {
 
     render_histogram(text, "rpc_duration_seconds", "from the body's arrival to the answer",
                      counts.latency(), counts.latency_sum_us());
-    if (const auto& chronicle = service.config().chronicle)
+    if (const auto& telemetry = service.config().telemetry)
         render_histogram(text, "acknowledged_seconds",
                          "from a transaction's admission at this node to its receipt",
-                         chronicle->receipts().buckets(), chronicle->receipts().sum_us());
+                         telemetry->receipts().buckets(), telemetry->receipts().sum_us());
     return text.take() + process_metrics();
 }
 

@@ -3,7 +3,7 @@
 
 namespace holdfast::api {
 
-void Chronicle::add(const console::Sample& sample) {
+void Telemetry::add(const console::Sample& sample) {
     {
         const MutexLock lock(mutex_);
         fresh_.push_back(sample);
@@ -14,25 +14,25 @@ void Chronicle::add(const console::Sample& sample) {
     take_fresh();
 }
 
-void Chronicle::take_fresh() const {
+void Telemetry::take_fresh() const {
     const MutexLock lock(mutex_);
     samples_.insert(samples_.end(), fresh_.begin(), fresh_.end());
     fresh_.clear();
     while (samples_.size() > console::samples_max) samples_.pop_front();
 }
 
-void Chronicle::close(WallMillis until_ms) {
+void Telemetry::close(WallMillis until_ms) {
     const MutexLock lock(mutex_);
     until_ms_ = until_ms;
     steps_.clear();
 }
 
-WallMillis Chronicle::closed_until() const {
+WallMillis Telemetry::closed_until() const {
     const MutexLock lock(mutex_);
     return until_ms_;
 }
 
-console::Event Chronicle::add(console::Event event) {
+console::Event Telemetry::add(console::Event event) {
     const MutexLock lock(mutex_);
     if (event.number == 0) event.number = events_.empty() ? 1 : events_.back().number + 1;
     if (events_.size() == console::events_max) events_.pop_front();
@@ -40,34 +40,34 @@ console::Event Chronicle::add(console::Event event) {
     return event;
 }
 
-void Chronicle::record_vitals(NodeId from, node::Vitals vitals, WallMillis now_ms) {
+void Telemetry::record_vitals(NodeId from, node::Vitals vitals, WallMillis now_ms) {
     const MutexLock lock(mutex_);
     if (contacts_.size() < peers_max || contacts_.contains(from))
         contacts_[from] = {.id = from, .vitals = std::move(vitals), .received_ms = now_ms};
 }
 
-void Chronicle::forget_peers(const std::function<bool(NodeId)>& is_gone) {
+void Telemetry::forget_peers(const std::function<bool(NodeId)>& is_gone) {
     const MutexLock lock(mutex_);
     std::erase_if(contacts_, [&](const auto& one) { return is_gone(one.first); });
 }
 
-void Chronicle::set_lies(std::map<NodeId, uint64_t> lies) {
+void Telemetry::set_lies(std::map<NodeId, uint64_t> lies) {
     const MutexLock lock(mutex_);
     lies_ = std::move(lies);
 }
 
-std::vector<console::Sample> Chronicle::history(const console::Steps& steps) const {
+std::vector<console::Sample> Telemetry::history(const console::Steps& steps) const {
     const MutexLock lock(samples_mutex_);
     take_fresh();
     return console::in_steps(samples_, steps);
 }
 
-std::vector<console::Event> Chronicle::events_after(uint64_t number) const {
+std::vector<console::Event> Telemetry::events_after(uint64_t number) const {
     const MutexLock lock(mutex_);
     return {std::ranges::upper_bound(events_, number, {}, &console::Event::number), events_.end()};
 }
 
-std::vector<console::Contact> Chronicle::contacts() const {
+std::vector<console::Contact> Telemetry::contacts() const {
     const MutexLock lock(mutex_);
     std::vector<console::Contact> all;
     all.reserve(contacts_.size());
@@ -75,12 +75,12 @@ std::vector<console::Contact> Chronicle::contacts() const {
     return all;
 }
 
-std::map<NodeId, uint64_t> Chronicle::lies() const {
+std::map<NodeId, uint64_t> Telemetry::lies() const {
     const MutexLock lock(mutex_);
     return lies_;
 }
 
-console::Past Chronicle::past(const console::PlotRange& range) {
+console::Past Telemetry::past(const console::PlotRange& range) {
     UniqueLock lock(mutex_);
     const WallMillis until_ms = until_ms_;
     std::vector<console::Sample> steps = steps_[range.name];

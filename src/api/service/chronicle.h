@@ -12,7 +12,7 @@
 namespace holdfast::api {
 
 /// Thread-safe, except for `receipts`, `pages` and `overviews`.
-class Chronicle {
+class Telemetry {
   public:
     /// The peers whose vitals are kept: all members, and as many nodes without a seat.
     static constexpr size_t peers_max = 2 * chain::members_max;

@@ -13,7 +13,7 @@ class Sources;
 namespace holdfast::api {
 
 struct OwnMethods;
-class Chronicle;
+class Telemetry;
 class LogPlaces;
 class ServerTls;
 
@@ -44,7 +44,7 @@ struct ServerConfig {
     std::string config_file;  ///< the node's settings, as commands name them; empty: none
     std::shared_ptr<ServerTls> tls = {};  ///< null: plain HTTP for all [server_tls.h]
     bool has_console = true;
-    std::shared_ptr<Chronicle> chronicle = {};  ///< null: no past is kept [chronicle.h]
+    std::shared_ptr<Telemetry> telemetry = {};  ///< null: no past is kept [chronicle.h]
 };
 
 }  // namespace holdfast::api

@@ -27,10 +27,10 @@ std::string whole_path(const std::filesystem::path& path) {
 
 }  // namespace
 
-Monitor::Monitor(const Config& config, api::Chronicle& chronicle, const env::Clock& clock,
+Monitor::Monitor(const Config& config, api::Telemetry& telemetry, const env::Clock& clock,
                  Logger logger)
     : config_(config),
-      chronicle_(chronicle),
+      telemetry_(telemetry),
       clock_(clock),
       logger_(std::move(logger)),
       config_file_(whole_path(config.path(config.file_name))),
@@ -40,16 +40,16 @@ Monitor::Monitor(const Config& config, api::Chronicle& chronicle, const env::Clo
       events_file_(config.path(config.data) / "history" / "events",
                    encoded(console::Event{}).size(), console::events_max) {
     for (const Bytes& record : samples_file_.read())
-        if (const auto sample = decoded<console::Sample>(record)) chronicle_.add(*sample);
+        if (const auto sample = decoded<console::Sample>(record)) telemetry_.add(*sample);
     for (const Bytes& record : events_file_.read())
-        if (const auto event = decoded<console::Event>(record)) chronicle_.add(*event);
+        if (const auto event = decoded<console::Event>(record)) telemetry_.add(*event);
     close_sample(clock_.wall_millis());
 }
 
 bool Monitor::take_message(NodeId from, ByteView message) {
     auto vitals = node::decode_vitals(message);
     if (!vitals) return false;
-    chronicle_.record_vitals(from, std::move(*vitals), clock_.wall_millis());
+    telemetry_.record_vitals(from, std::move(*vitals), clock_.wall_millis());
     return true;
 }
 
@@ -72,12 +72,12 @@ void Monitor::on_tick() {
         note({.time_ms = status.clock_ms,
               .what = console::Happening::node_failed,
               .args = {status.head.value}});
-    chronicle_.forget_peers([&](NodeId id) {
+    telemetry_.forget_peers([&](NodeId id) {
         return status.members.find(id) == nullptr && !parts_->connected.contains(id);
     });
     report(status, is_halted ? node::Leaving::failed : node::Leaving::no);
-    const auto contacts = chronicle_.contacts();
-    for (const console::Event& event : finder_.look(status, contacts, chronicle_.lies()))
+    const auto contacts = telemetry_.contacts();
+    for (const console::Event& event : finder_.look(status, contacts, telemetry_.lies()))
         note(event);
     measure(status, contacts);
     const bool is_over =
@@ -88,7 +88,7 @@ void Monitor::on_tick() {
 
 void Monitor::leave(node::Leaving why) {
     const node::NodeStatus status = parts_->status();
-    measure(status, chronicle_.contacts());
+    measure(status, telemetry_.contacts());
     close_sample(status.clock_ms);
     if (why == node::Leaving::no) return;
     // It had stopped itself before, so the others must not advise a plain start.
@@ -128,7 +128,7 @@ void Monitor::report(const node::NodeStatus& status, node::Leaving leaving) {
         .config = config_.api.console ? config_file_ : "",
         .data = config_.api.console ? data_folder_ : ""};
     const Buffer message = node::encode_vitals(vitals);
-    chronicle_.record_vitals(status.self, std::move(vitals), status.clock_ms);
+    telemetry_.record_vitals(status.self, std::move(vitals), status.clock_ms);
     // With proof of work any node may connect, and a private ledger has no connections.
     if (!parts_->backend.genesis().traits().members_vote) return;
 
@@ -136,7 +136,7 @@ void Monitor::report(const node::NodeStatus& status, node::Leaving leaving) {
         greet_again_at_ = clock_.now() + greeting_interval;
         greeted_.clear();
     }
-    for (const console::Contact& peer : chronicle_.contacts())
+    for (const console::Contact& peer : telemetry_.contacts())
         if (peer.received_ms + answered_within_ms >= status.clock_ms) greeted_.erase(peer.id);
     for (const NodeId id : parts_->connected)
         if (!greeted_.contains(id)) parts_->transport.send(id, env::Priority::bulk, message);
@@ -167,20 +167,20 @@ void Monitor::measure(const node::NodeStatus& status, std::span<const console::C
 
 void Monitor::close_sample(WallMillis next_ms) {
     if (sample_.ran_ms != 0) {
-        const auto receipts = chronicle_.receipts().take();
+        const auto receipts = telemetry_.receipts().take();
         sample_.receipts = receipts.count;
         sample_.median_us = at_most<uint32_t>(receipts.median_us);
         sample_.slowest_us = at_most<uint32_t>(receipts.slowest_us);
-        chronicle_.add(sample_);
+        telemetry_.add(sample_);
         if (unwritten_.samples.size() < unwritten_max)
             unwritten_.samples.push_back(encoded(sample_));
     }
     sample_ = {.time_ms = next_ms - next_ms % console::sample_ms};
-    chronicle_.close(sample_.time_ms);
+    telemetry_.close(sample_.time_ms);
 }
 
 void Monitor::note(const console::Event& event) {
-    const console::Event numbered = chronicle_.add(event);
+    const console::Event numbered = telemetry_.add(event);
     if (unwritten_.events.size() < unwritten_max) unwritten_.events.push_back(encoded(numbered));
 }
 
@@ -192,7 +192,7 @@ void Monitor::write_later(bool counts_lies) {
             write(records);
             const chain::Genesis& genesis = parts_->backend.genesis();
             if (counts_lies && genesis.traits().proves_offences)
-                chronicle_.set_lies(api::proven_lies(parts_->backend.reader(), genesis));
+                telemetry_.set_lies(api::proven_lies(parts_->backend.reader(), genesis));
         },
         [this] { is_writing_ = false; });
 }

@@ -17,7 +17,7 @@ namespace holdfast::app {
 class Monitor {
   public:
     /// Reads what earlier runs have kept.
-    Monitor(const Config& config, api::Chronicle& chronicle, const env::Clock& clock,
+    Monitor(const Config& config, api::Telemetry& telemetry, const env::Clock& clock,
             Logger logger);
 
     /// From any thread. False: the message is not for the monitor.
@@ -58,7 +58,7 @@ class Monitor {
     void write(const Unwritten& records);
 
     const Config& config_;
-    api::Chronicle& chronicle_;
+    api::Telemetry& telemetry_;
     const env::Clock& clock_;
     Logger logger_;
     std::string config_file_, data_folder_;

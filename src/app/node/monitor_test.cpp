@@ -92,12 +92,12 @@ TEST(ReceiptTimes, ForgetTransactionsThatNeverGetOne) {
     EXPECT_EQ(times.take().count, 1U);
 }
 
-TEST(Chronicle, KeepsTheNewestEvents) {
-    api::Chronicle chronicle;
-    for (size_t i = 0; i < console::events_max + 7; ++i) chronicle.add(console::Event{});
-    EXPECT_EQ(chronicle.events_after(0).size(), console::events_max);
-    EXPECT_EQ(chronicle.events_after(0).front().number, 8U);
-    EXPECT_EQ(chronicle.events_after(console::events_max + 5).size(), 2U);
+TEST(Telemetry, KeepsTheNewestEvents) {
+    api::Telemetry telemetry;
+    for (size_t i = 0; i < console::events_max + 7; ++i) telemetry.add(console::Event{});
+    EXPECT_EQ(telemetry.events_after(0).size(), console::events_max);
+    EXPECT_EQ(telemetry.events_after(0).front().number, 8U);
+    EXPECT_EQ(telemetry.events_after(console::events_max + 5).size(), 2U);
 }
 
 TEST(Vitals, AreNoMessageOfTheNodeAndMayGrow) {

@@ -92,7 +92,7 @@ RunningNode::RunningNode(Config config, Logger logger, chain::Genesis genesis, N
       keys_(std::move(keys)),
       lock_(std::move(lock)),
       self_(config_.id),
-      chronicle_(std::make_shared<api::Chronicle>()) {}
+      telemetry_(std::make_shared<api::Telemetry>()) {}
 
 void RunningNode::become_observer(Observer observer) {
     logger_.warn("app",
@@ -178,7 +178,7 @@ Status RunningNode::open_storage() {
         pieces_ = TRY(storage::open_piece_folder(archive_folder(data)));
     }
 
-    monitor_ = std::make_unique<Monitor>(config_, *chronicle_, clock_, logger_);
+    monitor_ = std::make_unique<Monitor>(config_, *telemetry_, clock_, logger_);
     core_ = std::make_unique<CoreLoop>(clock_,
                                        CoreLoop::Limits{.messages_max = config_.queues.messages_max,
                                                         .calls_max = config_.queues.calls_max,
@@ -194,7 +194,7 @@ Status RunningNode::open_storage() {
             });
     }
     adapter_ = std::make_unique<NodeAdapter>(genesis_, config_, *store_, *core_,
-                                             chronicle_->receipts(), logger_);
+                                             telemetry_->receipts(), logger_);
     adapter_->backups().set_folder(store_folder(data));
     adapter_->set_on_turn([this](const chain::Recoveries& all, journal::Birth birth) {
         if (turn_) return;
@@ -412,7 +412,7 @@ Status RunningNode::open_api() {
     log_follower_.emplace(*log_places_, [this] { return adapter_->reader(); }, logger_);
     settings.log_places = &*log_places_;
     settings.sources = &sources_.emplace(config_.path(config_.data) / "contracts");
-    settings.chronicle = chronicle_;
+    settings.telemetry = telemetry_;
     offer_lab(genesis_);
     if (certificate_) settings.tls = certificate_->tls();
     server_ = TRY(api::Server::start(settings, *adapter_, logger_));

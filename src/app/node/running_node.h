@@ -120,7 +120,7 @@ class RunningNode {
     Instant report_phase_at_;
     std::optional<node::Phase> notified_phase_;
 
-    std::shared_ptr<api::Chronicle> chronicle_;
+    std::shared_ptr<api::Telemetry> telemetry_;
     std::unique_ptr<Monitor> monitor_;
     std::unique_ptr<env::StateStore> store_;
     std::unique_ptr<env::ByteDevice> device_;

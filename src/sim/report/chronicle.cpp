@@ -11,10 +11,10 @@ namespace {
 
 constexpr Duration look_every = 1ms;
 
-class Chronicler final : public Checker {
+class EventLogger final : public Checker {
   public:
-    Chronicler(const Run& run, Chronicle& chronicle)
-        : run_(run), chronicle_(chronicle), timeline_(chronicle.timeline) {}
+    EventLogger(const Run& run, EventLog& event_log)
+        : run_(run), event_log_(event_log), timeline_(event_log.timeline) {}
     [[nodiscard]] std::string_view name() const override { return "chronicle"; }
 
     void on_effects(NodeId /*node*/, const consensus::Engine& /*engine*/,
@@ -26,7 +26,7 @@ class Chronicler final : public Checker {
     }
     void on_send(NodeId from, NodeId to, ByteView message) override {
         if (!timeline_.is_full() && has_dishonest())
-            chronicle_.stories.observe_message(run_, from, to, message);
+            event_log_.stories.observe_message(run_, from, to, message);
     }
     void on_lie(NodeId from, NodeId to, ByteView message) override { on_send(from, to, message); }
     void on_block(NodeId node, const ledger::Executed& executed) override;
@@ -39,7 +39,7 @@ class Chronicler final : public Checker {
     }
     void on_answer(const Call& call, const Answer& answer) override {
         if (call.kind == OperationKind::read || timeline_.is_full()) return;
-        chronicle_.transfers.push_back(
+        event_log_.transfers.push_back(
             {.at = answer.at, .hash = call.transaction, .height = answer.height, .is_found = {}});
     }
     void after_event() override {
@@ -63,7 +63,7 @@ class Chronicler final : public Checker {
     void note_proof(ByteView bytes);
 
     const Run& run_;
-    Chronicle& chronicle_;
+    EventLog& event_log_;
     Timeline& timeline_;
     Duration next_look_{};
     std::map<NodeId, std::string_view> states_;
@@ -74,7 +74,7 @@ class Chronicler final : public Checker {
     uint64_t members_epoch_ = 0;
 };
 
-void Chronicler::on_block(NodeId node, const ledger::Executed& executed) {
+void EventLogger::on_block(NodeId node, const ledger::Executed& executed) {
     if (timeline_.is_full()) return;
     const chain::Block& block = executed.block;
     const Height height = block.header.number;
@@ -92,13 +92,13 @@ void Chronicler::on_block(NodeId node, const ledger::Executed& executed) {
     note_head(node, height, block.hash);
 }
 
-void Chronicler::note_head(NodeId node, Height height, const Hash32& hash) {
+void EventLogger::note_head(NodeId node, Height height, const Hash32& hash) {
     timeline_.add(
         run_.now(), "head",
         fmt::format(R"("member":{},"height":{},"hash":{})", node, height, json_hash(hash)));
 }
 
-void Chronicler::note_seats(const chain::MemberSet& set) {
+void EventLogger::note_seats(const chain::MemberSet& set) {
     members_epoch_ = set.epoch;
     std::string ids, weights;
     for (const chain::Member& seated : set.members) {
@@ -109,13 +109,13 @@ void Chronicler::note_seats(const chain::MemberSet& set) {
                   fmt::format(R"("members":[{}],"weights":[{}])", ids, weights));
 }
 
-void Chronicler::note_proof(ByteView bytes) {
+void EventLogger::note_proof(ByteView bytes) {
     const auto evidence = chain::decode_evidence(bytes);
     if (evidence && proven_.insert(evidence->offender).second)
         timeline_.fact(run_.now(), "proven", fmt::format(R"("member":{})", evidence->offender));
 }
 
-void Chronicler::look() {
+void EventLogger::look() {
     if (timeline_.is_full()) return;
     next_look_ = run_.now() + look_every;
     NodeId leader;
@@ -139,7 +139,7 @@ void Chronicler::look() {
         timeline_.add(run_.now(), "leader", fmt::format(R"("member":{})", leader));
 }
 
-void Chronicler::look_at_lines(NodeId from) {
+void EventLogger::look_at_lines(NodeId from) {
     for (const auto& [to, machine] : run_.machines()) {
         if (to == from) continue;
         const bool is_open = run_.network().reaches(from, to);
@@ -151,7 +151,7 @@ void Chronicler::look_at_lines(NodeId from) {
 }
 
 // In the store of the honest node that is furthest ahead, as far as it keeps those blocks.
-void Chronicler::look_up_transfers() {
+void EventLogger::look_up_transfers() {
     const env::StateStore* newest = nullptr;
     for (const NodeId id : run_.nodes()) {
         const NodeView view = run_.view(id);
@@ -162,7 +162,7 @@ void Chronicler::look_up_transfers() {
     }
     if (newest == nullptr) return;
     const ledger::Reader reader = ledger::reader_at_head(*newest);
-    for (Chronicle::Transfer& transfer : chronicle_.transfers)
+    for (EventLog::Transfer& transfer : event_log_.transfers)
         if (transfer.height >= reader.lowest_block() && transfer.height <= reader.head())
             transfer.is_found = reader.place_of(transfer.hash).has_value();
 }
@@ -175,9 +175,9 @@ class Unrecorded final : public Checker {
 
 }  // namespace
 
-std::unique_ptr<Checker> make_chronicler(const Stage& stage, Chronicle& chronicle) {
+std::unique_ptr<Checker> make_event_logger(const Stage& stage, EventLog& event_log) {
     if (stage.plan().is_hosted()) return std::make_unique<Unrecorded>();
-    return std::make_unique<Chronicler>(dynamic_cast<const Run&>(stage), chronicle);
+    return std::make_unique<EventLogger>(dynamic_cast<const Run&>(stage), event_log);
 }
 
 }  // namespace holdfast::sim

@@ -12,7 +12,7 @@
 namespace holdfast::sim {
 
 /// Outlives the run, which may end at any event.
-struct Chronicle {
+struct EventLog {
     struct Transfer {
         Duration at{};  ///< when it was acknowledged
         Hash32 hash;
@@ -24,6 +24,6 @@ struct Chronicle {
     std::vector<Transfer> transfers = {};
 };
 
-std::unique_ptr<Checker> make_chronicler(const Stage& stage, Chronicle& chronicle);
+std::unique_ptr<Checker> make_event_logger(const Stage& stage, EventLog& event_log);
 
 }  // namespace holdfast::sim

@@ -12,7 +12,7 @@ namespace {
 constexpr Duration load_every = 50ms;
 
 /// "lost" is left out if the run ended before the transfers were looked up: it is not known.
-void add_load(const std::vector<Chronicle::Transfer>& transfers, Timeline& timeline) {
+void add_load(const std::vector<EventLog::Transfer>& transfers, Timeline& timeline) {
     const bool is_known =
         std::ranges::any_of(transfers, [](const auto& it) { return it.is_found.has_value(); });
     size_t found = 0, lost = 0;
@@ -23,7 +23,7 @@ void add_load(const std::vector<Chronicle::Transfer>& transfers, Timeline& timel
     };
     add({}, 0);
     for (size_t i = 0; i < transfers.size(); ++i) {
-        const Chronicle::Transfer& it = transfers[i];
+        const EventLog::Transfer& it = transfers[i];
         if (it.is_found) ++(*it.is_found ? found : lost);
         if (i + 1 == transfers.size() || transfers[i + 1].at / load_every != it.at / load_every)
             add(it.at, i + 1);
@@ -59,14 +59,14 @@ std::string ledger_of(const Plan& plan) {
 }
 
 std::string whole_record(const Plan& plan, const Outcome& outcome, const Recorder& recorder,
-                         Chronicle& chronicle, std::string_view command) {
-    Timeline& timeline = chronicle.timeline;
+                         EventLog& event_log, std::string_view command) {
+    Timeline& timeline = event_log.timeline;
     for (uint64_t id = 1; id <= plan.nodes; ++id)
         if (plan.lies(NodeId(id)))
             timeline.fact({}, "dishonest", fmt::format(R"("member":{})", id));
     add_faults(recorder, timeline);
-    add_load(chronicle.transfers, timeline);
-    chronicle.stories.write(timeline);
+    add_load(event_log.transfers, timeline);
+    event_log.stories.write(timeline);
     for (const Violation& it : outcome.violations)
         timeline.fact(
             it.at, "violated",
@@ -84,14 +84,14 @@ Runner recording(Runner run, RecordOptions options) {
     return [run = std::move(run), options = std::move(options)](const Plan& plan,
                                                                 const RunOptions& given) {
         Recorder recorder;
-        Chronicle chronicle{.timeline = Timeline(options.events_max)};
+        EventLog event_log{.timeline = Timeline(options.events_max)};
         RunOptions observed = given;
         if (observed.recorder == nullptr) observed.recorder = &recorder;
         const auto save = [&](const Outcome& outcome) {
             options.save(
-                whole_record(plan, outcome, *observed.recorder, chronicle, options.command));
+                whole_record(plan, outcome, *observed.recorder, event_log, options.command));
         };
-        observed.onlooker = [&](const Stage& stage) { return make_chronicler(stage, chronicle); };
+        observed.onlooker = [&](const Stage& stage) { return make_event_logger(stage, event_log); };
         observed.last_outcome = [&](const Outcome& outcome) {
             save(outcome);
             if (given.last_outcome) given.last_outcome(outcome);
