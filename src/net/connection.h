@@ -53,7 +53,7 @@ class Connection : public std::enable_shared_from_this<Connection> {
     [[nodiscard]] const std::string& remote() const { return remote_; }
     [[nodiscard]] std::optional<crypto::NodePublicKey> key();
     [[nodiscard]] ClientRandom random();
-    [[nodiscard]] Cargo cargo() const { return cargo_of(session_.get()); }
+    [[nodiscard]] Channel channel() const { return channel_of(session_.get()); }
     [[nodiscard]] uint64_t keys_renewed() const { return keys_renewed_; }
 
   private:

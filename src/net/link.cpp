@@ -51,10 +51,10 @@ session::Identity Shared::fresh_identity() {
     return identity;
 }
 
-Link::Link(Shared& shared, Peer peer, Cargo cargo)
+Link::Link(Shared& shared, Peer peer, Channel channel)
     : shared_(shared),
       peer_(std::move(peer)),
-      cargo_(cargo),
+      channel_(channel),
       session_(shared.fresh_identity(), peer_.id, shared.config.limits),
       backoff_({.first = shared.config.backoff_first,
                 .cap = shared.config.backoff_cap,
@@ -87,7 +87,7 @@ void Link::move_to(const std::string& endpoint) {
     if (blocks_) blocks_->move_to(endpoint);
     if (endpoint == peer_.endpoint) return;
     peer_.endpoint = endpoint;
-    if (current_ || cargo_ == Cargo::blocks) return;
+    if (current_ || channel_ == Channel::blocks) return;
     stop_dialing();
     backoff_.reset();
     dial();
@@ -109,7 +109,7 @@ void Link::start_over() {
 // Dialing.
 
 Link& Link::blocks() {
-    if (!blocks_) blocks_ = std::make_shared<Link>(shared_, peer_, Cargo::blocks);
+    if (!blocks_) blocks_ = std::make_shared<Link>(shared_, peer_, Channel::blocks);
     return *blocks_;
 }
 
@@ -120,8 +120,8 @@ bool Link::can_send_now() {
 }
 
 void Link::dial_after(Duration delay) {
-    if (cargo_ == Cargo::blocks) dial_again_at_ = Shared::now() + delay;
-    if (stopped_ || peer_.endpoint.empty() || cargo_ == Cargo::blocks) return;
+    if (channel_ == Channel::blocks) dial_again_at_ = Shared::now() + delay;
+    if (stopped_ || peer_.endpoint.empty() || channel_ == Channel::blocks) return;
     dial_pending_ = true;
     dial_timer_.expires_after(delay);
     dial_timer_.async_wait([weak = weak_from_this(), number = dial_number_](error_code error) {
@@ -170,8 +170,8 @@ void Link::on_dialed(Result<tcp::socket> socket) {
     if (current_) return;
     if (!socket) return dial_failed(socket.error().detail);
     dialing_ = std::make_shared<Connection>(
-        std::move(*socket), *shared_.tls, shared_.tls->call(peer_.transport_key, refusals_, cargo_),
-        Side::dialed, *this);
+        std::move(*socket), *shared_.tls,
+        shared_.tls->call(peer_.transport_key, refusals_, channel_), Side::dialed, *this);
     // The handshake may fail at once, and then `dialing_` lets go of the connection.
     std::shared_ptr(dialing_)->start_handshake(shared_.config.handshake_timeout);
 }
@@ -189,7 +189,7 @@ void Link::dial_failed(const std::string& why) {
     ++dials_failed_;
     // No answer, or not reachable from here: so no copy of this node answers there either.
     if (shared_.is_own(peer_)) return dial_after(own_dial_interval);
-    if (cargo_ != Cargo::blocks && (why != last_error_ || !is_failure_logged_)) {
+    if (channel_ != Channel::blocks && (why != last_error_ || !is_failure_logged_)) {
         const auto silent = failure_gate_.pass(Shared::now());
         is_failure_logged_ = silent.has_value();
         if (silent)
@@ -225,7 +225,7 @@ void Link::on_established(Connection& connection) {
                                                   : "the endpoint answers with another peer's key");
     }
     dialing_.reset();
-    if (cargo_ == Cargo::blocks && connection.cargo() != cargo_) {
+    if (channel_ == Channel::blocks && connection.channel() != channel_) {
         connection.close();
         return dial_failed("the peer knows of no links for blocks");
     }
@@ -233,7 +233,7 @@ void Link::on_established(Connection& connection) {
 }
 
 void Link::adopt(const std::shared_ptr<Connection>& connection) {
-    (connection->cargo() == Cargo::blocks ? blocks() : *this).take(connection);
+    (connection->channel() == Channel::blocks ? blocks() : *this).take(connection);
 }
 
 bool Link::is_preferred(const Connection& connection) const {
@@ -286,7 +286,7 @@ void Link::lost(const std::string& why) {
 
 void Link::report_link(bool up) {
     const bool changed = std::exchange(up_, up) != up;
-    if (cargo_ == Cargo::blocks) {
+    if (channel_ == Channel::blocks) {
         logged_up_ = up;
         return;
     }

@@ -56,7 +56,7 @@ struct Shared {
 
 class Link final : public Connection::Handler, public std::enable_shared_from_this<Link> {
   public:
-    Link(Shared& shared, Peer peer, Cargo cargo = Cargo::votes);
+    Link(Shared& shared, Peer peer, Channel channel = Channel::votes);
 
     void start();
     /// Ends the link: no callback follows.
@@ -84,7 +84,7 @@ class Link final : public Connection::Handler, public std::enable_shared_from_th
     Link& blocks();
     /// Whether the peer supports links for blocks.
     [[nodiscard]] bool may_use_blocks_link() const {
-        return session_.is_connected() && current_->cargo() == Cargo::votes;
+        return session_.is_connected() && current_->channel() == Channel::votes;
     }
     /// For a link for blocks: whether it can send now. If not, it dials.
     [[nodiscard]] bool can_send_now();
@@ -105,7 +105,7 @@ class Link final : public Connection::Handler, public std::enable_shared_from_th
 
     Shared& shared_;
     Peer peer_;
-    Cargo cargo_;
+    Channel channel_;
     std::shared_ptr<Link> blocks_;  ///< null: not needed yet
     Instant dial_again_at_{};       ///< for a link for blocks
     session::Session session_;

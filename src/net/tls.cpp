@@ -165,10 +165,11 @@ TlsSession Tls::answer() {
     return session;
 }
 
-TlsSession Tls::call(const crypto::NodePublicKey& to, uint64_t refusals, Cargo cargo) {
+TlsSession Tls::call(const crypto::NodePublicKey& to, uint64_t refusals, Channel channel) {
     TlsSession session = begin();
     SSL_set_connect_state(session.get());
-    const ByteView protocol = view_of(cargo == Cargo::blocks ? blocks_protocol : votes_protocol);
+    const ByteView protocol =
+        view_of(channel == Channel::blocks ? blocks_protocol : votes_protocol);
     SSL_set_alpn_protos(session.get(), protocol.data(), static_cast<unsigned>(protocol.size()));
     if (!to.is_zero()) {
         std::string name = name_of(to);
@@ -209,12 +210,12 @@ ClientRandom client_random(SSL* ssl) {
     return random;
 }
 
-Cargo cargo_of(const SSL* ssl) {
+Channel channel_of(const SSL* ssl) {
     const unsigned char* name = nullptr;
     unsigned size = 0;
     SSL_get0_alpn_selected(ssl, &name, &size);
-    if (equal({name, size}, view_of(blocks_protocol).subspan(1))) return Cargo::blocks;
-    return size == 0 ? Cargo::everything : Cargo::votes;
+    if (equal({name, size}, view_of(blocks_protocol).subspan(1))) return Channel::blocks;
+    return size == 0 ? Channel::everything : Channel::votes;
 }
 
 bool renew_keys(SSL* ssl) {

@@ -30,7 +30,7 @@ using ClientRandom = FixedBytes<32, struct ClientRandomTag>;
 
 /// What a connection carries, as agreed in the handshake. Requested blocks have their own
 /// connection, so that a packet lost from many megabytes delays no vote.
-enum class Cargo : uint8_t {
+enum class Channel : uint8_t {
     everything,  ///< for peers of the first release
     votes,       ///< and all else; also blocks while they have no own connection
     blocks,
@@ -63,7 +63,8 @@ class Tls {
     [[nodiscard]] boost::asio::ssl::context& context() { return context_; }
     [[nodiscard]] TlsSession answer();
     /// `refusals`: how often in a row the peer with the key `to` has refused this node.
-    [[nodiscard]] TlsSession call(const crypto::NodePublicKey& to, uint64_t refusals, Cargo cargo);
+    [[nodiscard]] TlsSession call(const crypto::NodePublicKey& to, uint64_t refusals,
+                                  Channel channel);
     [[nodiscard]] const KeyLimits& key_limits() const { return key_limits_; }
     /// A thread holds this lock while it uses connections, or anything that depends on them.
     /// Clang does not check that: they reach the mutex by different pointers, which it takes for
@@ -93,7 +94,7 @@ std::string tls_error();
 /// The key that the peer has proven; only after the handshake.
 std::optional<crypto::NodePublicKey> peer_key(SSL* ssl);
 ClientRandom client_random(SSL* ssl);
-Cargo cargo_of(const SSL* ssl);
+Channel channel_of(const SSL* ssl);
 /// Changes the traffic keys of both directions, from the next write on. It asks the peer to change
 /// its own too, so one side that does this is enough. False: not possible now.
 bool renew_keys(SSL* ssl);
