@@ -97,7 +97,7 @@ Exit run_create(CallKind kind, Registers& r, Frame& frame, Execution& execution)
     if (!reach(r, frame, at, size)) return Exit::out_of_gas;
     int64_t word_gas = kind == CallKind::create2 ? hashed_word_gas : 0;
     if (execution.revision() >= Revision::shanghai) {
-        const uint64_t code_max = execution.surroundings().code_bytes_max;
+        const uint64_t code_max = execution.context().code_bytes_max;
         if (size > U256(chain::init_code_bytes_max(code_max))) return Exit::out_of_gas;
         word_gas += init_code_word_gas;
     }

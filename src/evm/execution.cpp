@@ -71,8 +71,8 @@ std::optional<Result> Execution::begin(const Message& message) {
         return ended(Exit::too_little_money, message);
     if (is_creation(message.kind)) return begin_creation(message);
 
-    if (surroundings_.run_native)
-        if (auto result = surroundings_.run_native(host_, message)) return result;
+    if (context_.run_native)
+        if (auto result = context_.run_native(host_, message)) return result;
     const size_t snapshot = host_.snapshot();
     if (message.kind == CallKind::call) move_value(host_, message, message.recipient);
     if (const Precompile* precompile = precompile_at(message.code_address)) {
@@ -91,9 +91,8 @@ std::optional<Result> Execution::begin(const Message& message) {
 }
 
 const Precompile* Execution::precompile_at(const Address& address) const {
-    if (surroundings_.moved != nullptr)
-        if (const auto found = surroundings_.moved->find(address);
-            found != surroundings_.moved->end())
+    if (context_.moved != nullptr)
+        if (const auto found = context_.moved->find(address); found != context_.moved->end())
             return found->second;
     return find_precompile(address, revision());
 }
@@ -155,7 +154,7 @@ Result Execution::finish(Frame& frame, Exit exit) {
 /// The output of the code that creates a contract is the contract's code.
 Exit Execution::deposit(Frame& frame) {
     const Bytes& code = frame.output;
-    if (revision() >= Revision::spurious_dragon && code.size() > surroundings_.code_bytes_max)
+    if (revision() >= Revision::spurious_dragon && code.size() > context_.code_bytes_max)
         return Exit::code_too_large;
     if (revision() >= Revision::london && !code.empty() && code.front() == reserved_first_byte)
         return Exit::code_reserved;

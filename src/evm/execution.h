@@ -13,7 +13,7 @@ namespace holdfast::evm {
 using Frames = std::vector<std::unique_ptr<Frame>>;
 
 /// What code may ask about the transaction and the chain that the host does not know.
-struct Surroundings {
+struct TransactionContext {
     Revision revision = Revision::osaka;
     Address origin;
     U256 gas_price;
@@ -31,8 +31,8 @@ struct Surroundings {
 
 class Execution {
   public:
-    Execution(ledger::Host& host, CodeCache& codes, Surroundings surroundings)
-        : host_(host), codes_(codes), surroundings_(std::move(surroundings)) {}
+    Execution(ledger::Host& host, CodeCache& codes, TransactionContext context)
+        : host_(host), codes_(codes), context_(std::move(context)) {}
 
     /// Runs a message with all its calls. A failure restores the state, except for the nonce of a
     /// contract's creator.
@@ -44,9 +44,9 @@ class Execution {
     // For instructions:
     [[nodiscard]] ledger::Host& host() { return host_; }
     [[nodiscard]] CodeCache& codes() { return codes_; }
-    [[nodiscard]] const Surroundings& surroundings() const { return surroundings_; }
-    [[nodiscard]] Revision revision() const { return surroundings_.revision; }
-    [[nodiscard]] Tracer* tracer() { return surroundings_.tracer; }
+    [[nodiscard]] const TransactionContext& context() const { return context_; }
+    [[nodiscard]] Revision revision() const { return context_.revision; }
+    [[nodiscard]] Tracer* tracer() { return context_.tracer; }
     /// Whether it is the first access. Precompiled contracts that the rules have are always warm.
     bool access(const Address& address);
     /// At the end of the transaction. `burnt` is the money that it left to itself. [EIP-6780]
@@ -62,13 +62,11 @@ class Execution {
     Result finish(Frame& frame, Exit exit);
     [[nodiscard]] Exit deposit(Frame& frame);
     void deliver(Frame& to, const Result& result);
-    Frames& frames() {
-        return surroundings_.frames != nullptr ? *surroundings_.frames : own_frames_;
-    }
+    Frames& frames() { return context_.frames != nullptr ? *context_.frames : own_frames_; }
 
     ledger::Host& host_;
     CodeCache& codes_;
-    Surroundings surroundings_;
+    TransactionContext context_;
     Frames own_frames_;
     size_t depth_ = 0;  ///< how many frames are in use
     struct Destroyed {

@@ -16,7 +16,7 @@ inline constexpr auto binary = nullptr;
 /// One word becomes another.
 template <Opcode op>
 inline constexpr auto unary = nullptr;
-/// One word more, from the call or its surroundings.
+/// One word more, from the call or its context.
 template <Opcode op>
 inline constexpr auto query = nullptr;
 
@@ -108,10 +108,10 @@ inline constexpr auto query<Opcode::selfbalance> =
     [](Here f, Execution& e) { return e.host().account(f.message.recipient).balance; };
 template <>
 inline constexpr auto query<Opcode::origin> =
-    [](Here, Execution& e) { return to_word(e.surroundings().origin); };
+    [](Here, Execution& e) { return to_word(e.context().origin); };
 template <>
 inline constexpr auto query<Opcode::gasprice> =
-    [](Here, Execution& e) { return e.surroundings().gas_price; };
+    [](Here, Execution& e) { return e.context().gas_price; };
 template <>
 inline constexpr auto query<Opcode::blobbasefee> =
     [](Here, Execution& e) { return e.host().block().blob_base_fee; };

@@ -81,7 +81,7 @@ inline constexpr std::array computation{
     Row{Opcode::push1, Opcode::push32, {0, 1, 3, frontier}},
 };
 
-inline constexpr std::array surroundings{
+inline constexpr std::array context{
     Row{Opcode::address, Opcode::address, {0, 1, 2, frontier}},
     Row{Opcode::balance, Opcode::balance, {1, 1, 0, frontier}},
     Row{Opcode::origin, Opcode::callvalue, {0, 1, 2, frontier}},
@@ -128,7 +128,7 @@ consteval TraitsTable make_traits() {
                 table[op] = row.traits;
     };
     enter(traits_of::computation);
-    enter(traits_of::surroundings);
+    enter(traits_of::context);
     const auto number = [](size_t value) { return static_cast<uint8_t>(value); };
     for (size_t n = 0; n < 16; ++n) {
         const size_t dup = static_cast<size_t>(Opcode::dup1) + n;

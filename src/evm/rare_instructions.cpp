@@ -157,12 +157,12 @@ Exit run_blockhash(Registers& r, Frame& /*frame*/, Execution& execution) {
     const uint64_t now = execution.host().block().number.value;
     if (!number.fits_u64() || number.low64() >= now || now - number.low64() > block_hashes_kept)
         return Exit::none;
-    *r.top = to_word(execution.surroundings().block_hash(number.low64()));
+    *r.top = to_word(execution.context().block_hash(number.low64()));
     return Exit::none;
 }
 
 Exit run_blobhash(Registers& r, Frame& /*frame*/, Execution& execution) {
-    const auto& hashes = execution.surroundings().blob_hashes;
+    const auto& hashes = execution.context().blob_hashes;
     *r.top = *r.top < U256(hashes.size()) ? to_word(hashes[r.top->low64()]) : U256{};
     return Exit::none;
 }

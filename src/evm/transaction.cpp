@@ -19,8 +19,7 @@ void set_delegates(Execution& execution, const chain::Transaction& transaction) 
         host.access(*authority);
         const CodePointer code = execution.codes().of(host, *authority);
         const chain::Account account = host.account(*authority);
-        const uint64_t nonce =
-            account.nonce == 0 ? execution.surroundings().first_nonce : account.nonce;
+        const uint64_t nonce = account.nonce == 0 ? execution.context().first_nonce : account.nonce;
         if ((code->size() != 0 && !delegate_of(code->bytes())) || nonce != it.nonce) continue;
         if (!account.is_empty()) host.set_refund(host.refund() + existing_authority_refund);
         host.set_code(*authority,

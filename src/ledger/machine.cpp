@@ -52,26 +52,27 @@ evm::Execution begin_execution(Host& host, const Machine& machine, const Rules& 
     const auto native = [&rules](Host& its_host, const evm::Message& message) {
         return run_native(its_host, message, rules);
     };
-    return {host,
-            machine.codes,
-            {.revision = rules.revision,
-             .origin = payer.address,
-             .gas_price = payer.gas_price,
-             .blob_hashes = std::move(blob_hashes),
-             .first_nonce = rules.parameters.first_nonce(),
-             .code_bytes_max = rules.parameters.code_bytes_max,
-             .block_hash =
-                 [&host, past, existing = machine.existing](uint64_t number) {
-                     if (existing != nullptr)
-                         return existing_block_hash(host, *existing, Height(number));
-                     if (past == nullptr || Height(number) > past->newest)
-                         return kept_block_hash(host, number);
-                     return past->reader.block_hash(Height(number)).value_or(Hash32{});
-                 },
-             .run_native = past != nullptr ? decltype(evm::Surroundings::run_native){} : native,
-             .moved = machine.moved,
-             .tracer = machine.tracer,
-             .frames = machine.frames}};
+    return {
+        host,
+        machine.codes,
+        {.revision = rules.revision,
+         .origin = payer.address,
+         .gas_price = payer.gas_price,
+         .blob_hashes = std::move(blob_hashes),
+         .first_nonce = rules.parameters.first_nonce(),
+         .code_bytes_max = rules.parameters.code_bytes_max,
+         .block_hash =
+             [&host, past, existing = machine.existing](uint64_t number) {
+                 if (existing != nullptr)
+                     return existing_block_hash(host, *existing, Height(number));
+                 if (past == nullptr || Height(number) > past->newest)
+                     return kept_block_hash(host, number);
+                 return past->reader.block_hash(Height(number)).value_or(Hash32{});
+             },
+         .run_native = past != nullptr ? decltype(evm::TransactionContext::run_native){} : native,
+         .moved = machine.moved,
+         .tracer = machine.tracer,
+         .frames = machine.frames}};
 }
 
 }  // namespace holdfast::ledger

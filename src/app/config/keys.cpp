@@ -23,7 +23,7 @@ namespace {
 
 constexpr size_t key_file_bytes_max = 16 << 10;  // ethers adds an encrypted mnemonic
 
-std::string_view without_blanks_around(std::string_view text) {
+std::string_view without_outer_blanks(std::string_view text) {
     constexpr std::string_view blanks = " \t\r\n";
     text.remove_prefix(std::min(text.find_first_not_of(blanks), text.size()));
     return text.substr(0, text.find_last_not_of(blanks) + 1);
@@ -51,7 +51,7 @@ Result<std::string> read_secret_text(const std::filesystem::path& file) {
 Result<Bytes> read_key_file(const std::filesystem::path& file) {
     const auto text = read_secret_text(file);
     if (!text) return std::unexpected(text.error());
-    auto key = from_hex(without_blanks_around(*text));
+    auto key = from_hex(without_outer_blanks(*text));
     if (is_encrypted_key(*text)) {
         auto decrypted = open_key(file, *text);
         if (!decrypted)
@@ -71,7 +71,7 @@ Result<Bytes> read_key_file(const std::filesystem::path& file) {
 /// runs, and must not wait for a user then.
 Result<std::string> pin_of(const pkcs11::KeyUri& uri, const std::string& token) {
     if (const std::string file = uri.pin_file(); !file.empty())
-        return std::string(without_blanks_around(TRY(read_secret_text(file))));
+        return std::string(without_outer_blanks(TRY(read_secret_text(file))));
     static Mutex mutex;
     static std::map<std::string, std::string, std::less<>> typed GUARDED_BY(mutex);
     const MutexLock lock(mutex);

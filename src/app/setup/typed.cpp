@@ -81,9 +81,9 @@ Result<Bytes> read_code(std::string_view typed, const std::string& file) {
     constexpr size_t saved_bytes_max = 4 * code_bytes_max;
     const Bytes read = TRY(storage::read_file(file, saved_bytes_max));
     std::string_view text = TRY(saved_text(text_of(read), errc::init_invalid));
-    constexpr std::string_view around = " \t\r\n\"";
-    text.remove_prefix(std::min(text.find_first_not_of(around), text.size()));
-    text = text.substr(0, text.find_last_not_of(around) + 1);
+    constexpr std::string_view padding = " \t\r\n\"";
+    text.remove_prefix(std::min(text.find_first_not_of(padding), text.size()));
+    text = text.substr(0, text.find_last_not_of(padding) + 1);
     auto code = from_hex(text);
     if (!code || code->empty())
         return fail_typed("--contract", typed,

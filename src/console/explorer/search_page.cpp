@@ -27,9 +27,9 @@ std::optional<uint64_t> number_in(std::string_view text, int base = 10) {
 }
 
 std::string_view trimmed(std::string_view text) {
-    constexpr std::string_view around = " \t\r\n\"'#";
-    text.remove_prefix(std::min(text.find_first_not_of(around), text.size()));
-    return text.substr(0, text.find_last_not_of(around) + 1);
+    constexpr std::string_view padding = " \t\r\n\"'#";
+    text.remove_prefix(std::min(text.find_first_not_of(padding), text.size()));
+    return text.substr(0, text.find_last_not_of(padding) + 1);
 }
 
 /// "1429", "1,429" or "1 429".

@@ -251,7 +251,7 @@ size_t Source::line_of(const Place& place) const {
            1;
 }
 
-const Function* Source::function_around(const Place& place) const {
+const Function* Source::enclosing_function(const Place& place) const {
     const auto after = std::ranges::upper_bound(
         functions, place.begin, {}, [](const Function& one) { return one.place.begin; });
     if (after == functions.begin()) return nullptr;
@@ -261,7 +261,7 @@ const Function* Source::function_around(const Place& place) const {
 }
 
 bool Source::is_definition(const Place& place) const {
-    const Function* const function = function_around(place);
+    const Function* const function = enclosing_function(place);
     return function != nullptr && function->place == place;
 }
 

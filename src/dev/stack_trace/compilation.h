@@ -35,7 +35,7 @@ struct Source {
 
     [[nodiscard]] size_t line_of(const Place& place) const;  ///< from 1 on
     /// Null if it is in none.
-    [[nodiscard]] const Function* function_around(const Place& place) const;
+    [[nodiscard]] const Function* enclosing_function(const Place& place) const;
     /// Whether it is a whole function: no statement is there.
     [[nodiscard]] bool is_definition(const Place& place) const;
     bool operator==(const Source&) const = default;

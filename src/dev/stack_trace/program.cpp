@@ -67,7 +67,7 @@ bool Program::is_in_other_method(const Place& at, ByteView selector) const {
     const auto& methods = compiled_.contract->methods;
     const auto called = methods.find(to_hex(selector));
     const Source* const source = compiled_.compilation->source_of(at);
-    const Function* const function = source == nullptr ? nullptr : source->function_around(at);
+    const Function* const function = source == nullptr ? nullptr : source->enclosing_function(at);
     if (creates_ || called == methods.end() || function == nullptr) return false;
     return function->name != called->second && std::ranges::any_of(methods, [&](const auto& one) {
                return one.second == function->name;
@@ -77,7 +77,7 @@ bool Program::is_in_other_method(const Place& at, ByteView selector) const {
 void Program::add_lines(std::vector<std::string>& lines, const Place& at,
                         const Place& entered) const {
     const Source* const source = compiled_.compilation->source_of(at);
-    const Function* const function = source == nullptr ? nullptr : source->function_around(at);
+    const Function* const function = source == nullptr ? nullptr : source->enclosing_function(at);
     if (function == nullptr) {
         // The value of a variable is computed by the constructor.
         const Function constructor{.place = at, .name = "constructor"};
@@ -88,7 +88,7 @@ void Program::add_lines(std::vector<std::string>& lines, const Place& at,
     // The code of a modifier is a part of the function that has it.
     if (!function->is_modifier || function->place == entered) return;
     if (const Source* const other = compiled_.compilation->source_of(entered))
-        lines.push_back(line(*other, *other->function_around(entered), entered));
+        lines.push_back(line(*other, *other->enclosing_function(entered), entered));
 }
 
 std::string Program::line(const Source& source, const Function& function, const Place& at) const {

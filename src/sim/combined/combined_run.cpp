@@ -255,7 +255,7 @@ bool CombinedRun::lose_quorum(Party& party) {
                    static_cast<ptrdiff_t>(script_.random().between(stays, left.size() - 1)));
     Fault split{.kind = FaultKind::split};
     for (const NodeId id : left) split.amount |= uint64_t{1} << (id.value - 1);
-    Network& network = party.site.cluster().surroundings().network;
+    Network& network = party.site.cluster().context().network;
     network.begin(split);
     if (script_.random().chance(2, 3)) script_.wait(script_.a_while({}, 3s));
     party.promises.read_certificates();

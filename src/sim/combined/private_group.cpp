@@ -24,11 +24,11 @@ PrivateGroup::PrivateGroup(const Setup& setup)
         choose_host(id, members_[id]);
         machine->store_disk().flush_after(group::needs_sync);
     }
-    Surroundings& around = site_.cluster().surroundings();
-    around.elsewhere = [this](Machine& from, NodeId to, const Buffer& message) {
+    RunContext& context = site_.cluster().context();
+    context.elsewhere = [this](Machine& from, NodeId to, const Buffer& message) {
         take_message(from, to, message);
     };
-    around.may_sign = [this](const Machine& machine) { return !needs_restart(machine.id()); };
+    context.may_sign = [this](const Machine& machine) { return !needs_restart(machine.id()); };
     site_.may_start = [this](NodeId id) { return !members_.at(id).stopped_until; };
     site_.serves = [this](NodeId id) { return !are_clients_paused_ && !members_.at(id).unsent; };
     site_.on_block.emplace_back(

@@ -35,7 +35,7 @@ Site::Site(Founded founded, Script& script)
       script_(script),
       cluster_(founded.plan, std::move(founded.genesis), script.schedule()) {
     script_.add_watch(name_, cluster_.watch());
-    cluster_.surroundings().executed = [this](NodeId node, const ledger::Executed& executed) {
+    cluster_.context().executed = [this](NodeId node, const ledger::Executed& executed) {
         for (const auto& listener : on_block) listener(node, executed);
     };
     // Members that prune seal nothing, so an archive needs a quorum of the others.

@@ -29,16 +29,16 @@ void draw_reads_after_restarts(Plan& plan) {
 }
 
 /// Some faults come under load: a leader that dies then leaves much work half done.
-void draw_load_around_faults(Plan& plan) {
-    constexpr uint64_t crowd_max = 20, around_us = 100'000;
+void draw_load_near_faults(Plan& plan) {
+    constexpr uint64_t crowd_max = 20, window_us = 100'000;
     for (size_t i = 0; i < plan.faults.size(); ++i) {
         const Fault& fault = plan.faults[i];
         Random random = draw(plan.seed, "crowd", i);
         const uint64_t percent = fault.node == current_leader ? 25 : 8;
         if (fault.kind > FaultKind::pause || !random.chance(percent, 100)) continue;
         for (uint64_t n = random.between(5, crowd_max); n > 0; --n) {
-            const Duration at = fault.at + Duration(static_cast<int64_t>(random.below(around_us))) -
-                                Duration(around_us / 2);
+            const Duration at = fault.at + Duration(static_cast<int64_t>(random.below(window_us))) -
+                                Duration(window_us / 2);
             if (at < Duration{} || at >= plan.duration) continue;
             plan.operations.push_back({.at = at,
                                        .kind = OperationKind::transfer,
@@ -88,7 +88,7 @@ void draw_operations(Plan& plan, uint64_t per_second) {
 void draw_load(Plan& plan, uint64_t per_second) {
     draw_operations(plan, per_second);
     draw_reads_after_restarts(plan);
-    draw_load_around_faults(plan);
+    draw_load_near_faults(plan);
 }
 
 }  // namespace holdfast::sim

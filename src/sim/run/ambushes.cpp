@@ -41,7 +41,7 @@ bool Run::waits_for(const Fault& fault, const Machine& machine) const {
 // This runs in the middle of a node's step, so a fault that counts effects does so from the
 // coverage point on. All other faults start when the event is over.
 void Run::on_coverage_point(std::string_view point) {
-    Machine* machine = around_.acting;
+    Machine* machine = context_.acting;
     if (machine == nullptr || machine->twin() != Machine::Twin::none) return;
     // Dishonest members with a third of the weight can make a node distrust its journal.
     if (point == "node.older_copy_found" && is_third_dishonest(plan_)) machine->note_harm();

@@ -17,13 +17,14 @@ constexpr uint64_t client_delay_us = 400;
 Duration Clients::retry_timeout() const {
     constexpr Duration usual = 1500ms;
     constexpr int64_t attempts = 8;
-    return around_.plan.is_pow() ? std::max(usual, time_to_final(around_.plan) / attempts) : usual;
+    return context_.plan.is_pow() ? std::max(usual, time_to_final(context_.plan) / attempts)
+                                  : usual;
 }
 
 void Clients::members_are(const chain::MemberSet& members) {
     members_.clear();
     for (const chain::Member& it : members.members)
-        if (!around_.plan.lies(it.id) && it.weight > 0) members_.push_back(it.id);
+        if (!context_.plan.lies(it.id) && it.weight > 0) members_.push_back(it.id);
 }
 
 NodeId Clients::someone(Random& random) const {
@@ -39,12 +40,12 @@ NodeId Clients::someone(Random& random) const {
 
 ledger::TransactionPtr Clients::made(uint64_t account, uint64_t nonce, uint64_t variant,
                                      uint64_t bid) const {
-    return transfer(around_.plan, account, nonce, variant, bid);
+    return transfer(context_.plan, account, nonce, variant, bid);
 }
 
 // The next honest node, if this one is dishonest: clients ask no others.
 NodeId Clients::honest(NodeId node) const {
-    while (around_.plan.lies(node)) node = NodeId(node.value % around_.plan.nodes + 1);
+    while (context_.plan.lies(node)) node = NodeId(node.value % context_.plan.nodes + 1);
     return node;
 }
 
@@ -75,16 +76,16 @@ void Clients::begin_at_one_node(const Operation& planned) {
 void Clients::send_excess(const Operation& operation) {
     Random dice = random("excess");
     const auto transaction = excess(operation.account, next_nonce_[operation.account],
-                                    dice.below(excess_shapes), around_.plan.ledger);
-    around_.watch.made(transaction->hash);
+                                    dice.below(excess_shapes), context_.plan.ledger);
+    context_.watch.made(transaction->hash);
     machines_.at(operation.node)->handle([this, node = operation.node, transaction] {
         if (machines_.at(node)->node()->submit(transaction))
-            around_.watch.admitted(node, *transaction);
+            context_.watch.admitted(node, *transaction);
     });
 }
 
 void Clients::propose(const Bytes& call) {
-    for (uint64_t id = 1; id <= around_.plan.nodes / 2 + 1; ++id) {
+    for (uint64_t id = 1; id <= context_.plan.nodes / 2 + 1; ++id) {
         const NodeId who(id);
         Random dice = random("proposal");
         send_call(operator_of(who), {.to = ledger::validators_address(), .value = {}, .data = call},
@@ -115,7 +116,7 @@ size_t Clients::waiting_of(uint64_t caller) const {
 }
 
 void Clients::send_call(uint64_t caller, const ContractCall& call, NodeId first) {
-    send({.transaction = contract_call(caller, caller_nonce_[caller]++, call, around_.plan.ledger),
+    send({.transaction = contract_call(caller, caller_nonce_[caller]++, call, context_.plan.ledger),
           .is_ours = false},
          first);
 }
@@ -136,7 +137,7 @@ ContractCall Clients::stake_call(const Operation& operation) {
     switch (operation.kind) {
         case OperationKind::stake: {
             call.value = operation.amount == 0 ? stake_unit() : coins;
-            const bool is_new = id.value > around_.plan.nodes && !bonded_.contains(id);
+            const bool is_new = id.value > context_.plan.nodes && !bonded_.contains(id);
             const chain::Member who = member(id);
             if (by_holder) {
                 call.data = ledger::encode_delegate(id);
@@ -179,25 +180,25 @@ ContractCall Clients::stake_call(const Operation& operation) {
 // but different views, for which a member may sign both.
 Bytes Clients::slander_of(NodeId candidate) {
     Random dice = random("slander");
-    const uint64_t epoch = head_.value / around_.plan.epoch_blocks;
+    const uint64_t epoch = head_.value / context_.plan.epoch_blocks;
     chain::Statement lie{.kind = chain::StatementKind::notarize,
                          .epoch = epoch - dice.below(std::min<uint64_t>(epoch + 1, 3)),
                          .view = dice.between(1, 20)};
     const bool is_own = dice.chance(1, 2);
-    const NodeId signer = is_own ? candidate : NodeId(candidate.value % around_.plan.nodes + 1);
+    const NodeId signer = is_own ? candidate : NodeId(candidate.value % context_.plan.nodes + 1);
     const crypto::NodeKey key(voting_seed(signer));
     chain::Evidence made{.offender = candidate, .first = {}, .second = {}};
     for (chain::SignedStatement* part : {&made.first, &made.second}) {
         ++lie.digest.bytes[0];
         if (is_own) ++lie.view;
-        *part = {lie, key.sign(chain::statement_bytes(around_.genesis_hash, lie))};
+        *part = {lie, key.sign(chain::statement_bytes(context_.genesis_hash, lie))};
     }
     return ledger::encode_accuse(made);
 }
 
 void Clients::send(uint64_t account, uint64_t nonce, uint64_t variant, std::set<Hash32> rivals,
                    NodeId first) {
-    const Plan& plan = around_.plan;
+    const Plan& plan = context_.plan;
     const bool avoids_resend =
         plan.is_pow() && rivals.empty() &&
         draw(plan.seed, "patient", account, nonce).below(100) < plan.no_resend_percent;
@@ -214,10 +215,10 @@ void Clients::send(Waiting waiting, NodeId first) {
     waiting.call.id = ++last_call_;
     waiting.call.kind = OperationKind::transfer;
     waiting.call.node = first;
-    waiting.call.invoked = around_.schedule.now();
+    waiting.call.invoked = context_.schedule.now();
     waiting.call.transaction = hash;
-    around_.watch.made(hash);
-    if (waiting.is_ours) around_.watch.call(waiting.call);
+    context_.watch.made(hash);
+    if (waiting.is_ours) context_.watch.call(waiting.call);
     waiting_[hash] = std::move(waiting);
     ask(hash, first);
 }
@@ -227,9 +228,9 @@ void Clients::send(Waiting waiting, NodeId first) {
 // again, its answer could be from before that.
 void Clients::bid_more(const Hash32& hash) {
     Waiting& old = waiting_.at(hash);
-    Random dice = draw(around_.plan.seed, "bid", draws_);
+    Random dice = draw(context_.plan.seed, "bid", draws_);
     if (!old.is_ours || old.outbid || old.bid == bids_max ||
-        dice.below(100) >= around_.plan.outbid_percent)
+        dice.below(100) >= context_.plan.outbid_percent)
         return;
     old.outbid = true;
     const uint64_t account = old.call.account;
@@ -250,9 +251,9 @@ void Clients::bid_more(const Hash32& hash) {
 // there is another attempt at another node.
 void Clients::ask(const Hash32& hash, NodeId node) {
     Random dice = random("attempt");
-    const Duration now = around_.schedule.now();
+    const Duration now = context_.schedule.now();
     const auto on_the_way = static_cast<int64_t>(1 + exponential(dice, client_delay_us));
-    around_.schedule.at(now + Duration(on_the_way), dice.next(), [this, hash, node] {
+    context_.schedule.at(now + Duration(on_the_way), dice.next(), [this, hash, node] {
         const auto at = waiting_.find(hash);
         if (at == waiting_.end()) return;
         at->second.asked = node;
@@ -261,7 +262,7 @@ void Clients::ask(const Hash32& hash, NodeId node) {
             if (still != waiting_.end()) ask_at(node, still->second);
         });
     });
-    around_.schedule.at(now + retry_timeout(), dice.next(), [this, hash] {
+    context_.schedule.at(now + retry_timeout(), dice.next(), [this, hash] {
         const auto at = waiting_.find(hash);
         if (at == waiting_.end()) return;
         if (at->second.asks_one_node && is_seated_(at->second.call.node))
@@ -286,14 +287,14 @@ void Clients::ask_at(NodeId node, Waiting& waiting) {
     const Hash32& hash = transaction->hash;
     const ledger::Reader reader(machine.store_disk().snapshot());
     // An earlier attempt may have succeeded.
-    const bool is_pow = around_.plan.is_pow();
+    const bool is_pow = context_.plan.is_pow();
     if (const auto place = reader.place_of(hash)) {
         if (is_pow && place->height > reader.final()) return;
         return acknowledge(hash, node, place->height);
     }
     // A node loses what it admitted only when its process ends, or when its pool is full.
     const bool relies =
-        (waiting.asks_one_node || waiting.avoids_resend) && around_.plan.pool_transactions == 0;
+        (waiting.asks_one_node || waiting.avoids_resend) && context_.plan.pool_transactions == 0;
     if (relies && waiting.admitted_in == machine.boots()) {
         const uint64_t nonce = reader.account_at_head(transaction->sender).nonce;
         if (nonce > transaction->transaction.nonce) waiting_.erase(hash);  // and was pruned
@@ -301,7 +302,7 @@ void Clients::ask_at(NodeId node, Waiting& waiting) {
     }
     const Status admitted = machine.node()->submit(transaction);
     if (admitted) waiting.admitted_in = machine.boots();
-    if (admitted) return around_.watch.admitted(node, *transaction);
+    if (admitted) return context_.watch.admitted(node, *transaction);
     // A rival was executed, or the receipt was pruned: the client does not learn which. With proof
     // of work, the rival's block may still be rolled back.
     if (admitted.error().code != mempool::errc::nonce_too_low || is_pow) return;
@@ -312,11 +313,11 @@ void Clients::on_executed(NodeId node, const ledger::Executed& executed) {
     head_ = std::max(head_, executed.block.header.number);
     count_decisions(executed);
     // As soon as contracts can be created.
-    if (around_.plan.calls_percent != 0 && !has_book_ && executed.next_rules.runs_contracts()) {
+    if (context_.plan.calls_percent != 0 && !has_book_ && executed.next_rules.runs_contracts()) {
         has_book_ = true;
-        send({.transaction = make_book(around_.plan.ledger), .is_ours = false}, honest(node));
+        send({.transaction = make_book(context_.plan.ledger), .is_ours = false}, honest(node));
     }
-    if (around_.plan.is_pow()) return;  // clients ask again until it is final
+    if (context_.plan.is_pow()) return;  // clients ask again until it is final
     for (const auto& transaction : executed.block.transactions) {
         const auto at = waiting_.find(transaction->hash);
         if (at != waiting_.end() && at->second.asked == node)
@@ -331,9 +332,9 @@ void Clients::acknowledge(const Hash32& hash, NodeId node, Height height) {
     for (const Hash32& rival : waiting.rivals) waiting_.erase(rival);
     if (!waiting.is_ours) return;
     ++acknowledged;
-    around_.watch.answer(
+    context_.watch.answer(
         waiting.call,
-        {.at = around_.schedule.now(), .height = height, .balance = {}, .node = node});
+        {.at = context_.schedule.now(), .height = height, .balance = {}, .node = node});
 }
 
 bool Clients::operators_wait() const {
@@ -356,11 +357,11 @@ void Clients::read(uint64_t account_number, NodeId node) {
                     .kind = OperationKind::read,
                     .account = account_number,
                     .node = node,
-                    .invoked = around_.schedule.now()};
-    around_.watch.call(call);
+                    .invoked = context_.schedule.now()};
+    context_.watch.call(call);
     Machine& machine = *machines_.at(node);
     machine.handle([this, &machine, call] {
-        if (around_.plan.is_pow())
+        if (context_.plan.is_pow())
             return answer_read(call, machine, ledger::reader_at_head(machine.store_disk()).final());
         machine.node()->read([this, &machine, call](const Result<Height>& point) {
             if (!point) return;
@@ -376,10 +377,10 @@ void Clients::answer_read(const Call& call, const Machine& machine, Height heigh
     const auto found = reader.account(account(call.account), height);
     if (!found) return;
     ++reads_answered;
-    around_.watch.answer(call, {.at = around_.schedule.now(),
-                                .height = height,
-                                .balance = found->balance,
-                                .node = machine.id()});
+    context_.watch.answer(call, {.at = context_.schedule.now(),
+                                 .height = height,
+                                 .balance = found->balance,
+                                 .node = machine.id()});
 }
 
 }  // namespace holdfast::sim

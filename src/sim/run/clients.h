@@ -17,7 +17,7 @@ class Clients {
   public:
     using Machines = std::map<NodeId, std::unique_ptr<Machine>>;
 
-    Clients(Surroundings& around, Machines& machines) : around_(around), machines_(machines) {}
+    Clients(RunContext& context, Machines& machines) : context_(context), machines_(machines) {}
 
     void begin(const Operation& planned);
     /// A transfer whose client asks only one node, and just waits once that has admitted it.
@@ -78,7 +78,7 @@ class Clients {
     [[nodiscard]] std::vector<crypto::RecoverableSignature> all_approve(const Hash32& digest) const;
     /// The number of the account that operates this member.
     [[nodiscard]] uint64_t operator_of(NodeId member) const {
-        return operator_number(around_.plan.first_of_operator(member));
+        return operator_number(context_.plan.first_of_operator(member));
     }
     void judge_lone_vote(const ledger::Executed& executed) const;
     void count_decisions(const ledger::Executed& executed);
@@ -94,9 +94,9 @@ class Clients {
     void acknowledge(const Hash32& hash, NodeId node, Height height);
     [[nodiscard]] NodeId honest(NodeId node) const;
     [[nodiscard]] NodeId someone(Random& random) const;
-    Random random(std::string_view what) { return draw(around_.plan.seed, what, ++draws_); }
+    Random random(std::string_view what) { return draw(context_.plan.seed, what, ++draws_); }
 
-    Surroundings& around_;
+    RunContext& context_;
     Machines& machines_;
     std::function<bool(NodeId)> is_seated_ = [](NodeId) { return false; };
     std::vector<NodeId> nodes_;    ///< empty: all

@@ -35,7 +35,7 @@ std::vector<chain::NamedValue> some_changes(chain::Terms now, chain::EngineKind 
 
 std::vector<crypto::RecoverableSignature> Clients::all_approve(const Hash32& digest) const {
     std::vector<crypto::RecoverableSignature> approvals;
-    for (uint64_t id = 1; id <= around_.plan.nodes + around_.plan.spares; ++id)
+    for (uint64_t id = 1; id <= context_.plan.nodes + context_.plan.spares; ++id)
         approvals.push_back(crypto::sign(digest, secret_key(operator_of(NodeId(id)))).value());
     return approvals;
 }
@@ -45,7 +45,7 @@ void Clients::vote_for_rules() {
     const ledger::RulesVote vote{.rules = chain::final_rules,
                                  .until = until,
                                  .approvals = all_approve(ledger::approval_digest(
-                                     around_.genesis_hash, chain::final_rules, until))};
+                                     context_.genesis_hash, chain::final_rules, until))};
     Random dice = random("rules");
     send_call(operator_number(NodeId(1)),
               {.to = ledger::rules_address(), .value = {}, .data = ledger::encode_rules_vote(vote)},
@@ -58,11 +58,11 @@ void Clients::vote_for_parameters() {
     Random dice = random("parameters");
     const ledger::Decision decision{
         .from = head_ + dice.between(5, notice_max),
-        .changes = some_changes(chain::terms_of(around_.genesis), around_.genesis.engine, dice)};
+        .changes = some_changes(chain::terms_of(context_.genesis), context_.genesis.engine, dice)};
     const uint64_t number = decisions_ + 1;
     auto approvals = all_approve(
-        chain::digest_of_text(ledger::decision_text(around_.genesis_hash, number, decision)));
-    if (around_.plan.operators > 1 && dice.chance(1, 2)) {
+        chain::digest_of_text(ledger::decision_text(context_.genesis_hash, number, decision)));
+    if (context_.plan.operators > 1 && dice.chance(1, 2)) {
         // An operator of several members signs again and again, and no other one does.
         std::ranges::fill(approvals, crypto::RecoverableSignature(approvals.front()));
         lone_votes_.insert(ledger::encode_adopt(number, decision, approvals));
@@ -81,11 +81,11 @@ void Clients::judge_lone_vote(const ledger::Executed& executed) const {
         all += member.weight;
         if (member.operator_account == account(operator_of(NodeId(1)))) own += member.weight;
     }
-    const bool is_enough = around_.plan.engine == "bft" ? own * 3 > all * 2 : own == all;
+    const bool is_enough = context_.plan.engine == "bft" ? own * 3 > all * 2 : own == all;
     if (!is_enough && !executed.members_changed)
-        around_.watch.violation("operators",
-                                fmt::format("in block {} one operator changes parameters alone",
-                                            executed.block.header.number));
+        context_.watch.violation("operators",
+                                 fmt::format("in block {} one operator changes parameters alone",
+                                             executed.block.header.number));
 }
 
 void Clients::count_decisions(const ledger::Executed& executed) {

@@ -59,19 +59,19 @@ Cluster::Cluster(const Plan& plan, chain::Genesis genesis, Schedule& schedule)
       schedule_(schedule),
       network_(plan_, schedule_),
       watch_(*this, nullptr, {}),
-      around_{.plan = plan_,
-              .genesis = genesis_,
-              .genesis_hash = chain::genesis_hash(genesis_),
-              .schedule = schedule_,
-              .network = network_,
-              .watch = watch_,
-              .executed = [](NodeId, const ledger::Executed&) {},
-              .dying = [](const Machine&) {},
-              .outdated = [](Machine&) {}} {
+      context_{.plan = plan_,
+               .genesis = genesis_,
+               .genesis_hash = chain::genesis_hash(genesis_),
+               .schedule = schedule_,
+               .network = network_,
+               .watch = watch_,
+               .executed = [](NodeId, const ledger::Executed&) {},
+               .dying = [](const Machine&) {},
+               .outdated = [](Machine&) {}} {
     for (uint64_t id = 1; id <= plan_.nodes + plan_.spares; ++id) {
         if (id <= plan_.nodes) members_.emplace_back(id);
         auto& machine = machines_[NodeId(id)];
-        machine = std::make_unique<Machine>(around_, NodeId(id));
+        machine = std::make_unique<Machine>(context_, NodeId(id));
         machine->install();
     }
 }

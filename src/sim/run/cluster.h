@@ -24,8 +24,8 @@ class Cluster final : public Stage {
     [[nodiscard]] const std::map<NodeId, std::unique_ptr<Machine>>& machines() const {
         return machines_;
     }
-    [[nodiscard]] Surroundings& surroundings() { return around_; }
-    [[nodiscard]] const Hash32& id() const { return around_.genesis_hash; }
+    [[nodiscard]] RunContext& context() { return context_; }
+    [[nodiscard]] const Hash32& id() const { return context_.genesis_hash; }
     /// Genesis or the newest recovery, which members' signatures are bound to.
     [[nodiscard]] Hash32 instance() const;
     /// The state of one running node; null if the node that was asked is down.
@@ -84,7 +84,7 @@ class Cluster final : public Stage {
     Schedule& schedule_;
     Network network_;
     Watch watch_;
-    Surroundings around_;
+    RunContext context_;
     std::map<NodeId, std::unique_ptr<Machine>> machines_;
     std::vector<NodeId> members_;  ///< without those that are gone
     std::shared_ptr<env::MemoryStore> backup_;

@@ -42,15 +42,15 @@ class Drill final : public Stage {
           dice_(draw(plan.seed, "drill", 1)),
           network_(plan_, schedule_),
           watch_(*this, nullptr, {}),
-          around_{.plan = plan_,
-                  .genesis = genesis_,
-                  .genesis_hash = chain::genesis_hash(genesis_),
-                  .schedule = schedule_,
-                  .network = network_,
-                  .watch = watch_,
-                  .executed = [this](NodeId node, const ledger::Executed& it) { note(node, it); },
-                  .dying = [](const Machine&) {},
-                  .outdated = [](Machine&) {}} {
+          context_{.plan = plan_,
+                   .genesis = genesis_,
+                   .genesis_hash = chain::genesis_hash(genesis_),
+                   .schedule = schedule_,
+                   .network = network_,
+                   .watch = watch_,
+                   .executed = [this](NodeId node, const ledger::Executed& it) { note(node, it); },
+                   .dying = [](const Machine&) {},
+                   .outdated = [](Machine&) {}} {
         auto deliveries = std::make_unique<Deliveries>();
         deliveries_ = deliveries.get();
         watch_.add(std::move(deliveries));
@@ -109,7 +109,7 @@ class Drill final : public Stage {
     Schedule schedule_;
     Network network_;
     Watch watch_;
-    Surroundings around_;
+    RunContext context_;
     Deliveries* deliveries_ = nullptr;
     std::map<NodeId, std::unique_ptr<Machine>> machines_;
     std::vector<NodeId> all_, members_, lost_;
@@ -165,7 +165,8 @@ consensus::Salvage Drill::salvage(const Hash32& instance) const {
 }
 
 consensus::JournalRecords Drill::records_of(NodeId id) {
-    const Hash32 instance = ledger::newest_instance(machine(id).store_disk(), around_.genesis_hash);
+    const Hash32 instance =
+        ledger::newest_instance(machine(id).store_disk(), context_.genesis_hash);
     return journal::scan(machine(id).journal_disk(), {.genesis = instance, .node = id}).records;
 }
 
@@ -191,7 +192,7 @@ std::optional<node::RecoveryPlan> Drill::plan_way_back(std::vector<NodeId>& cons
     journals.reserve(consulted.size());
     for (const NodeId id : consulted) journals.push_back(records_of(id));
     env::StateStore& store = machine(consulted.front()).store_disk();
-    const auto how = salvage(ledger::newest_instance(store, around_.genesis_hash));
+    const auto how = salvage(ledger::newest_instance(store, context_.genesis_hash));
     auto made = node::plan_recovery(store, genesis_, how, journals, lost);
     if (!made && made.error().code == consensus::errc::salvage_gap && is_everybody) {
         log_step("a block is nowhere any more");
@@ -430,7 +431,7 @@ DrillOutcome Drill::run() {
     for (uint64_t id = 1; id <= plan_.nodes; ++id) {
         all_.emplace_back(id);
         const auto& one =
-            machines_.emplace(NodeId(id), std::make_unique<Machine>(around_, NodeId(id)))
+            machines_.emplace(NodeId(id), std::make_unique<Machine>(context_, NodeId(id)))
                 .first->second;
         one->install();
         one->start();

@@ -32,7 +32,7 @@ class BftAtlas final : public FaultAtlas {
         Height head;        ///< the highest then: the node must reach it again
     };
     void learn(const Machine& machine);
-    void look_around();
+    void survey();
     [[nodiscard]] bool is_healed(const Machine& machine, const Damage& damage) const;
     [[nodiscard]] bool is_silent(NodeId id) const;
     [[nodiscard]] bool is_changing() const;
@@ -113,7 +113,7 @@ bool BftAtlas::is_healed(const Machine& machine, const Damage& damage) const {
     return now > floor && probe["missing"] == 0 && is_written && status.head >= damage.head;
 }
 
-void BftAtlas::look_around() {
+void BftAtlas::survey() {
     for (const auto& [id, machine] : machines_) learn(*machine);
     std::erase_if(damaged_, [this](const auto& item) {
         return is_healed(*machines_.at(item.first), item.second);
@@ -171,7 +171,7 @@ void BftAtlas::damaged(NodeId node) {
 }
 
 std::string BftAtlas::forbids_damage(NodeId node) {
-    look_around();
+    survey();
     if (damaged_.contains(node)) return "it is damaged already";
     if (is_changing()) return "the membership is changing";
     std::set<NodeId> all;
@@ -180,7 +180,7 @@ std::string BftAtlas::forbids_damage(NodeId node) {
 }
 
 std::string BftAtlas::forbids_change(FaultKind kind, NodeId node) {
-    look_around();
+    survey();
     if (!damaged_.empty()) return "a journal is damaged";
     if (is_changing()) return "the membership is changing";
     if (plan_.lies(node)) return "it lies";  // its weight stays
@@ -196,7 +196,7 @@ std::string BftAtlas::forbids_change(FaultKind kind, NodeId node) {
 // A candidate that joins or grows may take seats of others: then the run ends (run.cpp).
 std::string BftAtlas::forbids_stakes(const Operation& operation) {
     using enum OperationKind;
-    look_around();
+    survey();
     const OperationKind kind = operation.kind;
     if (kind == slander || kind == withdraw) return "";
     for (const auto& [id, damage] : damaged_) {
@@ -222,7 +222,7 @@ bool BftAtlas::is_set_back() const {
 }
 
 std::vector<NodeId> BftAtlas::draw_core(Random& random) {
-    look_around();
+    survey();
     const std::vector<NodeId> order = shuffled(machines_, random);
     std::set<NodeId> core;
     for (const NodeId id : order) {
@@ -251,7 +251,7 @@ bool BftAtlas::is_silent(NodeId id) const {
 // thirds of the weight or less may vote need not end. The members before the newest are not needed
 // once any node is in the new epoch.
 std::string BftAtlas::hopeless(const std::vector<NodeId>& core) {
-    look_around();
+    survey();
     const std::set<NodeId> there(core.begin(), core.end());
     std::set<NodeId> voting = there;
     std::erase_if(voting, [this](NodeId id) { return plan_.lies(id) || is_silent(id); });

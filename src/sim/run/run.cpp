@@ -54,33 +54,33 @@ Run::Run(const Plan& plan, const RunOptions& options)
       genesis_(whole_genesis(plan, options.outside)),
       network_(plan_, schedule_),
       watch_(*this, options.recorder, make_checkers(*this)),
-      around_{.plan = plan_,
-              .genesis = genesis_,
-              .genesis_hash = chain::genesis_hash(genesis_),
-              .schedule = schedule_,
-              .network = network_,
-              .watch = watch_,
-              .executed =
-                  [this](NodeId node, const ledger::Executed& it) {
-                      if (plan_.lies(node)) return;
-                      judge_committee(it);
-                      clients_.on_executed(node, it);
-                  },
-              .dying = [this](const Machine& machine) { on_dying(machine); },
-              .outdated =
-                  [this](Machine& machine) {
-                      Random dice = draw(plan_.seed, "upgrade", machine.id().value);
-                      const Duration soon(static_cast<int64_t>(dice.between(10'000, 2'000'000)));
-                      schedule_.at(schedule_.now() + soon, dice.next(),
-                                   [this, &machine] { upgrade(machine); });
-                  }},
-      clients_(around_, machines_),
+      context_{.plan = plan_,
+               .genesis = genesis_,
+               .genesis_hash = chain::genesis_hash(genesis_),
+               .schedule = schedule_,
+               .network = network_,
+               .watch = watch_,
+               .executed =
+                   [this](NodeId node, const ledger::Executed& it) {
+                       if (plan_.lies(node)) return;
+                       judge_committee(it);
+                       clients_.on_executed(node, it);
+                   },
+               .dying = [this](const Machine& machine) { on_dying(machine); },
+               .outdated =
+                   [this](Machine& machine) {
+                       Random dice = draw(plan_.seed, "upgrade", machine.id().value);
+                       const Duration soon(static_cast<int64_t>(dice.between(10'000, 2'000'000)));
+                       schedule_.at(schedule_.now() + soon, dice.next(),
+                                    [this, &machine] { upgrade(machine); });
+                   }},
+      clients_(context_, machines_),
       atlas_(make_atlas(plan_, genesis_, machines_, options.outside)),
       course_(course()) {
     if (options.onlooker) watch_.add(options.onlooker(*this));
     if (options.outside != nullptr && options.outside->takes_messages())
-        around_.elsewhere = [outside = options.outside](Machine& from, NodeId to,
-                                                        const Buffer& message) {
+        context_.elsewhere = [outside = options.outside](Machine& from, NodeId to,
+                                                         const Buffer& message) {
             outside->take(from, to, message);
         };
     set_fatal_handler(on_fatal);
@@ -112,7 +112,7 @@ void Run::set_the_stage() {
         const NodeId node(id);
         const auto twin = plan_.lies(node) ? Machine::Twin::first : Machine::Twin::none;
         const auto& machine =
-            machines_.emplace(node, std::make_unique<Machine>(around_, node, twin)).first->second;
+            machines_.emplace(node, std::make_unique<Machine>(context_, node, twin)).first->second;
         machine->install();
         Random dice = draw(plan_.seed, "start", id);
         const Duration after(static_cast<int64_t>(dice.below(200'000)));
@@ -167,7 +167,7 @@ void Run::judge_committee(const ledger::Executed& executed) {
 void Run::add_twin(NodeId byzantine_node) {
     const auto& set = twins_
                           .emplace(byzantine_node, std::make_unique<TwinSet>(
-                                                       around_, *machines_.at(byzantine_node)))
+                                                       context_, *machines_.at(byzantine_node)))
                           .first->second;
     set->machine.install();
     Random dice = draw(plan_.seed, "start", byzantine_node.value + twin_offset);

@@ -126,7 +126,7 @@ class Run final : public Stage {
     Schedule schedule_;
     Network network_;
     Watch watch_;
-    Surroundings around_;
+    RunContext context_;
     std::map<NodeId, std::unique_ptr<Machine>> machines_;
     std::map<NodeId, std::unique_ptr<TwinSet>> twins_;  ///< of dishonest members
     Clients clients_;

@@ -12,33 +12,33 @@
 
 namespace holdfast::sim {
 
-Machine::Machine(Surroundings& around, NodeId id, Twin twin)
-    : around_(around),
+Machine::Machine(RunContext& context, NodeId id, Twin twin)
+    : context_(context),
       id_(id),
       twin_(twin),
-      clock_(around.schedule),
-      is_old_(around.plan.is_old(id)) {
+      clock_(context.schedule),
+      is_old_(context.plan.is_old(id)) {
     journal_disk_.on_platter([this](consensus::Token token) {
         is_journal_new_ = false;
-        around_.watch.platter(id_, token);
+        context_.watch.platter(id_, token);
     });
-    store_disk_.on_change([this] { around_.watch.blocks_erased(id_); },
-                          [this] { around_.watch.store_flushed(id_); });
+    store_disk_.on_change([this] { context_.watch.blocks_erased(id_); },
+                          [this] { context_.watch.store_flushed(id_); });
     pieces_disk_.on_change([this](const Hash32& name, const ByteView* written) {
-        if (written != nullptr) return around_.watch.piece_written(id_, name, *written);
-        around_.watch.piece_removed(id_, name);
+        if (written != nullptr) return context_.watch.piece_written(id_, name, *written);
+        context_.watch.piece_removed(id_, name);
     });
-    clock_.leap(std::chrono::milliseconds(around.plan.age_ms));
+    clock_.leap(std::chrono::milliseconds(context.plan.age_ms));
     if (twin == Twin::none)
-        around_.network.plug(id_, *this);
+        context_.network.plug(id_, *this);
     else
-        byzantine_node_.emplace(around.plan, around.genesis_hash, id, number(), store_disk_);
+        byzantine_node_.emplace(context.plan, context.genesis_hash, id, number(), store_disk_);
 }
 
 Machine::~Machine() = default;
 
 Random Machine::random(std::string_view what) {
-    return draw(around_.plan.seed, what, number(), ++draws_);
+    return draw(context_.plan.seed, what, number(), ++draws_);
 }
 
 uint64_t Machine::number() const {
@@ -46,25 +46,25 @@ uint64_t Machine::number() const {
 }
 
 bool Machine::talks_to(NodeId peer) const {
-    if (twin_ == Twin::none || around_.plan.lies(peer)) return true;
-    const bool with_first = draw(around_.plan.seed, "side", peer.value).chance(1, 2);
+    if (twin_ == Twin::none || context_.plan.lies(peer)) return true;
+    const bool with_first = draw(context_.plan.seed, "side", peer.value).chance(1, 2);
     return with_first == (twin_ == Twin::first);
 }
 
 NodeId Machine::address_of(NodeId peer) const {
-    const bool is_aside = twin_ == Twin::second && around_.plan.lies(peer);
+    const bool is_aside = twin_ == Twin::second && context_.plan.lies(peer);
     return is_aside ? NodeId(peer.value + twin_offset) : peer;
 }
 
 NodeId Machine::address_for(NodeId peer) const {
-    const bool is_aside = twin_ == Twin::second && around_.plan.lies(peer);
+    const bool is_aside = twin_ == Twin::second && context_.plan.lies(peer);
     return is_aside ? NodeId(id_.value + twin_offset) : id_;
 }
 
 void Machine::install() {
     const bool made =
-        ledger::Ledger::create(store_disk_, around_.genesis).has_value() &&
-        journal::Journal::create(journal_disk_, {.genesis = around_.genesis_hash, .node = id_},
+        ledger::Ledger::create(store_disk_, context_.genesis).has_value() &&
+        journal::Journal::create(journal_disk_, {.genesis = context_.genesis_hash, .node = id_},
                                  journal::Birth::newborn, random("birth").next() | 1)
             .has_value();
     CHECK(made, "sim: an empty disk takes a ledger and a journal");
@@ -76,13 +76,13 @@ void Machine::rejoin(bool with_store) {
     if (with_store) {
         pieces_disk_.clear();
         store_disk_.clear();
-        CHECK(ledger::Ledger::create(store_disk_, around_.genesis).has_value(),
+        CHECK(ledger::Ledger::create(store_disk_, context_.genesis).has_value(),
               "sim: an empty store takes a ledger");
         store_disk_.flush();
     }
     journal_disk_.clear();
     const auto made =
-        journal::Journal::create(journal_disk_, {.genesis = around_.genesis_hash, .node = id_},
+        journal::Journal::create(journal_disk_, {.genesis = context_.genesis_hash, .node = id_},
                                  journal::Birth::rejoin, random("rejoin").next() | 1);
     CHECK(made.has_value(), "sim: an empty folder takes a journal");
     note_journal_lost();
@@ -91,7 +91,7 @@ void Machine::rejoin(bool with_store) {
 // A node of a private ledger has its journal in memory, because the engine writes nothing.
 void Machine::renew_journal() {
     journal_disk_.clear();
-    const Hash32 instance = ledger::newest_instance(store_disk_, around_.genesis_hash);
+    const Hash32 instance = ledger::newest_instance(store_disk_, context_.genesis_hash);
     const auto made =
         journal::Journal::create(journal_disk_, {.genesis = instance, .node = id_},
                                  journal::Birth::newborn, random("journal").next() | 1);
@@ -103,7 +103,7 @@ void Machine::note_journal_lost() {
     harmed_ = false;
     is_journal_new_ = true;
     ++journals_lost_;
-    around_.watch.journal_lost(id_);
+    context_.watch.journal_lost(id_);
 }
 
 void Machine::lose_journal(bool with_store) {
@@ -113,7 +113,7 @@ void Machine::lose_journal(bool with_store) {
 
 Status Machine::apply_recovery(const node::RecoveryPlan& recovery, journal::Birth birth) {
     CHECK(!up(), "sim: a node is down while it recovers");
-    TRY(node::apply_recovery(store_disk_, around_.genesis, recovery));
+    TRY(node::apply_recovery(store_disk_, context_.genesis, recovery));
     store_disk_.flush();
     journal_disk_.clear();
     const auto made =
@@ -125,7 +125,7 @@ Status Machine::apply_recovery(const node::RecoveryPlan& recovery, journal::Birt
 }
 
 void Machine::start() {
-    if (!up() && around_.plan.is_hosted()) renew_journal();
+    if (!up() && context_.plan.is_hosted()) renew_journal();
     for (int attempt = 0; !up() && attempt < 2; ++attempt) {
         process_ = std::make_unique<Process>(*this, ++boots_);
         if (const auto doom = std::exchange(planned_death_, {}))
@@ -142,14 +142,14 @@ void Machine::start() {
         if (opened) break;
         // The operator reads the error message, and does what it says.
         const Errc code = opened.error().code;
-        around_.watch.line(id_, describe(opened.error()));
+        context_.watch.line(id_, describe(opened.error()));
         process_.reset();
         journal_disk_.process_ended();
         store_disk_.process_ended();
         pieces_disk_.attach(nullptr);
         if (code != journal::errc::missing && code != ledger::errc::no_ledger) {
-            around_.watch.violation("start", fmt::format("node {} refuses to start: {}", id_,
-                                                         describe(opened.error())));
+            context_.watch.violation("start", fmt::format("node {} refuses to start: {}", id_,
+                                                          describe(opened.error())));
             return;
         }
         rejoin(code == ledger::errc::no_ledger);
@@ -161,11 +161,11 @@ void Machine::die(Death why) {
     if (!up()) return;
     store_disk_.process_ended();
     pieces_disk_.attach(nullptr);
-    around_.dying(*this);
-    around_.watch.on_process_end(id_, why);
-    around_.network.drop_connections(id_, why == Death::power_lost);
+    context_.dying(*this);
+    context_.watch.on_process_end(id_, why);
+    context_.network.drop_connections(id_, why == Death::power_lost);
     if (twin_ == Twin::second)
-        around_.network.drop_connections(NodeId(number()), why == Death::power_lost);
+        context_.network.drop_connections(NodeId(number()), why == Death::power_lost);
     process_.reset();
     deferred_.clear();
     paused_ = false;
@@ -217,7 +217,7 @@ void Machine::handle(std::function<void()> action) {
 
 void Machine::handle_at(Duration when, std::function<void()> action) {
     const uint64_t order = random("order").next();
-    around_.schedule.at(when, order, [this, boot = boots_, action = std::move(action)] {
+    context_.schedule.at(when, order, [this, boot = boots_, action = std::move(action)] {
         if (up() && boots_ == boot) handle(action);
     });
 }
@@ -226,7 +226,7 @@ void Machine::after_event() {
     if (up() && !process_->kill_switch().ended()) act([this] { process_->idle(); });
     if (up() && process_->kill_switch().ended()) die(*process_->kill_switch().ended());
     if (up()) process_->rearm();
-    around_.watch.event_is_over();
+    context_.watch.event_is_over();
 }
 
 void Machine::clock_changed() {
@@ -248,11 +248,11 @@ Duration Machine::lane_time(env::Lane lane) {
     uint64_t us = 0;
     switch (lane) {
         case env::Lane::journal:
-            us = exponential(dice, around_.plan.sync_us);
+            us = exponential(dice, context_.plan.sync_us);
             us += dice.between(0, static_cast<uint64_t>(sync_latency_.count()));
             break;
         case env::Lane::execute:
-            us = exponential(dice, around_.plan.execute_us);
+            us = exponential(dice, context_.plan.execute_us);
             break;
         case env::Lane::verify:
             us = exponential(dice, 80);
@@ -283,7 +283,7 @@ void Machine::on_message(NodeId from, Buffer message) {
 }
 
 void Machine::on_connected(NodeId peer, ConnectionId connection) {
-    if (!up()) return around_.network.close(connection, address_for(peer));
+    if (!up()) return context_.network.close(connection, address_for(peer));
     handle([this, peer, connection] { process_->on_connected(peer, connection); });
 }
 

@@ -17,7 +17,7 @@
 namespace holdfast::sim {
 
 /// What all machines of a run share.
-struct Surroundings {
+struct RunContext {
     const Plan& plan;
     const chain::Genesis& genesis;
     Hash32 genesis_hash;
@@ -43,7 +43,7 @@ class Process;
 class Machine final : public Socket {
   public:
     enum class Twin : uint8_t { none, first, second };
-    Machine(Surroundings& around, NodeId id, Twin twin = Twin::none);
+    Machine(RunContext& context, NodeId id, Twin twin = Twin::none);
     ~Machine() override;
     Machine(const Machine&) = delete;
     Machine& operator=(const Machine&) = delete;
@@ -104,7 +104,7 @@ class Machine final : public Socket {
     [[nodiscard]] NodeId address_for(NodeId peer) const;
     /// Proof of work has no snapshots, so newcomers execute all blocks: two nodes keep them.
     [[nodiscard]] bool keeps_all_blocks() const {
-        return deletes_ != Deletes::as_planned || (around_.plan.is_pow() && id_.value <= 2);
+        return deletes_ != Deletes::as_planned || (context_.plan.is_pow() && id_.value <= 2);
     }
     enum class Deletes : uint8_t { as_planned, only_archived_blocks, nothing };
     /// From its next start on.
@@ -152,9 +152,9 @@ class Machine final : public Socket {
     /// Runs production code on this machine.
     template <class Action>
     void act(Action&& action) {
-        Machine* before = std::exchange(around_.acting, this);
+        Machine* before = std::exchange(context_.acting, this);
         action();
-        around_.acting = before;
+        context_.acting = before;
     }
     void after_event();
     void rejoin(bool with_store);
@@ -165,7 +165,7 @@ class Machine final : public Socket {
     [[nodiscard]] Random random(std::string_view what);
     [[nodiscard]] Duration lane_time(env::Lane lane);
 
-    Surroundings& around_;
+    RunContext& context_;
     NodeId id_;
     Twin twin_;
     std::optional<ByzantineNode> byzantine_node_;

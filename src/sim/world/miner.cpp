@@ -16,11 +16,11 @@ constexpr unsigned spare_bits = 96;  ///< bits, as space for the factors
 
 /// With the power of all founders, the first target is met once in an interval.
 uint64_t Miner::mean_us(const std::array<uint8_t, 32>& target) const {
-    const Plan& plan = around_.plan;
+    const Plan& plan = context_.plan;
     uint64_t whole = 0;
     for (uint64_t id = 1; id <= plan.nodes; ++id) whole += power(plan, NodeId(id));
     const uint64_t own = power(plan, machine_.id()) * machine_.hash_rate_;
-    const U256 first = pow::config_for(around_.genesis).rules.genesis_target >> spare_bits;
+    const U256 first = pow::config_for(context_.genesis).rules.genesis_target >> spare_bits;
     const U256 wanted = *U256::from_big_endian(target) >> spare_bits;
     const U256 mean = first * U256(plan.interval_us) * U256(1000 * whole) / (wanted * U256(own));
     return std::max<uint64_t>(1, mean.low64());
@@ -31,7 +31,7 @@ void Miner::seek(Bytes header, const consensus::Target& target,
     const uint64_t search = ++search_;
     Random dice = machine_.random("seal");
     const uint64_t after = 1 + exponential(dice, mean_us(target));
-    machine_.handle_at(around_.schedule.now() + Duration(static_cast<int64_t>(after)),
+    machine_.handle_at(context_.schedule.now() + Duration(static_cast<int64_t>(after)),
                        [this, search, target, first = dice.next() >> 1, header = std::move(header),
                         found = std::move(found)] {
                            if (search != search_) return;

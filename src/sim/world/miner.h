@@ -9,7 +9,7 @@ namespace holdfast::sim {
 
 class Miner final : public env::Miner {
   public:
-    Miner(Machine& machine, const Surroundings& around) : machine_(machine), around_(around) {}
+    Miner(Machine& machine, const RunContext& context) : machine_(machine), context_(context) {}
 
     void seek(Bytes header, const std::array<uint8_t, 32>& target,
               std::function<void(uint64_t nonce)> found) override;
@@ -20,7 +20,7 @@ class Miner final : public env::Miner {
     [[nodiscard]] uint64_t mean_us(const std::array<uint8_t, 32>& target) const;
 
     Machine& machine_;
-    const Surroundings& around_;
+    const RunContext& context_;
     uint64_t search_ = 0;  ///< the current one, if any
     uint64_t hashes_ = 0;
 };

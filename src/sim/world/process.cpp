@@ -56,16 +56,16 @@ session::Limits session_limits() {
 
 Process::Process(Machine& machine, uint64_t boot)
     : machine_(machine),
-      around_(machine.around_),
+      context_(machine.context_),
       boot_(boot),
-      journal_(machine.journal_disk_, machine.around_.plan.segment_bytes),
+      journal_(machine.journal_disk_, machine.context_.plan.segment_bytes),
       identity_{
-          .genesis = ledger::newest_instance(machine.store_disk_, machine.around_.genesis_hash),
+          .genesis = ledger::newest_instance(machine.store_disk_, machine.context_.genesis_hash),
           .self = machine.id_,
-          .incarnation = draw(machine.around_.plan.seed, "process", machine.number(), boot).next(),
+          .incarnation = draw(machine.context_.plan.seed, "process", machine.number(), boot).next(),
           .recoveries = ledger::greeting(machine.store_disk_)},
-      miner_(machine, machine.around_) {
-    if (is_selfish(around_.plan, machine.id_)) selfish_.emplace(machine.id_);
+      miner_(machine, machine.context_) {
+    if (is_selfish(context_.plan, machine.id_)) selfish_.emplace(machine.id_);
 }
 
 // The node is destroyed first, because it holds snapshots of the store.
@@ -79,21 +79,21 @@ Address Process::fee_recipient(uint64_t seed) const {
     if (machine_.twin() == Machine::Twin::second)
         return account(0);  // so that no two proposals of twins are the same
     Random random = draw(seed, "beneficiary", machine_.id_.value);
-    const bool are_made = around_.plan.calls_percent != 0;
+    const bool are_made = context_.plan.calls_percent != 0;
     return are_made && random.chance(1, 4) ? book_child(random.between(1, children))
                                            : member(machine_.id_).operator_account;
 }
 
 crypto::VotingKey Process::voting_key(uint64_t number) const {
     const crypto::NodeSeed seed = voting_seed(machine_.id_, number);
-    const Plan& plan = around_.plan;
+    const Plan& plan = context_.plan;
     if (!Plan::is_in(plan.devices, machine_.id_) || plan.lies(machine_.id_))
         return crypto::VotingKey(seed);
     return crypto::VotingKey(std::make_shared<SlowSigner>(seed));
 }
 
 Status Process::open() {
-    const uint64_t seed = around_.plan.seed;
+    const uint64_t seed = context_.plan.seed;
     node::Bootstrap bootstrap{.epoch = machine_.bootstrap_.epoch, .members = {}};
     for (const chain::Member& it : machine_.bootstrap_.members) bootstrap.members.push_back(it.id);
     key_ = named_key();
@@ -106,26 +106,26 @@ Status Process::open() {
         .other_voting_keys = std::move(others),
         .private_hash = crypto::PrivateHash(voting_seed(machine_.id_, key_)),
         .fee_recipient = fee_recipient(seed),
-        .report_key = around_.plan.reports(machine_.id_)
+        .report_key = context_.plan.reports(machine_.id_)
                           ? std::optional(secret_key(
-                                reporter_number(around_.plan.first_of_operator(machine_.id_))))
+                                reporter_number(context_.plan.first_of_operator(machine_.id_))))
                           : std::nullopt,
         .fresh_incarnation = draw(seed, "fresh", machine_.number(), boot_).next() | 1,
-        .mempool = pool_limits(around_.plan),
+        .mempool = pool_limits(context_.plan),
         .bootstrap = std::move(bootstrap),
-        .blocks_kept = machine_.keeps_all_blocks() ? 0 : around_.plan.blocks_kept,
+        .blocks_kept = machine_.keeps_all_blocks() ? 0 : context_.plan.blocks_kept,
         .block_bytes_kept =
-            machine_.deletes_ == Machine::Deletes::nothing ? 0 : around_.plan.block_bytes_kept,
+            machine_.deletes_ == Machine::Deletes::nothing ? 0 : context_.plan.block_bytes_kept,
         .engine = [this](const node::RestoreArguments& it) { return make_engine(it); },
         .newest_rules = machine_.is_old() ? chain::RuleSet{} : chain::newest_rules};
-    if (around_.may_sign && !around_.may_sign(machine_))
+    if (context_.may_sign && !context_.may_sign(machine_))
         node::withhold_voting_keys(config, voting_seed(NodeId{}));
-    config.old_states = around_.plan.portions != 0 && machine_.id_.value % 2 == 0;
+    config.old_states = context_.plan.portions != 0 && machine_.id_.value % 2 == 0;
     config.state_cache_bytes = portion(config.state_cache_bytes, 4'096);
     look_at_rules();  // the last boot may have executed the vote, and died before it noted that
     // A node that is not a member yet knows the founders from genesis.
     const ledger::Reader reader(machine_.store_disk_.snapshot());
-    set_peers({.members = reader.members(reader.head()).value_or(around_.genesis.members),
+    set_peers({.members = reader.members(reader.head()).value_or(context_.genesis.members),
                .followers = {}});
     node_ = TRY(node::Node::open(std::move(config),
                                  {.transport = *this,
@@ -137,22 +137,22 @@ Status Process::open() {
                                   .logger = logger(),
                                   .miner = &miner_,
                                   .pieces = &machine_.pieces_disk_},
-                                 around_.genesis));
+                                 context_.genesis));
     return {};
 }
 
 Logger Process::logger() {
-    if (!around_.watch.recording()) return {};
+    if (!context_.watch.recording()) return {};
     return Logger(
         [this](LogLevel, std::string_view component, std::string_view line) {
-            around_.watch.line(machine_.id_, fmt::format("{}: {}", component, line));
+            context_.watch.line(machine_.id_, fmt::format("{}: {}", component, line));
         },
         LogLevel::info);
 }
 
 void Process::idle() {
     if (!node_) return;
-    if (around_.plan.is_pow()) report_neighbours();
+    if (context_.plan.is_pow()) report_neighbours();
     node_->on_idle();
     look_at_leader();
 }
@@ -177,7 +177,7 @@ void Process::rearm() {
     }
     if (!earliest) return;
     const Duration when =
-        std::max(machine_.clock_.when(*earliest), around_.schedule.now() + alarm_spacing);
+        std::max(machine_.clock_.when(*earliest), context_.schedule.now() + alarm_spacing);
     if (armed_ && *armed_ <= when) return;
     armed_ = when;
     machine_.handle_at(when, [this, when] {
@@ -189,21 +189,21 @@ void Process::rearm() {
 }
 
 void Process::count_alarm() {
-    const auto second = std::chrono::floor<std::chrono::seconds>(around_.schedule.now());
+    const auto second = std::chrono::floor<std::chrono::seconds>(context_.schedule.now());
     if (std::exchange(alarm_second_, second) != second) alarms_ = 0;
     if (++alarms_ == alarms_a_second_max)
-        around_.watch.violation("wake-ups",
-                                fmt::format("node {} is woken {} times in a second, for nothing",
-                                            machine_.id_, alarms_));
+        context_.watch.violation("wake-ups",
+                                 fmt::format("node {} is woken {} times in a second, for nothing",
+                                             machine_.id_, alarms_));
 }
 
 // --------------------------------------------------------------------------------------- ports
 
 void Process::send(NodeId to, env::Priority priority, Buffer message) {
     if (!kill_switch_.allow_effect() || !is_known_to_program(*message)) return;
-    if (around_.elsewhere) {
-        around_.watch.sent(machine_.id_, to, *message);
-        return around_.elsewhere(machine_, to, message);
+    if (context_.elsewhere) {
+        context_.watch.sent(machine_.id_, to, *message);
+        return context_.elsewhere(machine_, to, message);
     }
     if (selfish_ && !selfish_->may_send(to, message)) return;
     ByzantineNode* byzantine_node = machine_.byzantine_node();
@@ -215,7 +215,7 @@ void Process::send(NodeId to, env::Priority priority, Buffer message) {
 
 // An old program neither sends nor reads what is newer than itself.
 bool Process::is_known_to_program(ByteView message) const {
-    return !machine_.is_old() || first_release_reads(message, around_.genesis.engine);
+    return !machine_.is_old() || first_release_reads(message, context_.genesis.engine);
 }
 
 // NOLINTNEXTLINE(misc-no-recursion): sending yields no message to hear
@@ -232,7 +232,7 @@ void Process::receive_message(NodeId from, const Buffer& message) {
     constexpr uint64_t every = 16;
     if (++messages_received_ % every == 0)
         if (const auto read = node::decode_message(*incoming); !read)
-            around_.watch.blamed(machine_.id_, from, read.error());
+            context_.watch.blamed(machine_.id_, from, read.error());
     look_at_message(incoming);
     node_->on_message(from, incoming);
 }
@@ -240,17 +240,17 @@ void Process::receive_message(NodeId from, const Buffer& message) {
 // False if the node has a link to the peer, but no connection.
 bool Process::is_in_touch(NodeId peer) const {
     const auto at = links_.find(peer);
-    return !around_.plan.streams || at == links_.end() || at->second.connection.has_value();
+    return !context_.plan.streams || at == links_.end() || at->second.connection.has_value();
 }
 
 // NOLINTNEXTLINE(misc-no-recursion): sending yields no message to hear
 void Process::dispatch(NodeId to, env::Priority priority, Buffer message) {
-    around_.watch.sent(machine_.id_, to, *message);
-    if (!around_.plan.streams)
-        return around_.network.send(machine_.address_for(to), machine_.address_of(to), message);
+    context_.watch.sent(machine_.id_, to, *message);
+    if (!context_.plan.streams)
+        return context_.network.send(machine_.address_for(to), machine_.address_of(to), message);
     const auto at = links_.find(to);
     if (at == links_.end()) return;
-    around_.watch.queued(machine_.id_, to, priority, *message);
+    context_.watch.queued(machine_.id_, to, priority, *message);
     apply(to, at->second,
           at->second.session.send(machine_.clock_.now(), priority, std::move(message)));
     pump(to, at->second);
@@ -258,7 +258,7 @@ void Process::dispatch(NodeId to, env::Priority priority, Buffer message) {
 
 void Process::run(env::Lane lane, std::function<void()> work, std::function<void()> done) {
     if (!kill_switch_.allow_effect()) return;
-    const Duration now = around_.schedule.now();
+    const Duration now = context_.schedule.now();
     Duration& free = lane_free_[static_cast<size_t>(lane)];
     const bool in_order = lane != env::Lane::verify;
     const Duration begins = std::max(now, machine_.stalls_[static_cast<size_t>(lane)]);
@@ -272,7 +272,7 @@ void Process::run(env::Lane lane, std::function<void()> work, std::function<void
         // Work may be done although the node never learns of it.
         Random dice = machine_.random("hand-over");
         const auto us = static_cast<int64_t>(dice.between(1, 40));
-        machine_.handle_at(around_.schedule.now() + Duration(us), [this, job] {
+        machine_.handle_at(context_.schedule.now() + Duration(us), [this, job] {
             const auto hand_over = std::move(job->done);
             jobs_.erase(job);
             hand_over();
@@ -282,8 +282,8 @@ void Process::run(env::Lane lane, std::function<void()> work, std::function<void
 
 void Process::on_block(const std::shared_ptr<const ledger::Executed>& executed) {
     if (!kill_switch_.allow_effect() || machine_.has_parted()) return;
-    around_.watch.block(machine_.id_, *executed);
-    around_.executed(machine_.id_, *executed);
+    context_.watch.block(machine_.id_, *executed);
+    context_.executed(machine_.id_, *executed);
     look_at_rules();
 }
 
@@ -292,14 +292,14 @@ void Process::look_at_rules() {
     const ledger::Reader reader(machine_.store_disk_.snapshot());
     if (reader.head() > Height{})
         machine_.has_parted_ =
-            ledger::rules_after(reader.head(), reader, around_.genesis) > chain::RuleSet{};
+            ledger::rules_after(reader.head(), reader, context_.genesis) > chain::RuleSet{};
 }
 
 void Process::on_rolled_back(const std::shared_ptr<const ledger::RolledBack>& taken) {
     HF_SOMETIMES("sim.rollback");
     for (const chain::Block& block : taken->blocks)
         if (!block.transactions.empty()) HF_SOMETIMES("sim.transaction_rolled_back");
-    if (kill_switch_.allow_effect()) around_.watch.rolled_back(machine_.id_, *taken);
+    if (kill_switch_.allow_effect()) context_.watch.rolled_back(machine_.id_, *taken);
 }
 
 void Process::on_peers(const node::PeerSet& peers) {
@@ -310,18 +310,18 @@ void Process::on_peers(const node::PeerSet& peers) {
 void Process::on_turn(const chain::Recoveries& all, journal::Birth birth) {
     if (!kill_switch_.allow_effect()) return;
     const node::RecoveryPlan recovery{.recoveries = all, .tail_from = {}, .tail = {}};
-    around_.schedule.at(around_.schedule.now(), machine_.random("turn").next(),
-                        [&machine = machine_, boot = boot_, recovery, birth] {
-                            if (!machine.up() || machine.boots() != boot) return;
-                            machine.die(Death::killed);
-                            Status done;
-                            if (!recovery.recoveries.empty())
-                                done = machine.apply_recovery(recovery, birth);
-                            if (!done)
-                                machine.around_.watch.stopped(machine.id(), done.error());
-                            else if (!machine.up())
-                                machine.start();
-                        });
+    context_.schedule.at(context_.schedule.now(), machine_.random("turn").next(),
+                         [&machine = machine_, boot = boot_, recovery, birth] {
+                             if (!machine.up() || machine.boots() != boot) return;
+                             machine.die(Death::killed);
+                             Status done;
+                             if (!recovery.recoveries.empty())
+                                 done = machine.apply_recovery(recovery, birth);
+                             if (!done)
+                                 machine.context_.watch.stopped(machine.id(), done.error());
+                             else if (!machine.up())
+                                 machine.start();
+                         });
 }
 
 // A node reads its keys when it is opened.
@@ -332,8 +332,8 @@ void Process::on_own_keys(const chain::Member& /*self*/) {
 void Process::on_stopped(const Error& reason) {
     if (!kill_switch_.allow_effect()) return;
     if (machine_.has_parted() && reason.code == node::errc::diverged)
-        return around_.outdated(machine_);
-    around_.watch.stopped(machine_.id_, reason);
+        return context_.outdated(machine_);
+    context_.watch.stopped(machine_.id_, reason);
 }
 
 // ------------------------------------------------------------------------------------- sessions
@@ -348,13 +348,13 @@ void Process::set_peers(const node::PeerSet& peers) {
         for (const chain::Member& it : peers.members.members) wanted[it.id] = true;
     }
     // With proof of work, the transport admits any node: a former member stays connected.
-    for (uint64_t id = 1; around_.plan.is_pow() && id <= around_.plan.nodes; ++id)
+    for (uint64_t id = 1; context_.plan.is_pow() && id <= context_.plan.nodes; ++id)
         wanted[NodeId(id)] = true;
     wanted.erase(machine_.id_);
     std::erase_if(links_, [&](auto& item) {
         auto& [peer, link] = item;
         if (wanted.contains(peer)) return false;
-        if (link.connection) around_.network.close(*link.connection, machine_.address_for(peer));
+        if (link.connection) context_.network.close(*link.connection, machine_.address_for(peer));
         return true;
     });
     for (const auto& [id, calls] : wanted) {
@@ -367,8 +367,8 @@ void Process::set_peers(const node::PeerSet& peers) {
         const bool begins = calls && (fresh || !at->second.calls);
         at->second.calls = calls;
         if (fresh) ++identity_.incarnation;
-        if (!around_.plan.streams) continue;
-        if (fresh) around_.watch.session(machine_.id_, id);
+        if (!context_.plan.streams) continue;
+        if (fresh) context_.watch.session(machine_.id_, id);
         if (begins) dial_later(id);
     }
 }
@@ -377,7 +377,7 @@ void Process::set_peers(const node::PeerSet& peers) {
 void Process::report_neighbours() {
     std::vector<NodeId> reachable;
     for (const auto& [peer, link] : links_)
-        if (link.connection || !around_.plan.streams) reachable.push_back(peer);
+        if (link.connection || !context_.plan.streams) reachable.push_back(peer);
     if (reachable == neighbours_) return;
     neighbours_ = reachable;
     node_->on_neighbours(std::move(reachable));
@@ -386,10 +386,10 @@ void Process::report_neighbours() {
 void Process::dial_later(NodeId peer) {
     const auto at = links_.find(peer);
     if (at == links_.end() || !at->second.calls || !machine_.talks_to(peer)) return;
-    machine_.handle_at(around_.schedule.now() + at->second.backoff.next(), [this, peer] {
+    machine_.handle_at(context_.schedule.now() + at->second.backoff.next(), [this, peer] {
         const auto link = links_.find(peer);
         if (link != links_.end() && !link->second.connection)
-            around_.network.dial(machine_.address_for(peer), machine_.address_of(peer));
+            context_.network.dial(machine_.address_for(peer), machine_.address_of(peer));
     });
 }
 
@@ -400,17 +400,17 @@ void Process::on_dial_failed(NodeId peer) {
 
 void Process::on_connected(NodeId peer, ConnectionId connection) {
     const auto at = links_.find(peer);
-    if (at == links_.end()) return around_.network.close(connection, machine_.address_for(peer));
+    if (at == links_.end()) return context_.network.close(connection, machine_.address_for(peer));
     Link& link = at->second;
-    const Duration now = around_.schedule.now();
+    const Duration now = context_.schedule.now();
     if (link.connection) {
         if (now - link.since < racing && *link.connection < connection)
-            return around_.network.close(connection, machine_.address_for(peer));
-        around_.network.close(*link.connection, machine_.address_for(peer));
+            return context_.network.close(connection, machine_.address_for(peer));
+        context_.network.close(*link.connection, machine_.address_for(peer));
     }
     link.connection = connection;
     link.since = now;
-    around_.watch.connected(machine_.id_, peer, connection.value);
+    context_.watch.connected(machine_.id_, peer, connection.value);
     apply(peer, link, link.session.connected(machine_.clock_.now()));
 }
 
@@ -438,18 +438,18 @@ void Process::apply(NodeId peer, Link& link, session::Output output) {
     const ConnectionId connection = link.connection.value_or(ConnectionId{});
     if (link.connection)
         for (const Buffer& frames : output.frames)
-            around_.network.write(*link.connection, machine_.address_for(peer), frames);
+            context_.network.write(*link.connection, machine_.address_for(peer), frames);
     if (output.recovery_notice) node_->on_recovery_notice(peer, *output.recovery_notice);
     if (output.close && link.connection) {
-        around_.watch.line(machine_.id_, fmt::format("closes the connection to node {}: {}", peer,
-                                                     describe(*output.close)));
-        around_.watch.blamed(machine_.id_, peer, *output.close);
-        around_.network.close(*link.connection, machine_.address_for(peer));
+        context_.watch.line(machine_.id_, fmt::format("closes the connection to node {}: {}", peer,
+                                                      describe(*output.close)));
+        context_.watch.blamed(machine_.id_, peer, *output.close);
+        context_.network.close(*link.connection, machine_.address_for(peer));
         lost(peer, link);
     }
     // Last, because it may change everything, this link included.
     for (const Buffer& message : output.messages) {
-        around_.watch.handed(machine_.id_, peer, connection.value, *message);
+        context_.watch.handed(machine_.id_, peer, connection.value, *message);
         receive_message(peer, message);
     }
 }
@@ -457,20 +457,20 @@ void Process::apply(NodeId peer, Link& link, session::Output output) {
 void Process::pump(NodeId peer, Link& link) {
     while (link.connection) {
         const size_t writable_bytes =
-            around_.network.writable_bytes(*link.connection, machine_.address_for(peer));
+            context_.network.writable_bytes(*link.connection, machine_.address_for(peer));
         if (writable_bytes == 0) return;
         const session::Output output =
             link.session.writable(machine_.clock_.now(), std::min(writable_bytes, write_bytes_max));
         if (output.frames.empty()) return;
         for (const Buffer& frames : output.frames)
-            around_.network.write(*link.connection, machine_.address_for(peer), frames);
+            context_.network.write(*link.connection, machine_.address_for(peer), frames);
     }
 }
 
 void Process::lost(NodeId peer, Link& link) {
     link.connection.reset();
     link.session.disconnected();
-    if (around_.schedule.now() - link.since >= backoff_cap) link.backoff.reset();
+    if (context_.schedule.now() - link.since >= backoff_cap) link.backoff.reset();
     dial_later(peer);
 }
 

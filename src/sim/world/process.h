@@ -85,7 +85,7 @@ class Process final : public env::Transport, public env::Lanes, public node::Eve
     [[nodiscard]] uint64_t named_key() const;
 
     Machine& machine_;
-    Surroundings& around_;
+    RunContext& context_;
     uint64_t boot_;
     KillSwitch kill_switch_;
     journal::Journal journal_;

@@ -10,7 +10,7 @@ namespace holdfast::sim {
 uint64_t Process::named_key() const {
     if (machine_.keys_ == 1) return 0;
     const ledger::Reader reader(machine_.store_disk_.snapshot());
-    const auto self = ledger::named_peer(reader, around_.genesis, machine_.id_);
+    const auto self = ledger::named_peer(reader, context_.genesis, machine_.id_);
     for (uint64_t number = 1; self && number < machine_.keys_; ++number)
         if (crypto::NodeKey(voting_seed(machine_.id_, number)).public_key() == self->voting_key)
             return number;
@@ -20,17 +20,17 @@ uint64_t Process::named_key() const {
 std::unique_ptr<consensus::Engine> Process::restore(const node::RestoreArguments& arguments) const {
     node::EngineOptions options{
         .self = machine_.id_,
-        .seed = draw(around_.plan.seed, "engine", machine_.number(), boot_).next(),
+        .seed = draw(context_.plan.seed, "engine", machine_.number(), boot_).next(),
         .voting_key = voting_key(key_),
-        .retained_bytes_max = around_.plan.log_bytes_retained,
+        .retained_bytes_max = context_.plan.log_bytes_retained,
         .mines = true};
     for (uint64_t number = 0; number < machine_.keys_; ++number)
         if (number != key_) options.other_voting_keys.push_back(voting_key(number));
-    return node::restore_engine(around_.genesis, options, arguments);
+    return node::restore_engine(context_.genesis, options, arguments);
 }
 
 std::unique_ptr<consensus::Engine> Process::make_engine(const node::RestoreArguments& arguments) {
-    Watch& watch = around_.watch;
+    Watch& watch = context_.watch;
     const NodeId self = machine_.id_;
     // A process that ended while it read its journal counts as no boot: nothing of it is reported.
     const bool alive = !kill_switch_.ended();

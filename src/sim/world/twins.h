@@ -71,12 +71,12 @@ class SecondTwinAddress final : public Socket {
 
 /// What a dishonest member has in addition to its first machine.
 struct TwinSet {
-    TwinSet(Surroundings& around, Machine& first)
-        : machine(around, first.id(), Machine::Twin::second),
+    TwinSet(RunContext& context, Machine& first)
+        : machine(context, first.id(), Machine::Twin::second),
           shared_address(first, machine),
           second_address(machine) {
-        around.network.plug(first.id(), shared_address);
-        around.network.plug(NodeId(first.id().value + twin_offset), second_address);
+        context.network.plug(first.id(), shared_address);
+        context.network.plug(NodeId(first.id().value + twin_offset), second_address);
     }
     Machine machine;
     SharedTwinAddress shared_address;

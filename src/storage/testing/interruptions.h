@@ -69,7 +69,7 @@ class Interruptions {
 
     /// Runs a system call as one step. `synced`: the file that it syncs.
     template <class Call>
-    static long around(const std::string& what, int synced, const Call& call) {
+    static long intercept(const std::string& what, int synced, const Call& call) {
         std::unique_lock lock(mutex());
         if (active() == nullptr) {
             lock.unlock();
@@ -123,7 +123,7 @@ class Interruptions {
 template <class... Arguments>
 int as_step(const std::string& what, int synced, long number, Arguments... arguments) {
     return static_cast<int>(
-        Interruptions::around(what, synced, [&] { return ::syscall(number, arguments...); }));
+        Interruptions::intercept(what, synced, [&] { return ::syscall(number, arguments...); }));
 }
 
 }  // namespace holdfast::storage::test
