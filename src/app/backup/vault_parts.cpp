@@ -31,8 +31,8 @@ std::string name_of_part(const Hash32& hash) {
 bool ends_chunk(const Hash32& hash, size_t record_bytes) {
     constexpr unsigned scale = 63 - 19;
     static_assert(chunk_bytes_usual == 1 << 19);
-    const uint64_t dice = Reader(hash.view()).u64() / 2;
-    return dice < uint64_t{std::min(record_bytes, chunk_bytes_usual)} << scale;
+    const uint64_t roll = Reader(hash.view()).u64() / 2;
+    return roll < uint64_t{std::min(record_bytes, chunk_bytes_usual)} << scale;
 }
 
 /// Checks them now: otherwise, an error would only show once they are needed.

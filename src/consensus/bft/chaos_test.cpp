@@ -110,35 +110,35 @@ class Chaos : public consensus::Storm {
         const NodeId id = some_node();
         keep_misbehaving();
         if (random_.chance(unrest_, 100)) return cluster_.ring(id);
-        const uint64_t dice = random_.below(10'000);
+        const uint64_t roll = random_.below(10'000);
         Machine& machine = cluster_.machine(id);
-        if (dice < 6500) {
+        if (roll < 6500) {
             move_packet();
-        } else if (dice < 7700) {
+        } else if (roll < 7700) {
             cluster_.sync(id, random_.between(1, 5));
-        } else if (dice < 8900) {
+        } else if (roll < 8900) {
             cluster_.answer(id, random_.between(1, 8));
-        } else if (dice < 9100) {
+        } else if (roll < 9100) {
             ring_earliest();
-        } else if (dice < 9600) {
+        } else if (roll < 9600) {
             answer_need(id, false);
-        } else if (dice < 9700) {
+        } else if (roll < 9700) {
             cluster_.flush(id);
-        } else if (dice < 9750) {
+        } else if (roll < 9750) {
             read(id);
-        } else if (dice < 9850) {
+        } else if (roll < 9850) {
             if (machine.catch_up) cluster_.copy_blocks(some_node(), id);
-        } else if (dice < 9870) {
+        } else if (roll < 9870) {
             crash_or_restart(id);
-        } else if (dice < 9930) {
+        } else if (roll < 9930) {
             if (!machine.engine) cluster_.restart(id);
-        } else if (dice < 9940) {
+        } else if (roll < 9940) {
             cut_off(id);
-        } else if (dice < 9970) {
+        } else if (roll < 9970) {
             cuts_.clear();
-        } else if (dice < 9990) {
+        } else if (roll < 9990) {
             cluster_.plan_members(some_members(++planned_));
-        } else if (dice < 9995) {
+        } else if (roll < 9995) {
             lose_power();
         } else {
             lose_disk(id);

@@ -77,36 +77,36 @@ class Chaos : public consensus::Storm {
     void disturb() {
         const NodeId id = some_node();
         Machine& machine = cluster_.machine(id);
-        const uint64_t dice = random_.below(1000);
-        if (dice < 500) {
+        const uint64_t roll = random_.below(1000);
+        if (roll < 500) {
             move_packet();
-        } else if (dice < 620) {
+        } else if (roll < 620) {
             cluster_.sync(id, random_.between(1, 4));
-        } else if (dice < 740) {
+        } else if (roll < 740) {
             cluster_.answer(id, random_.between(1, 4));
-        } else if (dice < 820) {
+        } else if (roll < 820) {
             pass_time();
-        } else if (dice < 900) {
+        } else if (roll < 900) {
             give_payload(id);
-        } else if (dice < 930) {
+        } else if (roll < 930) {
             cluster_.flush(id);
-        } else if (dice < 950) {
+        } else if (roll < 950) {
             catch_up(id);
-        } else if (dice < 954) {
+        } else if (roll < 954) {
             crash_or_restart(id);
-        } else if (dice < 974) {
+        } else if (roll < 974) {
             if (!machine.engine) cluster_.restart(id);
-        } else if (dice < 979) {
+        } else if (roll < 979) {
             cut_off(id);
-        } else if (dice < 988) {
+        } else if (roll < 988) {
             cuts_.clear();
-        } else if (dice < 990) {
+        } else if (roll < 990) {
             cluster_.ring(id);
-        } else if (dice < 991) {
+        } else if (roll < 991) {
             lose_power();
-        } else if (dice < 993) {
+        } else if (roll < 993) {
             if (may_lose_disk(id)) lose_disk_of(id);
-        } else if (dice < 995) {
+        } else if (roll < 995) {
             switch_mining(id);
         } else {
             read(id);

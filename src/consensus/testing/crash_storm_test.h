@@ -72,37 +72,37 @@ class CrashStorm : public Storm {
     void disturb() {
         const NodeId id = some_node();
         if (random_.chance(unrest_, 100)) return move_time(id);
-        const uint64_t dice = random_.below(1000);
+        const uint64_t roll = random_.below(1000);
         Machine& machine = cluster_.machine(id);
-        if (dice < 600) {
+        if (roll < 600) {
             move_packet();
-        } else if (dice < 750) {
+        } else if (roll < 750) {
             cluster_.sync(id, random_.between(1, 3));
-        } else if (dice < 800) {
+        } else if (roll < 800) {
             ring_earliest();
-        } else if (dice < 900) {
+        } else if (roll < 900) {
             answer_need(id, true);
-        } else if (dice < 930) {
+        } else if (roll < 930) {
             cluster_.flush(id);
-        } else if (dice < 940) {
+        } else if (roll < 940) {
             read(id);
-        } else if (dice < 955) {
+        } else if (roll < 955) {
             if (machine.catch_up) cluster_.copy_blocks(some_node(), id);
-        } else if (dice < 959) {
+        } else if (roll < 959) {
             crash_or_restart(id);
-        } else if (dice < 974) {
+        } else if (roll < 974) {
             if (!machine.engine) cluster_.restart(id);
-        } else if (dice < 977) {
+        } else if (roll < 977) {
             cut_off(id);
-        } else if (dice < 985) {
+        } else if (roll < 985) {
             cuts_.clear();
-        } else if (dice < 988) {
+        } else if (roll < 988) {
             cluster_.feed(id, Admin{});
-        } else if (dice < 990) {
+        } else if (roll < 990) {
             members_ = some_members(members_.epoch + 1);
-        } else if (dice < 997) {
+        } else if (roll < 997) {
             cluster_.change_members(id, members_);
-        } else if (dice < 998) {
+        } else if (roll < 998) {
             lose_power();
         } else {
             if (may_lose_a_disk()) lose_disk_of(id);

@@ -47,11 +47,11 @@ void Storm::deliver(size_t at) {
         packet.from = twin->second;
     for (const auto& [twin, original] : twins_) {
         if (packet.to != original) continue;
-        const uint64_t dice = random_.below(3);
+        const uint64_t roll = random_.below(3);
         const Packet copy{packet.from, twin, packet.bytes};
-        if (dice == 0) {
+        if (roll == 0) {
             packet.to = twin;
-        } else if (dice == 1) {
+        } else if (roll == 1) {
             cluster_.packets().push_back(copy);
         }
         break;

@@ -19,15 +19,15 @@ constexpr Duration look_interval = 200ms, found_interval = 3s, time_to_return = 
 }  // namespace
 
 PrivateLedger::PrivateLedger(Setup setup)
-    : setup_(std::move(setup)), dice_(draw(setup_.plan.seed, "rooms")) {
+    : setup_(std::move(setup)), random_(draw(setup_.plan.seed, "rooms")) {
     const Plan& plan = setup_.plan;
     const bool members_change = std::ranges::any_of(plan.faults, [](const Fault& it) {
         return it.kind == FaultKind::add_member || it.kind == FaultKind::remove_member;
     });
     // Of two members, an honest one stops if the other attests another block.
-    if (plan.nodes > 2 && !members_change && plan.profile != "none" && dice_.chance(1, 3))
-        forger_ = NodeId(dice_.between(1, plan.nodes));
-    if (members_change && plan.profile != "none" && dice_.chance(1, 3))
+    if (plan.nodes > 2 && !members_change && plan.profile != "none" && random_.chance(1, 3))
+        forger_ = NodeId(random_.between(1, plan.nodes));
+    if (members_change && plan.profile != "none" && random_.chance(1, 3))
         cheat_ = NodeId(1);  // the first to make a new one
     for (uint64_t id = 1; id <= plan.nodes + plan.spares; ++id) choose_hosts(NodeId(id));
     RunOptions options = setup_.options;
@@ -41,7 +41,7 @@ PrivateLedger::PrivateLedger(Setup setup)
     secrecy_ = secrecy.get();
     run_->add(std::move(secrecy));
     run_->outlast([this] { return is_back_; });
-    found_again_ = Duration(static_cast<int64_t>(dice_.below(2'000'000)));
+    found_again_ = Duration(static_cast<int64_t>(random_.below(2'000'000)));
     founder_.emplace(view_of(NodeId(1)));
     run_->schedule().at(look_interval, 0, [this] { look(); });
 }
@@ -51,12 +51,12 @@ PrivateLedger::~PrivateLedger() = default;
 void PrivateLedger::complete(chain::Genesis& genesis) {
     const auto host = setup_.shared.machines().begin();
     const ledger::Reader reader = ledger::reader_at_head(host->second->store_disk());
-    const uint64_t inbox = dice_.chance(1, 2) ? 1 : setup_.number;
+    const uint64_t inbox = random_.chance(1, 2) ? 1 : setup_.number;
     genesis.hosted = {.ledger = reader.block_hash(Height(0)).value(),
                       .inbox = inbox_address(inbox)};
     genesis.fees.base_fee_initial = genesis.fees.base_fee_min = {};
-    genesis.parameters.empty_interval_ms = dice_.between(500, 20'000);
-    genesis.parameters.certificate_lag_max = dice_.chance(1, 2) ? dice_.between(4, 64) : 1024;
+    genesis.parameters.empty_interval_ms = random_.between(500, 20'000);
+    genesis.parameters.certificate_lag_max = random_.chance(1, 2) ? random_.between(4, 64) : 1024;
 }
 
 std::unique_ptr<FaultAtlas> PrivateLedger::make_atlas(const FaultAtlas::Machines& machines) {
@@ -93,7 +93,7 @@ void PrivateLedger::take(Machine& from, NodeId to, const Buffer& message) {
 }
 
 std::shared_ptr<GroupClientThread> PrivateLedger::start_client(Machine& machine) {
-    auto client = client_setup_of(machine, run_->genesis(), dice_);
+    auto client = client_setup_of(machine, run_->genesis(), random_);
     return std::make_shared<GroupClientThread>(run_->schedule(), machine, std::move(client),
                                                view_of(machine.id()));
 }
@@ -104,7 +104,7 @@ SharedView::Setup PrivateLedger::view_of(NodeId member) {
             .inbox = run_->genesis().hosted.inbox,
             .payer = reporter_number(member),
             .nodes = hosts_.at(member),
-            .dice = Random(dice_.next()),
+            .random = Random(random_.next()),
             .now = [this] { return run_->now(); },
             .is_cut_off =
                 [this, member] {
@@ -141,8 +141,8 @@ void PrivateLedger::send_garbage(const Machine& forger, Buffer& encoded_message)
 // Half of its new group keys are not the same for all receivers.
 Bytes PrivateLedger::with_wrong_box(Bytes post) {
     constexpr size_t count_at = 82, first_box = 84, box_bytes = 80;
-    if (sealing::kind_of(post) != sealing::PostKind::key || dice_.chance(1, 2)) return post;
-    post[first_box + dice_.below(post[count_at] * box_bytes)] ^= 1;
+    if (sealing::kind_of(post) != sealing::PostKind::key || random_.chance(1, 2)) return post;
+    post[first_box + random_.below(post[count_at] * box_bytes)] ^= 1;
     post.resize(post.size() - crypto::NodeSignature::size_bytes);
     const auto message =
         crypto::signing_bytes("private key", chain::genesis_hash(run_->genesis()), 0, post);
@@ -185,7 +185,7 @@ void PrivateLedger::look() {
     }
     if (!reading_->has_begun() && run_->now() >= found_again_) found();
     if (run_->is_outlasting() && !is_back_) survivor_ ? bring_back() : lose_everything();
-    run_->schedule().at(run_->now() + look_interval, dice_.next(), [this] { look(); });
+    run_->schedule().at(run_->now() + look_interval, random_.next(), [this] { look(); });
 }
 
 // The first member creates the ledger, and tries again until the post is there.
@@ -194,7 +194,7 @@ void PrivateLedger::found() {
     reading_->advance();
     const auto nonce = founder_->next_nonce();
     if (!nonce || reading_->has_begun()) return;
-    std::ignore = founder_->send(*nonce, first_key_post(run_->genesis(), dice_));
+    std::ignore = founder_->send(*nonce, first_key_post(run_->genesis(), random_));
 }
 
 void PrivateLedger::lose_everything() {
@@ -204,7 +204,7 @@ void PrivateLedger::lose_everything() {
         if (reading_->has_key(id)) members.push_back(id);
     }
     if (members.empty()) return;  // a change of the members waits for its new key
-    survivor_ = members[dice_.below(members.size())];
+    survivor_ = members[random_.below(members.size())];
     lost_since_ = run_->now();
     for (const auto& [id, machine] : run_->machines()) {
         machine->die(Death::killed);

@@ -49,7 +49,7 @@ class PrivateLedger final : public Outside {
     void bring_back();
 
     Setup setup_;
-    Random dice_;
+    Random random_;
     std::unique_ptr<Run> run_;
     std::shared_ptr<InboxReading> reading_;
     InsideSecrecy* secrecy_ = nullptr;

@@ -29,7 +29,7 @@ class SharedView final : public group::Host {
         uint64_t payer = 0;  ///< number of the account that pays
         /// Of the shared ledger, the member's own first. Its operator may change them.
         const std::vector<NodeId>& nodes;
-        Random dice;
+        Random random;
         /// The time in the private ledger's world.
         std::function<Duration()> now;
         /// Whether a fault keeps this member from all other machines.

@@ -10,7 +10,7 @@ constexpr size_t calls_at_once_max = 4;
 }  // namespace
 
 Strangers::Strangers(Run& shared, const InboxHistory& history)
-    : shared_(shared), history_(history), dice_(draw(shared.plan().seed, "strangers")) {}
+    : shared_(shared), history_(history), random_(draw(shared.plan().seed, "strangers")) {}
 
 void Strangers::start(std::function<bool()> is_on) {
     is_on_ = std::move(is_on);
@@ -19,30 +19,31 @@ void Strangers::start(std::function<bool()> is_on) {
 
 void Strangers::post() {
     if (!is_on_()) return;
-    const uint64_t caller = mover_number(dice_.below(movers));
+    const uint64_t caller = mover_number(random_.below(movers));
     Bytes data = made_up();
-    const uint64_t gas = 40'000 + 40 * data.size(), inbox = dice_.between(1, 2);
+    const uint64_t gas = 40'000 + 40 * data.size(), inbox = random_.between(1, 2);
     if (shared_.takes_calls() && shared_.clients().waiting_of(caller) < calls_at_once_max)
         shared_.clients().call(
             caller, {.to = inbox_address(inbox), .value = {}, .data = std::move(data), .gas = gas});
-    const Duration after(static_cast<int64_t>(1 + exponential(dice_, posts_every_us)));
-    shared_.schedule().at(shared_.now() + after, dice_.next(), [this] { post(); });
+    const Duration after(static_cast<int64_t>(1 + exponential(random_, posts_every_us)));
+    shared_.schedule().at(shared_.now() + after, random_.next(), [this] { post(); });
 }
 
 Bytes Strangers::made_up() {
-    if (!history_.all().empty() && dice_.chance(3, 4)) {
+    if (!history_.all().empty() && random_.chance(3, 4)) {
         const auto& all = history_.all();
-        Bytes copy = all[dice_.chance(1, 2) ? all.size() - 1 : dice_.below(all.size())].post.data;
-        if (dice_.chance(1, 3))
-            copy[dice_.below(copy.size())] ^= static_cast<uint8_t>(1U << dice_.below(8));
-        if (dice_.chance(1, 6)) copy.resize(dice_.between(1, copy.size()));
+        Bytes copy =
+            all[random_.chance(1, 2) ? all.size() - 1 : random_.below(all.size())].post.data;
+        if (random_.chance(1, 3))
+            copy[random_.below(copy.size())] ^= static_cast<uint8_t>(1U << random_.below(8));
+        if (random_.chance(1, 6)) copy.resize(random_.between(1, copy.size()));
         return copy;
     }
-    Bytes garbage(dice_.between(1, 300));
-    for (uint8_t& byte : garbage) byte = static_cast<uint8_t>(dice_.next());
-    if (garbage.size() > 2 && dice_.chance(2, 3)) {  // as a post begins
+    Bytes garbage(random_.between(1, 300));
+    for (uint8_t& byte : garbage) byte = static_cast<uint8_t>(random_.next());
+    if (garbage.size() > 2 && random_.chance(2, 3)) {  // as a post begins
         garbage[0] = 1;
-        garbage[1] = static_cast<uint8_t>(dice_.below(3));
+        garbage[1] = static_cast<uint8_t>(random_.below(3));
     }
     return garbage;
 }

@@ -19,7 +19,7 @@ class Strangers {
 
     Run& shared_;
     const InboxHistory& history_;
-    Random dice_;
+    Random random_;
     std::function<bool()> is_on_;
 };
 

@@ -141,7 +141,7 @@ SharedView::Setup PrivateGroup::view_through(NodeId id, const std::vector<NodeId
             .inbox = site_.genesis().hosted.inbox,
             .payer = reporter_number(id),
             .nodes = hosts,
-            .dice = Random(script_.random().next()),
+            .random = Random(script_.random().next()),
             .now = [this] { return script_.now(); },
             .is_cut_off = [] { return false; },
             .sends = [](const Bytes&, uint64_t) {}};

@@ -14,17 +14,17 @@ namespace holdfast::sim {
 namespace {
 
 /// All nodes get their stores back from an old backup at once. Their journals reach back that far.
-void restore_all(Plan& plan, Random& dice) {
+void restore_all(Plan& plan, Random& random) {
     const auto duration = static_cast<uint64_t>(plan.duration / 1ms);
-    const uint64_t at = dice.between(duration / 4, duration);
+    const uint64_t at = random.between(duration / 4, duration);
     plan.log_bytes_retained = plan.segment_bytes = 32 << 20;
     plan.blocks_kept = plan.block_bytes_kept = 0;
     plan.faults.push_back({.at = std::chrono::milliseconds(at),
                            .kind = FaultKind::restore,
-                           .duration = std::chrono::milliseconds(dice.between(1, 3'000)),
+                           .duration = std::chrono::milliseconds(random.between(1, 3'000)),
                            .node = {},
                            .peer = {},
-                           .amount = dice.between(1, at)});
+                           .amount = random.between(1, at)});
     std::ranges::stable_sort(plan.faults, {}, &Fault::at);
 }
 
@@ -65,9 +65,9 @@ Result<std::vector<Plan>> draw_linked_plans(const PlanOptions& options, uint64_t
                       [](const Fault& it) { return it.kind == FaultKind::adopt_rules; });
         plans.push_back(std::move(plan));
     }
-    Random dice = draw(options.seed, "restore");
-    if (options.profile != "none" && guest == Guest::none && dice.chance(1, 2))
-        restore_all(plans[dice.below(ledgers)], dice);
+    Random random = draw(options.seed, "restore");
+    if (options.profile != "none" && guest == Guest::none && random.chance(1, 2))
+        restore_all(plans[random.below(ledgers)], random);
     return plans;
 }
 

@@ -72,11 +72,11 @@ void draw_operations(Plan& plan, uint64_t per_second) {
         else if (spacing != 0)
             at += draw(plan.seed, "spacing", i).below(2 * spacing);
         if (at >= duration) break;
-        const uint64_t dice = one.below(100);
+        const uint64_t roll = one.below(100);
         plan.operations.push_back({.at = Duration(static_cast<int64_t>(at)),
-                                   .kind = dice < reads               ? OperationKind::read
-                                           : dice < reads + conflicts ? OperationKind::conflict
-                                           : dice >= 100 - excesses   ? OperationKind::excess
+                                   .kind = roll < reads               ? OperationKind::read
+                                           : roll < reads + conflicts ? OperationKind::conflict
+                                           : roll >= 100 - excesses   ? OperationKind::excess
                                                                       : OperationKind::transfer,
                                    .account = one.below(plan.accounts),
                                    .node = NodeId(one.between(1, plan.nodes))});

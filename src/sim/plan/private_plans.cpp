@@ -34,24 +34,24 @@ bool is_for_private_ledgers(const Fault& fault) {
 
 /// Members may lose everything at once, or get old copies of their stores back.
 void draw_losses(Plan& plan) {
-    Random dice = draw(plan.seed, "private losses");
+    Random random = draw(plan.seed, "private losses");
     if (std::ranges::none_of(plan.faults, is_for_private_ledgers)) return;
     const auto duration = static_cast<uint64_t>(plan.duration.count());
-    const auto moment = [&] { return Duration(static_cast<int64_t>(dice.below(duration))); };
-    const auto a_while = [&] { return std::chrono::milliseconds(dice.between(1, 4'000)); };
-    if (dice.chance(1, 4)) {
+    const auto moment = [&] { return Duration(static_cast<int64_t>(random.below(duration))); };
+    const auto a_while = [&] { return std::chrono::milliseconds(random.between(1, 4'000)); };
+    if (random.chance(1, 4)) {
         const Duration at = moment();
         for (uint64_t id = 1; id <= plan.nodes + plan.spares; ++id)
             plan.faults.push_back(
                 {.at = at, .kind = FaultKind::wipe, .duration = a_while(), .node = NodeId(id)});
     }
-    if (dice.chance(1, 3)) {
+    if (random.chance(1, 3)) {
         const Duration at = moment();
         plan.faults.push_back({.at = at,
                                .kind = FaultKind::restore,
                                .duration = a_while(),
-                               .node = NodeId(dice.below(plan.nodes + 1)),
-                               .amount = 1 + dice.below(1 + static_cast<uint64_t>(at / 1ms))});
+                               .node = NodeId(random.below(plan.nodes + 1)),
+                               .amount = 1 + random.below(1 + static_cast<uint64_t>(at / 1ms))});
     }
 }
 
@@ -59,12 +59,12 @@ Plan drawn_private(const Plan& host, uint64_t number, uint64_t load_per_second) 
     uint64_t honest = 0;
     for (uint64_t id = 1; id <= host.nodes; ++id)
         if (!host.lies(NodeId(id))) ++honest;
-    Random dice = draw(host.seed, "private ledger", number);
+    Random random = draw(host.seed, "private ledger", number);
     const bool is_known = std::ranges::find(profiles, host.profile) != profiles.end();
     // These options are valid whatever a scenario file says.
     Plan plan = draw_plan({.engine = "hosted",
                            .profile = is_known ? host.profile : "none",
-                           .nodes = dice.between(2, std::clamp(honest, uint64_t{2}, members_max)),
+                           .nodes = random.between(2, std::clamp(honest, uint64_t{2}, members_max)),
                            .seed = mix(host.seed, number),
                            .duration = std::clamp<Duration>(host.duration, 1s, 24h),
                            .load_per_second = load_per_second})
@@ -106,9 +106,9 @@ Result<Plan> draw_host_plan(const PlanOptions& options, uint64_t private_ledgers
     for (uint64_t number = 1; number <= private_ledgers; ++number) {
         Plan part = drawn_private(plan, number, std::max<uint64_t>(1, options.load_per_second / 2));
         draw_losses(part);
-        Random dice = draw(part.seed, "private leader");
+        Random random = draw(part.seed, "private leader");
         const auto moved = [&](NodeId node) {
-            if (node == current_leader) node = NodeId(dice.between(1, part.nodes));
+            if (node == current_leader) node = NodeId(random.between(1, part.nodes));
             return NodeId(node.value + number * private_ids);
         };
         for (Fault fault : part.faults) {

@@ -73,8 +73,8 @@ void Run::carry_out(Fault fault) {
         if (*target == current_leader) *target = leader();
         if (*target == same_node) *target = victim;
         if (*target != other_node) continue;
-        Random dice = draw(plan_.seed, "other node", fault.ambush, victim.value);
-        const uint64_t further = dice.below(std::max<uint64_t>(1, machines - 1));
+        Random random = draw(plan_.seed, "other node", fault.ambush, victim.value);
+        const uint64_t further = random.below(std::max<uint64_t>(1, machines - 1));
         *target = NodeId(1 + (victim.value + further) % machines);
     }
     if (fault.peer == fault.node) fault.peer = NodeId{};

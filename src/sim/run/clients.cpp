@@ -58,9 +58,9 @@ void Clients::begin(const Operation& planned) {
     const uint64_t nonce = next_nonce_[account]++;
     if (operation.kind == OperationKind::transfer)
         return send(account, nonce, 0, {}, operation.node);
-    Random dice = random("rival");
+    Random rng = random("rival");
     send(account, nonce, 0, {made(account, nonce, 1)->hash}, operation.node);
-    send(account, nonce, 1, {made(account, nonce, 0)->hash}, someone(dice));
+    send(account, nonce, 1, {made(account, nonce, 0)->hash}, someone(rng));
 }
 
 // A client that asks elsewhere would hide that a request was lost.
@@ -74,9 +74,9 @@ void Clients::begin_at_one_node(const Operation& planned) {
 
 // It has the nonce of the account's next transfer: if a node admitted it, it would be executed.
 void Clients::send_excess(const Operation& operation) {
-    Random dice = random("excess");
+    Random rng = random("excess");
     const auto transaction = excess(operation.account, next_nonce_[operation.account],
-                                    dice.below(excess_shapes), context_.plan.ledger);
+                                    rng.below(excess_shapes), context_.plan.ledger);
     context_.watch.made(transaction->hash);
     machines_.at(operation.node)->handle([this, node = operation.node, transaction] {
         if (machines_.at(node)->node()->submit(transaction))
@@ -87,21 +87,21 @@ void Clients::send_excess(const Operation& operation) {
 void Clients::propose(const Bytes& call) {
     for (uint64_t id = 1; id <= context_.plan.nodes / 2 + 1; ++id) {
         const NodeId who(id);
-        Random dice = random("proposal");
+        Random rng = random("proposal");
         send_call(operator_of(who), {.to = ledger::validators_address(), .value = {}, .data = call},
-                  someone(dice));
+                  someone(rng));
     }
 }
 
 void Clients::call_alone(NodeId member, const Bytes& call) {
-    Random dice = random("approval");
+    Random rng = random("approval");
     send_call(operator_of(member), {.to = ledger::validators_address(), .value = {}, .data = call},
-              someone(dice));
+              someone(rng));
 }
 
 void Clients::call(uint64_t caller, const ContractCall& call) {
-    Random dice = random("links");
-    send_call(caller, call, someone(dice));
+    Random rng = random("links");
+    send_call(caller, call, someone(rng));
 }
 
 void Clients::call_links(uint64_t caller, const Bytes& data) {
@@ -179,12 +179,12 @@ ContractCall Clients::stake_call(const Operation& operation) {
 // Two statements that prove nothing: they have the signature of another member, or the right one
 // but different views, for which a member may sign both.
 Bytes Clients::slander_of(NodeId candidate) {
-    Random dice = random("slander");
+    Random rng = random("slander");
     const uint64_t epoch = head_.value / context_.plan.epoch_blocks;
     chain::Statement lie{.kind = chain::StatementKind::notarize,
-                         .epoch = epoch - dice.below(std::min<uint64_t>(epoch + 1, 3)),
-                         .view = dice.between(1, 20)};
-    const bool is_own = dice.chance(1, 2);
+                         .epoch = epoch - rng.below(std::min<uint64_t>(epoch + 1, 3)),
+                         .view = rng.between(1, 20)};
+    const bool is_own = rng.chance(1, 2);
     const NodeId signer = is_own ? candidate : NodeId(candidate.value % context_.plan.nodes + 1);
     const crypto::NodeKey key(voting_seed(signer));
     chain::Evidence made{.offender = candidate, .first = {}, .second = {}};
@@ -228,9 +228,9 @@ void Clients::send(Waiting waiting, NodeId first) {
 // again, its answer could be from before that.
 void Clients::bid_more(const Hash32& hash) {
     Waiting& old = waiting_.at(hash);
-    Random dice = draw(context_.plan.seed, "bid", draws_);
+    Random rng = draw(context_.plan.seed, "bid", draws_);
     if (!old.is_ours || old.outbid || old.bid == bids_max ||
-        dice.below(100) >= context_.plan.outbid_percent)
+        rng.below(100) >= context_.plan.outbid_percent)
         return;
     old.outbid = true;
     const uint64_t account = old.call.account;
@@ -244,16 +244,16 @@ void Clients::bid_more(const Hash32& hash) {
     for (const Hash32& rival : more.rivals)
         if (const auto at = waiting_.find(rival); at != waiting_.end())
             at->second.rivals.insert(more.transaction->hash);
-    send(std::move(more), someone(dice));
+    send(std::move(more), someone(rng));
 }
 
 // One attempt: the request travels to the node, which handles it. Without a result after a while,
 // there is another attempt at another node.
 void Clients::ask(const Hash32& hash, NodeId node) {
-    Random dice = random("attempt");
+    Random rng = random("attempt");
     const Duration now = context_.schedule.now();
-    const auto on_the_way = static_cast<int64_t>(1 + exponential(dice, client_delay_us));
-    context_.schedule.at(now + Duration(on_the_way), dice.next(), [this, hash, node] {
+    const auto on_the_way = static_cast<int64_t>(1 + exponential(rng, client_delay_us));
+    context_.schedule.at(now + Duration(on_the_way), rng.next(), [this, hash, node] {
         const auto at = waiting_.find(hash);
         if (at == waiting_.end()) return;
         at->second.asked = node;
@@ -262,7 +262,7 @@ void Clients::ask(const Hash32& hash, NodeId node) {
             if (still != waiting_.end()) ask_at(node, still->second);
         });
     });
-    context_.schedule.at(now + retry_timeout(), dice.next(), [this, hash] {
+    context_.schedule.at(now + retry_timeout(), rng.next(), [this, hash] {
         const auto at = waiting_.find(hash);
         if (at == waiting_.end()) return;
         if (at->second.asks_one_node && is_seated_(at->second.call.node))

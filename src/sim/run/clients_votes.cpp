@@ -10,23 +10,23 @@ namespace {
 /// One of a few changes that every run can bear: calls need three million gas, and clients offer
 /// 100 gwei.
 std::vector<chain::NamedValue> some_changes(chain::Terms now, chain::EngineKind engine,
-                                            Random& dice) {
+                                            Random& rng) {
     constexpr uint64_t gwei = 1'000'000'000;
     const auto other = [&](uint64_t value, uint64_t least) {
-        return dice.chance(1, 2) ? value * 2 : std::max(value / 2, least);
+        return rng.chance(1, 2) ? value * 2 : std::max(value / 2, least);
     };
     std::vector<chain::NamedValue> changes;
-    if (dice.chance(1, 2)) changes.push_back({"gasLimit", other(now.gas_limit, 10'000'000)});
-    if (dice.chance(1, 2)) changes.push_back({"baseFeeMin", dice.between(0, 2 * gwei)});
-    if (dice.chance(1, 3)) changes.push_back({"elasticity", dice.between(1, 5)});
+    if (rng.chance(1, 2)) changes.push_back({"gasLimit", other(now.gas_limit, 10'000'000)});
+    if (rng.chance(1, 2)) changes.push_back({"baseFeeMin", rng.between(0, 2 * gwei)});
+    if (rng.chance(1, 3)) changes.push_back({"elasticity", rng.between(1, 5)});
     if (engine == chain::EngineKind::bft) {
-        if (dice.chance(1, 2)) changes.push_back({"deltaMs", other(now.delta_ms, 50)});
-    } else if (dice.chance(1, 2)) {
+        if (rng.chance(1, 2)) changes.push_back({"deltaMs", other(now.delta_ms, 50)});
+    } else if (rng.chance(1, 2)) {
         const uint64_t timeout = other(now.parameters.election_timeout_ms, 150);
         changes.push_back({"electionTimeoutMs", timeout});
         changes.push_back({"heartbeatMs", timeout / 6});
     }
-    if (changes.empty() || dice.chance(1, 2))
+    if (changes.empty() || rng.chance(1, 2))
         changes.push_back({"payloadBytesMax", other(now.parameters.payload_bytes_max, 200'000)});
     return changes;
 }
@@ -46,23 +46,23 @@ void Clients::vote_for_rules() {
                                  .until = until,
                                  .approvals = all_approve(ledger::approval_digest(
                                      context_.genesis_hash, chain::final_rules, until))};
-    Random dice = random("rules");
+    Random rng = random("rules");
     send_call(operator_number(NodeId(1)),
               {.to = ledger::rules_address(), .value = {}, .data = ledger::encode_rules_vote(vote)},
-              someone(dice));
+              someone(rng));
 }
 
 // If another vote comes first, or the first block has passed already, the contract refuses it.
 void Clients::vote_for_parameters() {
     constexpr uint64_t notice_max = 60;
-    Random dice = random("parameters");
+    Random rng = random("parameters");
     const ledger::Decision decision{
-        .from = head_ + dice.between(5, notice_max),
-        .changes = some_changes(chain::terms_of(context_.genesis), context_.genesis.engine, dice)};
+        .from = head_ + rng.between(5, notice_max),
+        .changes = some_changes(chain::terms_of(context_.genesis), context_.genesis.engine, rng)};
     const uint64_t number = decisions_ + 1;
     auto approvals = all_approve(
         chain::digest_of_text(ledger::decision_text(context_.genesis_hash, number, decision)));
-    if (context_.plan.operators > 1 && dice.chance(1, 2)) {
+    if (context_.plan.operators > 1 && rng.chance(1, 2)) {
         // An operator of several members signs again and again, and no other one does.
         std::ranges::fill(approvals, crypto::RecoverableSignature(approvals.front()));
         lone_votes_.insert(ledger::encode_adopt(number, decision, approvals));
@@ -72,7 +72,7 @@ void Clients::vote_for_parameters() {
               {.to = ledger::parameters_address(),
                .value = {},
                .data = ledger::encode_adopt(number, decision, approvals)},
-              someone(dice));
+              someone(rng));
 }
 
 void Clients::judge_lone_vote(const ledger::Executed& executed) const {

@@ -55,7 +55,7 @@ void give_seats_back(env::StateStore& store, const std::string& engine) {
 Cluster::Cluster(const Plan& plan, chain::Genesis genesis, Schedule& schedule)
     : plan_(plan),
       genesis_(std::move(genesis)),
-      dice_(draw(plan.seed, "cluster")),
+      random_(draw(plan.seed, "cluster")),
       schedule_(schedule),
       network_(plan_, schedule_),
       watch_(*this, nullptr, {}),
@@ -89,7 +89,7 @@ Hash32 Cluster::instance() const {
 }
 
 std::function<std::optional<ledger::Reader>()> Cluster::connect() {
-    const Machine& machine = *machines_.at(members_[dice_.below(members_.size())]);
+    const Machine& machine = *machines_.at(members_[random_.below(members_.size())]);
     return [&machine]() -> std::optional<ledger::Reader> {
         if (!machine.up()) return std::nullopt;
         return ledger::Reader(machine.store_disk().snapshot());
@@ -118,7 +118,7 @@ ledger::TransactionPtr Cluster::sign(uint64_t account, const std::optional<Addre
 }
 
 void Cluster::send(const ledger::TransactionPtr& transaction, const Answer& answer) {
-    Machine& machine = *machines_.at(members_[dice_.below(members_.size())]);
+    Machine& machine = *machines_.at(members_[random_.below(members_.size())]);
     machine.handle([&machine, transaction, answer] {
         const Status taken = machine.node()->submit(transaction);
         if (answer) answer(taken);
@@ -134,20 +134,20 @@ void Cluster::call_links(Bytes data) {
 }
 
 void Cluster::start_later(NodeId node) {
-    const Duration after(static_cast<int64_t>(dice_.between(1'000, 1'500'000)));
-    schedule_.at(now() + after, dice_.next(), [&machine = *machines_.at(node)] {
+    const Duration after(static_cast<int64_t>(random_.between(1'000, 1'500'000)));
+    schedule_.at(now() + after, random_.next(), [&machine = *machines_.at(node)] {
         if (!machine.up()) machine.start();
     });
 }
 
 void Cluster::kill_one() {
-    const NodeId node = members_[dice_.below(members_.size())];
-    machines_.at(node)->die(dice_.chance(1, 2) ? Death::killed : Death::power_lost);
+    const NodeId node = members_[random_.below(members_.size())];
+    machines_.at(node)->die(random_.chance(1, 2) ? Death::killed : Death::power_lost);
     start_later(node);
 }
 
 void Cluster::back_up() {
-    backup_ = env::copy_of(machines_.at(members_[dice_.below(members_.size())])->store_disk());
+    backup_ = env::copy_of(machines_.at(members_[random_.below(members_.size())])->store_disk());
 }
 
 void Cluster::restart_from_backup() {
@@ -163,14 +163,14 @@ void Cluster::restart_from_backup() {
         const journal::Identity identity{
             .genesis = ledger::newest_instance(machine.store_disk(), this->id()), .node = id};
         const auto made = journal::Journal::create(machine.journal_disk(), identity,
-                                                   journal::Birth::newborn, dice_.next() | 1);
+                                                   journal::Birth::newborn, random_.next() | 1);
         CHECK(made.has_value(), "sim: an empty folder takes a journal");
         start_later(id);
     }
 }
 
 void Cluster::shuffle(std::vector<NodeId>& nodes) {
-    for (size_t i = nodes.size(); i > 1; --i) std::swap(nodes[i - 1], nodes[dice_.below(i)]);
+    for (size_t i = nodes.size(); i > 1; --i) std::swap(nodes[i - 1], nodes[random_.below(i)]);
 }
 
 Height Cluster::head(NodeId node) const {
@@ -202,11 +202,11 @@ Result<node::RecoveryPlan> Cluster::plan_recovery(const std::vector<NodeId>& lef
 void Cluster::lose_quorum() {
     std::vector<NodeId> left = members_;
     shuffle(left);
-    const auto kept = static_cast<ptrdiff_t>(dice_.between(1, quorum() - 1));
+    const auto kept = static_cast<ptrdiff_t>(random_.between(1, quorum() - 1));
     const std::vector<NodeId> lost(left.begin() + kept, left.end());
     left.resize(static_cast<size_t>(kept));
     for (const NodeId id : members_)
-        machines_.at(id)->die(dice_.chance(1, 2) ? Death::killed : Death::power_lost);
+        machines_.at(id)->die(random_.chance(1, 2) ? Death::killed : Death::power_lost);
     if (const Status done = recover(left, lost); !done)
         return watch_.violation("recovery", "no way to recover: " + describe(done.error()));
     for (const NodeId id : members_) start_later(id);

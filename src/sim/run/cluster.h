@@ -80,7 +80,7 @@ class Cluster final : public Stage {
 
     const Plan plan_;
     const chain::Genesis genesis_;
-    Random dice_;
+    Random random_;
     Schedule& schedule_;
     Network network_;
     Watch watch_;

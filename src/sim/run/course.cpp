@@ -82,12 +82,12 @@ Course Run::course() {
 
 void Run::choose_core() {
     if (options_.recorder != nullptr) options_.recorder->healed_at = schedule_.now();
-    Random dice = draw(plan_.seed, "core");
+    Random random = draw(plan_.seed, "core");
     core_.clear();
     for (uint64_t id = 1; id <= plan_.nodes + plan_.spares; ++id)
         if ((plan_.core >> (id - 1) & 1) != 0 && !plan_.lies(NodeId(id)))
             core_.push_back(NodeId(id));
-    if (core_.empty()) core_ = atlas_->draw_core(dice);
+    if (core_.empty()) core_ = atlas_->draw_core(random);
     if (plan_.engine == "bft") help_stuck_nodes();
 }
 

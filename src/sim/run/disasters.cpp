@@ -57,7 +57,7 @@ class Disasters {
     void strike();
     void demand_payments();
     [[nodiscard]] chain::Move drawn_move(size_t from, size_t to);
-    [[nodiscard]] size_t any() { return dice_.below(ledgers_.size()); }
+    [[nodiscard]] size_t any() { return random_.below(ledgers_.size()); }
     [[nodiscard]] bool is_broken() const {
         return std::ranges::any_of(ledgers_, &Cluster::is_broken);
     }
@@ -66,7 +66,7 @@ class Disasters {
     [[nodiscard]] Outcome outcome();
 
     const std::vector<Plan> plans_;
-    Random dice_;
+    Random random_;
     const bool are_parts_;
     Disaster disaster_ = Disaster::none;
     size_t victim_;
@@ -82,9 +82,9 @@ class Disasters {
 
 Disasters::Disasters(std::span<const Plan> plans)
     : plans_(sound_plans(plans)),
-      dice_(draw(plans.front().seed, "disasters")),
-      are_parts_(dice_.chance(1, 3)),
-      victim_(dice_.below(plans.size())),
+      random_(draw(plans.front().seed, "disasters")),
+      are_parts_(random_.chance(1, 3)),
+      victim_(random_.below(plans.size())),
       duration_(std::min(plans.front().duration, strikes_within)) {
     crypto::remember_verdicts();
     CoveragePoint::forget();
@@ -92,7 +92,7 @@ Disasters::Disasters(std::span<const Plan> plans)
                                      Disaster::quorum};
     constexpr std::array among_others{Disaster::backup, Disaster::backup, Disaster::quorum,
                                       Disaster::lies};
-    disaster_ = (are_parts_ ? among_parts : among_others).at(dice_.below(among_parts.size()));
+    disaster_ = (are_parts_ ? among_parts : among_others).at(random_.below(among_parts.size()));
 
     std::vector<chain::Genesis> geneses;
     if (are_parts_) geneses = make_parts(plans_);
@@ -136,8 +136,8 @@ void Disasters::play(Duration duration, const std::function<bool()>& until) {
 
 void Disasters::every(Duration mean, void (Disasters::*action)()) {
     const auto middle = static_cast<uint64_t>(mean.count());
-    const Duration after(static_cast<int64_t>(dice_.between(middle / 2, middle * 3 / 2)));
-    schedule_.at(schedule_.now() + after, dice_.next(), [this, mean, action] {
+    const Duration after(static_cast<int64_t>(random_.between(middle / 2, middle * 3 / 2)));
+    schedule_.at(schedule_.now() + after, random_.next(), [this, mean, action] {
         if (is_calm_) return;
         (this->*action)();
         every(mean, action);
@@ -147,11 +147,11 @@ void Disasters::every(Duration mean, void (Disasters::*action)()) {
 chain::Move Disasters::drawn_move(size_t from, size_t to) {
     constexpr uint64_t unit = 1'000, most = 4;
     return {.from_ledger = ledgers_[from]->id(),
-            .from = account(mover_number(dice_.below(movers))),
+            .from = account(mover_number(random_.below(movers))),
             .to_ledger = ledgers_[to]->id(),
-            .to = account(mover_number(dice_.below(movers))),
-            .asset = ledgers_[dice_.chance(2, 3) ? from : to]->id(),
-            .amount = U256(dice_.between(1, most) * unit)};
+            .to = account(mover_number(random_.below(movers))),
+            .asset = ledgers_[random_.chance(2, 3) ? from : to]->id(),
+            .amount = U256(random_.between(1, most) * unit)};
 }
 
 // It begins at the ledger of the first payer, which then coordinates it.
@@ -161,10 +161,10 @@ void Disasters::begin_bundle() {
     const auto reader = ledgers_[decides]->ask();
     const auto head = reader ? reader->header(reader->head()) : std::nullopt;
     if (!head) return;
-    chain::Bundle bundle{.deadline = head->timestamp + dice_.between(3, deadline_max_s),
-                         .salt = dice_.next(),
+    chain::Bundle bundle{.deadline = head->timestamp + random_.between(3, deadline_max_s),
+                         .salt = random_.next(),
                          .moves = {drawn_move(decides, any())}};
-    for (uint64_t more = dice_.below(moves_max); more > 0; --more) {
+    for (uint64_t more = random_.below(moves_max); more > 0; --more) {
         const size_t to = any();
         bundle.moves.push_back(drawn_move(any(), to));
     }
@@ -176,7 +176,7 @@ void Disasters::begin_bundle() {
             if (move.from == account(mover_number(who)))
                 ledger(move.from_ledger)
                     .call_links(mover_number(who), ledger::encode_agree(bundle.name()));
-    schedule_.at(schedule_.now() + 500ms, dice_.next(), [this, decides, bundle] {
+    schedule_.at(schedule_.now() + 500ms, random_.next(), [this, decides, bundle] {
         ledgers_[decides]->call_links(ledger::encode_begin(bundle));
     });
 }
@@ -189,7 +189,7 @@ void Disasters::lie() {
     if (deceived == victim_ || !head) return;
     constexpr uint64_t within_s = 5, riches = 1'000'000'000;
     chain::Bundle bundle{.deadline = head->timestamp + within_s,
-                         .salt = dice_.next(),
+                         .salt = random_.next(),
                          .moves = {drawn_move(victim_, deceived)}};
     if (other != deceived && other != victim_) {
         bundle.moves.front().amount = {};
@@ -202,7 +202,7 @@ void Disasters::lie() {
     const auto done = forged_statement(*ledgers_[victim_], name, chain::BundleStatus::committed);
     if (!waits || !done) return;
     ledgers_[deceived]->call_links(ledger::encode_prepare(bundle, *waits));
-    schedule_.at(schedule_.now() + 500ms, dice_.next(), [this, deceived, bundle, done] {
+    schedule_.at(schedule_.now() + 500ms, random_.next(), [this, deceived, bundle, done] {
         ledgers_[deceived]->call_links(ledger::encode_finish(bundle, *done));
     });
 }
@@ -255,15 +255,15 @@ Outcome Disasters::run() {
         every(400ms, &Disasters::lie);
     }
     const auto until_backup =
-        static_cast<int64_t>(dice_.between(1, static_cast<uint64_t>(duration_.count()) / 2));
+        static_cast<int64_t>(random_.between(1, static_cast<uint64_t>(duration_.count()) / 2));
     const auto until_strike =
-        static_cast<int64_t>(dice_.between(1, static_cast<uint64_t>(duration_.count()) / 2));
+        static_cast<int64_t>(random_.between(1, static_cast<uint64_t>(duration_.count()) / 2));
     play(Duration(until_backup));
     ledgers_[victim_]->back_up();
     play(Duration(until_strike));
     // Prefers the worst time to any other.
     constexpr Duration timeout = 5s;
-    if (dice_.chance(3, 4)) play(timeout, [this] { return books_->money.is_half_paid(victim_); });
+    if (random_.chance(3, 4)) play(timeout, [this] { return books_->money.is_half_paid(victim_); });
     strike();
     play(duration_ - Duration(until_backup + until_strike));
 

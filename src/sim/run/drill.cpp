@@ -22,15 +22,15 @@ namespace {
 constexpr Duration time_to_recover = 90s;
 
 Plan plan_of(const std::string& engine, uint64_t seed) {
-    Random dice = draw(seed, "drill");
+    Random random = draw(seed, "drill");
     const uint64_t least = engine == "bft" ? 4 : 3;
     Plan plan{.engine = engine,
               .seed = seed,
               .rules = chain::final_rules.number,
-              .nodes = dice.between(least, 7)};
-    plan.epoch_blocks = dice.chance(1, 2) ? dice.between(4, 20) : 256;
-    plan.blocks_kept = dice.chance(1, 4) ? 16 : 0;
-    plan.log_bytes_retained = dice.chance(1, 3) ? 4096 : 1 << 20;
+              .nodes = random.between(least, 7)};
+    plan.epoch_blocks = random.chance(1, 2) ? random.between(4, 20) : 256;
+    plan.blocks_kept = random.chance(1, 4) ? 16 : 0;
+    plan.log_bytes_retained = random.chance(1, 3) ? 4096 : 1 << 20;
     return plan;
 }
 
@@ -39,7 +39,7 @@ class Drill final : public Stage {
     explicit Drill(const Plan& plan)
         : plan_(plan),
           genesis_(make_genesis(plan)),
-          dice_(draw(plan.seed, "drill", 1)),
+          random_(draw(plan.seed, "drill", 1)),
           network_(plan_, schedule_),
           watch_(*this, nullptr, {}),
           context_{.plan = plan_,
@@ -105,7 +105,7 @@ class Drill final : public Stage {
 
     const Plan plan_;
     chain::Genesis genesis_;
-    Random dice_;
+    Random random_;
     Schedule schedule_;
     Network network_;
     Watch watch_;
@@ -141,9 +141,9 @@ void Drill::play(Duration duration, const std::function<bool()>& until) {
 
 // An account's next nonce is that of some store, so a transfer that was lost is sent again.
 void Drill::send_to(Machine& to) {
-    const uint64_t who = dice_.below(plan_.accounts);
+    const uint64_t who = random_.below(plan_.accounts);
     const uint64_t nonce = reader(to.id()).account_at_head(account(who)).nonce;
-    const auto transaction = transfer(who, nonce, dice_.below(3));
+    const auto transaction = transfer(who, nonce, random_.below(3));
     sent_ = transaction->hash;
     to.handle([&to, transaction] { std::ignore = to.node()->submit(transaction); });
 }
@@ -152,9 +152,9 @@ void Drill::send_something() {
     std::vector<NodeId> up;
     for (const NodeId id : all_)
         if (machine(id).up()) up.push_back(id);
-    if (!up.empty()) send_to(machine(up[dice_.below(up.size())]));
-    const uint64_t order = dice_.next();
-    schedule_.at(schedule_.now() + std::chrono::milliseconds(dice_.between(20, 200)), order,
+    if (!up.empty()) send_to(machine(up[random_.below(up.size())]));
+    const uint64_t order = random_.next();
+    schedule_.at(schedule_.now() + std::chrono::milliseconds(random_.between(20, 200)), order,
                  [this] { send_something(); });
 }
 
@@ -224,8 +224,8 @@ std::optional<node::RecoveryPlan> Drill::plan_way_back(std::vector<NodeId>& cons
 }
 
 void Drill::come_back(NodeId id) {
-    const Duration after(static_cast<int64_t>(dice_.between(1, 8'000'000)));
-    schedule_.at(schedule_.now() + after, dice_.next(), [this, id] {
+    const Duration after(static_cast<int64_t>(random_.between(1, 8'000'000)));
+    schedule_.at(schedule_.now() + after, random_.next(), [this, id] {
         if (!machine(id).up()) machine(id).start();
     });
 }
@@ -238,7 +238,7 @@ void Drill::restore_old_backup(NodeId id) {
 }
 
 void Drill::shuffle(std::vector<NodeId>& nodes) {
-    for (size_t i = nodes.size(); i > 1; --i) std::swap(nodes[i - 1], nodes[dice_.below(i)]);
+    for (size_t i = nodes.size(); i > 1; --i) std::swap(nodes[i - 1], nodes[random_.below(i)]);
 }
 
 // Members in the order in which they will be lost, the last first. A minority is cut off, perhaps
@@ -248,22 +248,22 @@ std::vector<NodeId> Drill::find_worst_instant() {
     std::vector<NodeId> order = members_;
     shuffle(order);
     const size_t may_miss = order.size() - quorum_of(order.size());
-    if (may_miss == 0 || dice_.chance(1, 3)) return order;
-    if (dice_.chance(1, 2))
+    if (may_miss == 0 || random_.chance(1, 3)) return order;
+    if (random_.chance(1, 2))
         std::ranges::partition(order, [this](NodeId id) {
             const consensus::Engine* engine = machine(id).engine();
             return engine != nullptr && engine->leader() == id;
         });
     std::vector<Fault> cuts;
-    for (size_t i = dice_.between(1, may_miss); i > 0; --i)
+    for (size_t i = random_.between(1, may_miss); i > 0; --i)
         for (const NodeId other : all_)
             for (const auto& [from, to] : {std::pair(order[i - 1], other), {other, order[i - 1]}})
                 cuts.push_back({.kind = FaultKind::cut, .node = from, .peer = to});
     for (const Fault& cut : cuts) network_.begin(cut);
-    if (dice_.chance(1, 2)) play(std::chrono::milliseconds(dice_.between(1, 2000)));
+    if (random_.chance(1, 2)) play(std::chrono::milliseconds(random_.between(1, 2000)));
     if (machine(order.front()).up()) send_to(machine(order.front()));  // it may still lead
     // The first may have been decided earlier, without any node knowing.
-    for (uint64_t blocks = dice_.between(1, 3); blocks > 0; --blocks) {
+    for (uint64_t blocks = random_.between(1, 3); blocks > 0; --blocks) {
         deliveries_->first = {};
         play(30s, [this] { return deliveries_->first != NodeId{}; });
     }
@@ -278,42 +278,42 @@ std::vector<NodeId> Drill::find_worst_instant() {
 
 // Stores that were last flushed in one epoch, and journals that may reach into the next.
 void Drill::cross_an_epochs_end() {
-    Random dice = draw(plan_.seed, "epoch's end", decided_.size());
+    Random random = draw(plan_.seed, "epoch's end", decided_.size());
     const uint64_t blocks = plan_.epoch_blocks;
     if (plan_.engine != "bft" || blocks > 20 || plan_.log_bytes_retained < 1 << 20 ||
-        !decided_.empty() || dice.chance(1, 4))
+        !decided_.empty() || random.chance(1, 4))
         return;
     const uint64_t end = (head(newest()).value / blocks + 2) * blocks;
-    play(60s, [&, before = dice.between(1, 3)] { return head(newest()).value + before >= end; });
+    play(60s, [&, before = random.between(1, 3)] { return head(newest()).value + before >= end; });
     for (const NodeId id : members_) stores_before_[id] = env::copy_of(machine(id).store_disk());
-    play(60s, [&, after = dice.below(3)] { return head(newest()).value >= end + after; });
+    play(60s, [&, after = random.below(3)] { return head(newest()).value >= end + after; });
 }
 
 void Drill::lose_a_quorum() {
     cross_an_epochs_end();
     const std::vector<NodeId> order = find_worst_instant();
     const size_t quorum = quorum_of(order.size());
-    const size_t left = dice_.between(1, quorum - 1);
+    const size_t left = random_.between(1, quorum - 1);
     std::vector<NodeId> remaining(order.begin(), order.begin() + static_cast<ptrdiff_t>(left));
     const std::vector<NodeId> lost(order.begin() + static_cast<ptrdiff_t>(left), order.end());
-    const bool is_sudden = dice_.chance(1, 2);
+    const bool is_sudden = random_.chance(1, 2);
     // Some remaining members may be away, and are not consulted.
-    size_t asked = dice_.chance(1, 2) ? left : dice_.between(1, left);
+    size_t asked = random_.chance(1, 2) ? left : random_.between(1, left);
     for (size_t i = asked; i < left; ++i) {
-        if (!is_sudden) play(std::chrono::milliseconds(dice_.below(1000)));
+        if (!is_sudden) play(std::chrono::milliseconds(random_.below(1000)));
         machine(remaining[i]).die(Death::killed);
     }
     for (const NodeId id : lost) {
-        if (!is_sudden && dice_.chance(1, 2)) play(std::chrono::milliseconds(dice_.below(150)));
-        machine(id).die(dice_.chance(1, 2) ? Death::killed : Death::power_lost);
+        if (!is_sudden && random_.chance(1, 2)) play(std::chrono::milliseconds(random_.below(150)));
+        machine(id).die(random_.chance(1, 2) ? Death::killed : Death::power_lost);
     }
     log_step("of {} members {} are gone, {} away", order.size(), lost.size(), left - asked);
-    play(std::chrono::milliseconds(dice_.between(1, 4000)));
+    play(std::chrono::milliseconds(random_.between(1, 4000)));
 
     std::vector<NodeId> consulted(remaining.begin(),
                                   remaining.begin() + static_cast<ptrdiff_t>(asked));
     for (const NodeId id : consulted)
-        machine(id).die(dice_.chance(3, 4) ? Death::killed : Death::power_lost);
+        machine(id).die(random_.chance(3, 4) ? Death::killed : Death::power_lost);
     for (const auto& [id, store] : std::exchange(stores_before_, {}))
         if (std::ranges::count(consulted, id) != 0) machine(id).store_disk().restore(store);
     note_what_is_left(consulted);
@@ -330,7 +330,7 @@ void Drill::lose_a_quorum() {
     // `attend` handles nodes that were not consulted and certified other blocks.
     size_t recovered_count = 0;
     for (const NodeId id : consulted) {
-        if (id == consulted.front() || dice_.chance(1, 2)) {
+        if (id == consulted.front() || random_.chance(1, 2)) {
             ++recovered_count;
             if (auto done = machine(id).apply_recovery(*recovery, journal::Birth::newborn); !done)
                 violated(fmt::format("node {} cannot go on: {}", id, describe(done.error())));
@@ -340,7 +340,7 @@ void Drill::lose_a_quorum() {
     // If too many lost their journals, nothing could be decided again.
     size_t whole = left;
     for (size_t i = asked; i < left; ++i) {
-        if (whole > quorum_of(left) && dice_.chance(1, 4)) {
+        if (whole > quorum_of(left) && random_.chance(1, 4)) {
             --whole;
             restore_old_backup(remaining[i]);
         }
@@ -349,7 +349,7 @@ void Drill::lose_a_quorum() {
     // Only while members that do not know of the recovery are no quorum of the old ones.
     size_t unaware = left - recovered_count;
     for (const NodeId id : lost)
-        if (!is_loss_accepted_ && unaware + 1 < quorum && dice_.chance(1, 2)) {
+        if (!is_loss_accepted_ && unaware + 1 < quorum && random_.chance(1, 2)) {
             ++unaware;
             log_step("node {} comes back though it was given up", id);
             come_back(id);
@@ -384,7 +384,7 @@ void Drill::attend() {
         machine(id).start();
         if (std::ranges::find(members_, id) != members_.end()) ++restarted_members_;
     }
-    schedule_.at(schedule_.now() + 1s, dice_.next(), [this] { attend(); });
+    schedule_.at(schedule_.now() + 1s, random_.next(), [this] { attend(); });
 }
 
 /// If too many have started again, nothing can be decided, and the members need a new ledger. That
@@ -439,8 +439,8 @@ DrillOutcome Drill::run() {
     members_ = all_;
     send_something();
     attend();
-    play(std::chrono::milliseconds(dice_.between(1000, 12'000)));
-    const size_t times = dice_.chance(1, 3) ? 2 : 1;
+    play(std::chrono::milliseconds(random_.between(1000, 12'000)));
+    const size_t times = random_.chance(1, 3) ? 2 : 1;
     for (size_t i = 0; i < times && !is_over() && outcome_.violation.empty(); ++i) {
         if (quorum_of(members_.size()) < 2) break;  // a single member is a quorum
         lose_a_quorum();

@@ -15,8 +15,8 @@
 namespace holdfast::sim {
 
 void Run::later(Duration after, std::function<void()> action) {
-    Random dice = draw(plan_.seed, "later", events_);
-    schedule_.at(schedule_.now() + after, dice.next(), [this, action = std::move(action)] {
+    Random random = draw(plan_.seed, "later", events_);
+    schedule_.at(schedule_.now() + after, random.next(), [this, action = std::move(action)] {
         if (!calm_) action();
     });
 }
@@ -209,12 +209,12 @@ std::string Run::strike_disk(const Fault& fault, Machine& machine) {
     if (!are_pieces_spare(fault.node)) return "it keeps pieces that others lack";
     // A change may already be ordered, and may remove the member with the last good copy.
     if (clients_.operators_wait()) return "the membership is about to change";
-    Random dice =
+    Random random =
         draw(plan_.seed, "damage", fault.node.value, static_cast<uint64_t>(fault.at.count()));
     if (fault.kind == FaultKind::bit_rot || fault.kind == FaultKind::misdirected) {
         const bool harmed = fault.kind == FaultKind::bit_rot
-                                ? machine.journal_disk().flip_a_bit(dice)
-                                : machine.journal_disk().misdirect_a_write(dice);
+                                ? machine.journal_disk().flip_a_bit(random)
+                                : machine.journal_disk().misdirect_a_write(random);
         if (!harmed) return "nothing is there to be harmed";
         machine.note_harm();
     } else {
@@ -227,10 +227,10 @@ std::string Run::strike_disk(const Fault& fault, Machine& machine) {
 
 std::string Run::strike_pieces(const Fault& fault, Machine& machine) {
     if (!are_pieces_spare(fault.node)) return "it keeps pieces that others lack";
-    Random dice =
+    Random random =
         draw(plan_.seed, "piece", fault.node.value, static_cast<uint64_t>(fault.at.count()));
     if (fault.kind == FaultKind::rot_piece)
-        return machine.pieces_disk().flip_a_bit(dice) ? "" : "nothing is there to be harmed";
+        return machine.pieces_disk().flip_a_bit(random) ? "" : "nothing is there to be harmed";
     machine.pieces_disk().clear();
     return {};
 }

@@ -69,8 +69,8 @@ PartClients::PartClients(std::vector<Cluster*> parts, Schedule& schedule, Linked
     : parts_(std::move(parts)),
       schedule_(schedule),
       books_(books),
-      dice_(draw(seed, "part clients")),
-      keep_refused_(dice_.chance(2, 3)),
+      random_(draw(seed, "part clients")),
+      keep_refused_(random_.chance(2, 3)),
       has_rival_(draw(seed, "rival mover").chance(1, 3)) {}
 
 void PartClients::start() {
@@ -85,8 +85,8 @@ void PartClients::start() {
 
 void PartClients::every(Duration mean, void (PartClients::*action)()) {
     const auto middle = static_cast<uint64_t>(mean.count());
-    const Duration after(static_cast<int64_t>(dice_.between(middle / 2, middle * 3 / 2)));
-    schedule_.at(schedule_.now() + after, dice_.next(), [this, mean, action] {
+    const Duration after(static_cast<int64_t>(random_.between(middle / 2, middle * 3 / 2)));
+    schedule_.at(schedule_.now() + after, random_.next(), [this, mean, action] {
         (this->*action)();
         every(mean, action);
     });
@@ -100,7 +100,7 @@ size_t PartClients::place_of(const Hash32& ledger) const {
 void PartClients::decide() {
     if (is_calm_) return;
     const uint64_t all = (uint64_t{1} << parts_.size()) - 1;
-    const uint64_t used = dice_.chance(1, 3) ? all : dice_.between(1, all);
+    const uint64_t used = random_.chance(1, 3) ? all : random_.between(1, all);
     ledger::Spread next{.number = decided_.number + 1, .parts = {}};
     for (size_t at = 0; at < parts_.size(); ++at)
         next.parts.push_back({.ledger = parts_[at]->id(), .weight = used >> at & 1});
@@ -127,14 +127,14 @@ void PartClients::submit_decision() {
 void PartClients::pay() {
     constexpr uint64_t at_once_max = 3;
     if (is_calm_) return;
-    const uint64_t from = dice_.below(clients);
+    const uint64_t from = random_.below(clients);
     const size_t at = home_[from];
     std::vector<ledger::TransactionPtr> payments;
-    for (uint64_t left = dice_.between(1, at_once_max); left > 0; --left) {
-        const Address to = dice_.chance(1, 5)
-                               ? contract_number(dice_.below(contracts))
-                               : account((from + 1 + dice_.below(clients - 1)) % clients);
-        payments.push_back(parts_[at]->sign(from, to, U256(dice_.between(1, 1'000)), {}));
+    for (uint64_t left = random_.between(1, at_once_max); left > 0; --left) {
+        const Address to = random_.chance(1, 5)
+                               ? contract_number(random_.below(contracts))
+                               : account((from + 1 + random_.below(clients - 1)) % clients);
+        payments.push_back(parts_[at]->sign(from, to, U256(random_.between(1, 1'000)), {}));
     }
     for (const ledger::TransactionPtr& payment : payments)
         parts_[at]->send(payment, [this, from, at, payment](const Status& taken) {
@@ -151,14 +151,14 @@ void PartClients::pay() {
 void PartClients::choose_home() {
     constexpr uint64_t within_s = 10;
     if (is_calm_ || decided_.number == 0) return;
-    const uint64_t who = dice_.below(clients);
+    const uint64_t who = random_.below(clients);
     Cluster& from = *parts_[home_[who]];
-    const Cluster& to = *parts_[dice_.below(parts_.size())];
+    const Cluster& to = *parts_[random_.below(parts_.size())];
     const auto reader = from.ask();
     const auto head = reader ? reader->header(reader->head()) : std::nullopt;
     if (!head || &from == &to) return;
     from.call_links(who, ledger::encode_begin({.deadline = head->timestamp + within_s,
-                                               .salt = dice_.next(),
+                                               .salt = random_.next(),
                                                .moves = {{.from_ledger = from.id(),
                                                           .from = account(who),
                                                           .to_ledger = to.id(),
@@ -180,7 +180,7 @@ void PartClients::learn_home(uint64_t account, size_t asked) {
 // A signed payment can be sent without a key.
 void PartClients::pay_again() {
     if (refused_.empty() || !keep_refused_) return;
-    const auto& [at, payment] = refused_[dice_.below(refused_.size())];
+    const auto& [at, payment] = refused_[random_.below(refused_.size())];
     parts_[at]->send(payment);
 }
 
@@ -193,7 +193,7 @@ std::optional<size_t> PartClients::part_with_code(const Address& contract) {
 }
 
 void PartClients::make_contract() {
-    const uint64_t number = dice_.below(contracts), maker = dice_.below(clients);
+    const uint64_t number = random_.below(contracts), maker = random_.below(clients);
     if (is_calm_ || part_with_code(contract_number(number))) return;
     Bytes input = to_bytes(salt_of(number).view());
     append(input, init_code);
@@ -224,7 +224,7 @@ void PartClients::bring_home_from(size_t at) {
         is_anything_away_ = true;
         if (is_calm_ || !has_rival_) continue;
         chain::Bundle way{.deadline = head->timestamp + within_s,
-                          .salt = dice_.next(),
+                          .salt = random_.next(),
                           .moves = {{.from_ledger = parts_[at]->id(),
                                      .from = who,
                                      .to_ledger = home,

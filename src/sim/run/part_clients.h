@@ -42,7 +42,7 @@ class PartClients {
     std::vector<Cluster*> parts_;
     Schedule& schedule_;
     LinkedBooks& books_;
-    Random dice_;
+    Random random_;
     const bool keep_refused_;  ///< payments, to send them again
     const bool has_rival_;     ///< a stranger moves accounts too, until calm_down
     ledger::Spread decided_;

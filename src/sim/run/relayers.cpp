@@ -23,7 +23,7 @@ constexpr size_t repeated_max = 40, open_max = 4096;
 Relayers::Relayers(std::vector<RelayedLedger> ledgers, Schedule& schedule, uint64_t seed)
     : ledgers_(std::move(ledgers)),
       schedule_(schedule),
-      dice_(draw(seed, "relayers")),
+      random_(draw(seed, "relayers")),
       mishaps_(draw(seed, "mishaps of relayers")),
       all_(2) {
     for (size_t number = 0; number < all_.size(); ++number) restart(number);
@@ -98,7 +98,7 @@ void Relayers::introduce() {
             if (&other != &ledger && !known.contains(chain::genesis_hash(other.genesis)))
                 ledger.call(ledger::encode_admit(chain::encode_genesis(other.genesis), {}));
     }
-    schedule_.at(schedule_.now() + introduces_every, dice_.next(), [this] { introduce(); });
+    schedule_.at(schedule_.now() + introduces_every, random_.next(), [this] { introduce(); });
 }
 
 void Relayers::relay() {
@@ -120,7 +120,7 @@ void Relayers::relay() {
         else if (round.sent > 0)
             is_stuck_ = false;
     }
-    schedule_.at(schedule_.now() + links::relay_interval, dice_.next(), [this] { relay(); });
+    schedule_.at(schedule_.now() + links::relay_interval, random_.next(), [this] { relay(); });
 }
 
 void Relayers::send(size_t at, const Bytes& call) {
@@ -128,9 +128,9 @@ void Relayers::send(size_t at, const Bytes& call) {
     if (sent_.size() < repeated_max)
         sent_.emplace_back(at, call);
     else
-        sent_[dice_.below(repeated_max)] = {at, call};
-    if (dice_.chance(1, 3)) {  // instead of it, an old one
-        const auto& [where, old] = sent_[dice_.below(sent_.size())];
+        sent_[random_.below(repeated_max)] = {at, call};
+    if (random_.chance(1, 3)) {  // instead of it, an old one
+        const auto& [where, old] = sent_[random_.below(sent_.size())];
         return call_later(where, old);
     }
     call_later(at, call);
@@ -138,8 +138,8 @@ void Relayers::send(size_t at, const Bytes& call) {
 
 void Relayers::call_later(size_t at, const Bytes& call) {
     constexpr uint64_t late_us_max = 400'000;
-    const Duration late(is_calm_ ? 0 : static_cast<int64_t>(dice_.below(late_us_max)));
-    schedule_.at(schedule_.now() + late, dice_.next(),
+    const Duration late(is_calm_ ? 0 : static_cast<int64_t>(random_.below(late_us_max)));
+    schedule_.at(schedule_.now() + late, random_.next(),
                  [this, at, call] { ledgers_[at].call(call); });
 }
 

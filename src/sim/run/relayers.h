@@ -69,7 +69,7 @@ class Relayers {
 
     std::vector<RelayedLedger> ledgers_;
     Schedule& schedule_;
-    Random dice_, mishaps_;
+    Random random_, mishaps_;
     std::vector<std::unique_ptr<One>> all_;
     std::vector<std::pair<size_t, Bytes>> sent_;  ///< some calls, and to which ledger
     bool is_calm_ = false;

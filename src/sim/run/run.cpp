@@ -69,9 +69,9 @@ Run::Run(const Plan& plan, const RunOptions& options)
                .dying = [this](const Machine& machine) { on_dying(machine); },
                .outdated =
                    [this](Machine& machine) {
-                       Random dice = draw(plan_.seed, "upgrade", machine.id().value);
-                       const Duration soon(static_cast<int64_t>(dice.between(10'000, 2'000'000)));
-                       schedule_.at(schedule_.now() + soon, dice.next(),
+                       Random random = draw(plan_.seed, "upgrade", machine.id().value);
+                       const Duration soon(static_cast<int64_t>(random.between(10'000, 2'000'000)));
+                       schedule_.at(schedule_.now() + soon, random.next(),
                                     [this, &machine] { upgrade(machine); });
                    }},
       clients_(context_, machines_),
@@ -114,9 +114,9 @@ void Run::set_the_stage() {
         const auto& machine =
             machines_.emplace(node, std::make_unique<Machine>(context_, node, twin)).first->second;
         machine->install();
-        Random dice = draw(plan_.seed, "start", id);
-        const Duration after(static_cast<int64_t>(dice.below(200'000)));
-        schedule_.at(after, dice.next(), [&machine = *machine] { machine.start(); });
+        Random random = draw(plan_.seed, "start", id);
+        const Duration after(static_cast<int64_t>(random.below(200'000)));
+        schedule_.at(after, random.next(), [&machine = *machine] { machine.start(); });
         if (plan_.lies(node)) add_twin(node);
     }
     if (plan_.byzantine != 0) {
@@ -170,9 +170,9 @@ void Run::add_twin(NodeId byzantine_node) {
                                                        context_, *machines_.at(byzantine_node)))
                           .first->second;
     set->machine.install();
-    Random dice = draw(plan_.seed, "start", byzantine_node.value + twin_offset);
-    const Duration after(static_cast<int64_t>(dice.below(200'000)));
-    schedule_.at(after, dice.next(), [&machine = set->machine] { machine.start(); });
+    Random random = draw(plan_.seed, "start", byzantine_node.value + twin_offset);
+    const Duration after(static_cast<int64_t>(random.below(200'000)));
+    schedule_.at(after, random.next(), [&machine = set->machine] { machine.start(); });
 }
 
 // Honest nodes that talk to different twins are cut off from each other.
@@ -204,8 +204,8 @@ void Run::on_dying(const Machine& machine) {
     atlas_->remember(machine);
     if (killing_) return;
     // It failed, or its disk did: its operator restarts it.
-    Random dice = draw(plan_.seed, "again", machine.id().value, machine.boots());
-    restart_later(machine.id(), std::chrono::milliseconds(dice.between(50, 2000)));
+    Random random = draw(plan_.seed, "again", machine.id().value, machine.boots());
+    restart_later(machine.id(), std::chrono::milliseconds(random.between(50, 2000)));
 }
 
 // Whether the ledger lists it as a candidate with enough stake, and has not excluded it.

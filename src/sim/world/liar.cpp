@@ -280,21 +280,21 @@ void ByzantineNode::forge_proposal(bft::Propose propose, NodeId to, std::vector<
     const bft::Place place = candidate.proposal.place;
     Random common = draw(common_seed_, "proposal", place.epoch, place.view);
     const bool to_all = common.chance(1, 2);
-    Random& dice = to_all ? common : random_;
+    Random& rng = to_all ? common : random_;
     const bool spared = !to_all && to.value % 2 == 0 && random_.chance(1, 2);
-    if (!is_own || spared || !dice.chance(contradicts_, 100)) {
+    if (!is_own || spared || !rng.chance(contradicts_, 100)) {
         out.push_back(message(propose));
         return;
     }
     auto payload = chain::decode_payload(*candidate.payload);
-    if (payload && dice.chance(1, 2)) {
+    if (payload && rng.chance(1, 2)) {
         ++payload->time_ms;
         chain::Payload other{.time_ms = payload->time_ms,
                              .fee_recipient = payload->fee_recipient,
                              .transactions = {}};
         candidate.payload = make_buffer(chain::encode_payload(other));
         candidate.proposal.payload_hash = crypto::sha256(*candidate.payload);
-    } else if (const bft::Proposal* older = some_older(place, dice)) {
+    } else if (const bft::Proposal* older = some_older(place, rng)) {
         candidate.proposal.parent_view = older->place.view;
         candidate.proposal.parent = older->digest();
         candidate.proposal.height = older->height.next();

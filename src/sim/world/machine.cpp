@@ -244,24 +244,24 @@ const consensus::Engine* Machine::engine() const {
 }
 
 Duration Machine::lane_time(env::Lane lane) {
-    Random dice = random("lane");
+    Random rng = random("lane");
     uint64_t us = 0;
     switch (lane) {
         case env::Lane::journal:
-            us = exponential(dice, context_.plan.sync_us);
-            us += dice.between(0, static_cast<uint64_t>(sync_latency_.count()));
+            us = exponential(rng, context_.plan.sync_us);
+            us += rng.between(0, static_cast<uint64_t>(sync_latency_.count()));
             break;
         case env::Lane::execute:
-            us = exponential(dice, context_.plan.execute_us);
+            us = exponential(rng, context_.plan.execute_us);
             break;
         case env::Lane::verify:
-            us = exponential(dice, 80);
+            us = exponential(rng, 80);
             break;
         case env::Lane::bulk:
-            us = exponential(dice, 500);
+            us = exponential(rng, 500);
             break;
         case env::Lane::sign:
-            us = exponential(dice, 5'000);
+            us = exponential(rng, 5'000);
             break;
     }
     return Duration(static_cast<int64_t>((1 + us) * slowness_));

@@ -29,10 +29,10 @@ uint64_t Miner::mean_us(const std::array<uint8_t, 32>& target) const {
 void Miner::seek(Bytes header, const consensus::Target& target,
                  std::function<void(uint64_t nonce)> found) {
     const uint64_t search = ++search_;
-    Random dice = machine_.random("seal");
-    const uint64_t after = 1 + exponential(dice, mean_us(target));
+    Random rng = machine_.random("seal");
+    const uint64_t after = 1 + exponential(rng, mean_us(target));
     machine_.handle_at(context_.schedule.now() + Duration(static_cast<int64_t>(after)),
-                       [this, search, target, first = dice.next() >> 1, header = std::move(header),
+                       [this, search, target, first = rng.next() >> 1, header = std::move(header),
                         found = std::move(found)] {
                            if (search != search_) return;
                            const auto nonce =

@@ -117,13 +117,13 @@ void Network::send(NodeId from, NodeId to, const Buffer& message) {
 
 void Network::carry(NodeId from, NodeId to, const Buffer& message) {
     const Condition link = condition(from, to);
-    Random dice = random(from, to);
-    if (dice.below(1000) < link.loss) return;
-    const Duration when = delay(link, from, to, message->size(), dice);
+    Random rng = random(from, to);
+    if (rng.below(1000) < link.loss) return;
+    const Duration when = delay(link, from, to, message->size(), rng);
     at(when, to, [this, from, to, message] { arrive(from, to, message); });
-    if (dice.below(1000) < link.repeat) {
-        const uint64_t mean_us = late_mean_us * (dice.chance(1, 4) ? very_late : 1);
-        const Duration again = when + Duration(static_cast<int64_t>(exponential(dice, mean_us)));
+    if (rng.below(1000) < link.repeat) {
+        const uint64_t mean_us = late_mean_us * (rng.chance(1, 4) ? very_late : 1);
+        const Duration again = when + Duration(static_cast<int64_t>(exponential(rng, mean_us)));
         at(again, to, [this, from, to, message] { arrive(from, to, message); });
     }
 }
@@ -144,9 +144,9 @@ bool Network::replay(const Fault& fault) {
         const uint64_t count = std::min<uint64_t>(amount, recent.size());
         for (uint64_t i = 0; i < count; ++i) {
             const Buffer& message = recent[recent.size() - count + i];
-            Random dice = random(from, to);
+            Random rng = random(from, to);
             for (uint64_t n = 0; n < 1 + replayed_about / amount; ++n) {
-                const uint64_t us = dice.below(1 + static_cast<uint64_t>(fault.duration.count()));
+                const uint64_t us = rng.below(1 + static_cast<uint64_t>(fault.duration.count()));
                 at(schedule_.now() + Duration(static_cast<int64_t>(us)), to,
                    [this, from, to, message] { hand_over(from, to, message); });
             }
@@ -180,20 +180,20 @@ void Network::let_go() {
 
 void Network::dial(NodeId from, NodeId to) {
     const Condition link = condition(from, to);
-    Random dice = random(from, to);
+    Random rng = random(from, to);
     const bool lost = link.blocked || link.clogged || !sockets_.contains(to);
     if (lost)
         return at(schedule_.now() + dial_timeout, from,
                   [this, from, to] { sockets_.at(from)->on_dial_failed(to); });
-    at(delay(link, from, to, 64, dice), to, [this, from, to] { accept(from, to); });
+    at(delay(link, from, to, 64, rng), to, [this, from, to] { accept(from, to); });
 }
 
 void Network::accept(NodeId from, NodeId to) {
     Socket& acceptor = *sockets_.at(to);
     const Condition link = condition(to, from);
-    Random dice = random(to, from);
+    Random rng = random(to, from);
     const Duration answer =
-        link.blocked ? schedule_.now() + dial_timeout : delay(link, to, from, 64, dice);
+        link.blocked ? schedule_.now() + dial_timeout : delay(link, to, from, 64, rng);
     if (!acceptor.listening() || !acceptor.knows(from) || link.blocked)
         return at(answer, from, [this, from, to] { sockets_.at(from)->on_dial_failed(to); });
     const ConnectionId id = ++last_connection_;
@@ -234,14 +234,14 @@ void Network::transmit(ConnectionId id, Connection& connection, NodeId from, con
         direction.stalled.push_back(bytes);
         return;
     }
-    Random dice = random(from, to);
+    Random rng = random(from, to);
     const Duration when =
-        std::max(delay(link, from, to, bytes->size(), dice), direction.last_arrival + 1us);
+        std::max(delay(link, from, to, bytes->size(), rng), direction.last_arrival + 1us);
     direction.last_arrival = when;
-    if (dice.below(1000) >= link.loss)
+    if (rng.below(1000) >= link.loss)
         return at(when, to, [this, id, from, to, bytes] { receive(id, from, to, bytes); });
     // The connection breaks, somewhere in the middle of these bytes.
-    const size_t kept = dice.below(bytes->size() + 1);
+    const size_t kept = rng.below(bytes->size() + 1);
     const Buffer part = make_buffer(to_bytes(ByteView(*bytes).first(kept)));
     at(when, to, [this, id, from, to, part] {
         receive(id, from, to, part);
@@ -291,8 +291,8 @@ void Network::drop_connections(NodeId of, bool silently) {
 void Network::notify_broken(ConnectionId id, NodeId to, NodeId about) {
     const Condition link = condition(about, to);
     if (link.blocked) return;
-    Random dice = random(about, to);
-    at(delay(link, about, to, 64, dice), to,
+    Random rng = random(about, to);
+    at(delay(link, about, to, 64, rng), to,
        [this, id, to, about] { sockets_.at(to)->on_broken(about, id); });
 }
 

@@ -270,8 +270,8 @@ void Process::run(env::Lane lane, std::function<void()> work, std::function<void
         if (leaders != leaders_ && lane == env::Lane::journal) HF_SOMETIMES("sim.late_write");
         if (leaders != leaders_ && lane != env::Lane::journal) HF_SOMETIMES("sim.late_job");
         // Work may be done although the node never learns of it.
-        Random dice = machine_.random("hand-over");
-        const auto us = static_cast<int64_t>(dice.between(1, 40));
+        Random rng = machine_.random("hand-over");
+        const auto us = static_cast<int64_t>(rng.between(1, 40));
         machine_.handle_at(context_.schedule.now() + Duration(us), [this, job] {
             const auto hand_over = std::move(job->done);
             jobs_.erase(job);
