@@ -191,8 +191,8 @@ TEST_F(Console, ListsFewEventsOfWhatKeepsChanging) {
         status.agreement.leader.reset();
         EventFinder finder;
         std::vector<std::string> all;
-        constexpr int hour_s = 3'600, calm_s = 600;
-        for (int second = 0; second < hour_s + calm_s; ++second, status.clock_ms += 1000) {
+        constexpr int hour_s = 3'600, quiet_s = 600;
+        for (int second = 0; second < hour_s + quiet_s; ++second, status.clock_ms += 1000) {
             if (second < hour_s) change(second % 2 == 0);
             for (const Event& event : finder.look(status, contacts, {{NodeId(2), lies}}))
                 all.push_back(sentence_of(event, texts));

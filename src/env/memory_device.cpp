@@ -16,7 +16,7 @@ constexpr size_t sector_bytes = 512;
 constexpr size_t superblock_versions_max = 8;
 
 /// One sector that was being written: all of it, nothing, or sometimes only its beginning reached
-/// the platter.
+/// the disk.
 void tear_sector(Bytes& into, ByteView before, ByteView after, size_t begin, size_t end,
                  Random& random) {
     size_t written = random.chance(1, 2) ? end : begin;

@@ -55,13 +55,13 @@ class MemoryDevice final : public ByteDevice {
     [[nodiscard]] size_t quarantined_files() const { return quarantined_; }
 
   private:
-    /// What is on the platter is stored as a difference, since it is mostly equal to what was
+    /// What is on the disk is stored as a difference, since it is mostly equal to what was
     /// written: the first `common` bytes of `written`, then `tail`.
     struct File {
         Bytes written;
         size_t common = 0;
         Bytes tail;
-        bool is_named = false;  ///< its name is on the platter
+        bool is_named = false;  ///< its name is on the disk
 
         void sync();
         [[nodiscard]] Bytes synced() const;
@@ -85,7 +85,7 @@ class MemoryDevice final : public ByteDevice {
 
     std::map<uint64_t, File> files_;
     Superblock superblock_;
-    /// Removed, but still named on the platter.
+    /// Removed, but still named on the disk.
     std::map<uint64_t, File> removed_;
     std::optional<Superblock> removed_superblock_;
     size_t quarantined_ = 0;

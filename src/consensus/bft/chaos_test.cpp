@@ -18,7 +18,7 @@ using consensus::Machine;
 using consensus::Members;
 
 constexpr int chaos_steps = 20'000;
-constexpr int calm_steps_max = 6000;
+constexpr int converge_steps_max = 6000;
 constexpr uint64_t epoch_blocks = 12;
 
 class Chaos : public consensus::Storm {
@@ -53,7 +53,7 @@ class Chaos : public consensus::Storm {
 
     void run() {
         for (int i = 0; i < chaos_steps && problems().empty(); ++i) disturb();
-        if (problems().empty()) calm();
+        if (problems().empty()) heal_and_converge();
         for (const std::string& problem : problems()) ADD_FAILURE() << problem;
         for (const Bytes& evidence : cluster_.accused())
             if (!is_byzantine(chain::decode_evidence(evidence)->offender))
@@ -169,7 +169,7 @@ class Chaos : public consensus::Storm {
                           [id](const consensus::Packet& packet) { return packet.from == id; });
     }
 
-    void calm() {
+    void heal_and_converge() {
         heal();
         // The dishonest members leave: they could hold up each view for as long as the timers
         // allow, which takes time, not steps.
@@ -178,7 +178,7 @@ class Chaos : public consensus::Storm {
             cluster_.crash(original);
         }
         const size_t goal = cluster_.history().size() + 5;
-        for (int i = 0; i < calm_steps_max && problems().empty(); ++i) {
+        for (int i = 0; i < converge_steps_max && problems().empty(); ++i) {
             deliver_some(200);
             for (auto& [id, machine] : cluster_.machines()) {
                 if (machine.catch_up) cluster_.copy_blocks(longest(), id);

@@ -59,7 +59,7 @@ class Chaos : public consensus::Storm {
 
     void run() {
         for (int i = 0; i < chaos_steps && sound(); ++i) disturb();
-        if (sound()) calm();
+        if (sound()) heal_and_converge();
         for (const std::string& problem : problems()) ADD_FAILURE() << problem;
         for (const std::string& problem : judge().problems()) ADD_FAILURE() << problem;
     }
@@ -215,7 +215,7 @@ class Chaos : public consensus::Storm {
         return true;
     }
 
-    void calm() {
+    void heal_and_converge() {
         constexpr int rounds_max = 6000;
         heal();
         for (uint64_t id = 1; id <= nodes_; ++id)

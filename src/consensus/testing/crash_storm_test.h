@@ -16,7 +16,7 @@ class CrashStorm : public Storm {
     void run() {
         constexpr int steps = 5000;
         for (int i = 0; i < steps && sound(); ++i) disturb();
-        if (sound()) calm();
+        if (sound()) heal_and_converge();
         for (const std::string& problem : cluster_.problems()) ADD_FAILURE() << problem;
     }
 
@@ -120,7 +120,7 @@ class CrashStorm : public Storm {
 
     // Faults stop, and all nodes return. Then the set that the ledgers agree on must be in force,
     // and the ledgers of its members must have everything that was ever final, and grow.
-    void calm() {
+    void heal_and_converge() {
         constexpr int rounds_max = 4000;
         heal();
         for (auto& [id, machine] : cluster_.machines()) cluster_.change_members(id, members_);

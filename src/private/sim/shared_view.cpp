@@ -22,7 +22,7 @@ constexpr uint64_t post_gas = 40'000, post_byte_gas = 40;
 SharedWorld world_of(Run& shared) {
     return {.machine = [&shared](NodeId id) -> Machine& { return *shared.machines().at(id); },
             .schedule = shared.schedule(),
-            .is_calm = [&shared] { return shared.is_calm(); },
+            .is_healed = [&shared] { return shared.is_healed(); },
             .visit = [&shared](Duration now, const auto& action) { shared.visit(now, action); },
             .sign =
                 [&shared](uint64_t payer, uint64_t nonce, const ContractCall& call) {

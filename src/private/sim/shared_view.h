@@ -11,7 +11,7 @@ namespace holdfast::sim {
 struct SharedWorld {
     std::function<Machine&(NodeId)> machine;
     Schedule& schedule;
-    std::function<bool()> is_calm;
+    std::function<bool()> is_healed;
     /// Runs `action` there, at this time of the private ledger's world.
     std::function<void(Duration now, const std::function<void()>& action)> visit;
     std::function<ledger::TransactionPtr(uint64_t payer, uint64_t nonce, const ContractCall&)> sign;
@@ -67,7 +67,7 @@ class SharedView final : public group::Host {
 
   private:
     [[nodiscard]] bool is_faulty_now() const {
-        return setup_.has_faults && !setup_.shared.is_calm();
+        return setup_.has_faults && !setup_.shared.is_healed();
     }
     /// The first node that answers.
     Result<Machine*> reach();

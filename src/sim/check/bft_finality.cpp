@@ -22,7 +22,7 @@ class Finality final : public Checker {
                   consensus::JournalHealth /*health*/, uint64_t /*incarnation*/) override {
         look();
     }
-    void on_platter(NodeId /*node*/, consensus::Token /*token*/) override { look(); }
+    void on_disk_synced(NodeId /*node*/, consensus::Token /*token*/) override { look(); }
     void on_effects(NodeId node, const consensus::Engine& /*engine*/,
                     std::span<const consensus::Effect> effects) override {
         for (const consensus::Effect& effect : effects)

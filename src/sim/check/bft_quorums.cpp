@@ -22,7 +22,7 @@ class OfStatements : public Checker {
                   consensus::JournalHealth /*health*/, uint64_t /*incarnation*/) override {
         look();
     }
-    void on_platter(NodeId /*node*/, consensus::Token /*token*/) override { look(); }
+    void on_disk_synced(NodeId /*node*/, consensus::Token /*token*/) override { look(); }
 
   protected:
     virtual void on_statement(NodeId node, const Statement& statement) = 0;

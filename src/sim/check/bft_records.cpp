@@ -21,7 +21,9 @@ class BftRecords final : public Checker {
         bft_->on_effects(node, effects);
         report_problems();
     }
-    void on_platter(NodeId node, consensus::Token token) override { bft_->on_platter(node, token); }
+    void on_disk_synced(NodeId node, consensus::Token token) override {
+        bft_->on_disk_synced(node, token);
+    }
     void on_send(NodeId /*from*/, NodeId /*to*/, ByteView message) override {
         bft_->on_send(message);
     }

@@ -22,9 +22,9 @@ class BftStability final : public Checker {
     void on_journal_lost(NodeId node) override { machines_[node].lost = true; }
     void on_effects(NodeId node, const consensus::Engine& engine,
                     std::span<const consensus::Effect> effects) override;
-    void on_platter(NodeId node, consensus::Token token) override {
+    void on_disk_synced(NodeId node, consensus::Token token) override {
         Machine& machine = machines_[node];
-        machine.platter = std::max(machine.platter, token);
+        machine.on_disk = std::max(machine.on_disk, token);
         note_held(machine);
     }
     void on_block(NodeId node, const ledger::Executed& executed) override {
@@ -42,7 +42,7 @@ class BftStability final : public Checker {
         bool began = false, lost = false;
         uint64_t incarnation = 0;
         std::deque<Record> records;  ///< written and not deleted
-        consensus::Token platter;
+        consensus::Token on_disk;
         Height shown;  ///< executed, so visible to clients
         Height held;   ///< shown, and its payload was durable
         bft::Place view, final;
@@ -66,7 +66,7 @@ void BftStability::note_held(Machine& machine) {
     for (auto at = machine.records.rbegin(); at != machine.records.rend(); ++at) {
         if (at->highest == Height{}) continue;
         if (at->highest <= machine.held) return;
-        if (at->stored.token > machine.platter || at->highest > machine.shown) continue;
+        if (at->stored.token > machine.on_disk || at->highest > machine.shown) continue;
         machine.held = at->highest;
         return;
     }
@@ -83,7 +83,7 @@ void BftStability::on_start(NodeId node, const consensus::Base& base,
         if (anew)
             violated(fmt::format("node {} begins its journal anew, and nobody harmed it", node));
         if (const auto lost =
-                lost_record(machine.records, machine.platter, records, &Record::stored);
+                lost_record(machine.records, machine.on_disk, records, &Record::stored);
             !lost.empty())
             violated(fmt::format("node {} comes back {}", node, lost));
         Height reaches = base.applied;
@@ -101,7 +101,7 @@ void BftStability::on_start(NodeId node, const consensus::Base& base,
     machine.records.clear();
     for (const auto& stored : records) {
         machine.records.push_back(read(stored));
-        machine.platter = std::max(machine.platter, stored.token);
+        machine.on_disk = std::max(machine.on_disk, stored.token);
     }
 }
 

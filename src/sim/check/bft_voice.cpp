@@ -20,7 +20,7 @@ class NoEquivocation final : public Checker {
                   consensus::JournalHealth /*health*/, uint64_t /*incarnation*/) override {
         look();
     }
-    void on_platter(NodeId /*node*/, consensus::Token /*token*/) override { look(); }
+    void on_disk_synced(NodeId /*node*/, consensus::Token /*token*/) override { look(); }
 
   private:
     void look() {

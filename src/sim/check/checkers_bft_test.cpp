@@ -70,7 +70,7 @@ class BftCheckers : public ::testing::Test, public Stage {
         const Buffer bytes = bft::encode(record);
         journals_[node].push_back({token, bytes});
         effects(node, {consensus::Persist{token, bytes}});
-        if (!is_torn) notify([&](Checker& it) { it.on_platter(node, token); });
+        if (!is_torn) notify([&](Checker& it) { it.on_disk_synced(node, token); });
     }
     [[nodiscard]] SignedStatement signed_by(NodeId node, const Statement& statement) const {
         return {statement,

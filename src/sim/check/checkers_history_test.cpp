@@ -46,7 +46,7 @@ void History::persist(NodeId node, const raft::Record& record, bool torn) {
     const Buffer bytes = raft::encode(record);
     if (!torn) journals[node].push_back({token, bytes});
     effects(node, {consensus::Persist{token, bytes}});
-    if (!torn) notify([&](Checker& it) { it.on_platter(node, token); });
+    if (!torn) notify([&](Checker& it) { it.on_disk_synced(node, token); });
 }
 
 void History::promise(NodeId node, uint64_t term, uint64_t vote) {

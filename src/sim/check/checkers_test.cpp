@@ -170,10 +170,10 @@ TEST_F(Checkers, ReleaseOrderSeesAHastyMessage) {
     const consensus::Token token(++h.tokens[three]);
     h.effects(three, {consensus::Persist{token, raft::encode(record)}, consensus::Send{one, inner},
                       consensus::Send{one, inner}});
-    h.notify([&](Checker& it) { it.on_platter(two, token); });
+    h.notify([&](Checker& it) { it.on_disk_synced(two, token); });
     h.on_send(three, one, reply, 0);
     flags("release-order");
-    h.notify([&](Checker& it) { it.on_platter(three, token); });
+    h.notify([&](Checker& it) { it.on_disk_synced(three, token); });
     h.on_send(three, one, reply, 0);
     holds();
     h.on_send(three, one, reply, 0);

@@ -13,23 +13,23 @@ class DurableBelief final : public Checker {
     void on_start(NodeId node, const consensus::Base& /*base*/,
                   const std::vector<consensus::JournalRecord>& records,
                   consensus::JournalHealth /*health*/, uint64_t /*incarnation*/) override {
-        platter_[node] = {};
+        on_disk_[node] = {};
         for (const consensus::JournalRecord& record : records)
-            platter_[node] = std::max(platter_[node], record.token);
+            on_disk_[node] = std::max(on_disk_[node], record.token);
     }
-    void on_platter(NodeId node, consensus::Token token) override {
-        platter_[node] = std::max(platter_[node], token);
+    void on_disk_synced(NodeId node, consensus::Token token) override {
+        on_disk_[node] = std::max(on_disk_[node], token);
     }
     void on_effects(NodeId node, const consensus::Engine& engine,
                     std::span<const consensus::Effect> /*effects*/) override {
         for (const auto& [what, value] : engine.probe())
-            if (what == "synced" && value > platter_[node].value)
+            if (what == "synced" && value > on_disk_[node].value)
                 violated(fmt::format("node {} takes record {} for durable; the platter has {}",
-                                     node, value, platter_[node]));
+                                     node, value, on_disk_[node]));
     }
 
   private:
-    std::map<NodeId, consensus::Token> platter_;
+    std::map<NodeId, consensus::Token> on_disk_;
 };
 
 }  // namespace

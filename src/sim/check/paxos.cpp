@@ -31,8 +31,8 @@ class PaxosChosen final : public Checker {
                 paxos_->on_deliver(node, *deliver);
         }
     }
-    void on_platter(NodeId node, consensus::Token token) override {
-        paxos_->on_platter(node, token);
+    void on_disk_synced(NodeId node, consensus::Token token) override {
+        paxos_->on_disk_synced(node, token);
     }
     void on_send(NodeId from, NodeId /*to*/, ByteView message) override {
         if (!message.empty() && message.front() == tag_)

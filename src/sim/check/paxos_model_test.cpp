@@ -30,7 +30,7 @@ class PaxosModelTest : public ::testing::Test {
     void write(NodeId node, const paxos::Record& record) {
         const consensus::Token token = ++tokens_[node];
         models_.on_persist(node, {.token = token, .record = encode(record)});
-        models_.on_platter(node, token);
+        models_.on_disk_synced(node, token);
     }
     /// Promises the ballot, and accepts the text unless it is empty.
     void accept(NodeId node, const paxos::Ballot& in, uint64_t slot, std::string_view text) {

@@ -92,7 +92,7 @@ class OneVote final : public Checker {
     [[nodiscard]] std::string_view name() const override { return "raft-one-vote"; }
 
     // A vote that was torn off before it was sent was never given.
-    void on_platter(NodeId node, consensus::Token /*token*/) override {
+    void on_disk_synced(NodeId node, consensus::Token /*token*/) override {
         const ModelNode& seen = raft_->node(node);
         if (seen.durable_promise.vote != NodeId{})
             voted(seen.voter_id, seen.durable_promise.term.value, seen.durable_promise.vote);

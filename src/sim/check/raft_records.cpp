@@ -25,8 +25,8 @@ class RaftRecords final : public Checker {
         raft_->on_effects(node, engine, effects);
         report();
     }
-    void on_platter(NodeId node, consensus::Token token) override {
-        raft_->on_platter(node, token);
+    void on_disk_synced(NodeId node, consensus::Token token) override {
+        raft_->on_disk_synced(node, token);
     }
 
   private:

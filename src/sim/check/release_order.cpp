@@ -18,7 +18,7 @@ class ReleaseOrder final : public Checker {
                   const std::vector<consensus::JournalRecord>& records,
                   consensus::JournalHealth /*health*/, uint64_t /*incarnation*/) override {
         Boot& boot = boots_[node] = {};
-        for (const auto& record : records) boot.platter = std::max(boot.platter, record.token);
+        for (const auto& record : records) boot.on_disk = std::max(boot.on_disk, record.token);
     }
     // All that a journal holds counts as durable in the boot that reads it, but a process that was
     // killed may have left it in memory only.
@@ -26,8 +26,8 @@ class ReleaseOrder final : public Checker {
         violated(fmt::format("node {} starts with records that are not on its platter", node));
     }
     void on_end(NodeId node, Death /*why*/) override { boots_[node] = {}; }
-    void on_platter(NodeId node, consensus::Token token) override {
-        boots_[node].platter = std::max(boots_[node].platter, token);
+    void on_disk_synced(NodeId node, consensus::Token token) override {
+        boots_[node].on_disk = std::max(boots_[node].on_disk, token);
     }
     void on_effects(NodeId node, const consensus::Engine& /*engine*/,
                     std::span<const consensus::Effect> effects) override {
@@ -39,7 +39,7 @@ class ReleaseOrder final : public Checker {
             if (const auto* send = std::get_if<consensus::Send>(&effect))
                 boot.unsent[mix(send->to.value, fingerprint(*send->bytes))].push_back(barrier);
             if (const auto* deliver = std::get_if<consensus::Deliver>(&effect))
-                if (barrier > boot.platter) boot.undelivered[deliver->position] = barrier;
+                if (barrier > boot.on_disk) boot.undelivered[deliver->position] = barrier;
         }
     }
     void on_send(NodeId from, NodeId to, ByteView message) override;
@@ -47,7 +47,7 @@ class ReleaseOrder final : public Checker {
 
   private:
     struct Boot {
-        consensus::Token platter;
+        consensus::Token on_disk;
         /// Message -> the tokens that each copy of it must wait for.
         std::unordered_map<uint64_t, std::vector<consensus::Token>> unsent;
         std::map<Height, consensus::Token> undelivered;
@@ -66,10 +66,10 @@ void ReleaseOrder::on_send(NodeId from, NodeId to, ByteView message) {
     // Equal copies are interchangeable: the one that waits for the least goes first.
     auto& tokens = place->second;
     const auto least = std::ranges::min_element(tokens);
-    if (*least > boot.platter)
+    if (*least > boot.on_disk)
         violated(
             fmt::format("node {} sends to node {} what waits for record {}, with {} on its platter",
-                        from, to, *least, boot.platter));
+                        from, to, *least, boot.on_disk));
     tokens.erase(least);
     if (tokens.empty()) boot.unsent.erase(place);
 }
@@ -80,10 +80,10 @@ void ReleaseOrder::on_block(NodeId node, const ledger::Executed& executed) {
     while (!boot.undelivered.empty() && boot.undelivered.begin()->first <= height) {
         const auto [position, token] = *boot.undelivered.begin();
         boot.undelivered.erase(boot.undelivered.begin());
-        if (position == height && token > boot.platter)
+        if (position == height && token > boot.on_disk)
             violated(fmt::format(
                 "node {} executes block {}, which waits for record {}, with {} on its platter",
-                node, height, token, boot.platter));
+                node, height, token, boot.on_disk));
     }
 }
 

@@ -22,7 +22,7 @@ class Stability final : public Checker {
     void on_effects(NodeId node, const consensus::Engine& engine,
                     std::span<const consensus::Effect> effects) override;
     void on_send(NodeId from, NodeId to, ByteView message) override;
-    void on_platter(NodeId node, consensus::Token token) override;
+    void on_disk_synced(NodeId node, consensus::Token token) override;
     void on_block(NodeId node, const ledger::Executed& executed) override {
         Machine& machine = machines_[node];
         machine.shown = std::max(machine.shown, executed.block.header.number);
@@ -34,7 +34,7 @@ class Stability final : public Checker {
         bool began = false, lost = false;
         uint64_t incarnation = 0;
         std::deque<consensus::JournalRecord> records;  ///< written and not deleted
-        consensus::Token platter, forgotten;
+        consensus::Token on_disk, forgotten;
         Height shown;  ///< executed, so visible to clients
         Height held;   ///< shown, and its entry was durable
         uint64_t sent_term = 0;
@@ -57,7 +57,7 @@ void Stability::note_held(NodeId node, Machine& machine) {
          --index) {
         const ModelEntry& entry = *log.at(index);
         if (entry.position <= machine.held.value) return;
-        if (entry.token > place->second.platter || entry.position > machine.shown.value) continue;
+        if (entry.token > place->second.on_disk || entry.position > machine.shown.value) continue;
         machine.held = Height(entry.position);
         return;
     }
@@ -73,7 +73,7 @@ void Stability::on_start(NodeId node, const consensus::Base& base,
     if (machine.began && !machine.lost) {
         if (anew)
             violated(fmt::format("node {} begins its journal anew, and nobody harmed it", node));
-        if (const auto lost = lost_record(machine.records, machine.platter, records); !lost.empty())
+        if (const auto lost = lost_record(machine.records, machine.on_disk, records); !lost.empty())
             violated(fmt::format("node {} comes back {}", node, lost));
         const ModelLog& log = raft_->node(node).log;
         const Height reaches(std::max(base.applied.value, log.last_position()));
@@ -86,7 +86,7 @@ void Stability::on_start(NodeId node, const consensus::Base& base,
     machine.incarnation = incarnation;
     machine.records.assign(records.begin(), records.end());
     machine.term = 0;
-    for (const auto& record : records) machine.platter = std::max(machine.platter, record.token);
+    for (const auto& record : records) machine.on_disk = std::max(machine.on_disk, record.token);
 }
 
 void Stability::on_effects(NodeId node, const consensus::Engine& /*engine*/,
@@ -127,9 +127,9 @@ void Stability::on_send(NodeId from, NodeId to, ByteView message) {
         machine.sent_vote = to;
 }
 
-void Stability::on_platter(NodeId node, consensus::Token token) {
+void Stability::on_disk_synced(NodeId node, consensus::Token token) {
     Machine& machine = machines_[node];
-    machine.platter = std::max(machine.platter, token);
+    machine.on_disk = std::max(machine.on_disk, token);
     note_held(node, machine);
 }
 

@@ -65,7 +65,7 @@ class CombinedRun {
     /// If only one ledger goes back, each debt of another one is a fault. Null: any can.
     Party* only_victim_ = nullptr;
     uint64_t spreads_ = 0;
-    bool is_calm_ = false;
+    bool is_healed_ = false;
     std::set<std::string> pairs_;
 };
 
@@ -143,7 +143,7 @@ void CombinedRun::reopen_links() {
 // The first one stays, so that some are older than links, roles and the private ledger.
 void CombinedRun::back_up(Party& party) {
     constexpr size_t backups_max = 4;
-    if (is_calm_) return;
+    if (is_healed_) return;
     if (party.backups.size() == backups_max)
         party.backups.erase(party.backups.begin() +
                             static_cast<ptrdiff_t>(script_.random().between(1, backups_max - 1)));
@@ -326,9 +326,9 @@ bool CombinedRun::lose_a_cancellation(Party& party) {
 void CombinedRun::heal() {
     script_.note("nothing fails any more");
     script_.wait(2s);
-    is_calm_ = true;
-    users_->calm_down();
-    relayers_->calm_down();
+    is_healed_ = true;
+    users_->stop_faults();
+    relayers_->stop_faults();
     for (Party& party : parties_) {
         Site& site = party.site;
         const auto demand = [&](std::string_view rule, std::string_view what, const auto& is_done) {

@@ -127,7 +127,7 @@ void PrivateGroup::start_client(Machine& machine, Member& member) {
 SharedView::Setup PrivateGroup::view_through(NodeId id, const std::vector<NodeId>& hosts) {
     return {.shared = {.machine = [this](NodeId node) -> Machine& { return shared_.machine(node); },
                        .schedule = script_.schedule(),
-                       .is_calm = [] { return true; },
+                       .is_healed = [] { return true; },
                        .visit = [](Duration, const auto& action) { action(); },
                        .sign =
                            [this](uint64_t payer, uint64_t nonce, const ContractCall& call) {

@@ -78,7 +78,7 @@ Users::Offer& Users::begin(std::vector<chain::Move> moves) {
 }
 
 void Users::pay() {
-    if (is_calm_ || homes_.size() < 2) return;
+    if (is_healed_ || homes_.size() < 2) return;
     std::vector<chain::Move> moves;
     for (uint64_t left = script_.random().between(1, 2); left > 0; --left) {
         const size_t from = script_.random().below(homes_.size());
@@ -90,7 +90,7 @@ void Users::pay() {
 
 // Among parts, the receiver's money then has to move home.
 void Users::pay_within() {
-    if (is_calm_) return;
+    if (is_healed_) return;
     constexpr uint64_t payment_gas = 21'000;
     const ContractCall payment{.to = account(any_user()),
                                .value = U256(script_.random().between(1, 1'000)),
@@ -128,13 +128,13 @@ void Users::vote_with_old_proof(const Offer& offer, const Site& other) {
 
 void Users::remember(const Site& site, const ledger::Executed& executed) {
     for (const auto& one : executed.block.transactions)
-        if (one->transaction.to == ledger::links_address() && !is_calm_)
+        if (one->transaction.to == ledger::links_address() && !is_healed_)
             calls_[site.id()].insert(one->transaction.data);
 }
 
 void Users::replay() {
     Random& random = script_.random();
-    if (is_calm_) return;
+    if (is_healed_) return;
     Site& site = *script_.any_of(sites_);
     if (const std::set<Bytes>& seen = calls_[site.id()]; !seen.empty())
         site.call_links(

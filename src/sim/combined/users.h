@@ -23,7 +23,7 @@ class Users {
     Users& operator=(const Users&) = delete;
 
     /// No new payments, and no more replays.
-    void calm_down() { is_calm_ = true; }
+    void stop_faults() { is_healed_ = true; }
     /// Sends each call again with which money can arrive. It lets the script wait.
     void replay_all();
     /// Some senders' transactions, in their order. The first can be left out, so the others wait.
@@ -52,7 +52,7 @@ class Users {
     Script& script_;
     std::deque<Offer> offers_;
     std::map<Hash32, std::set<Bytes>> calls_;  ///< of the links contract with a proof, by ledger
-    bool is_calm_ = false;
+    bool is_healed_ = false;
 };
 
 }  // namespace holdfast::sim

@@ -79,10 +79,10 @@ struct Confirmation {
 
     [[nodiscard]] std::optional<Counterexample> stuck(const RealRun& run) const {
         if (progress == nullptr) return std::nullopt;
-        Tuple calm{};
+        Tuple quiescent{};
         for (size_t seat = 0; seat < world.seats(); ++seat)
-            calm.at(seat) = progress->calmed(run.states().at(seat), run.inbox(seat));
-        return progress->find_stall(calm);
+            quiescent.at(seat) = progress->quiesce(run.states().at(seat), run.inbox(seat));
+        return progress->find_stall(quiescent);
     }
 
     /// Null if the schedule breaks no rule. Leaves out what arrives without having been sent.

@@ -7,7 +7,7 @@ namespace holdfast::sim::explore {
 namespace {
 
 /// A leader steps down at the first, and polls at the second.
-constexpr int calming_time_outs = 2;
+constexpr int quiescing_time_outs = 2;
 /// Limits of one search: in a row, and in all.
 constexpr size_t plays_in_a_row_max = 40, plays_max = 20'000;
 /// Members that still answer each other after so many have not come to rest.
@@ -32,13 +32,13 @@ StateId Progress::written(StateId state, std::deque<InputId>* network) {
     }
 }
 
-StateId Progress::calmed(StateId state, std::span<const InputId> inbox) {
+StateId Progress::quiesce(StateId state, std::span<const InputId> inbox) {
     state = written(state, nullptr);
     const auto take = [&](InputId input) {
         state = written(after(state, input, nullptr), nullptr);
     };
     if (moves_.protocol().traits().dishonest == NodeId{}) {
-        for (int i = 0; i < calming_time_outs; ++i) take(input_of(Act::time_out));
+        for (int i = 0; i < quiescing_time_outs; ++i) take(input_of(Act::time_out));
         return state;
     }
     for (StateId before = state;; before = state) {

@@ -1,9 +1,10 @@
 // Whether some schedule leads from a state to a new decision. The schedule has two parts:
-// 1. Each member calms down by itself: its disk writes, and its timers expire. All messages are
+// 1. Each member becomes quiescent by itself: its disk writes, and its timers expire. All messages
+// are
 //    lost. With a dishonest member, it gets all facts that exist instead.
 // 2. The network is sound, and the dishonest member is silent. Members send heartbeats, propose and
 //    time out in some order, until all have a block with a payload from this part.
-// Many states calm down to the same one, so there are few of them to try in the second part.
+// Many states lead to the same one, so there are few of them to try in the second part.
 #pragma once
 
 #include "sim/explore/moves.h"
@@ -15,9 +16,9 @@ class Progress {
   public:
     explicit Progress(Moves& moves) : moves_(moves), seats_(moves.starts().size()) {}
 
-    StateId calmed(StateId state, std::span<const InputId> inbox);
-    /// Null if a new decision is possible, and no rule is broken on the way. The members must have
-    /// calmed down.
+    StateId quiesce(StateId state, std::span<const InputId> inbox);
+    /// Null if a new decision is possible, and no rule is broken on the way. The members must be
+    /// quiescent.
     std::optional<Counterexample> find_stall(const Tuple& states);
 
   private:

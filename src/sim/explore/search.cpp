@@ -137,21 +137,23 @@ class Search {
 
     // States with fewer promises are judged in their own worlds.
     bool has_stuck(const World& world) {
-        std::vector<std::vector<StateId>> calm(world.seats());
+        std::vector<std::vector<StateId>> quiescent(world.seats());
         size_t combinations = 1;
         for (size_t seat = 0; seat < world.seats(); ++seat) {
             const HistoryId all = histories_.of(seat, world.included());
             for (const World::Place& place : world.places(seat)) {
                 if (place.history != all) continue;
-                const StateId state = progress_.calmed(place.state, world.inbox(seat));
-                if (std::ranges::count(calm[seat], state) == 0) calm[seat].push_back(state);
+                const StateId state = progress_.quiesce(place.state, world.inbox(seat));
+                if (std::ranges::count(quiescent[seat], state) == 0)
+                    quiescent[seat].push_back(state);
             }
-            combinations *= calm[seat].size();
+            combinations *= quiescent[seat].size();
         }
         for (size_t number = 0; number < combinations; ++number) {
             Tuple states{};
-            for (size_t seat = 0, rest = number; seat < calm.size(); rest /= calm[seat++].size())
-                states.at(seat) = calm[seat][rest % calm[seat].size()];
+            for (size_t seat = 0, rest = number; seat < quiescent.size();
+                 rest /= quiescent[seat++].size())
+                states.at(seat) = quiescent[seat][rest % quiescent[seat].size()];
             if (progress_.find_stall(states)) return true;
         }
         return false;

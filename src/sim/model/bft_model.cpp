@@ -85,7 +85,7 @@ void BftModel::on_effects(NodeId node, std::span<const consensus::Effect> effect
     }
 }
 
-void BftModel::on_platter(NodeId node, consensus::Token token) {
+void BftModel::on_disk_synced(NodeId node, consensus::Token token) {
     news_.clear();
     auto& pending = pending_[node];
     size_t kept = 0;

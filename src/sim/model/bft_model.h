@@ -35,7 +35,7 @@ class BftModel {
 
     void on_start(NodeId node, const std::vector<consensus::JournalRecord>& records);
     void on_effects(NodeId node, std::span<const consensus::Effect> effects);
-    void on_platter(NodeId node, consensus::Token token);
+    void on_disk_synced(NodeId node, consensus::Token token);
     void on_send(ByteView message);
     void on_block(const ledger::Executed& executed);
 

@@ -40,7 +40,7 @@ void PaxosModel::on_persist(NodeId node, const consensus::Persist& persist) {
     nodes_[node].writing.emplace_back(persist.token.value, std::move(*record));
 }
 
-void PaxosModel::on_platter(NodeId node, consensus::Token token) {
+void PaxosModel::on_disk_synced(NodeId node, consensus::Token token) {
     Node& now = nodes_[node];
     while (!now.writing.empty() && now.writing.front().first <= token.value) {
         apply(now.acceptor_id, now.writing.front().second, now.writing.front().first);

@@ -24,7 +24,7 @@ class PaxosModel {
                   uint64_t incarnation);
     void on_end(NodeId node) { nodes_[node].writing.clear(); }
     void on_persist(NodeId node, const consensus::Persist& persist);
-    void on_platter(NodeId node, consensus::Token token);
+    void on_disk_synced(NodeId node, consensus::Token token);
     void on_message(NodeId from, ByteView bytes);
     void on_deliver(NodeId node, const consensus::Deliver& deliver);
 

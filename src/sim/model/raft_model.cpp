@@ -179,7 +179,7 @@ ModelProbe read_probe(const consensus::Probe& probe) {
 bool ModelNode::has(uint64_t index) const {
     if (index <= log.start()) return true;
     const ModelEntry* entry = log.at(index);
-    return entry != nullptr && entry->token <= platter;
+    return entry != nullptr && entry->token <= on_disk;
 }
 
 const ModelNode* RaftModel::find(const VoterId& voter_id) const {
@@ -231,7 +231,7 @@ void RaftModel::on_start(NodeId id, const consensus::Base& base,
     for (const consensus::JournalRecord& stored : records)
         node.written = std::max(node.written, stored.token.value);
     // Opening a journal syncs its records, because the engine takes them for durable.
-    node.platter = node.written;
+    node.on_disk = node.written;
     started_ = id;
 }
 
@@ -295,10 +295,10 @@ void RaftModel::on_effects(NodeId id, const consensus::Engine& engine,
     }
 }
 
-void RaftModel::on_platter(NodeId id, consensus::Token token) {
+void RaftModel::on_disk_synced(NodeId id, consensus::Token token) {
     ModelNode& node = nodes_[id];
-    node.platter = std::max(node.platter, token.value);
-    while (!node.promises.empty() && node.promises.front().first <= node.platter) {
+    node.on_disk = std::max(node.on_disk, token.value);
+    while (!node.promises.empty() && node.promises.front().first <= node.on_disk) {
         node.durable_promise = node.promises.front().second;
         node.promises.pop_front();
     }

@@ -87,7 +87,7 @@ struct ModelNode {
     uint64_t incarnation = 0;  ///< of the journal, as the node reported it at its start
     ModelLog log;
     uint64_t written = 0;                                       ///< newest token
-    uint64_t platter = 0;                                       ///< newest durable token
+    uint64_t on_disk = 0;                                       ///< newest durable token
     raft::HardState hard_state;                                 ///< as last written
     raft::HardState durable_promise;                            ///< the durable one
     std::deque<std::pair<uint64_t, raft::HardState>> promises;  ///< not durable yet
@@ -119,7 +119,7 @@ class RaftModel {
     void on_input(NodeId node, const consensus::Input& input);
     void on_effects(NodeId node, const consensus::Engine& engine,
                     std::span<const consensus::Effect> effects);
-    void on_platter(NodeId node, consensus::Token token);
+    void on_disk_synced(NodeId node, consensus::Token token);
 
     [[nodiscard]] const ModelNode& node(NodeId id) const { return nodes_.at(id); }
     [[nodiscard]] const std::map<NodeId, ModelNode>& nodes() const { return nodes_; }

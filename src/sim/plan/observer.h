@@ -108,7 +108,7 @@ class Checker {
     /// The node closes a connection because of what the peer did, or cannot read its message.
     virtual void on_blamed(NodeId /*node*/, NodeId /*peer*/, const Error& /*why*/) {}
     /// All records up to `token` are durable, according to the disk itself.
-    virtual void on_platter(NodeId /*node*/, consensus::Token /*token*/) {}
+    virtual void on_disk_synced(NodeId /*node*/, consensus::Token /*token*/) {}
     virtual void on_block(NodeId /*node*/, const ledger::Executed& /*executed*/) {}
     /// The node has written a piece of the archive, or is about to delete one. Faults do not count.
     virtual void on_piece_written(NodeId /*node*/, const Hash32& /*name*/, ByteView /*bytes*/) {}

@@ -48,7 +48,7 @@ void Run::on_coverage_point(std::string_view point) {
     const auto at = std::ranges::find_if(faults_at_points_, [&](const Fault& it) {
         return it.point == point && waits_for(it, *machine);
     });
-    if (calm_ || at == faults_at_points_.end()) return;
+    if (is_healed_ || at == faults_at_points_.end()) return;
     Fault fault = std::move(*at);
     faults_at_points_.erase(at);
     if (!keeps_its_target(fault)) fault.node = machine->id();

@@ -42,7 +42,7 @@ Course Run::course() {
         play(Duration::max(), [this] { return options_.outside->may_heal(); });
         co_await Course::Wait{};
     }
-    calm_ = true;
+    is_healed_ = true;
     unrecoverable_ = is_committee_broken_ || is_third_dishonest(plan_);
     if (unrecoverable_ || !watch_.violations().empty()) co_return;
 

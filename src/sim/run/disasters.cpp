@@ -76,7 +76,7 @@ class Disasters {
     std::shared_ptr<LinkedBooks> books_;
     std::optional<Relayers> relayers_;
     std::optional<PartClients> clients_;
-    bool is_calm_ = false;
+    bool is_healed_ = false;
     uint64_t trace_ = 0, events_ = 0;
 };
 
@@ -138,7 +138,7 @@ void Disasters::every(Duration mean, void (Disasters::*action)()) {
     const auto middle = static_cast<uint64_t>(mean.count());
     const Duration after(static_cast<int64_t>(random_.between(middle / 2, middle * 3 / 2)));
     schedule_.at(schedule_.now() + after, random_.next(), [this, mean, action] {
-        if (is_calm_) return;
+        if (is_healed_) return;
         (this->*action)();
         every(mean, action);
     });
@@ -267,9 +267,9 @@ Outcome Disasters::run() {
     strike();
     play(duration_ - Duration(until_backup + until_strike));
 
-    is_calm_ = true;
-    relayers_->calm_down();
-    if (clients_) clients_->calm_down();
+    is_healed_ = true;
+    relayers_->stop_faults();
+    if (clients_) clients_->stop_faults();
     bool is_over = false;
     const auto rests = [this, &is_over] { return is_over = is_at_rest(); };
     // Under older rules, money for contracts stays behind: `links-stranded` reports that.

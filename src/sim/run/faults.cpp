@@ -17,7 +17,7 @@ namespace holdfast::sim {
 void Run::later(Duration after, std::function<void()> action) {
     Random random = draw(plan_.seed, "later", events_);
     schedule_.at(schedule_.now() + after, random.next(), [this, action = std::move(action)] {
-        if (!calm_) action();
+        if (!is_healed_) action();
     });
 }
 

@@ -284,7 +284,7 @@ void LinkTraffic::forget(const Begun& one) {
 void LinkTraffic::end_when_all_is_done() {
     constexpr Duration look_interval = 200ms;
     if (are_all_well()) {
-        honest_.calm_down();
+        honest_.stop_faults();
         if (!well_since_) well_since_ = now_;
         Duration last = *well_since_;
         for (const Begun& one : begun_)

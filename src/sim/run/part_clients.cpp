@@ -98,7 +98,7 @@ size_t PartClients::place_of(const Hash32& ledger) const {
 
 // Sometimes all accounts return to where they were.
 void PartClients::decide() {
-    if (is_calm_) return;
+    if (is_healed_) return;
     const uint64_t all = (uint64_t{1} << parts_.size()) - 1;
     const uint64_t used = random_.chance(1, 3) ? all : random_.between(1, all);
     ledger::Spread next{.number = decided_.number + 1, .parts = {}};
@@ -126,7 +126,7 @@ void PartClients::submit_decision() {
 // Some clients sign several at once: each may be refused, and later ones have later nonces.
 void PartClients::pay() {
     constexpr uint64_t at_once_max = 3;
-    if (is_calm_) return;
+    if (is_healed_) return;
     const uint64_t from = random_.below(clients);
     const size_t at = home_[from];
     std::vector<ledger::TransactionPtr> payments;
@@ -150,7 +150,7 @@ void PartClients::pay() {
 // A mover brings its money after it.
 void PartClients::choose_home() {
     constexpr uint64_t within_s = 10;
-    if (is_calm_ || decided_.number == 0) return;
+    if (is_healed_ || decided_.number == 0) return;
     const uint64_t who = random_.below(clients);
     Cluster& from = *parts_[home_[who]];
     const Cluster& to = *parts_[random_.below(parts_.size())];
@@ -194,7 +194,7 @@ std::optional<size_t> PartClients::part_with_code(const Address& contract) {
 
 void PartClients::make_contract() {
     const uint64_t number = random_.below(contracts), maker = random_.below(clients);
-    if (is_calm_ || part_with_code(contract_number(number))) return;
+    if (is_healed_ || part_with_code(contract_number(number))) return;
     Bytes input = to_bytes(salt_of(number).view());
     append(input, init_code);
     parts_[home_[maker]]->send(parts_[home_[maker]]->sign(maker, factory, {}, std::move(input)));
@@ -222,7 +222,7 @@ void PartClients::bring_home_from(size_t at) {
         const Hash32 home = with_code ? parts_[*with_code]->id() : ledger::belongs_to(slots, who);
         if (home.is_zero() || home == parts_[at]->id()) continue;
         is_anything_away_ = true;
-        if (is_calm_ || !has_rival_) continue;
+        if (is_healed_ || !has_rival_) continue;
         chain::Bundle way{.deadline = head->timestamp + within_s,
                           .salt = random_.next(),
                           .moves = {{.from_ledger = parts_[at]->id(),

@@ -21,9 +21,9 @@ class PartClients {
 
     void start();
     /// No new payments or decisions.
-    void calm_down() { is_calm_ = true; }
+    void stop_faults() { is_healed_ = true; }
     /// All money was where it belongs, when it was last checked.
-    [[nodiscard]] bool is_all_home() const { return is_calm_ && !is_anything_away_; }
+    [[nodiscard]] bool is_all_home() const { return is_healed_ && !is_anything_away_; }
 
   private:
     void every(Duration mean, void (PartClients::*action)());
@@ -44,11 +44,11 @@ class PartClients {
     LinkedBooks& books_;
     Random random_;
     const bool keep_refused_;  ///< payments, to send them again
-    const bool has_rival_;     ///< a stranger moves accounts too, until calm_down
+    const bool has_rival_;     ///< a stranger moves accounts too, until stop_faults
     ledger::Spread decided_;
     std::map<uint64_t, size_t> home_;  ///< as each client believes, by account
     std::vector<std::pair<size_t, ledger::TransactionPtr>> refused_;  ///< and by which part
-    bool is_calm_ = false, is_anything_away_ = true;
+    bool is_healed_ = false, is_anything_away_ = true;
 };
 
 }  // namespace holdfast::sim

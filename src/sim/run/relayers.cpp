@@ -37,8 +37,8 @@ void Relayers::restart(size_t number) {
 }
 
 // A second relayer would hide what the first one leaves undone.
-void Relayers::calm_down() {
-    if (!std::exchange(is_calm_, true) && mishaps_.chance(2, 3)) all_.resize(1);
+void Relayers::stop_faults() {
+    if (!std::exchange(is_healed_, true) && mishaps_.chance(2, 3)) all_.resize(1);
 }
 
 AskNode Relayers::through_proxy(size_t at) {
@@ -124,7 +124,7 @@ void Relayers::relay() {
 }
 
 void Relayers::send(size_t at, const Bytes& call) {
-    if (is_calm_) return call_later(at, call);
+    if (is_healed_) return call_later(at, call);
     if (sent_.size() < repeated_max)
         sent_.emplace_back(at, call);
     else
@@ -138,7 +138,7 @@ void Relayers::send(size_t at, const Bytes& call) {
 
 void Relayers::call_later(size_t at, const Bytes& call) {
     constexpr uint64_t late_us_max = 400'000;
-    const Duration late(is_calm_ ? 0 : static_cast<int64_t>(random_.below(late_us_max)));
+    const Duration late(is_healed_ ? 0 : static_cast<int64_t>(random_.below(late_us_max)));
     schedule_.at(schedule_.now() + late, random_.next(),
                  [this, at, call] { ledgers_[at].call(call); });
 }

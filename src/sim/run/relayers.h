@@ -1,4 +1,4 @@
-// The relayers and movers that nodes run (src/links), between simulated ledgers. Until calm_down,
+// The relayers and movers that nodes run (src/links), between simulated ledgers. Until stop_faults,
 // their calls may be lost, late or repeated, answers get lost, and they restart. Those in
 // link_traffic.h forge.
 #pragma once
@@ -32,7 +32,7 @@ class Relayers {
 
     void start();
     /// From now on, each call arrives once and at once. Perhaps only one relayer is left.
-    void calm_down();
+    void stop_faults();
     /// All that is left are payments that a ledger cannot take back after a restart from its backup
     /// (docs/develop/linked-ledgers.md).
     [[nodiscard]] bool wait_for_operators() const { return is_stuck_; }
@@ -56,7 +56,7 @@ class Relayers {
     };
     void restart(size_t number);
     [[nodiscard]] bool has_mishap(uint64_t one_in) {
-        return !is_calm_ && mishaps_.chance(1, one_in);
+        return !is_healed_ && mishaps_.chance(1, one_in);
     }
     [[nodiscard]] std::vector<links::Ledgers::Place> places();
     /// Like a proxy that soon chooses another node: one may be stopped, and return old blocks.
@@ -72,7 +72,7 @@ class Relayers {
     Random random_, mishaps_;
     std::vector<std::unique_ptr<One>> all_;
     std::vector<std::pair<size_t, Bytes>> sent_;  ///< some calls, and to which ledger
-    bool is_calm_ = false;
+    bool is_healed_ = false;
     bool is_stuck_ = false;  ///< in the last round
 };
 

@@ -126,7 +126,7 @@ void Run::set_the_stage() {
     if (is_third_dishonest(plan_)) split_honest_nodes();
     for (size_t i = 0; i < plan_.faults.size(); ++i)
         schedule_.at(plan_.faults[i].at, i, [this, i] {
-            if (!calm_) begin(plan_.faults[i]);
+            if (!is_healed_) begin(plan_.faults[i]);
         });
     for (const Fault& fault : plan_.faults)
         if (fault.kind == FaultKind::restore)
@@ -134,7 +134,7 @@ void Run::set_the_stage() {
                          0, [this] { back_up(); });
     for (size_t i = 0; i < plan_.operations.size(); ++i)
         schedule_.at(plan_.operations[i].at, i, [this, i] {
-            if (!calm_) begin(plan_.operations[i]);
+            if (!is_healed_) begin(plan_.operations[i]);
         });
 }
 

@@ -33,9 +33,9 @@ class Run final : public Stage {
     void outlast(std::function<bool()> is_over) { ends_.push_back(std::move(is_over)); }
     [[nodiscard]] bool is_outlasting() const { return is_outlasting_; }
     /// False while progress is demanded: nothing else may delay its clients then.
-    [[nodiscard]] bool takes_calls() const { return !calm_ || is_outlasting_; }
+    [[nodiscard]] bool takes_calls() const { return !is_healed_ || is_outlasting_; }
     [[nodiscard]] bool is_broken() const { return !watch_.violations().empty(); }
-    [[nodiscard]] bool is_calm() const { return calm_; }
+    [[nodiscard]] bool is_healed() const { return is_healed_; }
     /// Another ledger's world acts on this one, at its own time.
     void visit(Duration now, const std::function<void()>& action);
     /// A transaction that no client of this run sends.
@@ -145,7 +145,7 @@ class Run final : public Stage {
     };
     std::map<uint64_t, Ambush> ambushes_;
     uint64_t newest_members_ = 0;  ///< their epoch
-    bool calm_ = false;            ///< the faults are over
+    bool is_healed_ = false;       ///< the faults are over
     bool killing_ = false;         ///< by the plan, which also says when it starts again
     std::vector<NodeId> core_;
     std::map<NodeId, Height> seen_at_;  ///< their heads, when operators last looked

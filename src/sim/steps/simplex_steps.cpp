@@ -48,7 +48,7 @@ class SimplexObserver final : public Checker {
                   const std::vector<consensus::JournalRecord>& records,
                   consensus::JournalHealth /*health*/, uint64_t /*incarnation*/) override {
         // A record may have reached the disk without a report.
-        if (!records.empty()) on_platter(node, records.back().token);
+        if (!records.empty()) on_disk_synced(node, records.back().token);
         Journal& journal = journals_[node];
         for (const Written& erased : journal.unsynced)
             for (const Statement& it : erased.statements) journal.statements.erase(it);
@@ -71,7 +71,7 @@ class SimplexObserver final : public Checker {
             if (const auto* it = std::get_if<consensus::Deliver>(&effect)) deliver(node, *it);
         }
     }
-    void on_platter(NodeId node, consensus::Token token) override;
+    void on_disk_synced(NodeId node, consensus::Token token) override;
     void on_send(NodeId from, NodeId to, ByteView message) override;
     void on_block(NodeId /*node*/, const ledger::Executed& executed) override {
         model_.on_block(executed);
@@ -191,7 +191,7 @@ void SimplexObserver::rejoin(NodeId node, Written& record) {
     add_statements(node);
 }
 
-void SimplexObserver::on_platter(NodeId node, consensus::Token token) {
+void SimplexObserver::on_disk_synced(NodeId node, consensus::Token token) {
     auto& unsynced = journals_[node].unsynced;
     size_t count = 0;
     for (; !unsynced.empty() && unsynced.front().token <= token; unsynced.pop_front()) {

@@ -25,7 +25,7 @@ class JournalDisk final : public env::ByteDevice {
     void fail_next_sync() { fail_next_sync_ = true; }
     void repair() { full_ = fail_next_sync_ = false; }
     /// Called with the highest token up to which all records are durable.
-    void on_platter(std::function<void(consensus::Token)> listener) {
+    void on_disk_synced(std::function<void(consensus::Token)> listener) {
         listener_ = std::move(listener);
     }
     [[nodiscard]] bool all_synced() const { return device_.all_synced(); }

@@ -18,9 +18,9 @@ Machine::Machine(RunContext& context, NodeId id, Twin twin)
       twin_(twin),
       clock_(context.schedule),
       is_old_(context.plan.is_old(id)) {
-    journal_disk_.on_platter([this](consensus::Token token) {
+    journal_disk_.on_disk_synced([this](consensus::Token token) {
         is_journal_new_ = false;
-        context_.watch.platter(id_, token);
+        context_.watch.disk_synced(id_, token);
     });
     store_disk_.on_change([this] { context_.watch.blocks_erased(id_); },
                           [this] { context_.watch.store_flushed(id_); });

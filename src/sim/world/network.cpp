@@ -21,20 +21,23 @@ bool in(uint64_t side, NodeId node) {
 }
 
 /// Whether the fault is about what `from` sends to `to`.
-bool touches(const Fault& spell, NodeId from, NodeId to) {
-    if (spell.node == NodeId{}) return true;
-    if (spell.peer == NodeId{}) return from == spell.node || to == spell.node;
-    return from == spell.node && to == spell.peer;
+bool touches(const Fault& fault_period, NodeId from, NodeId to) {
+    if (fault_period.node == NodeId{}) return true;
+    if (fault_period.peer == NodeId{}) return from == fault_period.node || to == fault_period.node;
+    return from == fault_period.node && to == fault_period.peer;
 }
 
-bool blocks(const Fault& spell, NodeId from, NodeId to) {
-    const bool across = spell.amount != 0 && in(spell.amount, from) != in(spell.amount, to);
-    if (spell.kind == FaultKind::cut) return touches(spell, from, to);
-    if (spell.kind == FaultKind::isolate) return from == spell.node || to == spell.node;
-    if (spell.kind == FaultKind::deaf) return to == spell.node;
-    if (spell.kind == FaultKind::mute) return from == spell.node;
-    if (spell.kind == FaultKind::split) return across;
-    if (spell.kind == FaultKind::bridge) return across && from != spell.node && to != spell.node;
+bool blocks(const Fault& fault_period, NodeId from, NodeId to) {
+    const bool across =
+        fault_period.amount != 0 && in(fault_period.amount, from) != in(fault_period.amount, to);
+    if (fault_period.kind == FaultKind::cut) return touches(fault_period, from, to);
+    if (fault_period.kind == FaultKind::isolate)
+        return from == fault_period.node || to == fault_period.node;
+    if (fault_period.kind == FaultKind::deaf) return to == fault_period.node;
+    if (fault_period.kind == FaultKind::mute) return from == fault_period.node;
+    if (fault_period.kind == FaultKind::split) return across;
+    if (fault_period.kind == FaultKind::bridge)
+        return across && from != fault_period.node && to != fault_period.node;
     return false;
 }
 
@@ -44,14 +47,17 @@ Network::Condition Network::condition(NodeId from, NodeId to) const {
     const auto unhealed = unhealed_.find({from, to});
     Condition link =
         unhealed == unhealed_.end() ? Condition{.mean_us = plan_.delay_us} : unhealed->second;
-    for (const Fault& spell : spells_) {
-        link.blocked |= blocks(spell, from, to);
-        if (!touches(spell, from, to)) continue;
-        if (spell.kind == FaultKind::clog) link.clogged = true;
-        if (spell.kind == FaultKind::loss) link.loss = std::max(link.loss, spell.amount);
-        if (spell.kind == FaultKind::repeat) link.repeat = std::max(link.repeat, spell.amount);
-        if (spell.kind == FaultKind::delay) link.mean_us = std::max(link.mean_us, spell.amount);
-        if (spell.kind == FaultKind::bandwidth) link.bytes_per_ms = spell.amount;
+    for (const Fault& fault_period : fault_periods_) {
+        link.blocked |= blocks(fault_period, from, to);
+        if (!touches(fault_period, from, to)) continue;
+        if (fault_period.kind == FaultKind::clog) link.clogged = true;
+        if (fault_period.kind == FaultKind::loss)
+            link.loss = std::max(link.loss, fault_period.amount);
+        if (fault_period.kind == FaultKind::repeat)
+            link.repeat = std::max(link.repeat, fault_period.amount);
+        if (fault_period.kind == FaultKind::delay)
+            link.mean_us = std::max(link.mean_us, fault_period.amount);
+        if (fault_period.kind == FaultKind::bandwidth) link.bytes_per_ms = fault_period.amount;
     }
     return link;
 }
@@ -60,9 +66,9 @@ bool Network::reaches(NodeId from, NodeId to) const {
     return !condition(from, to).blocked;
 }
 
-void Network::end(const Fault& spell) {
-    const auto at = std::ranges::find(spells_, spell);
-    if (at != spells_.end()) spells_.erase(at);
+void Network::end(const Fault& fault_period) {
+    const auto at = std::ranges::find(fault_periods_, fault_period);
+    if (at != fault_periods_.end()) fault_periods_.erase(at);
     let_go();
 }
 
@@ -76,7 +82,7 @@ void Network::heal(const std::vector<NodeId>& among) {
         }
     }
     unhealed_ = std::move(unhealed);
-    spells_.clear();
+    fault_periods_.clear();
     let_go();
 }
 

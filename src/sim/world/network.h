@@ -41,8 +41,8 @@ class Network {
     void plug(NodeId node, Socket& socket) { sockets_[node] = &socket; }
 
     /// Spells are faults that last. When one ends, what waited for that is sent.
-    void begin(const Fault& spell) { spells_.push_back(spell); }
-    void end(const Fault& spell);
+    void begin(const Fault& fault_period) { fault_periods_.push_back(fault_period); }
+    void end(const Fault& fault_period);
     /// Ends all faults among these nodes. Links from and to other nodes stay as they are.
     void heal(const std::vector<NodeId>& among);
     /// Whether messages get from one to the other now.
@@ -102,7 +102,7 @@ class Network {
     const Plan& plan_;
     Schedule& schedule_;
     std::map<NodeId, Socket*> sockets_;
-    std::vector<Fault> spells_;
+    std::vector<Fault> fault_periods_;
     /// Links that were not healed, with what the faults did to them.
     std::map<std::pair<NodeId, NodeId>, Condition> unhealed_;
     std::map<std::pair<NodeId, NodeId>, uint64_t> drawn_;

@@ -183,8 +183,8 @@ void Watch::blamed(NodeId node, NodeId peer, const Error& why) {
     each_of(node, peer, [&](Checker& it) { it.on_blamed(node, peer, why); });
 }
 
-void Watch::platter(NodeId node, consensus::Token token) {
-    each_of(node, [&](Checker& it) { it.on_platter(node, token); });
+void Watch::disk_synced(NodeId node, consensus::Token token) {
+    each_of(node, [&](Checker& it) { it.on_disk_synced(node, token); });
 }
 
 void Watch::block(NodeId node, const ledger::Executed& executed) {

@@ -34,7 +34,7 @@ class Watch {
     void queued(NodeId from, NodeId to, env::Priority priority, ByteView message);
     void handed(NodeId node, NodeId from, uint64_t connection, ByteView message);
     void blamed(NodeId node, NodeId peer, const Error& why);
-    void platter(NodeId node, consensus::Token token);
+    void disk_synced(NodeId node, consensus::Token token);
     void block(NodeId node, const ledger::Executed& executed);
     void piece_written(NodeId node, const Hash32& name, ByteView bytes);
     void piece_removed(NodeId node, const Hash32& name);
