@@ -160,7 +160,7 @@ TxRules Genesis::tx_rules() const {
             .require_chain_id = !allow_unprotected,
             .gas_limit_max = transaction_gas_max,
             .code_bytes_max = parameters.code_bytes_max,
-            .bytes_max = engine == EngineKind::hosted ? hosted_transaction_bytes_max
+            .bytes_max = engine == EngineKind::hosted ? private_transaction_bytes_max
                                                       : transaction_bytes_max};
 }
 

@@ -86,8 +86,8 @@ Bytes encode_genesis(const Genesis& genesis) {
     for (const auto& [address, account] : genesis.alloc) encode_account(out, address, account);
     // Ledgers under rules 5 know four engines, and link with this one as with raft: a majority of
     // the members signs its blocks.
-    const bool is_hosted = genesis.engine == EngineKind::hosted;
-    out.u8(static_cast<uint8_t>(is_hosted ? EngineKind::raft : genesis.engine));
+    const bool is_private_ledger = genesis.engine == EngineKind::hosted;
+    out.u8(static_cast<uint8_t>(is_private_ledger ? EngineKind::raft : genesis.engine));
     out.boolean(genesis.dev);
     out.boolean(genesis.allow_unprotected);
     out.raw(genesis.fees.base_fee_initial.to_big_endian());
@@ -113,7 +113,7 @@ Bytes encode_genesis(const Genesis& genesis) {
         out.fixed(genesis.imported->root);
         out.raw(genesis.imported->supply.to_big_endian());
     }
-    if (is_hosted) {
+    if (is_private_ledger) {
         out.text("hosted");
         out.fixed(genesis.hosted.ledger);
         out.fixed(genesis.hosted.inbox);

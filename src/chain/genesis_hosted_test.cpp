@@ -25,7 +25,7 @@ TEST(HostedGenesis, IsReadBackAsItWasWritten) {
     const auto read = parse_genesis(genesis_to_json(genesis));
     ASSERT_TRUE(read) << describe(read.error());
     EXPECT_EQ(*read, genesis);
-    EXPECT_EQ(genesis.tx_rules().bytes_max, hosted_transaction_bytes_max);
+    EXPECT_EQ(genesis.tx_rules().bytes_max, private_transaction_bytes_max);
 }
 
 TEST(HostedGenesis, NamesItsPlaceOnTheSharedLedger) {

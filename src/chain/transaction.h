@@ -71,7 +71,7 @@ struct RecoveredTransaction {
 inline constexpr size_t transaction_bytes_max = 128 * 1024;
 
 /// On a private ledger: each payload is the data of one transaction on another ledger.
-inline constexpr size_t hosted_transaction_bytes_max = 130'000;
+inline constexpr size_t private_transaction_bytes_max = 130'000;
 
 /// The rules by which a transaction is checked.
 struct TxRules {

@@ -26,7 +26,7 @@ void drop_unpostable(mempool::Mempool& pool, size_t payload_bytes_max) {
     constexpr size_t overhead =
         chain::payload_overhead_bytes + chain::payload_transaction_overhead_bytes;
     const size_t bytes_max = payload_bytes_max - std::min(payload_bytes_max, overhead);
-    if (bytes_max >= chain::hosted_transaction_bytes_max) return;
+    if (bytes_max >= chain::private_transaction_bytes_max) return;
     for (const TransactionPtr& one : pool.all())
         if (one->raw.size() > bytes_max)
             pool.drop(

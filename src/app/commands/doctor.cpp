@@ -93,7 +93,9 @@ class Examination {
     }
 
     /// It is a private ledger: its members have no connections, and no votes to remember.
-    [[nodiscard]] bool is_hosted() const { return genesis_ && genesis_->traits().is_private; }
+    [[nodiscard]] bool is_private_ledger() const {
+        return genesis_ && genesis_->traits().is_private;
+    }
     void look_at_shared_ledger() {
         const auto found = examine_shared(config_, *genesis_);
         if (!found) return bad("shared ledger", found.error());
@@ -208,7 +210,7 @@ void Examination::look_at_seat() {
                    fmt::format("node {} is not a member, as of its newest block", self),
                    "if it was removed, stop it; otherwise the operators add it with `holdfast "
                    "member add` or, with stakes, `holdfast stake bond`");
-    if (is_hosted())
+    if (is_private_ledger())
         return good("seat", fmt::format("member {} of {}", self, members_.members.size()));
     if (listens_at(config_, member->endpoint))
         return good("seat", fmt::format("member {} of {}; the others connect to {}", self,
@@ -251,7 +253,7 @@ void Examination::look_at_data() {
                                init("--found"), init("--rejoin")));
     if (!usable) return bad("data", usable.error());
     if (is_restored(data)) return good("data", data.string() + ": the store of a backup");
-    if (!is_hosted()) look_at_journal(data);
+    if (!is_private_ledger()) look_at_journal(data);
     look_at_store(data);
 }
 
@@ -336,10 +338,10 @@ void Examination::check_listeners() {
     for (const auto& [name, where] : listeners) {
         const auto endpoint = parse_endpoint(where);
         if (!endpoint) continue;  // no listener is configured
-        if (is_hosted() && name == "listen.peers") continue;
+        if (is_private_ledger() && name == "listen.peers") continue;
         const bool is_for_others =
             name == "listen.peers" ||
-            (name != "listen.operator" && !is_hosted() && genesis_ && !genesis_->dev);
+            (name != "listen.operator" && !is_private_ledger() && genesis_ && !genesis_->dev);
         const auto& found = open.emplace_back(sockets::listen_at(
             io, *endpoint,
             is_for_others ? sockets::OwnName::everywhere : sockets::OwnName::as_found));
@@ -463,7 +465,7 @@ std::vector<Diagnosis> Examination::run(const std::string& rpc) {
     look_at_disk();
     check_listeners();
     look_at_machine();
-    if (is_hosted()) look_at_shared_ledger();
+    if (is_private_ledger()) look_at_shared_ledger();
     if (running_)
         std::ranges::move(examine_running(config_, file_, *running_), std::back_inserter(all_));
     else

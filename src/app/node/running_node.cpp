@@ -114,9 +114,9 @@ Result<std::unique_ptr<RunningNode>> RunningNode::start(Config config, Logger lo
                 to_hex0x(chain::genesis_hash(genesis).view()));
     if (!accounts) return std::unexpected(accounts.error());
     std::optional<Observer> observer;
-    const bool is_hosted = genesis.traits().is_private;
-    if (is_hosted) keep_clients_out(config, logger);
-    if (!is_hosted && is_restored(config.path(config.data)))
+    const bool is_private_ledger = genesis.traits().is_private;
+    if (is_private_ledger) keep_clients_out(config, logger);
+    if (!is_private_ledger && is_restored(config.path(config.data)))
         observer = TRY(make_observer(config, genesis));
     const NodeKeys keys = observer ? observer->keys : TRY(read_keys(config, genesis));
     TRY(check_data(config, genesis));

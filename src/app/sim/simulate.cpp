@@ -179,7 +179,7 @@ class Simulation {
         sim::PlanOptions options = options_.plan;
         options.seed = seed;
         if (options_.private_ledgers == 0) return sim::draw_plan(options);
-        return sim::draw_host_plan(options, options_.private_ledgers);
+        return sim::draw_shared_plan(options, options_.private_ledgers);
     }
 
     [[nodiscard]] sim::CampaignOptions campaign() {

@@ -75,7 +75,7 @@ std::unique_ptr<consensus::Engine> restore_engine(const chain::Genesis& first,
         case chain::EngineKind::pow:
             return with(pow::restore, pow_config(genesis, options));
         case chain::EngineKind::hosted:
-            return hosted::restore(
+            return private_engine::restore(
                 {.self = options.self,
                  .empty_interval = std::chrono::milliseconds(genesis.parameters.empty_interval_ms)},
                 it.base, it.now, it.effects);

@@ -7,7 +7,7 @@ namespace {
 constexpr Duration interval = 5s;
 constexpr Duration silent_after = 4 * interval;
 /// A private ledger posts the same message only once in ten minutes (private/group/words.cpp).
-constexpr Duration hosted_silent_after = 1200s;
+constexpr Duration private_silent_after = 1200s;
 
 }  // namespace
 
@@ -15,9 +15,10 @@ void KnownRules::on_tick() {
     if (context_.now() < next_) return;
     next_ = context_.now() + interval;
     context_.broadcast(env::Priority::bulk, RulesKnown{context_.config.newest_rules});
-    const bool is_hosted = context_.genesis.traits().is_private;
+    const bool is_private_ledger = context_.genesis.traits().is_private;
     std::erase_if(announced_, [&](const auto& one) {
-        return one.second.at + (is_hosted ? hosted_silent_after : silent_after) < context_.now();
+        return one.second.at + (is_private_ledger ? private_silent_after : silent_after) <
+               context_.now();
     });
 }
 

@@ -199,7 +199,7 @@ Readiness::Verdict Readiness::judge() const {
     if (context_.traits.is_open) return judge_open(facts);
     if (facts.role == "reader") return judge_restored(facts);
     if (!context_.is_member() && !context_.genesis.has_stakes()) return judge_outsider(facts);
-    if (!context_.traits.members_vote) return judge_hosted(facts);
+    if (!context_.traits.members_vote) return judge_private(facts);
     if (auto verdict = judge_company(facts)) return *verdict;
     if (auto verdict = judge_distance(facts)) return *verdict;
     if (auto verdict = judge_progress(facts)) return *verdict;
@@ -239,7 +239,7 @@ Readiness::Verdict Readiness::judge_open(const Facts& facts) const {
 }
 
 // No other member has to be there, but the ledger that orders the payloads has to answer.
-Readiness::Verdict Readiness::judge_hosted(const Facts& facts) const {
+Readiness::Verdict Readiness::judge_private(const Facts& facts) const {
     if (auto verdict = judge_distance(facts)) return *verdict;
     if (facts.leader != NodeId{}) return {};
     const bool is_reading = facts.role == "catching up";

@@ -55,7 +55,7 @@ class Readiness {
     [[nodiscard]] Verdict judge() const;
     [[nodiscard]] Phase phase_of(const Verdict& verdict, const NodeStatus& status) const;
     [[nodiscard]] Verdict judge_open(const Facts& facts) const;
-    [[nodiscard]] Verdict judge_hosted(const Facts& facts) const;
+    [[nodiscard]] Verdict judge_private(const Facts& facts) const;
     [[nodiscard]] Verdict judge_restored(const Facts& facts) const;
     [[nodiscard]] Verdict judge_outsider(const Facts& facts) const;
     [[nodiscard]] std::string why_it_waits_for_its_seat() const;

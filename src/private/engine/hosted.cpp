@@ -1,5 +1,5 @@
 // One payload is under way at a time: while it is, transactions gather for the next one. A payload
-// takes as long as a transaction on the host ledger, and holds a thousand transfers.
+// takes as long as a transaction on the shared ledger, and holds a thousand transfers.
 #include "private/engine/hosted.h"
 
 #include <algorithm>
@@ -9,14 +9,14 @@
 #include "base/sometimes.h"
 #include "private/engine/messages.h"
 
-namespace holdfast::hosted {
+namespace holdfast::private_engine {
 namespace {
 
 using consensus::AskId;
 using consensus::Effects;
 using consensus::ReadId;
 
-/// Messages to the host ledger's side may get lost where the node is overloaded.
+/// Messages to the shared ledger's side may get lost where the node is overloaded.
 constexpr Duration repeat_after = 5s;
 constexpr Duration follow_pause = 1s;
 /// After this time, a client has to ask again.
@@ -102,8 +102,8 @@ class Engine final : public consensus::Engine {
         Instant due;
     };
 
-    void send_to_shared(const ToHost& message, Effects& out) const {
-        out.emplace_back(consensus::Send{.to = host_ledger, .bytes = encode(message)});
+    void send_to_shared(const ToShared& message, Effects& out) const {
+        out.emplace_back(consensus::Send{.to = shared_ledger, .bytes = encode(message)});
     }
 
     void follow(Instant now, Effects& out) {
@@ -117,7 +117,7 @@ class Engine final : public consensus::Engine {
             .ask = ask_, .ancestors = {}, .bytes_max = bytes_max, .time_min_ms = 0});
     }
 
-    // ------------------------------------------------------------------- to the host ledger
+    // ----------------------------------------------------------------- to the shared ledger
 
     void on_payload(Instant now, consensus::PayloadReady& it, Effects& out) {
         if (it.ask != ask_) return;
@@ -162,11 +162,11 @@ class Engine final : public consensus::Engine {
         send_to_shared(Ask{id}, out);
     }
 
-    // ----------------------------------------------------------------- from the host ledger
+    // --------------------------------------------------------------- from the shared ledger
 
     void on_received(Instant now, const consensus::Received& it, Effects& out) {
-        if (it.from != host_ledger) return;
-        auto message = decode_from_host(*it.bytes);
+        if (it.from != shared_ledger) return;
+        auto message = decode_from_shared(*it.bytes);
         if (!message) return;
         std::visit(Overload{
                        [&](Ordered& one) { on_ordered(now, one, out); },
@@ -190,7 +190,7 @@ class Engine final : public consensus::Engine {
         out.emplace_back(consensus::ReadAt{.id = one.read, .height = at_});
     }
 
-    // The limit is for one payload: the host ledger may raise it at any time.
+    // The limit is for one payload: the shared ledger may raise it at any time.
     void on_too_large(const TooLarge& one, Effects& out) {
         if (!posted_ || posted_->number != one.number) return;
         posted_.reset();
@@ -281,4 +281,4 @@ std::unique_ptr<consensus::Engine> restore(const Config& config, const consensus
     return engine;
 }
 
-}  // namespace holdfast::hosted
+}  // namespace holdfast::private_engine

@@ -1,14 +1,14 @@
-// An engine that takes its order from another ledger, the host ledger: members post their payloads
-// there, and each delivers what it finds, in the order in which it stands there. So no member can
-// show two histories, none has to be up for the others, and no journal is needed. README.md says
-// why that is enough.
+// An engine that takes its order from another ledger, the shared ledger: members post their
+// payloads there, and each delivers what it finds, in the order in which it stands there. So no
+// member can show two histories, none has to be up for the others, and no journal is needed.
+// README.md says why that is enough.
 #pragma once
 
 #include <memory>
 
 #include "consensus/engine.h"
 
-namespace holdfast::hosted {
+namespace holdfast::private_engine {
 
 struct Config {
     NodeId self;
@@ -21,4 +21,4 @@ struct Config {
 std::unique_ptr<consensus::Engine> restore(const Config& config, const consensus::Base& base,
                                            Instant now, consensus::Effects& out);
 
-}  // namespace holdfast::hosted
+}  // namespace holdfast::private_engine

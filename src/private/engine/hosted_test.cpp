@@ -5,10 +5,10 @@
 
 #include "private/engine/messages.h"
 
-namespace holdfast::hosted {
+namespace holdfast::private_engine {
 namespace {
 
-/// One member, whose host ledger orders each payload at once.
+/// One member, whose shared ledger orders each payload at once.
 class Member {
   public:
     Member() {
@@ -19,11 +19,11 @@ class Member {
     }
     void pay() { answer(make_buffer(Bytes(150))); }
     void want_no_empty(bool is_so) {
-        const FromHost reported = Condition{.state = Condition::State::current,
-                                            .checkpoint = checkpoint_,
-                                            .note = {},
-                                            .wants_no_empty = is_so};
-        step(consensus::Received{.from = host_ledger, .bytes = encode(reported)});
+        const FromShared reported = Condition{.state = Condition::State::current,
+                                              .checkpoint = checkpoint_,
+                                              .note = {},
+                                              .wants_no_empty = is_so};
+        step(consensus::Received{.from = shared_ledger, .bytes = encode(reported)});
     }
     /// The seconds in which it had a block.
     std::vector<int> run(int seconds) {
@@ -54,17 +54,17 @@ class Member {
             if (std::holds_alternative<consensus::Deliver>(effect)) ++blocks_;
             const auto* sent = std::get_if<consensus::Send>(&effect);
             if (sent == nullptr) continue;
-            const auto message = decode_to_host(*sent->bytes);
+            const auto message = decode_to_shared(*sent->bytes);
             if (const auto* it = std::get_if<Post>(&*message)) order(it->payload);
         }
     }
     void order(const Buffer& payload) {
         Bytes after = std::exchange(checkpoint_, Bytes{static_cast<uint8_t>(blocks_ + 1)});
-        const FromHost ordered = Ordered{.after = std::move(after),
-                                         .checkpoint = checkpoint_,
-                                         .proposer = NodeId(1),
-                                         .payload = payload};
-        step(consensus::Received{.from = host_ledger, .bytes = encode(ordered)});
+        const FromShared ordered = Ordered{.after = std::move(after),
+                                           .checkpoint = checkpoint_,
+                                           .proposer = NodeId(1),
+                                           .payload = payload};
+        step(consensus::Received{.from = shared_ledger, .bytes = encode(ordered)});
     }
 
     Instant now_{1'000s};
@@ -74,7 +74,7 @@ class Member {
     std::unique_ptr<consensus::Engine> engine_;
 };
 
-TEST(hosted, confirms_transactions_by_empty_blocks_that_become_rare) {
+TEST(PrivateEngine, confirms_transactions_by_empty_blocks_that_become_rare) {
     Member member;
     EXPECT_EQ(member.run(130), (std::vector{60, 120}));
     member.pay();
@@ -83,7 +83,7 @@ TEST(hosted, confirms_transactions_by_empty_blocks_that_become_rare) {
     EXPECT_EQ(member.run(3), (std::vector{1, 2}));
 }
 
-TEST(hosted, adds_no_empty_block_while_operators_approve_a_restart) {
+TEST(PrivateEngine, adds_no_empty_block_while_operators_approve_a_restart) {
     Member member;
     member.want_no_empty(true);
     EXPECT_EQ(member.run(130), std::vector<int>{});
@@ -94,4 +94,4 @@ TEST(hosted, adds_no_empty_block_while_operators_approve_a_restart) {
 }
 
 }  // namespace
-}  // namespace holdfast::hosted
+}  // namespace holdfast::private_engine

@@ -3,7 +3,7 @@
 
 #include "base/codec.h"
 
-namespace holdfast::hosted {
+namespace holdfast::private_engine {
 namespace {
 
 constexpr size_t checkpoint_bytes_max = 256;
@@ -60,24 +60,24 @@ void fields(auto& codec, Like<TooLarge> auto& it) {
     codec(it.number, it.bytes_max);
 }
 
-Buffer encode(const ToHost& message) {
+Buffer encode(const ToShared& message) {
     const auto* post = std::get_if<Post>(&message);
     constexpr size_t others = 320;
     return encode_any(message, others + (post == nullptr ? 0 : post->payload->size()));
 }
 
-Buffer encode(const FromHost& message) {
+Buffer encode(const FromShared& message) {
     const auto* ordered = std::get_if<Ordered>(&message);
     constexpr size_t others = 640;
     return encode_any(message, others + (ordered == nullptr ? 0 : ordered->payload->size()));
 }
 
-Result<ToHost> decode_to_host(ByteView bytes) {
-    return decode_any<ToHost>(bytes);
+Result<ToShared> decode_to_shared(ByteView bytes) {
+    return decode_any<ToShared>(bytes);
 }
 
-Result<FromHost> decode_from_host(ByteView bytes) {
-    return decode_any<FromHost>(bytes);
+Result<FromShared> decode_from_shared(ByteView bytes) {
+    return decode_any<FromShared>(bytes);
 }
 
-}  // namespace holdfast::hosted
+}  // namespace holdfast::private_engine

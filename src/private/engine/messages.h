@@ -1,4 +1,4 @@
-// What the engine and the host ledger send to each other. On the host ledger's side, `group`
+// What the engine and the shared ledger send to each other. On the shared ledger's side, `group`
 // speaks. The messages never leave the node.
 #pragma once
 
@@ -6,15 +6,15 @@
 
 #include "consensus/engine.h"
 
-namespace holdfast::hosted {
+namespace holdfast::private_engine {
 
-/// Stands for the host ledger in Send and Received. No member can have this id.
-inline constexpr NodeId host_ledger{UINT64_MAX};
+/// Stands for the shared ledger in Send and Received. No member can have this id.
+inline constexpr NodeId shared_ledger{UINT64_MAX};
 
-/// Most bytes of a payload: what fits one transaction on the host ledger.
+/// Most bytes of a payload: what fits one transaction on the shared ledger.
 inline constexpr size_t payload_bytes_max = 130'799;
 
-/// To the host ledger: report what follows this block.
+/// To the shared ledger: report what follows this block.
 struct Follow {
     Height height;
     Bytes checkpoint;  ///< of that block; empty: from the beginning
@@ -24,25 +24,25 @@ struct Post {
     uint64_t number = 0;
     Buffer payload;
 };
-/// Answer when everything that the host ledger has ordered by now was reported.
+/// Answer when everything that the shared ledger has ordered by now was reported.
 struct Ask {
     consensus::ReadId read;
 };
-using ToHost = std::variant<Follow, Post, Ask>;
+using ToShared = std::variant<Follow, Post, Ask>;
 
-/// From the host ledger: the next payload in order.
+/// From the shared ledger: the next payload in order.
 struct Ordered {
     Bytes after;  ///< the checkpoint before this one
     Bytes checkpoint;
     NodeId proposer;
-    Buffer payload;  ///< as it was posted, but for its time, which is that of the host ledger
+    Buffer payload;  ///< as it was posted, but for its time, which is that of the shared ledger
 };
 /// The answer to Ask.
 struct Reached {
     consensus::ReadId read;
     Bytes checkpoint;  ///< of the last payload that was reported
 };
-/// How things are with the host ledger. Sent at each change, and again and again.
+/// How things are with the shared ledger. Sent at each change, and again and again.
 struct Condition {
     enum class State : uint8_t {
         current,  ///< it answers, and everything that it has ordered was reported
@@ -55,17 +55,17 @@ struct Condition {
     /// Operators approve a restart after the newest block, and an empty one would void that.
     bool wants_no_empty = false;
 };
-/// The answer to a Post that the host ledger would not take however long this node waited.
+/// The answer to a Post that the shared ledger would not take however long this node waited.
 struct TooLarge {
     uint64_t number = 0;
     uint64_t bytes_max = 0;  ///< of a payload that it takes
 };
-using FromHost = std::variant<Ordered, Reached, Condition, TooLarge>;
+using FromShared = std::variant<Ordered, Reached, Condition, TooLarge>;
 
-Buffer encode(const ToHost& message);
-Buffer encode(const FromHost& message);
+Buffer encode(const ToShared& message);
+Buffer encode(const FromShared& message);
 /// Errors: codec_errc.
-Result<ToHost> decode_to_host(ByteView bytes);
-Result<FromHost> decode_from_host(ByteView bytes);
+Result<ToShared> decode_to_shared(ByteView bytes);
+Result<FromShared> decode_from_shared(ByteView bytes);
 
-}  // namespace holdfast::hosted
+}  // namespace holdfast::private_engine

@@ -122,8 +122,8 @@ Counting::Outcome Counting::take_key(const Post& post) {
 
 std::optional<sealing::PostPlace> Counting::sealed_for(const sealing::PostPlace& transaction,
                                                        uint64_t block) {
-    const HostRecovery* recovery = nullptr;
-    for (const HostRecovery& one : recoveries_)
+    const SharedRecovery* recovery = nullptr;
+    for (const SharedRecovery& one : recoveries_)
         if (one.height < block) recovery = &one;
     if (recovery == nullptr) return transaction;
     // Rules never become older, so later posts need not wait for the blocks before them.

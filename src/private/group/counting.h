@@ -73,7 +73,7 @@ class Counting {
     [[nodiscard]] std::optional<Height> unconfirmed_from() const { return unconfirmed_from_; }
 
     /// All that the shared ledger has.
-    void set_recoveries(std::vector<HostRecovery> all) { recoveries_ = std::move(all); }
+    void set_recoveries(std::vector<SharedRecovery> all) { recoveries_ = std::move(all); }
     /// What the next post is sealed for, if this transaction in that block has it. From rules 8 on,
     /// that includes the shared ledger's newest recovery: its discarded transactions are valid
     /// again, and a post among them could credit a discarded deposit. Null: the rules depend on a
@@ -104,7 +104,7 @@ class Counting {
     Height key_height_;
     Height height_;  ///< of the newest payload
     std::optional<Height> unconfirmed_from_;
-    std::vector<HostRecovery> recoveries_;
+    std::vector<SharedRecovery> recoveries_;
     std::optional<Height> names_restarts_after_;  ///< a block after which rules 8 hold
 };
 

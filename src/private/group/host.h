@@ -16,7 +16,7 @@ struct Place {
     auto operator<=>(const Place&) const = default;
 };
 
-struct HostBlock {
+struct SharedBlock {
     uint64_t number = 0;
     Hash32 hash;
     uint64_t time_s = 0;
@@ -24,7 +24,7 @@ struct HostBlock {
 
 /// A transaction that was sent to the inbox itself, and succeeded.
 struct Post {
-    HostBlock block;
+    SharedBlock block;
     uint64_t index = 0;
     Address sender;
     uint64_t nonce = 0;
@@ -34,7 +34,7 @@ struct Post {
 };
 
 /// A chain::Recovery of the shared ledger. Blocks after `height` are of a new instance.
-struct HostRecovery {
+struct SharedRecovery {
     Hash32 name;
     uint64_t height = 0;
     bool is_restart = false;  ///< from a backup
@@ -45,13 +45,13 @@ class Host {
     virtual ~Host() = default;
     /// The newest final block that this node of the shared ledger has. `surely`: also the newest of
     /// that ledger, as far as any client can know.
-    virtual Result<HostBlock> newest(bool surely) = 0;
+    virtual Result<SharedBlock> newest(bool surely) = 0;
     /// The oldest first.
-    virtual Result<std::vector<HostRecovery>> recoveries() = 0;
+    virtual Result<std::vector<SharedRecovery>> recoveries() = 0;
     /// The time of the newest block, final or not.
     virtual Result<uint64_t> latest_time_s() = 0;
     /// Null: this node has no such block.
-    virtual Result<std::optional<HostBlock>> block(uint64_t number) = 0;
+    virtual Result<std::optional<SharedBlock>> block(uint64_t number) = 0;
     /// The posts after `after`, in order, and up to the end of block `upto`; perhaps only the first
     /// of them. Empty: there are none. Errors, if this node no longer has all of those blocks.
     virtual Result<std::vector<Post>> posts(const Place& after, uint64_t upto) = 0;

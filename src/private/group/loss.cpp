@@ -26,10 +26,10 @@ Result<std::optional<Height>> newest_kept(const ledger::Reader& reader, Host& sh
 
 /// Whether the shared ledger has restarted since the private one began, and the private one has
 /// not. Then other members may have lost blocks that this node never had.
-bool has_missed_restart(const ledger::Reader& reader, std::span<const HostRecovery> all,
+bool has_missed_restart(const ledger::Reader& reader, std::span<const SharedRecovery> all,
                         const Records& records) {
     const Hash32 cause = newest_restart(all);
-    const auto restart = std::ranges::find(all, cause, &HostRecovery::name);
+    const auto restart = std::ranges::find(all, cause, &SharedRecovery::name);
     const chain::Recoveries own = ledger::recoveries(reader.view());
     if (restart == all.end() || std::ranges::find(own, cause, cause_of) != own.end()) return false;
     if (const auto first = stored_checkpoint(reader, Height(1)))
@@ -58,7 +58,7 @@ bool Loss::is_settled_by(const chain::Recoveries& restarts) const {
 }
 
 Result<Damage> find_damage(const ledger::Reader& reader, NodeId self, const Records& records,
-                           Host& shared, std::span<const HostRecovery> recoveries) {
+                           Host& shared, std::span<const SharedRecovery> recoveries) {
     Damage damage;
     const auto kept = TRY(newest_kept(reader, shared));
     damage.kept = kept.value_or(Height{});

@@ -45,7 +45,7 @@ struct Damage {
 };
 /// For a node that has stopped. `recoveries`: all of the shared ledger. Errors: those of `shared`.
 Result<Damage> find_damage(const ledger::Reader& reader, NodeId self, const Records& records,
-                           Host& shared, std::span<const HostRecovery> recoveries);
+                           Host& shared, std::span<const SharedRecovery> recoveries);
 
 /// Executes the kept blocks again, since the shared ledger may have pruned their posts. `store` has
 /// only block 0. Returns a block whose hash is now another one; null: all are the same.

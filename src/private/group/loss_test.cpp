@@ -35,7 +35,7 @@ TEST(loss, is_found_in_a_pruned_store_or_named_as_unknown) {
     ledger::testing::TestChain own;
     for (int blocks = 0; blocks < 20; ++blocks) {
         shared.add_block();
-        const HostBlock& block = shared.blocks().back();
+        const SharedBlock& block = shared.blocks().back();
         ledger::OrderedPayload payload = own.payload({});
         payload.checkpoint =
             encoded(Checkpoint{.place = {.block = block.number}, .block_hash = block.hash});

@@ -40,11 +40,11 @@ Buffer with_time(Bytes payload, uint64_t time_s) {
 
 Status GroupClient::find_place(Instant now) {
     const auto first = TRY(host_.block(0));
-    if (!first || first->hash != setup_.host_ledger)
+    if (!first || first->hash != setup_.shared_ledger)
         return fail(errc::other_ledger,
                     fmt::format("its block 0 is {}, and this private ledger is on the one with {}",
                                 first ? to_hex0x(first->hash.view()) : "unknown",
-                                to_hex0x(setup_.host_ledger.view())));
+                                to_hex0x(setup_.shared_ledger.view())));
     if (follow_->checkpoint.empty()) {
         counting_.begin();
         at_ = {};
@@ -88,12 +88,12 @@ Result<Post> GroupClient::key_post_at(const Place& place) {
 // A restart from a backup stops even a node that has lost nothing: it may have been down while the
 // others acknowledged payments. A recovery keeps all that the remaining members of the shared
 // ledger had, so it stops only a node that had more.
-Status GroupClient::check_recoveries(const HostBlock& last) {
+Status GroupClient::check_recoveries(const SharedBlock& last) {
     if (checked_at_ == newest_.hash) return {};
     const auto all = TRY(host_.recoveries());
     const bool is_new_node = !accepted_ && last.number == 0;
     bool has_news = !accepted_;
-    for (const HostRecovery& one : all) {
+    for (const SharedRecovery& one : all) {
         if (is_new_node || (accepted_ && accepted_->contains(one.name))) continue;
         has_news = true;
         bool rolled_back = one.is_restart;
@@ -111,7 +111,7 @@ Status GroupClient::check_recoveries(const HostBlock& last) {
     if (has_news) {
         TRY(setup_.records.keep_recoveries(all));
         if (!accepted_) accepted_.emplace();
-        for (const HostRecovery& one : all) accepted_->insert(one.name);
+        for (const SharedRecovery& one : all) accepted_->insert(one.name);
     }
     shared_restart_ = newest_restart(all);
     counting_.set_recoveries(all);
@@ -128,7 +128,7 @@ Result<bool> GroupClient::is_history_the_same() {
             newest_.number == seen_.number ? newest_ : TRY(host_.block(seen_.number));
         if (!there || there->hash == seen_.hash) return true;
     }
-    const HostBlock& last = last_->block;
+    const SharedBlock& last = last_->block;
     const auto there = TRY(host_.block(last.number));
     if (there && there->hash != last.hash)
         return fail(errc::rolled_back,
@@ -216,7 +216,7 @@ bool GroupClient::carry_out(Counting::Outcome outcome, const Post& post, Round& 
     return std::visit(Overload{
                           [&](Counting::Payload& it) {
                               Bytes checkpoint = encoded(it.checkpoint);
-                              round.to_engine.emplace_back(hosted::Ordered{
+                              round.to_engine.emplace_back(private_engine::Ordered{
                                   .after = std::exchange(checkpoint_, checkpoint),
                                   .checkpoint = std::move(checkpoint),
                                   .proposer = it.proposer,

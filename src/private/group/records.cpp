@@ -42,9 +42,9 @@ std::optional<std::set<Hash32>> Records::recoveries() const {
     return names;
 }
 
-Status Records::keep_recoveries(std::span<const HostRecovery> all) const {
+Status Records::keep_recoveries(std::span<const SharedRecovery> all) const {
     Bytes record;
-    for (const HostRecovery& one : all) append(record, one.name.view());
+    for (const SharedRecovery& one : all) append(record, one.name.view());
     return write_record(write_, recoveries_record, std::move(record));
 }
 
@@ -67,9 +67,9 @@ Status Records::keep_key_post(const Post& post) const {
     return write_record(write_, key_post_record(post.place()), out.take());
 }
 
-Hash32 newest_restart(std::span<const HostRecovery> all) {
+Hash32 newest_restart(std::span<const SharedRecovery> all) {
     Hash32 name;
-    for (const HostRecovery& one : all)
+    for (const SharedRecovery& one : all)
         if (one.is_restart) name = one.name;
     return name;
 }

@@ -26,7 +26,7 @@ class Records {
 
     /// Their names. Null: the node has not run, or only with an older program.
     [[nodiscard]] std::optional<std::set<Hash32>> recoveries() const;
-    Status keep_recoveries(std::span<const HostRecovery> all) const;
+    Status keep_recoveries(std::span<const SharedRecovery> all) const;
 
     [[nodiscard]] std::optional<Post> key_post(const Place& place) const;
     Status keep_key_post(const Post& post) const;
@@ -37,6 +37,6 @@ class Records {
 };
 
 /// The name of the newest restart from a backup. Zero: there was none.
-Hash32 newest_restart(std::span<const HostRecovery> all);
+Hash32 newest_restart(std::span<const SharedRecovery> all);
 
 }  // namespace holdfast::group

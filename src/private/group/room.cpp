@@ -13,7 +13,7 @@
 namespace holdfast::group {
 namespace {
 
-using State = hosted::Condition::State;
+using State = private_engine::Condition::State;
 
 constexpr Duration idle_pause = 50ms, busy_pause = 2ms, error_pause = 200ms;
 constexpr Duration report_interval = 1s;
@@ -27,14 +27,14 @@ GroupClient::GroupClient(Setup setup, Host& host)
       accepted_(setup_.records.recoveries()),
       key_search_(setup_.counting.sealing_keys) {}
 
-void GroupClient::on_engine(hosted::ToHost message) {
+void GroupClient::on_engine(private_engine::ToShared message) {
     std::visit(Overload{
-                   [&](hosted::Follow& it) {
+                   [&](private_engine::Follow& it) {
                        follow_ = std::move(it);
                        pending_.clear();
                        is_all_read_ = false;
                    },
-                   [&](const hosted::Post& it) {
+                   [&](const private_engine::Post& it) {
                        if (too_large_ && it.number == too_large_->number) reports_too_large_ = true;
                        if (it.number <= last_number_) return;  // sent again
                        last_number_ = it.number;
@@ -42,7 +42,7 @@ void GroupClient::on_engine(hosted::ToHost message) {
                                            .content = *it.payload,
                                            .number = it.number});
                    },
-                   [&](const hosted::Ask& it) {
+                   [&](const private_engine::Ask& it) {
                        if (std::ranges::find(reads_, it.read) == reads_.end())
                            reads_.push_back(it.read);
                    },
@@ -55,7 +55,8 @@ GroupClient::Round GroupClient::work(Instant now, uint64_t clock_s) {
     const Status done = run_round(now, clock_s, round);
     if (done && is_all_read_)
         for (const consensus::ReadId read : std::exchange(reads_, {}))
-            round.to_engine.emplace_back(hosted::Reached{.read = read, .checkpoint = checkpoint_});
+            round.to_engine.emplace_back(
+                private_engine::Reached{.read = read, .checkpoint = checkpoint_});
     if (is_all_read_ && counting_.key()->record.post != reported_key_) {
         round.key = counting_.key()->record;
         reported_key_ = round.key->post;
@@ -96,7 +97,8 @@ Status GroupClient::run_round(Instant now, uint64_t clock_s, Round& round) {
 }
 
 void GroupClient::report_condition(Instant now, const Status& done, Round& round) {
-    hosted::Condition condition{.state = State::current, .checkpoint = checkpoint_, .note = {}};
+    private_engine::Condition condition{
+        .state = State::current, .checkpoint = checkpoint_, .note = {}};
     if (!done) {
         const Error& why = done.error();
         condition.state = State::silent;

@@ -16,7 +16,7 @@ namespace holdfast::group {
 class GroupClient {
   public:
     struct Setup {
-        Hash32 host_ledger;  ///< hash of its block 0
+        Hash32 shared_ledger;  ///< hash of its block 0
         Counting::Setup counting;
         /// Also former ones: after a change, posts need the old one until there is a new group key.
         std::vector<crypto::VotingKey> voting_keys;
@@ -32,7 +32,7 @@ class GroupClient {
     };
     GroupClient(Setup setup, Host& host);
 
-    void on_engine(hosted::ToHost message);
+    void on_engine(private_engine::ToShared message);
     /// For the other members.
     void queue_message(Instant now, Buffer message) { outbox_.add(now, std::move(message)); }
     /// Posts it: see approvals.h.
@@ -44,7 +44,7 @@ class GroupClient {
     [[nodiscard]] const Hash32& shared_restart() const { return shared_restart_; }
 
     struct Round {
-        std::vector<hosted::FromHost> to_engine;
+        std::vector<private_engine::FromShared> to_engine;
         std::vector<std::pair<NodeId, Buffer>> messages;  ///< of other members
         std::vector<Error> warnings;                      ///< such as a dishonest member
         std::optional<Error> stop;                        ///< the node must not go on
@@ -63,7 +63,7 @@ class GroupClient {
     struct Item {
         sealing::ContentType type = sealing::ContentType::payload;
         Bytes content;
-        uint64_t number = 0;  ///< of hosted::Post, for a payload
+        uint64_t number = 0;  ///< of private_engine::Post, for a payload
     };
     struct Sent {
         std::optional<Item> item;  ///< null: a new group key
@@ -85,7 +85,7 @@ class GroupClient {
     Status find_place(Instant now);
     Result<Post> key_post_at(const Place& place);
     /// `last`: the block of the last post that was taken. Errors: errc::rolled_back.
-    Status check_recoveries(const HostBlock& last);
+    Status check_recoveries(const SharedBlock& last);
     /// Errors: errc::rolled_back, if the last post that was taken is gone.
     Result<bool> is_history_the_same();
     Status read(Instant now, Round& round);
@@ -113,7 +113,7 @@ class GroupClient {
     Status write_next(Instant now);
     /// After a refusal of the first item, as a post of this size. False: it may fit later.
     bool give_up_if_too_large(size_t post_bytes);
-    Status send_to_host(Instant now, uint64_t nonce, const Bytes& data);
+    Status send_to_shared(Instant now, uint64_t nonce, const Bytes& data);
     Status send(Instant now, std::optional<Item> item, uint64_t nonce, Bytes data);
 
     Setup setup_;
@@ -121,17 +121,17 @@ class GroupClient {
     Counting counting_;
     Outbox outbox_;
 
-    std::optional<hosted::Follow> follow_;  ///< where to begin, until that place is found
-    Place at_;                              ///< everything up to here is read
-    Bytes checkpoint_;                      ///< of the last payload
+    std::optional<private_engine::Follow> follow_;  ///< where to begin, until that place is found
+    Place at_;                                      ///< everything up to here is read
+    Bytes checkpoint_;                              ///< of the last payload
     struct Taken {
         Place place;
-        HostBlock block;
+        SharedBlock block;
     };
     std::optional<Taken> last_;  ///< null: the engine has not said yet where to begin
-    HostBlock seen_;             ///< everything up to here is taken
+    SharedBlock seen_;           ///< everything up to here is taken
     std::deque<Post> pending_;   ///< read but not taken
-    HostBlock newest_;
+    SharedBlock newest_;
     bool has_caught_up_ = false;  ///< everything that there was at the start is executed
     bool is_all_read_ = false;
     bool has_restarted_ = false;  ///< later posts are for the next instance
@@ -150,9 +150,9 @@ class GroupClient {
     std::optional<Place> closed_at_;  ///< the key post there did not open then
 
     std::vector<consensus::ReadId> reads_;
-    std::deque<Item> waiting_;                   ///< to be posted: a payload, messages, or both
-    uint64_t last_number_ = 0;                   ///< of hosted::Post
-    std::optional<hosted::TooLarge> too_large_;  ///< the last payload that was given up
+    std::deque<Item> waiting_;  ///< to be posted: a payload, messages, or both
+    uint64_t last_number_ = 0;  ///< of private_engine::Post
+    std::optional<private_engine::TooLarge> too_large_;  ///< the last payload that was given up
     bool reports_too_large_ = false;
     std::optional<Sent> sent_;
     struct Refused {
@@ -162,7 +162,7 @@ class GroupClient {
     std::optional<Refused> refused_;
     std::optional<Instant> key_differs_since_;
     Hash32 reported_key_;
-    hosted::Condition reported_;
+    private_engine::Condition reported_;
     std::optional<Instant> reported_at_;
 };
 

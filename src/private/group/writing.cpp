@@ -161,7 +161,7 @@ bool GroupClient::give_up_if_too_large(size_t post_bytes) {
 }
 
 // A transaction that fails costs money too.
-Status GroupClient::send_to_host(Instant now, uint64_t nonce, const Bytes& data) {
+Status GroupClient::send_to_shared(Instant now, uint64_t nonce, const Bytes& data) {
     const Status done = host_.send(nonce, data);
     refused_.reset();
     if (!done && done.error().code != errc::nonce_used)
@@ -170,7 +170,7 @@ Status GroupClient::send_to_host(Instant now, uint64_t nonce, const Bytes& data)
 }
 
 Status GroupClient::send(Instant now, std::optional<Item> item, uint64_t nonce, Bytes data) {
-    TRY(send_to_host(now, nonce, data));
+    TRY(send_to_shared(now, nonce, data));
     sent_ = Sent{.item = std::move(item),
                  .nonce = nonce,
                  .data = std::move(data),
@@ -205,7 +205,7 @@ Status GroupClient::send_again(Instant now, const sealing::Group& group, bool wa
         give_back();
         return {};
     }
-    return send_to_host(now, sent_->nonce, sent_->data);
+    return send_to_shared(now, sent_->nonce, sent_->data);
 }
 
 }  // namespace holdfast::group

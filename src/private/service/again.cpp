@@ -98,7 +98,7 @@ Status keep_inbox(Config config, const Address& inbox) {
 }
 
 /// A node that is behind would make blocks seem lost. With proof of work, no node can be sure.
-Result<group::HostBlock> ask_whole_ledger(SharedNode& shared, const chain::Genesis& genesis) {
+Result<group::SharedBlock> ask_whole_ledger(SharedNode& shared, const chain::Genesis& genesis) {
     const auto first = TRY(shared.block(0));
     if (!first || first->hash != genesis.hosted.ledger)
         return fail(group::errc::other_ledger, without_password(shared.address()));

@@ -41,7 +41,7 @@ class Refounding {
         const Config& config;
         const chain::Genesis& genesis;
         const std::string& shared_node;
-        std::span<const group::HostRecovery> recoveries;
+        std::span<const group::SharedRecovery> recoveries;
         const AgainOptions& options;
         NodeKeys keys;  ///< those of genesis in force, if they are here
         crypto::AccountKey payer;
@@ -110,7 +110,7 @@ Result<std::optional<Address>> Refounding::claimed_inbox() {
     claims_ = TRY(find_claims(calls_of(shared_), posts.all, setup_.genesis));
     // Other members may have moved the ledger after a recovery that this one has missed.
     const auto accepted = records_in(setup_.config.path(setup_.config.data)).recoveries();
-    for (const group::HostRecovery& one : setup_.recoveries)
+    for (const group::SharedRecovery& one : setup_.recoveries)
         if (posts.from > one.height + 1 && !(accepted && accepted->contains(one.name)))
             return fail(errc::private_pruned,
                         fmt::format("the ledger may have moved before block {}: put a node that "
@@ -239,7 +239,7 @@ Status Refounding::post(const Address& inbox, Bytes data) {
 
 Result<FoundedAgain> found_again(const Config& config, const chain::Genesis& genesis,
                                  const std::string& shared_node,
-                                 std::span<const group::HostRecovery> recoveries,
+                                 std::span<const group::SharedRecovery> recoveries,
                                  const AgainOptions& options) {
     const NodeKeys keys = TRY(read_keys(config, genesis));
     const auto payer = TRY(read_account_key(config.key_source(config.shared.key)));

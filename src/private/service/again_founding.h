@@ -20,7 +20,7 @@ struct FoundedAgain {
 /// all of the shared ledger. Errors: errc::private_no_inbox, errc::private_pruned, rpc.*.
 Result<FoundedAgain> found_again(const Config& config, const chain::Genesis& genesis,
                                  const std::string& shared_node,
-                                 std::span<const group::HostRecovery> recoveries,
+                                 std::span<const group::SharedRecovery> recoveries,
                                  const AgainOptions& options);
 
 }  // namespace holdfast::app

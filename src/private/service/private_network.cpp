@@ -59,7 +59,7 @@ void PrivateNetwork::stop() {
 
 // What nodes send to each member is the same for all, so it is taken once.
 void PrivateNetwork::send(NodeId to, env::Priority /*priority*/, Buffer message) {
-    if (to != hosted::host_ledger) {
+    if (to != private_engine::shared_ledger) {
         if (!node::is_worth_a_post(*message)) return;
         const MutexLock lock(mutex_);
         waiting_.messages.push_back(std::move(message));
@@ -67,8 +67,8 @@ void PrivateNetwork::send(NodeId to, env::Priority /*priority*/, Buffer message)
     }
     const auto wrapped = node::decode_message(*message);
     const auto* engine = wrapped ? std::get_if<node::EngineMessage>(&*wrapped) : nullptr;
-    auto outgoing =
-        engine == nullptr ? fail(codec_errc::bad_value) : hosted::decode_to_host(engine->bytes);
+    auto outgoing = engine == nullptr ? fail(codec_errc::bad_value)
+                                      : private_engine::decode_to_shared(engine->bytes);
     if (!outgoing) return;
     {
         const MutexLock lock(mutex_);
@@ -88,15 +88,16 @@ void PrivateNetwork::work() {
         Waiting waiting = std::exchange(waiting_, {});
         lock.unlock();
         const Instant now = moment_now();
-        for (hosted::ToHost& message : waiting.from_engine) client_.on_engine(std::move(message));
+        for (private_engine::ToShared& message : waiting.from_engine)
+            client_.on_engine(std::move(message));
         for (Buffer& message : waiting.messages) client_.queue_message(now, std::move(message));
         if (plan_) pass_approval();
         group::GroupClient::Round round = client_.work(now, clock_s());
-        for (const hosted::FromHost& message : round.to_engine) {
-            if (const auto* condition = std::get_if<hosted::Condition>(&message))
+        for (const private_engine::FromShared& message : round.to_engine) {
+            if (const auto* condition = std::get_if<private_engine::Condition>(&message))
                 log_problem(*condition);
-            const Buffer bytes = hosted::encode(message);
-            setup_.node.received(hosted::host_ledger,
+            const Buffer bytes = private_engine::encode(message);
+            setup_.node.received(private_engine::shared_ledger,
                                  node::encode_message(node::EngineMessage{*bytes}));
         }
         for (auto& [from, message] : round.messages) setup_.node.received(from, std::move(message));
@@ -156,9 +157,9 @@ void PrivateNetwork::log_key(const sealing::KeyRecord& key) {
                  to_hex(key.post.view()).substr(0, shown_digits), fmt::join(members, ", "));
 }
 
-void PrivateNetwork::log_problem(const hosted::Condition& condition) {
+void PrivateNetwork::log_problem(const private_engine::Condition& condition) {
     const std::string problem =
-        condition.state == hosted::Condition::State::silent ? condition.note : "";
+        condition.state == private_engine::Condition::State::silent ? condition.note : "";
     if (problem == logged_problem_) return;
     logged_problem_ = problem;
     if (problem.empty())
@@ -188,7 +189,7 @@ Result<std::unique_ptr<net::Network>> start_private_network(
     std::filesystem::remove(restart_plan_file(config), ignored);
     const auto reader = node.reader;
     PrivateNetwork::Setup setup{
-        .client = {.host_ledger = genesis.hosted.ledger,
+        .client = {.shared_ledger = genesis.hosted.ledger,
                    .counting = {.genesis = chain::genesis_hash(genesis),
                                 .self = NodeId(config.id),
                                 .sealing_keys = std::move(sealing_keys),

@@ -45,14 +45,14 @@ class PrivateNetwork final : public net::Network {
 
   private:
     struct Waiting {
-        std::vector<hosted::ToHost> from_engine;
+        std::vector<private_engine::ToShared> from_engine;
         std::vector<Buffer> messages;
         [[nodiscard]] bool is_empty() const { return from_engine.empty() && messages.empty(); }
     };
     void work();
     void offer_plan(Instant now);
     void pass_approval();
-    void log_problem(const hosted::Condition& condition);
+    void log_problem(const private_engine::Condition& condition);
     void log_key(const sealing::KeyRecord& key);
 
     Setup setup_;

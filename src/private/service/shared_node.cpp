@@ -31,12 +31,12 @@ std::string hex(uint64_t number) {
     return U256(number).to_hex_quantity();
 }
 
-Result<group::HostBlock> block_from(const json::value& value) {
+Result<group::SharedBlock> block_from(const json::value& value) {
     const auto hash = fixed_from_hex<Hash32>(text_at(value, "/hash"));
     if (!hash) return fail(errc::rpc_malformed, "the answer is no block");
-    const group::HostBlock block{.number = quantity_at(value, "/number"),
-                                 .hash = *hash,
-                                 .time_s = quantity_at(value, "/timestamp")};
+    const group::SharedBlock block{.number = quantity_at(value, "/number"),
+                                   .hash = *hash,
+                                   .time_s = quantity_at(value, "/timestamp")};
     TRY(check_json_types());
     return block;
 }
@@ -81,7 +81,7 @@ RpcResponse SharedNode::header(std::string_view block) {
     return call("eth_getBlockByNumber", {block, false});
 }
 
-Result<group::HostBlock> SharedNode::newest(bool surely) {
+Result<group::SharedBlock> SharedNode::newest(bool surely) {
     if (surely) {
         // The answer may be late, but then `client_` is there.
         TRY(call("eth_chainId"));
@@ -93,7 +93,7 @@ Result<group::HostBlock> SharedNode::newest(bool surely) {
 }
 
 // An older node sends its whole genesis. So it is asked seldom, and whenever it comes back.
-Result<std::vector<group::HostRecovery>> SharedNode::recoveries() {
+Result<std::vector<group::SharedRecovery>> SharedNode::recoveries() {
     constexpr std::chrono::seconds interval(10);
     if (std::chrono::steady_clock::now() < ask_older_node_at_) return recoveries_;
     const auto names = TRY(ask_recovery_names(calls_of(*this)));
@@ -104,7 +104,7 @@ Result<std::vector<group::HostRecovery>> SharedNode::recoveries() {
     return recoveries_;
 }
 
-Result<std::optional<group::HostBlock>> SharedNode::block(uint64_t number) {
+Result<std::optional<group::SharedBlock>> SharedNode::block(uint64_t number) {
     const auto answer = TRY(header(hex(number)));
     if (answer.is_null()) return std::nullopt;
     return TRY(block_from(answer));

@@ -24,11 +24,11 @@ class SharedNode final : public group::Host {
     SharedNode(std::vector<std::string> nodes, const Address& inbox,
                const crypto::AccountKey& payer);
 
-    Result<group::HostBlock> newest(bool surely) override;
-    Result<std::optional<group::HostBlock>> block(uint64_t number) override;
+    Result<group::SharedBlock> newest(bool surely) override;
+    Result<std::optional<group::SharedBlock>> block(uint64_t number) override;
     Result<std::vector<group::Post>> posts(const group::Place& after, uint64_t upto) override;
     Result<std::vector<group::Post>> key_posts(const group::Place& after, uint64_t upto) override;
-    Result<std::vector<group::HostRecovery>> recoveries() override;
+    Result<std::vector<group::SharedRecovery>> recoveries() override;
     Result<uint64_t> latest_time_s() override;
     [[nodiscard]] Address payer() const override { return account_; }
     Result<uint64_t> next_nonce() override;
@@ -42,7 +42,7 @@ class SharedNode final : public group::Host {
 
   private:
     struct Log {
-        group::HostBlock block;
+        group::SharedBlock block;
         uint64_t index = 0;
         [[nodiscard]] group::Place place() const { return {.block = block.number, .index = index}; }
     };
@@ -66,7 +66,7 @@ class SharedNode final : public group::Host {
     size_t used_ = 0;
     std::unique_ptr<RpcClient> client_;
     bool asks_for_headers_ = true;
-    std::vector<group::HostRecovery> recoveries_;              ///< as an older node named them...
+    std::vector<group::SharedRecovery> recoveries_;            ///< as an older node named them...
     std::chrono::steady_clock::time_point ask_older_node_at_;  ///< ...until then
     Address inbox_;
     crypto::AccountKey key_;

@@ -21,7 +21,7 @@ Bytes inbox_code() {
     return code;
 }
 
-std::optional<group::HostBlock> InboxHistory::block(uint64_t number) const {
+std::optional<group::SharedBlock> InboxHistory::block(uint64_t number) const {
     return number < blocks_.size() ? std::optional(blocks_[number]) : std::nullopt;
 }
 

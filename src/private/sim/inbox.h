@@ -33,13 +33,13 @@ class InboxHistory {
     /// All posts up to the newest block that was read, in order.
     [[nodiscard]] const std::vector<Entry>& all() const { return all_; }
     /// Null: no node has it yet.
-    [[nodiscard]] std::optional<group::HostBlock> block(uint64_t number) const;
+    [[nodiscard]] std::optional<group::SharedBlock> block(uint64_t number) const;
 
   private:
     void take(const ledger::Reader& reader, const chain::Block& block);
 
     const Run* shared_;
-    std::vector<group::HostBlock> blocks_;  ///< by number
+    std::vector<group::SharedBlock> blocks_;  ///< by number
     std::vector<Entry> all_;
 };
 

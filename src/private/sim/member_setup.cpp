@@ -32,7 +32,7 @@ group::GroupClient::Setup client_setup_of(Machine& machine, const chain::Genesis
     const auto rules_after = [&store](Height height) {
         return group::rules_after(ledger::reader_at_head(store), height);
     };
-    return {.host_ledger = genesis.hosted.ledger,
+    return {.shared_ledger = genesis.hosted.ledger,
             .counting = {.genesis = chain::genesis_hash(genesis),
                          .self = self,
                          .sealing_keys = std::move(sealing_keys),

@@ -88,7 +88,7 @@ void PrivateLedger::take(Machine& from, NodeId to, const Buffer& message) {
     Boot& boot = clients_[from.id()];
     if (boot.number != from.boots()) boot = {.number = from.boots(), .thread = start_client(from)};
     Buffer outgoing = message;
-    if (forger_ == from.id() && to != hosted::host_ledger) send_garbage(from, outgoing);
+    if (forger_ == from.id() && to != private_engine::shared_ledger) send_garbage(from, outgoing);
     boot.thread->take(to, outgoing);
 }
 

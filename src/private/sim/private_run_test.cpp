@@ -13,13 +13,13 @@ namespace holdfast::sim {
 namespace {
 
 Plan drawn(std::string_view engine, std::string_view profile, uint64_t seed, uint64_t ledgers) {
-    auto plan = draw_host_plan({.engine = std::string(engine),
-                                .profile = std::string(profile),
-                                .nodes = engine == "bft" ? uint64_t{4} : uint64_t{3},
-                                .seed = seed,
-                                .duration = 8s,
-                                .load_per_second = 4},
-                               ledgers);
+    auto plan = draw_shared_plan({.engine = std::string(engine),
+                                  .profile = std::string(profile),
+                                  .nodes = engine == "bft" ? uint64_t{4} : uint64_t{3},
+                                  .seed = seed,
+                                  .duration = 8s,
+                                  .load_per_second = 4},
+                                 ledgers);
     EXPECT_TRUE(plan);
     return plan.value_or(Plan{});
 }

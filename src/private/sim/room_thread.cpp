@@ -32,12 +32,13 @@ void GroupClientThread::at(Duration when, std::function<void(GroupClientThread&)
 }
 
 void GroupClientThread::take(NodeId to, const Buffer& message) {
-    if (to != hosted::host_ledger) {
+    if (to != private_engine::shared_ledger) {
         if (node::is_worth_a_post(*message)) outgoing_.push_back(message);
         return wake(50ms);
     }
     const auto wrapped = node::decode_message(*message);
-    auto outgoing = hosted::decode_to_host(std::get<node::EngineMessage>(wrapped.value()).bytes);
+    auto outgoing =
+        private_engine::decode_to_shared(std::get<node::EngineMessage>(wrapped.value()).bytes);
     from_engine_.push_back(std::move(outgoing.value()));
     wake(10us);
 }
@@ -54,8 +55,8 @@ void GroupClientThread::wake(Duration after) {
 
 void GroupClientThread::begin() {
     next_.reset();
-    for (hosted::ToHost& message : std::exchange(from_engine_, {})) {
-        has_reads_ = has_reads_ || std::holds_alternative<hosted::Ask>(message);
+    for (private_engine::ToShared& message : std::exchange(from_engine_, {})) {
+        has_reads_ = has_reads_ || std::holds_alternative<private_engine::Ask>(message);
         client_.on_engine(std::move(message));
     }
     for (Buffer& message : std::exchange(outgoing_, {}))
@@ -88,10 +89,10 @@ void GroupClientThread::work() {
     group::GroupClient::Round round = client_.work(machine_.clock().now(), clock_s);
     const Duration took = shared_.take_duration();
     busy_until_ = now() + took;
-    for (const hosted::FromHost& message : round.to_engine) {
-        if (std::holds_alternative<hosted::Reached>(message)) has_reads_ = false;
-        const Buffer bytes = hosted::encode(message);
-        hand_over(busy_until_, hosted::host_ledger,
+    for (const private_engine::FromShared& message : round.to_engine) {
+        if (std::holds_alternative<private_engine::Reached>(message)) has_reads_ = false;
+        const Buffer bytes = private_engine::encode(message);
+        hand_over(busy_until_, private_engine::shared_ledger,
                   node::encode_message(node::EngineMessage{*bytes}));
     }
     for (const auto& [from, message] : round.messages) hand_over(busy_until_, from, message);

@@ -39,7 +39,7 @@ class GroupClientThread : public std::enable_shared_from_this<GroupClientThread>
     SharedView shared_;
     group::GroupClient client_;
 
-    std::vector<hosted::ToHost> from_engine_;
+    std::vector<private_engine::ToShared> from_engine_;
     std::vector<Buffer> outgoing_;
     std::optional<Duration> next_;  ///< the next round
     Duration busy_until_{};

@@ -62,7 +62,7 @@ void SharedView::confirm(const Confirmed& done) {
     });
 }
 
-Result<group::HostBlock> SharedView::newest(bool surely) {
+Result<group::SharedBlock> SharedView::newest(bool surely) {
     const Machine& node = *TRY(reach());
     if (surely && !is_confirmed_) return fail(unreachable, "the shared ledger confirms nothing");
     setup_.history.advance();
@@ -78,11 +78,11 @@ Result<group::HostBlock> SharedView::newest(bool surely) {
 }
 
 // No request of its own: that would change the runs of saved plans.
-Result<std::vector<group::HostRecovery>> SharedView::recoveries() {
+Result<std::vector<group::SharedRecovery>> SharedView::recoveries() {
     return recoveries_;
 }
 
-Result<std::optional<group::HostBlock>> SharedView::block(uint64_t number) {
+Result<std::optional<group::SharedBlock>> SharedView::block(uint64_t number) {
     const Machine& node = *TRY(reach());
     if (number > ledger::reader_at_head(node.store_disk()).finalized().value) return std::nullopt;
     return setup_.history.block(number);

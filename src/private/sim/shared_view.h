@@ -53,11 +53,11 @@ class SharedView final : public group::Host {
     /// The timestamp of the newest block that was seen.
     [[nodiscard]] uint64_t newest_s() const { return newest_.time_s; }
 
-    Result<group::HostBlock> newest(bool surely) override;
-    Result<std::optional<group::HostBlock>> block(uint64_t number) override;
+    Result<group::SharedBlock> newest(bool surely) override;
+    Result<std::optional<group::SharedBlock>> block(uint64_t number) override;
     Result<std::vector<group::Post>> posts(const group::Place& after, uint64_t upto) override;
     Result<std::vector<group::Post>> key_posts(const group::Place& after, uint64_t upto) override;
-    Result<std::vector<group::HostRecovery>> recoveries() override;
+    Result<std::vector<group::SharedRecovery>> recoveries() override;
     Result<uint64_t> latest_time_s() override;
     [[nodiscard]] Address payer() const override { return account(setup_.payer); }
     Result<uint64_t> next_nonce() override;
@@ -78,8 +78,8 @@ class SharedView final : public group::Host {
     size_t used_ = 0;
     Duration took_{};
     bool is_confirmed_ = false;
-    group::HostBlock newest_;
-    std::vector<group::HostRecovery> recoveries_;  ///< of the node that named that block
+    group::SharedBlock newest_;
+    std::vector<group::SharedRecovery> recoveries_;  ///< of the node that named that block
 };
 
 }  // namespace holdfast::sim

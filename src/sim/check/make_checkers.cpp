@@ -105,7 +105,7 @@ std::vector<CheckerPtr> make_checkers(const Stage& stage) {
     all.push_back(make_sessions(models));
     all.push_back(make_durable_belief(models));
     all.push_back(make_good_terms(models));
-    if (!is_pow && !stage.plan().is_hosted()) all.push_back(make_contact(models));
+    if (!is_pow && !stage.plan().is_private_ledger()) all.push_back(make_contact(models));
     if (stage.plan().archive_range_bytes != 0) {
         all.push_back(make_archive(models));
         all.push_back(make_archive_margin(models));

@@ -91,7 +91,8 @@ CombinedRun::CombinedRun(uint64_t seed) : script_(seed) {
         party.site.on_going_back.emplace_back([this, &party](Height) { send_discarded(party); });
         watch_extremes(party.site, script_);
         party.site.start();
-        if (!party.site.plan().is_hosted()) script_.every(2s, [this, &party] { back_up(party); });
+        if (!party.site.plan().is_private_ledger())
+            script_.every(2s, [this, &party] { back_up(party); });
     }
     start_relayers(seed);
     script_.every(2s, [this] { reopen_links(); });
@@ -136,7 +137,7 @@ void CombinedRun::send_discarded(Party& party) {
 void CombinedRun::reopen_links() {
     for (Site* at : sites())
         for (const Site* other : sites())
-            if (at != other && (!other->plan().is_hosted() || group_->is_settled()))
+            if (at != other && (!other->plan().is_private_ledger() || group_->is_settled()))
                 reopen_link(*at, *other);
 }
 
@@ -154,7 +155,7 @@ void CombinedRun::back_up(Party& party) {
 bool CombinedRun::becomes_well(Party& party) {
     return script_.wait(6s, [&] {
         return party.site.is_well() && party.governors.are_idle() &&
-               (!party.site.plan().is_hosted() || group_->is_settled());
+               (!party.site.plan().is_private_ledger() || group_->is_settled());
     });
 }
 
@@ -177,7 +178,7 @@ void CombinedRun::change(Party& party) {
     if (feature == Aspect::parts) return spread_accounts(script_.random().between(1, 3));
     const Site& site = party.site;
     const bool takes_all = !site.uses(Aspect::parts) && !site.uses(Aspect::quotas) &&
-                           !site.plan().is_hosted() && feature == Aspect::votes;
+                           !site.plan().is_private_ledger() && feature == Aspect::votes;
     if (takes_all && script_.random().chance(site.rules().limits_by_effect() ? 1 : 3, 4))
         return go_to_extremes(party.site, party.governors, script_);
     if (feature == Aspect::votes || becomes_well(party)) party.governors.change(feature);
@@ -192,10 +193,10 @@ void CombinedRun::strike(Party& party) {
                                 Aspect::upgrade};
     const Aspect event = script_.any_of(events);
     const bool goes_back = event == Aspect::recovery || event == Aspect::restart;
-    Party& victim = !goes_back                      ? party
-                    : only_victim_ != nullptr       ? *only_victim_
-                    : party.site.plan().is_hosted() ? bank()
-                                                    : party;
+    Party& victim = !goes_back                              ? party
+                    : only_victim_ != nullptr               ? *only_victim_
+                    : party.site.plan().is_private_ledger() ? bank()
+                                                            : party;
     Aspects met = victim.governors.features_in_effect();
     met.set(Aspect::private_ledger, group_ && (&victim == &bank() || &victim == &parties_.back()) &&
                                         parties_.back().site.newest().head() > Height{});
@@ -228,7 +229,7 @@ bool CombinedRun::carry_out(Aspect event, Party& party) {
 
 // The nodes of a private ledger are on the machines of the shared one.
 void CombinedRun::cut_power(Party& party) {
-    if (party.site.plan().is_hosted()) return group_->cut_power();
+    if (party.site.plan().is_private_ledger()) return group_->cut_power();
     for (const NodeId id : party.site.members())
         party.site.stop(id, Death::power_lost, script_.a_while(1ms, 1500ms));
     if (group_ && &party == &bank()) group_->cut_power();
@@ -240,7 +241,7 @@ bool CombinedRun::lose_disk(Party& party) {
     const NodeId id = script_.any_of(members);
     if (!party.site.can_spare(id)) return false;
     script_.note(fmt::format("{} loses the disk of node {}", party.site.name(), id));
-    party.site.plan().is_hosted() ? group_->lose_folder(id) : party.site.lose_disk(id);
+    party.site.plan().is_private_ledger() ? group_->lose_folder(id) : party.site.lose_disk(id);
     return true;
 }
 
@@ -340,7 +341,7 @@ void CombinedRun::heal() {
         demand("liveness", "makes no progress", [&] {
             return site.newest().head() >= party.promises.height() &&
                    site.rules() == chain::newest_rules &&
-                   (!site.plan().is_hosted() || group_->is_settled());
+                   (!site.plan().is_private_ledger() || group_->is_settled());
         });
         demand("undo", "cannot undo its votes", [&] { return party.governors.undo_votes(); });
         const Height before = site.newest().head();

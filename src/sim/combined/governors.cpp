@@ -106,7 +106,7 @@ bool Governors::are_idle() const {
 void Governors::change_members() {
     const Plan& plan = site_.plan();
     const std::vector<NodeId> members = site_.members();
-    const bool adds = members.size() <= (plan.is_hosted() ? 2 : plan.nodes);
+    const bool adds = members.size() <= (plan.is_private_ledger() ? 2 : plan.nodes);
     if (adds && spares_used_ == plan.spares) return;
     const NodeId id = adds ? NodeId(plan.nodes + ++spares_used_)
                            : members[script_.random().between(1, members.size() - 1)];

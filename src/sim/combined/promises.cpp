@@ -9,7 +9,7 @@ namespace holdfast::sim {
 
 Promises::Promises(Site& site, Script& script) : site_(site), script_(script) {
     script_.every(300ms, [this] { read_certificates(); });
-    if (site.plan().is_hosted()) return;
+    if (site.plan().is_private_ledger()) return;
     site.on_block.emplace_back(
         [this](NodeId node, const ledger::Executed& it) { take_block(node, it.block); });
     site.on_going_back.emplace_back([this](Height last) { discard_after(last); });

@@ -63,7 +63,7 @@ void Site::start_members() {
 // The founders that a new node knows may all be gone.
 void Site::invite(NodeId id) {
     const ledger::Reader reader = newest();
-    if (!running_.try_emplace(id).second || plan().is_hosted()) return;
+    if (!running_.try_emplace(id).second || plan().is_private_ledger()) return;
     machine(id).set_bootstrap(reader.members(reader.head()).value_or(chain::MemberSet{}));
 }
 
@@ -215,7 +215,7 @@ bool Site::can_spare(NodeId id) const {
     const ledger::Reader reader = newest();
     const auto set = reader.members(reader.head());
     if (!set || set->find(id) == nullptr || (has_keeper() && id == keeper)) return false;
-    if (plan().is_hosted()) return true;
+    if (plan().is_private_ledger()) return true;
     const uint64_t all = set->total_weight();
     return chain::is_quorum(all - set->find(id)->weight, all, genesis().quorum_rule());
 }

@@ -96,7 +96,7 @@ chain::Member member(const Plan& plan, NodeId node) {
         made.weight = draw(plan.seed, "weight", node.value).between(1, plan.weight_max);
     // Some that join a private ledger are auditors.
     const bool joins = node.value > plan.nodes;
-    if (plan.is_hosted() && joins && draw(plan.seed, "auditor", node.value).chance(1, 2))
+    if (plan.is_private_ledger() && joins && draw(plan.seed, "auditor", node.value).chance(1, 2))
         made.weight = 0;
     return made;
 }

@@ -56,7 +56,7 @@ Result<std::vector<Plan>> draw_linked_plans(const PlanOptions& options, uint64_t
         one.seed = mix(options.seed, i);
         const uint64_t nodes_min = one.engine == "bft" ? 4 : 3;
         one.nodes = draw(options.seed, "linked", i).between(nodes_min, nodes_max);
-        auto plan = TRY(has_private && i == 0 ? draw_host_plan(one, 1) : draw_plan(one));
+        auto plan = TRY(has_private && i == 0 ? draw_shared_plan(one, 1) : draw_plan(one));
         if (mines) hasten_pow(plan);
         fit_to_company(plan);
         plan.rules = chain::newest_rules.number;

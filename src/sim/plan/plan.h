@@ -123,7 +123,7 @@ struct Plan {
     }
     [[nodiscard]] bool has_stakes() const { return engine == "bft" && policy != "poa"; }
     [[nodiscard]] bool is_pow() const { return engine == "pow"; }
-    [[nodiscard]] bool is_hosted() const { return engine == "hosted"; }
+    [[nodiscard]] bool is_private_ledger() const { return engine == "hosted"; }
 };
 
 /// Swarm testing [Groce 2012]: draws which classes of faults this seed has, then their rates, then

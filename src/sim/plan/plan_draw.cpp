@@ -281,7 +281,8 @@ void draw_faults_at_points(Plan& plan, const Mask& mask) {
         const std::string_view prefix = std::string_view(point).substr(0, point.find('.'));
         const bool is_of_others = chain::engine_kind_from(prefix).has_value() ||
                                   prefix == "group" || prefix == "sim" || prefix == "links";
-        const bool is_ours = prefix == plan.engine || (prefix == "group" && plan.is_hosted());
+        const bool is_ours =
+            prefix == plan.engine || (prefix == "group" && plan.is_private_ledger());
         if (is_of_others && !is_ours) continue;
         Random random = draw(plan.seed, "ambush", name_hash(point));
         const FaultKind kind = kinds.at(random.below(kinds.size()));
@@ -476,7 +477,7 @@ Result<Plan> draw_plan(const PlanOptions& options) {
         draw_stake_operations(plan);
         draw_devices(plan);
     }
-    if (plan.is_hosted() || std::ranges::none_of(mask, std::identity())) return plan;
+    if (plan.is_private_ledger() || std::ranges::none_of(mask, std::identity())) return plan;
     const auto has = [&](Class one) { return profile->drawn || mask[one]; };
     const Allowed allowed{has(network), mask[crash], has(disk),
                           mask[damage], has(clock),  mask[membership]};

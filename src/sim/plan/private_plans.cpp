@@ -99,7 +99,7 @@ bool is_private(const Plan& plan, NodeId node) {
            node.value % private_ids <= machines_max;
 }
 
-Result<Plan> draw_host_plan(const PlanOptions& options, uint64_t private_ledgers) {
+Result<Plan> draw_shared_plan(const PlanOptions& options, uint64_t private_ledgers) {
     Plan plan = TRY(draw_plan(options));
     fit_to_private_ledgers(plan);
     plan.private_ledgers = private_ledgers;

@@ -15,7 +15,7 @@ inline constexpr uint64_t private_ids = 100;
 bool is_private(const Plan& plan, NodeId node);
 
 /// Errors: those of draw_plan.
-Result<Plan> draw_host_plan(const PlanOptions& options, uint64_t private_ledgers);
+Result<Plan> draw_shared_plan(const PlanOptions& options, uint64_t private_ledgers);
 
 /// The parts of such a plan: that of the shared ledger, and of each private one, from 1 on.
 Plan shared_part(const Plan& plan);

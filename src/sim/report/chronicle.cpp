@@ -176,7 +176,7 @@ class Unrecorded final : public Checker {
 }  // namespace
 
 std::unique_ptr<Checker> make_event_logger(const Stage& stage, EventLog& event_log) {
-    if (stage.plan().is_hosted()) return std::make_unique<Unrecorded>();
+    if (stage.plan().is_private_ledger()) return std::make_unique<Unrecorded>();
     return std::make_unique<EventLogger>(dynamic_cast<const Run&>(stage), event_log);
 }
 

@@ -130,7 +130,7 @@ std::string Run::restore(const Fault& fault) {
     std::vector<Machine*> restored;
     for (const auto& [id, machine] : machines_) {
         if (plan_.lies(id) || (fault.node != NodeId{} && fault.node != id)) continue;
-        if (!plan_.is_hosted() && (machine->journals_lost() != 0 || machine->harmed()))
+        if (!plan_.is_private_ledger() && (machine->journals_lost() != 0 || machine->harmed()))
             return "a journal is not whole";
         restored.push_back(machine.get());
     }
@@ -199,7 +199,7 @@ std::string Run::strike_disk(const Fault& fault, Machine& machine) {
         return {};
     }
     if (plan_.lies(fault.node)) return "it lies, which is worse";
-    if (plan_.is_hosted()) {  // all of it is on another ledger
+    if (plan_.is_private_ledger()) {  // all of it is on another ledger
         kill(machine, Death::killed, fault.duration);
         if (!machine.up()) machine.lose_journal(true);
         return {};

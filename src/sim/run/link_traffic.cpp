@@ -50,7 +50,7 @@ LinkTraffic::LinkTraffic(std::vector<Run*> runs, const LinkedChains& chains)
           runs_.front()->schedule(), runs_.front()->plan().seed) {
     for (const Run* run : runs_) {
         if (run->plan().is_pow()) slowness_ = 8;
-        if (run->plan().is_hosted()) slowness_ = 3;
+        if (run->plan().is_private_ledger()) slowness_ = 3;
     }
     for (size_t at = 0; at < runs_.size(); ++at) later(at, 1s, [this, at] { begin_bundles(at); });
     for (uint64_t relayer = 1; relayer < relayers; ++relayer)

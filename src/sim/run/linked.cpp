@@ -39,7 +39,7 @@ bool has_paid_across(const LinkedChain& ledger) {
 // The members of a private ledger can remove one that has not signed its last blocks. Then no other
 // ledger can follow that change (docs/develop/private-ledgers.md).
 bool lacks_proof_of_its_members(const Run* run) {
-    if (!run->plan().is_hosted()) return false;
+    if (!run->plan().is_private_ledger()) return false;
     Height changed, certified;
     for (const auto& [id, machine] : run->machines()) {
         const ledger::Reader reader = ledger::reader_at_head(machine->store_disk());
@@ -85,7 +85,7 @@ Outcome link_and_run(std::vector<Run*> runs, BundleEnds* ends) {
         else
             for (auto& checker : make_money_checkers(books, at, run)) run.add(std::move(checker));
     }
-    const auto is_private = [](const Run* run) { return run->plan().is_hosted(); };
+    const auto is_private = [](const Run* run) { return run->plan().is_private_ledger(); };
     for (Run* run : runs)
         if (!is_private(run)) run->step();  // the stage is set
     std::vector<Run*> under_way = runs;

@@ -125,7 +125,7 @@ Status Machine::apply_recovery(const node::RecoveryPlan& recovery, journal::Birt
 }
 
 void Machine::start() {
-    if (!up() && context_.plan.is_hosted()) renew_journal();
+    if (!up() && context_.plan.is_private_ledger()) renew_journal();
     for (int attempt = 0; !up() && attempt < 2; ++attempt) {
         process_ = std::make_unique<Process>(*this, ++boots_);
         if (const auto doom = std::exchange(planned_death_, {}))

@@ -40,7 +40,7 @@ class TestMember {
         };
         client_ = std::make_unique<GroupClient>(
             GroupClient::Setup{
-                .host_ledger = genesis_.hosted.ledger,
+                .shared_ledger = genesis_.hosted.ledger,
                 .counting = {.genesis = chain::genesis_hash(genesis_),
                              .self = NodeId(id_),
                              .sealing_keys = {sealing_key_of(id_)},
@@ -56,7 +56,7 @@ class TestMember {
         ask_.reset();
         stopped.reset();
         consensus::Effects effects;
-        engine_ = hosted::restore({.self = NodeId(id_)}, base, now(), effects);
+        engine_ = private_engine::restore({.self = NodeId(id_)}, base, now(), effects);
         carry_out(effects);
     }
     void lose_disk() {
@@ -83,9 +83,10 @@ class TestMember {
     void work() {
         step(consensus::Tick{});
         GroupClient::Round round = client_->work(now(), shared_.time_s);
-        for (const hosted::FromHost& message : round.to_engine) {
+        for (const private_engine::FromShared& message : round.to_engine) {
             if (std::exchange(messages_lost, std::max(messages_lost - 1, 0)) > 0) continue;
-            step(consensus::Received{.from = hosted::host_ledger, .bytes = encode(message)});
+            step(consensus::Received{.from = private_engine::shared_ledger,
+                                     .bytes = encode(message)});
         }
         for (const auto& [from, label] : round.messages)
             received.insert(fmt::format("{}: {}", from, text_of(*label)));
@@ -132,7 +133,7 @@ class TestMember {
     void carry_out(consensus::Effects& effects) {
         for (consensus::Effect& effect : effects) {
             if (const auto* it = std::get_if<consensus::Send>(&effect))
-                client_->on_engine(*hosted::decode_to_host(*it->bytes));
+                client_->on_engine(*private_engine::decode_to_shared(*it->bytes));
             if (const auto* it = std::get_if<consensus::NeedPayload>(&effect)) {
                 ask_ = it->ask;
                 std::erase_if(waiting_,

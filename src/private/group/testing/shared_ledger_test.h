@@ -64,7 +64,7 @@ class SharedLedger {
         for (int more = 0; more < new_blocks; ++more) add_block();
     }
 
-    [[nodiscard]] const std::vector<HostBlock>& blocks() const { return blocks_; }
+    [[nodiscard]] const std::vector<SharedBlock>& blocks() const { return blocks_; }
     [[nodiscard]] const std::vector<Post>& posts() const { return posts_; }
     [[nodiscard]] uint64_t nonce_of(const Address& sender) const {
         const auto place = nonces_.find(sender);
@@ -79,11 +79,11 @@ class SharedLedger {
     /// As if all its nodes had restarted.
     void lose_pool() { pool_.clear(); }
     uint64_t time_s = 1'000'000;
-    std::vector<HostRecovery> recoveries;
+    std::vector<SharedRecovery> recoveries;
     uint64_t pruned_below = 0;
 
   private:
-    std::vector<HostBlock> blocks_;
+    std::vector<SharedBlock> blocks_;
     std::vector<Post> posts_;
     std::map<std::pair<Address, uint64_t>, Bytes> pool_;
     std::map<Address, uint64_t> nonces_;
@@ -94,11 +94,11 @@ class MemoryHost final : public Host {
   public:
     MemoryHost(SharedLedger& ledger, Address payer) : ledger_(ledger), payer_(payer) {}
 
-    Result<HostBlock> newest(bool surely) override {
+    Result<SharedBlock> newest(bool surely) override {
         if (is_down) return fail({"shared.unreachable"}, "test");
         return surely ? ledger_.blocks().back() : newest_here();
     }
-    Result<std::optional<HostBlock>> block(uint64_t number) override {
+    Result<std::optional<SharedBlock>> block(uint64_t number) override {
         if (number >= ledger_.blocks().size()) return std::nullopt;
         return ledger_.blocks()[number];
     }
@@ -116,7 +116,7 @@ class MemoryHost final : public Host {
                 found.push_back(post);
         return found;
     }
-    Result<std::vector<HostRecovery>> recoveries() override { return ledger_.recoveries; }
+    Result<std::vector<SharedRecovery>> recoveries() override { return ledger_.recoveries; }
     Result<uint64_t> latest_time_s() override { return newest_here().time_s; }
     Result<std::vector<Post>> key_posts(const Place& after, uint64_t upto) override {
         std::vector<Post> found;
@@ -166,7 +166,7 @@ class MemoryHost final : public Host {
     int lost = 0;        ///< so many of the next transactions disappear
 
   private:
-    [[nodiscard]] const HostBlock& newest_here() const {
+    [[nodiscard]] const SharedBlock& newest_here() const {
         const size_t last = ledger_.blocks().size() - 1;
         return ledger_.blocks()[std::min(cut_off_after, last - std::min(last, behind))];
     }
