@@ -13,7 +13,7 @@ using namespace testing;  // NOLINT(google-build-using-namespace)
 using chain::Bundle;
 using chain::BundleStatus;
 
-constexpr uint64_t carrier = 7;
+constexpr uint64_t relayer = 7;
 
 chain::Genesis fixed_genesis(uint64_t part, chain::RuleSet rules) {
     chain::Genesis genesis = make_genesis();
@@ -73,7 +73,7 @@ class FixedLedgers {
         for (const uint64_t later : std::array<uint64_t, 7>{0, 0, 0, 0, 1000, 0, 0}) {
             if (later > 0)
                 for (LinkedLedger* one : {&first_, &second_}) one->pass(later);
-            carry(bundle);
+            relay_bundle(bundle);
         }
     }
     /// Makes both ledgers parts of one.
@@ -86,7 +86,7 @@ class FixedLedgers {
             approvals.push_back(
                 crypto::sign(chain::digest_of_text(spread_text(spread)), secret_key(by)).value());
         for (LinkedLedger* one : {&first_, &second_})
-            EXPECT_EQ(one->call(carrier, encode_spread(spread, approvals)), "");
+            EXPECT_EQ(one->call(relayer, encode_spread(spread, approvals)), "");
     }
     /// All its money except one ether, as if it had been paid that meanwhile.
     void bring_to_second(uint64_t account) {
@@ -99,8 +99,8 @@ class FixedLedgers {
                                     .to = address,
                                     .asset = first_.id,
                                     .amount = first_.balance(address) - ether}}};
-        EXPECT_EQ(first_.call(carrier, encode_begin(way)), "");
-        for (int round = 0; round < 4; ++round) carry(way);
+        EXPECT_EQ(first_.call(relayer, encode_begin(way)), "");
+        for (int round = 0; round < 4; ++round) relay_bundle(way);
         EXPECT_EQ(first_.balance(address), ether);
     }
     /// False: the account's home is elsewhere.
@@ -118,7 +118,7 @@ class FixedLedgers {
         EXPECT_EQ(first_.call(0, encode_admit(chain::encode_genesis(mined_.chain.genesis()), {})),
                   "");
         mined_.mine_many(9);
-        EXPECT_EQ(first_.call(carrier, encode_follow_work(mined_.id, encode(mined_.run()))), "");
+        EXPECT_EQ(first_.call(relayer, encode_follow_work(mined_.id, encode(mined_.run()))), "");
     }
     /// What account 2 has received so far.
     [[nodiscard]] U256 paid() { return second_.balance(account_address(2)); }
@@ -134,7 +134,7 @@ class FixedLedgers {
         return ledger.chain.ledger().head_block().header.timestamp;
     }
     LinkedLedger& named(const Hash32& id) { return id == first_.id ? first_ : second_; }
-    void carry(const Bundle& bundle) {
+    void relay_bundle(const Bundle& bundle) {
         std::map<Hash32, BundlePart> parts;
         for (LinkedLedger* one : {&first_, &second_})
             parts[one->id] = {.record = decode_status(one->slot(status_slot(bundle.name()))),
@@ -143,7 +143,7 @@ class FixedLedgers {
             const chain::StorageProof proof = step.proof_from.is_zero()
                                                   ? chain::StorageProof{}
                                                   : named(step.proof_from).proof(bundle.name());
-            named(step.at).call(carrier, encode_step(step, bundle, proof));
+            named(step.at).call(relayer, encode_step(step, bundle, proof));
         }
     }
 

@@ -61,7 +61,7 @@ Status AccountMover::read_blocks(LinkedLedger& ledger, Side& side) {
     }
     const auto page = TRY(ledger.misplaced(side.next));
     side.next = page.next;
-    for (const ledger::Astray& one : page.accounts) {
+    for (const ledger::MisplacedAccount& one : page.accounts) {
         Misplaced& account =
             side.misplaced
                 .try_emplace(one.account, Misplaced{.home = {}, .balance = {}, .since = now_})

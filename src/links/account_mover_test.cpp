@@ -20,7 +20,7 @@ class AccountMoverTest : public ledger::testing::HomesTest {
     }
     size_t misplaced() {
         size_t count = 0;
-        for (const auto& part : parts) count += astray(*part).size();
+        for (const auto& part : parts) count += misplaced_accounts(*part).size();
         return count;
     }
 
@@ -83,7 +83,7 @@ TEST_F(AccountMoverTest, ReportsAnAccountThatTwoPartsSendToEachOther) {
     const auto backup = env::copy_of(*second.store);
     const chain::Bundle lost = choice(0, 1);
     ASSERT_EQ(parts[0]->call(owner, ledger::encode_begin(lost)), "");
-    ASSERT_EQ(carry(lost), "");
+    ASSERT_EQ(relay_bundle(lost), "");
     testing::restart_from(second, backup, 1);
     Ledgers between(places);
     AccountMover moves(between, seed());

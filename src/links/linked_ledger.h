@@ -94,7 +94,7 @@ class LinkedLedger {
     virtual Result<uint64_t> decision() = 0;
     /// Accounts with money here that belong elsewhere, as transactions from block `from` on name
     /// them.
-    virtual Result<ledger::AstrayPage> misplaced(Height from) = 0;
+    virtual Result<ledger::MisplacedPage> misplaced(Height from) = 0;
     virtual Result<std::vector<PlacedAccount>> accounts(const std::vector<Address>& accounts) = 0;
     virtual Result<bool> has_code(const Address& account) = 0;
     /// Which of them have transactions in the pool.

@@ -173,8 +173,8 @@ Result<uint64_t> LocalLedger::decision() {
     return ledger::decision_on_parts(ledger::links_slots(TRY(read())));
 }
 
-Result<ledger::AstrayPage> LocalLedger::misplaced(Height from) {
-    return ledger::find_astray(TRY(read()), from, access_.whole_genesis);
+Result<ledger::MisplacedPage> LocalLedger::misplaced(Height from) {
+    return ledger::find_misplaced(TRY(read()), from, access_.whole_genesis);
 }
 
 Result<std::vector<PlacedAccount>> LocalLedger::accounts(const std::vector<Address>& accounts) {

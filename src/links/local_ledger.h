@@ -48,7 +48,7 @@ class LocalLedger : public LinkedLedger {
     Result<chain::RuleSet> rules() override;
     Result<bool> has_gone_back() override;
     Result<uint64_t> decision() override;
-    Result<ledger::AstrayPage> misplaced(Height from) override;
+    Result<ledger::MisplacedPage> misplaced(Height from) override;
     Result<std::vector<PlacedAccount>> accounts(const std::vector<Address>& accounts) override;
     Result<bool> has_code(const Address& account) override;
     Result<std::vector<bool>> are_sending(const std::vector<Address>& accounts) override {

@@ -61,16 +61,16 @@ Answer home(Service& service, const Call& call, const ledger::Reader& reader) {
     return out.end_object().take();
 }
 
-Answer astray(Service& service, const Call& call, const ledger::Reader& reader) {
+Answer misplaced_accounts(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto from = call.params().quantity_or(0, 0);
     if (!from) return std::unexpected(from.error());
-    const ledger::AstrayPage page = ledger::find_astray(
+    const ledger::MisplacedPage page = ledger::find_misplaced(
         reader, Height(*from), [&] { return service.backend().whole_genesis(); });
     JsonOut out;
     out.object();
     out.key("next").quantity(page.next);
     out.key("accounts").array();
-    for (const ledger::Astray& one : page.accounts)
+    for (const ledger::MisplacedAccount& one : page.accounts)
         out.object()
             .key("account")
             .data(one.account)

@@ -102,8 +102,8 @@ const std::vector<Method>& table() {
             {"eth_uninstallFilter", 1, &method::uninstall_filter, other},
             {"eth_unsubscribe", 1, &method::unsubscribe, other},
             {"holdfast_accountProof", 2, &method::account_proof},
-            {"holdfast_astray", 1, &method::astray},  // former name of the next
-            {"holdfast_misplacedAccounts", 1, &method::astray},
+            {"holdfast_astray", 1, &method::misplaced_accounts},  // former name of the next
+            {"holdfast_misplacedAccounts", 1, &method::misplaced_accounts},
             {"holdfast_backup", 2, &method::backup, other, operators},
             {"holdfast_bundle", 2, &method::bundle},
             {"holdfast_certificate", 1, &method::certificate},

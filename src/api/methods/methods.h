@@ -145,7 +145,7 @@ Answer work_on_top(Service& service, const Call& call, const ledger::Reader& rea
 Answer parameters(Service& service, const Call& call, const ledger::Reader& reader);
 Answer parts(Service& service, const Call& call, const ledger::Reader& reader);
 Answer home(Service& service, const Call& call, const ledger::Reader& reader);
-Answer astray(Service& service, const Call& call, const ledger::Reader& reader);
+Answer misplaced_accounts(Service& service, const Call& call, const ledger::Reader& reader);
 
 // source_method.cpp
 Answer keep_source(Service& service, const Call& call, const ledger::Reader& reader);

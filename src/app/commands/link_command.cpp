@@ -198,7 +198,7 @@ Result<ExitCode> show(const LinkArguments& options) {
 
 volatile std::sig_atomic_t is_interrupted = 0;
 
-Result<ExitCode> carry(const LinkArguments& options) {
+Result<ExitCode> run_relay(const LinkArguments& options) {
     TRY(read_account_key(options.key));
     const auto places = TRY(places_of(options));
     links::Ledgers relayed(places_by_rpc(places)), moved(places_by_rpc(places));
@@ -316,7 +316,7 @@ void add_link_command(CLI::App& app, Run& chosen) {
     balances->add_flag("--json", options->json, "Print JSON");
     with_bundle(verb("show", "Show the state of a bundle, and the next step", show))
         ->add_flag("--json", options->json, "Print JSON");
-    with_key(verb("relay", "Relay proofs between these ledgers, until Ctrl-C", carry))
+    with_key(verb("relay", "Relay proofs between these ledgers, until Ctrl-C", run_relay))
         ->alias("carry")
         ->add_flag("--once", options->once, "Stop after one round");
     verb("parts", "Show which ledgers the accounts are spread over", show_parts)

@@ -26,7 +26,7 @@ struct TransferArguments {
     std::string to, value, key, asset;
     uint64_t within_s = 600;
     uint64_t wait_ms = 30'000;
-    bool load = false, json = false, is_carried = false, is_stamped = false;
+    bool load = false, json = false, is_relayed = false, is_stamped = false;
     uint64_t seconds = 10;
     LoadOptions settings;
 };
@@ -41,7 +41,7 @@ Result<ExitCode> transfer_elsewhere(const TransferArguments& options, const FarA
                                            .how = {.key = key,
                                                    .within_s = options.within_s,
                                                    .wait_ms = options.wait_ms,
-                                                   .is_carried = options.is_carried}}));
+                                                   .is_relayed = options.is_relayed}}));
     const std::string name = to_hex0x(receipt.bundle.view());
     if (options.json)
         print_json(boost::json::object{{"bundle", name},
@@ -62,7 +62,7 @@ Result<ExitCode> transfer_elsewhere(const TransferArguments& options, const FarA
             "{}\n",
             name, to.ledger, receipt.waits_for.empty() ? "" : ": ", receipt.waits_for,
             receipt.within_s, name);
-    const bool is_well = options.is_carried || receipt.here == chain::BundleStatus::committed;
+    const bool is_well = options.is_relayed || receipt.here == chain::BundleStatus::committed;
     return is_well ? ExitCode::ok : ExitCode::failed;
 }
 
@@ -201,7 +201,7 @@ void add_transfer_command(CLI::App& app, Run& chosen) {
         ->delimiter(',');
     command->add_option("--money-of", options->asset,
                         "Name of the ledger whose money to send (default: the payer's own)");
-    command->add_flag("--relayed,--carried", options->is_carried,
+    command->add_flag("--relayed,--carried", options->is_relayed,
                       "To another ledger: only start the payment, and let nodes relay it");
     command
         ->add_option("--within", options->within_s,

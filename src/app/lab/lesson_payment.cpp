@@ -48,8 +48,8 @@ class PaymentPlot final : public Plot {
         const auto other = TRY(connect(1));
         const auto first = TRY(deciding->encoded_genesis());
         const auto second = TRY(other->encoded_genesis());
-        TRY(call_links(*deciding, carrier_, ledger::encode_admit(second, {})));
-        TRY(call_links(*other, carrier_, ledger::encode_admit(first, {})));
+        TRY(call_links(*deciding, relayer_key_, ledger::encode_admit(second, {})));
+        TRY(call_links(*other, relayer_key_, ledger::encode_admit(first, {})));
         observer_ = std::jthread([this] {
             for (auto pause = payment_pause * 0; log_.wait_turn(pause); pause = payment_pause)
                 for (const size_t ledger : {size_t{0}, size_t{1}}) report_balances(ledger);
@@ -68,7 +68,7 @@ class PaymentPlot final : public Plot {
             for (const ClusterNode& node : nodes_[0])
                 TRY(world_.fault({.verb = LabVerb::fault, .member = node.id}));
         // After a failure too, so that no money stays held.
-        if (is_begun_) relayer_ = std::jthread([this, bundle] { carry(bundle); });
+        if (is_begun_) relayer_ = std::jthread([this, bundle] { relay_bundle(bundle); });
         return reserved;
     }
 
@@ -78,7 +78,8 @@ class PaymentPlot final : public Plot {
         const std::string name = ledger == 0 ? "A" : "B";
         for (const ClusterNode& node : nodes_.at(ledger)) {
             RpcClient client(node.api, payment_timeout_ms);
-            if (client.call("eth_chainId")) return LinkedNode::connect({name, node.api, carrier_});
+            if (client.call("eth_chainId"))
+                return LinkedNode::connect({name, node.api, relayer_key_});
         }
         return fail(errc::lab_not_running, fmt::format("no member of ledger {} answers", name));
     }
@@ -105,14 +106,14 @@ class PaymentPlot final : public Plot {
         is_begun_ = true;
         const auto begun = TRY(proven(deciding, bundle.name(), chain::BundleStatus::preparing));
         report_state("sent", 0);
-        TRY(call_links(other, carrier_, ledger::encode_prepare(bundle, begun.statement)));
+        TRY(call_links(other, relayer_key_, ledger::encode_prepare(bundle, begun.statement)));
         TRY(proven(other, bundle.name(), chain::BundleStatus::held));
         report_state("held", 1);
         return {};
     }
 
     /// What `holdfast link relay` does.
-    void carry(const chain::Bundle& bundle) {
+    void relay_bundle(const chain::Bundle& bundle) {
         using Linked = Result<std::unique_ptr<links::LinkedLedger>>;
         links::Ledgers ledgers(
             {{.name = "A", .connect = [this]() -> Linked { return connect(0); }},
@@ -170,7 +171,7 @@ class PaymentPlot final : public Plot {
     RunLog& log_;
     std::array<std::vector<ClusterNode>, 2> nodes_;
     crypto::AccountKey alice_{lab_key("alice")}, bob_{lab_key("bob")};
-    crypto::AccountKey carrier_{development_accounts().back().key};
+    crypto::AccountKey relayer_key_{development_accounts().back().key};
     bool is_begun_ = false;
     Mutex report_mutex_;  ///< also guards the order of the events
     std::array<uint64_t, 2> heights_

@@ -34,7 +34,7 @@ Status Lines::set(const std::vector<Way>& ways, LineState state, const std::set<
         if (awake.contains(from) && awake.contains(to)) moved.emplace_back(from, to);
     }
     if (detours_ != before) send_all_detours();
-    wait_until_carried(moved);
+    wait_until_relayed(moved);
     for (const Way& way : ways) {
         if (state == (states_.contains(way) ? states_.at(way) : LineState::open)) continue;
         relay_->set(way.first, way.second, state);
@@ -52,10 +52,10 @@ Status Lines::set(const std::vector<Way>& ways, LineState state, const std::set<
     return {};
 }
 
-void Lines::wait_until_carried(const std::vector<Way>& ways) const {
+void Lines::wait_until_relayed(const std::vector<Way>& ways) const {
     const auto end = std::chrono::steady_clock::now() + reconnect_timeout;
     for (const auto& [from, to] : ways)
-        while (!relay_->is_carrying(from, to) && std::chrono::steady_clock::now() < end)
+        while (!relay_->is_relaying(from, to) && std::chrono::steady_clock::now() < end)
             std::this_thread::sleep_for(reconnect_poll);
 }
 

@@ -27,7 +27,7 @@ class Lines {
   private:
     Status add_detour(const Way& way);
     /// A cut that came during the handshake would cut both directions, and at once.
-    void wait_until_carried(const std::vector<Way>& ways) const;
+    void wait_until_relayed(const std::vector<Way>& ways) const;
 
     LocalCluster& cluster_;
     std::unique_ptr<LineRelay> relay_;  ///< null: not needed so far

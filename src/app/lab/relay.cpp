@@ -63,7 +63,7 @@ class Relayed : public std::enable_shared_from_this<Relayed> {
         }
     }
     [[nodiscard]] bool is_closed() const { return is_closed_; }
-    [[nodiscard]] bool is_carrying() const { return !is_closed_ && turns_ >= handshake_turns; }
+    [[nodiscard]] bool is_relaying() const { return !is_closed_ && turns_ >= handshake_turns; }
 
   private:
     using Clock = std::chrono::steady_clock;
@@ -203,11 +203,11 @@ void LineRelay::set(uint64_t from, uint64_t to, LineState state) {
     });
 }
 
-bool LineRelay::is_carrying(uint64_t one, uint64_t other) const {
+bool LineRelay::is_relaying(uint64_t one, uint64_t other) const {
     return inner_->call([&] {
         for (const Direction& dialed : {Direction{one, other}, Direction{other, one}})
             if (const auto port = inner_->ports.find(dialed); port != inner_->ports.end())
-                if (std::ranges::any_of(port->second->connections, &Relayed::is_carrying))
+                if (std::ranges::any_of(port->second->connections, &Relayed::is_relaying))
                     return true;
         return false;
     });

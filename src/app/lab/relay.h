@@ -29,7 +29,7 @@ class LineRelay {
     /// For the bytes from `from` to `to`, whichever of them has dialed.
     void set(uint64_t from, uint64_t to, LineState state);
     /// Whether a connection between the two is past its handshake.
-    [[nodiscard]] bool is_carrying(uint64_t one, uint64_t other) const;
+    [[nodiscard]] bool is_relaying(uint64_t one, uint64_t other) const;
 
   private:
     struct Inner;

@@ -70,15 +70,15 @@ TEST_F(Relay, DelaysASlowLine) {
 
 TEST_F(Relay, KnowsWhenAHandshakeIsOverAndPassesOnTheEnd) {
     for (int flight = 0; flight < 2; ++flight) {
-        EXPECT_FALSE(relay.is_carrying(2, 1));
+        EXPECT_FALSE(relay.is_relaying(2, 1));
         put(one, "?");
         put(two, take(two, 1));
         EXPECT_EQ(take(one, 1), "?");
     }
-    EXPECT_TRUE(relay.is_carrying(2, 1));
+    EXPECT_TRUE(relay.is_relaying(2, 1));
     one.close();
     EXPECT_EQ(take(two, 1), "");
-    EXPECT_FALSE(relay.is_carrying(2, 1));
+    EXPECT_FALSE(relay.is_relaying(2, 1));
 }
 
 }  // namespace

@@ -91,7 +91,7 @@ Result<FarReceipt> run_bundle(LinkedNode& here, LinkedNode& there, std::vector<c
                        .here = chain::BundleStatus::preparing,
                        .waits_for = {},
                        .within_s = within_s};
-    if (how.is_carried) return receipt;
+    if (how.is_relayed) return receipt;
     links::Ledgers ledgers(places_by_rpc({{here.name(), here.client().address(), how.key},
                                           {there.name(), there.client().address(), how.key}}));
     links::Relayer relayer(ledgers);

@@ -20,7 +20,7 @@ Result<Hash32> money_of(const std::vector<std::string>& ledgers, const std::stri
 struct FarSending {
     crypto::AccountKey key;  ///< of the account that begins it, and carries it
     uint64_t within_s = 0, wait_ms = 0;
-    bool is_carried = false;  ///< by others: it is only begun
+    bool is_relayed = false;  ///< by others: it is only begun
 };
 struct FarTransfer {
     std::string here;                  ///< host:port of the payer's ledger

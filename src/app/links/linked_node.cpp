@@ -335,11 +335,11 @@ Result<uint64_t> LinkedNode::decision() {
     return parts.is_null() ? 0 : amount_at(parts, "/decision").low64();
 }
 
-Result<ledger::AstrayPage> LinkedNode::misplaced(Height from) {
+Result<ledger::MisplacedPage> LinkedNode::misplaced(Height from) {
     const auto answer = TRY(client_.call("holdfast_astray", {U256(from.value).to_hex_quantity()}));
     const auto next = U256::parse(text_at(answer, "/next"));
     if (!next) return malformed(client_, "no list of accounts");
-    ledger::AstrayPage page{.accounts = {}, .contracts = {}, .next = Height(next->low64())};
+    ledger::MisplacedPage page{.accounts = {}, .contracts = {}, .next = Height(next->low64())};
     for (const json::value& one : list_at(answer, "/accounts")) {
         const auto account = fixed_from_hex<Address>(text_at(one, "/account"));
         if (!account) return malformed(client_, "an account without an address");

@@ -69,7 +69,7 @@ class LinkedNode final : public links::LinkedLedger {
     Result<chain::RuleSet> rules() override;
     Result<bool> has_gone_back() override;
     Result<uint64_t> decision() override;
-    Result<ledger::AstrayPage> misplaced(Height from) override;
+    Result<ledger::MisplacedPage> misplaced(Height from) override;
     Result<std::vector<links::PlacedAccount>> accounts(
         const std::vector<Address>& accounts) override;
     Result<bool> has_code(const Address& account) override;

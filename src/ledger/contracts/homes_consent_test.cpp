@@ -22,7 +22,7 @@ TEST_F(HomesTest, MoneyComesToTheContractThatItIsFor) {
     LinkedLedger& from = *parts[0];
     for (const Address& to : {contract, keyed, plain_address(1)})
         ASSERT_EQ(pay(from, 1, to, ether), "");
-    EXPECT_EQ(astray(from).size(), 0U) << "the ring says that it is right there";
+    EXPECT_EQ(misplaced_accounts(from).size(), 0U) << "the ring says that it is right there";
     const auto bring = [&](const Address& what, size_t where) {
         LinkedLedger& to = *parts[where];
         Bundle bundle = homeward_bundle(from, {.account = what, .balance = ether, .home = to.id});
@@ -33,12 +33,12 @@ TEST_F(HomesTest, MoneyComesToTheContractThatItIsFor) {
             << "otherwise any account could hold it here";
         std::ranges::reverse(bundle.moves);
         const std::string answer = to.call(mover, encode_begin(bundle));
-        return answer.empty() ? carry(bundle) : answer;
+        return answer.empty() ? relay_bundle(bundle) : answer;
     };
     EXPECT_EQ(bring(plain_address(1), 3), "somebody does not agree") << "no code there";
     EXPECT_EQ(bring(keyed, 3), "somebody does not agree") << "it has a key";
     EXPECT_EQ(bring(contract, 2), "somebody does not agree");
-    const auto found = find_astray(parts[3]->chain.reader(), Height{}, [&] {
+    const auto found = find_misplaced(parts[3]->chain.reader(), Height{}, [&] {
                            return Result<chain::Genesis>(genesis);
                        }).contracts;
     EXPECT_EQ(found, std::vector{contract});
@@ -70,7 +70,7 @@ TEST_F(HomesTest, AContractThatNoTransactionNamesIsFoundByItsLog) {
                                           .cap = {}},
                                          genesis.chain_id)});
     spread_all({128, 0, 0, 0});
-    EXPECT_EQ(find_astray(part.chain.reader(), from, {}).contracts,
+    EXPECT_EQ(find_misplaced(part.chain.reader(), from, {}).contracts,
               (std::vector{contract, caller}));
 }
 

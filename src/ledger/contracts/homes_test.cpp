@@ -76,14 +76,14 @@ TEST_F(HomesTest, MoneyGoesRoundAndBack) {
 // The account is moving to one part when the operators decide that it belongs to another.
 TEST_F(HomesTest, WhoArrivesWhereHeNoLongerBelongsIsSeen) {
     spread_all({0, 128, 0});
-    const Astray one = astray(*parts[0]).front();
+    const MisplacedAccount one = misplaced_accounts(*parts[0]).front();
     const Bundle bundle = homeward_bundle(*parts[0], one);
     ASSERT_EQ(parts[0]->call(mover, encode_begin(bundle)), "");
     ASSERT_EQ(parts[1]->call(mover, encode_prepare(bundle, parts[0]->proof(bundle.name()))), "");
     spread_all({0, 0, 128});
     const Height seen = parts[1]->chain.ledger().head();
-    ASSERT_EQ(carry(bundle), "");
-    const auto page = find_astray(parts[1]->chain.reader(), seen.next(), {});
+    ASSERT_EQ(relay_bundle(bundle), "");
+    const auto page = find_misplaced(parts[1]->chain.reader(), seen.next(), {});
     ASSERT_EQ(page.accounts.size(), 1U);
     EXPECT_EQ(page.accounts.front().account, one.account);
 }
@@ -105,7 +105,7 @@ TEST_F(HomesTest, WhoHasSentFromHereStaysUntilHeIsMoved) {
 TEST_F(HomesTest, NobodyElseTakesAnythingAnywhereElse) {
     spread_all({128, 128, 128});
     const uint64_t who = account_of_part(1);
-    const Astray one{
+    const MisplacedAccount one{
         .account = account_address(who), .balance = ether * U256(1000), .home = parts[1]->id};
     const auto refused = [&](const auto& change) {
         Bundle bundle = homeward_bundle(*parts[0], one);
@@ -134,7 +134,7 @@ TEST_F(HomesTest, OnesOwnChoiceStays) {
     choice.moves[1].amount = {};
     EXPECT_EQ(parts[0]->call(mover, encode_begin(choice)), "somebody does not agree");
     ASSERT_EQ(parts[0]->call(who, encode_begin(choice)), "");
-    ASSERT_EQ(carry(choice), "");
+    ASSERT_EQ(relay_bundle(choice), "");
     bring_all_home();
     EXPECT_EQ(parts[2]->balance(account_address(who)), ether * U256(1000));
     EXPECT_EQ(pay(*parts[2], who, plain_address(1), ether), "");
@@ -193,14 +193,14 @@ TEST_F(HomesTest, NothingIsLostHoweverHomesChange) {
                 spread_all({1 + random.below(200), random.below(200), random.below(200)});
                 break;
             default:
-                for (const Astray& one : astray(at)) {
+                for (const MisplacedAccount& one : misplaced_accounts(at)) {
                     begun.push_back(homeward_bundle(at, one));
                     ASSERT_EQ(at.call(mover, encode_begin(begun.back())), "");
-                    if (random.below(2) == 0) carry(begun.back());
+                    if (random.below(2) == 0) relay_bundle(begun.back());
                 }
         }
     }
-    for (const Bundle& bundle : begun) carry(bundle);
+    for (const Bundle& bundle : begun) relay_bundle(bundle);
     while (bring_all_home() > 0) continue;
     EXPECT_EQ(money_of_all(), all);
     for (uint64_t i = 0; i < accounts; ++i) {
@@ -225,7 +225,7 @@ TEST_F(HomesTest, WhereGasCostsSomethingOperatorsKeepTheirMoney) {
         .number = 1,
         .parts = {{.ledger = dear.id, .weight = 0}, {.ledger = other.id, .weight = 128}}};
     ASSERT_EQ(decide(dear, spread, 3, rich), "");
-    const auto found = astray(dear);
+    const auto found = misplaced_accounts(dear);
     EXPECT_EQ(found.size(), accounts - 3);
     Bundle bundle = homeward_bundle(
         dear, {.account = account_address(one_operator), .balance = ether, .home = other.id});
@@ -298,7 +298,7 @@ TEST_F(HomesTest, APaymentThatWasRefusedStaysSo) {
                 choice.moves.push_back(choice.moves[0]);
                 choice.moves[1].amount = {};
                 ASSERT_EQ(before.call(payer, encode_begin(choice)), "");
-                ASSERT_EQ(carry(choice), "");
+                ASSERT_EQ(relay_bundle(choice), "");
             }
             sign_some(before);  // clients there still get a nonce
             expect_refused();
@@ -343,7 +343,7 @@ TEST_F(HomesTest, AnAccountIsAtHomeWhileItsMoneyIsInFlight) {
     EXPECT_FALSE(is_executed(*parts[0], before));
     ASSERT_EQ(pay(*parts[0], other, account_address(payer), ether), "");
     EXPECT_TRUE(is_executed(*parts[0], before));
-    ASSERT_EQ(carry(bundle), "");
+    ASSERT_EQ(relay_bundle(bundle), "");
     EXPECT_TRUE(is_refused_here(*parts[0], later));
     ASSERT_EQ(pay(*parts[0], other, account_address(payer), ether), "");
     EXPECT_FALSE(is_executed(*parts[0], later));
@@ -359,7 +359,7 @@ TEST_F(HomesTest, ADecisionAloneMakesNoRefusedPaymentValid) {
                                     .balance = parts[0]->balance(account_address(payer)),
                                     .home = parts[1]->id});
     ASSERT_EQ(parts[0]->call(mover, encode_begin(bundle)), "");
-    ASSERT_EQ(carry(bundle), "");
+    ASSERT_EQ(relay_bundle(bundle), "");
     const TransactionPtr signed_since = payment(*parts[0], payer);
     ASSERT_TRUE(is_refused_here(*parts[0], signed_since));
     spread_all({128, 0, 0});
@@ -415,13 +415,13 @@ TEST_F(HomesTest, NoRefusedPaymentIsEverExecuted) {
                 break;
             }
             case 3:
-                for (const Astray& lost : astray(at)) {
+                for (const MisplacedAccount& lost : misplaced_accounts(at)) {
                     begun.push_back(homeward_bundle(at, lost));
                     at.call(mover, encode_begin(begun.back()));
                 }
                 break;
             case 4:
-                for (const Bundle& bundle : begun) carry(bundle);
+                for (const Bundle& bundle : begun) relay_bundle(bundle);
                 begun.clear();
                 break;
             default:

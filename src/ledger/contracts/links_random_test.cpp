@@ -43,8 +43,8 @@ class World {
         if (random_.chance(1, 20)) return any().pass(random_.below(bundle_timeout_s));
         act(begun_[begun_.size() - 1 - random_.below(std::min<size_t>(begun_.size(), 6))]);
     }
-    void carry_one() {
-        if (!begun_.empty()) carry(begun_[random_.below(begun_.size())], false);
+    void relay_one() {
+        if (!begun_.empty()) relay_bundle(begun_[random_.below(begun_.size())], false);
     }
     void back_up() {
         backup_ = env::copy_of(*loser_->chain.store);
@@ -85,9 +85,9 @@ class World {
                 for (LinkedLedger& ledger : all_) ledger.pass(1'000'000);  // clocks differ
             // A ledger that forgets too early cannot report any more what another one has lost.
             for (int rounds = 0; rounds < 4; ++rounds)
-                for (const Bundle& bundle : begun_) carry(bundle, false);
+                for (const Bundle& bundle : begun_) relay_bundle(bundle, false);
             for (const Bundle& bundle : begun_)
-                for (int rounds = 0; carry(bundle, true); ++rounds) ASSERT_LT(rounds, 8);
+                for (int rounds = 0; relay_bundle(bundle, true); ++rounds) ASSERT_LT(rounds, 8);
         }
         for (LinkedLedger& home : all_) {
             U256 away;
@@ -126,7 +126,7 @@ class World {
 
   private:
     /// False: there was nothing to do.
-    bool carry(const Bundle& bundle, bool may_forget) {
+    bool relay_bundle(const Bundle& bundle, bool may_forget) {
         std::map<Hash32, BundlePart> parts;
         for (LinkedLedger& ledger : all_)
             parts[ledger.id] = {.record = decode_status(ledger.slot(status_slot(bundle.name()))),
@@ -293,7 +293,7 @@ TEST(LinksAtRandom, WhoHasLostHisEndIsGivenWhatHeHadHeld) {
         World world(seed, true);
         for (int i = 0; i < 200; ++i) {
             if (i == 40) world.back_up();
-            if (i % 4 == 0) world.carry_one();
+            if (i % 4 == 0) world.relay_one();
             if (i == 160) {
                 world.lose_the_end();
                 lost += world.count_lost();
@@ -315,7 +315,7 @@ TEST(LinksAtRandom, ALedgerThatStartsAgainMovesNoMoneyOfOthers) {
         World world(seed, false, seed % ledgers);
         for (int i = 0; i < 180; ++i) {
             if (i == 40) world.back_up();
-            if (i % 4 == 0) world.carry_one();
+            if (i % 4 == 0) world.relay_one();
             if (i == 120) {
                 world.lose_the_end();
                 world.leave_out_loser();

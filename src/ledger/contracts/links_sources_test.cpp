@@ -12,7 +12,7 @@ using namespace testing;  // NOLINT(google-build-using-namespace)
 using chain::Bundle;
 using chain::BundleStatus;
 
-constexpr uint64_t ann = 1, ben = 2, relayer = 3;
+constexpr uint64_t ann = 1, ben = 2, courier = 3;
 constexpr uint64_t time_to_agree = 600;
 
 chain::Genesis make_linked(uint64_t chain_id, chain::RuleSet rules) {
@@ -64,21 +64,21 @@ struct Three {
     void hold(const Bundle& bundle) {
         const Hash32 name = bundle.name();
         for (LinkedLedger* one : {&bank, &shop})
-            EXPECT_EQ(one->call(relayer, encode_prepare(bundle, judge.proof(name))), "");
+            EXPECT_EQ(one->call(courier, encode_prepare(bundle, judge.proof(name))), "");
     }
     void vote(const Bundle& bundle) {
         for (LinkedLedger* one : {&bank, &shop})
-            EXPECT_EQ(judge.call(relayer, encode_vote(one->id, bundle, one->proof(bundle.name()))),
+            EXPECT_EQ(judge.call(courier, encode_vote(one->id, bundle, one->proof(bundle.name()))),
                       "");
     }
     std::string finish(LinkedLedger& at, const Bundle& bundle, LinkedLedger& decides) {
-        return at.call(relayer, encode_finish(bundle, decides.proof(bundle.name())));
+        return at.call(courier, encode_finish(bundle, decides.proof(bundle.name())));
     }
     std::string relay_from(LinkedLedger& at, LinkedLedger& source, const Bundle& bundle) {
-        return at.call(relayer, encode_acknowledge(source.id, bundle, source.proof(bundle.name())));
+        return at.call(courier, encode_acknowledge(source.id, bundle, source.proof(bundle.name())));
     }
     /// Takes all remaining steps, like a relayer.
-    void carry(const Bundle& bundle) {
+    void relay_bundle(const Bundle& bundle) {
         for (size_t steps = 1; steps != 0;) {
             std::map<Hash32, BundlePart> parts;
             for (LinkedLedger* one : all())
@@ -92,7 +92,7 @@ struct Three {
                 const chain::StorageProof proof =
                     step.proof_from.is_zero() ? chain::StorageProof{}
                                               : named(step.proof_from)->proof(bundle.name());
-                ASSERT_EQ(named(step.at)->call(relayer, encode_step(step, bundle, proof)), "")
+                ASSERT_EQ(named(step.at)->call(courier, encode_step(step, bundle, proof)), "")
                     << to_string(step.act);
             }
             steps = due.size();
@@ -125,13 +125,13 @@ TEST(LinkSources, MoneyArrivesWhenItsOwnLedgerHasPaid) {
     EXPECT_EQ(three.finish(three.bank, bundle, three.judge), "");
     const chain::StorageProof paid = three.bank.proof(bundle.name());
     for (int times = 0; times < 2; ++times) {
-        EXPECT_EQ(three.shop.call(relayer, encode_acknowledge(three.bank.id, bundle, paid)), "");
+        EXPECT_EQ(three.shop.call(courier, encode_acknowledge(three.bank.id, bundle, paid)), "");
         EXPECT_EQ(three.at_shop(), ether);
     }
     three.expect_all_backed();
     three.pass(time_to_agree);
-    three.carry(bundle);
-    EXPECT_EQ(three.shop.call(relayer, encode_acknowledge(three.bank.id, bundle, paid)),
+    three.relay_bundle(bundle);
+    EXPECT_EQ(three.shop.call(courier, encode_acknowledge(three.bank.id, bundle, paid)),
               "it is not decided");
     for (LinkedLedger* one : three.all()) EXPECT_EQ(one->slot(open_count_slot()), U256{});
     three.expect_all_backed();
@@ -143,7 +143,7 @@ TEST(LinkSources, BothMayPayEachOther) {
     const Bundle bundle = three.begin(
         {Three::move(three.bank, ann, three.shop, ben, three.bank.id, ether),
          Three::move(three.shop, ben, three.bank, ann, three.shop.id, ether * U256(2))});
-    three.carry(bundle);
+    three.relay_bundle(bundle);
     three.expect_all_backed();
     EXPECT_EQ(three.at_shop(), ether);
     EXPECT_EQ(three.shop.balance(account_address(ben)), before - ether * U256(2));
@@ -155,7 +155,7 @@ TEST(LinkSources, BothMayPayEachOther) {
 // cancels it.
 TEST(LinkSources, ADecisionThatIsLostMakesNoMoney) {
     Three three;
-    three.carry(three.begin_payment());  // Ben's money, which Ann tries to get
+    three.relay_bundle(three.begin_payment());  // Ben's money, which Ann tries to get
     const Bundle bundle = three.begin_payment(ether * U256(3));
     three.hold(bundle);
     const auto backup = env::copy_of(*three.judge.chain.store);
@@ -165,7 +165,7 @@ TEST(LinkSources, ADecisionThatIsLostMakesNoMoney) {
     EXPECT_EQ(three.judge.call(ann, encode_cancel(bundle)), "");
     EXPECT_EQ(three.finish(three.bank, bundle, three.judge), "");
     EXPECT_EQ(three.bank.status(bundle.name()), BundleStatus::aborted) << "she has her money back";
-    three.carry(bundle);
+    three.relay_bundle(bundle);
     EXPECT_EQ(three.at_shop(), ether);
     three.expect_all_backed();
 }
@@ -193,7 +193,7 @@ TEST(LinkSources, ALostDecisionTakesNothingFromAReserve) {
             three.judge.chain.begin_again_from(backup);
             EXPECT_EQ(three.judge.call(ann, encode_cancel(bundle)), "");
         }
-        three.carry(bundle);
+        three.relay_bundle(bundle);
         const U256 paid = is_lost ? U256{} : ether;
         EXPECT_EQ(three.shop.balance(account_address(ben)), paid);
         EXPECT_EQ(three.shop.balance(links_address()), reserve - paid);
@@ -234,7 +234,7 @@ TEST(LinkSources, TheStatementOfTheSourceStaysUntilItIsNeededNoMore) {
     EXPECT_EQ(three.bank.slot(open_count_slot()), U256{});
     EXPECT_EQ(three.shop.call(ben, encode_forget(bundle)),
               "another ledger has not finished what it pays");
-    three.carry(bundle);
+    three.relay_bundle(bundle);
     EXPECT_EQ(three.at_shop(), ether);
     EXPECT_EQ(three.shop.slot(status_slot(bundle.name())), U256{});
     three.expect_all_backed();
@@ -278,7 +278,7 @@ TEST(LinkSources, AConsentIsForWhatWasReallyPaid) {
         EXPECT_EQ(status_of(), U256(static_cast<uint64_t>(end)));
         EXPECT_EQ(claim(), end);
         three.pass(time_to_agree);
-        EXPECT_EQ(three.shop.call(relayer, encode_forget(bundle)), "");
+        EXPECT_EQ(three.shop.call(courier, encode_forget(bundle)), "");
         EXPECT_NE(status_of(), U256(static_cast<uint64_t>(is_paid ? BundleStatus::aborted
                                                                   : BundleStatus::committed)));
     }
@@ -292,10 +292,10 @@ TEST(LinkSources, WhatCanNeverArriveIsNotTaken) {
         .salt = 99,
         .moves = {Three::move(three.judge, ann, three.bank, ann, three.judge.id, ether)}};
     ASSERT_EQ(three.judge.call(ann, encode_begin(there)), "");
-    three.carry(there);
+    three.relay_bundle(there);
     const Bundle bundle =
         three.begin({Three::move(three.bank, ann, three.shop, ben, three.judge.id, ether)});
-    EXPECT_EQ(three.shop.call(relayer, encode_prepare(bundle, three.judge.proof(bundle.name()))),
+    EXPECT_EQ(three.shop.call(courier, encode_prepare(bundle, three.judge.proof(bundle.name()))),
               "more than went there");
     EXPECT_EQ(three.shop.status(bundle.name()), BundleStatus::unknown);
 }
@@ -317,20 +317,20 @@ TEST(LinkSources, AConsentWhereItIsDecidedWaitsForThePayer) {
         EXPECT_EQ(three.judge.status(bundle.name()), BundleStatus::committed);
         EXPECT_EQ(status_of(), U256(static_cast<uint64_t>(BundleStatus::held)));
         if (is_paid) {
-            three.carry(bundle);
+            three.relay_bundle(bundle);
             EXPECT_EQ(status_of(), U256(static_cast<uint64_t>(BundleStatus::committed)));
             three.expect_all_backed();
         } else {
             LinkedLedger other_face(three.bank.chain.genesis());  // where it was never held
             other_face.pass(2 * time_to_agree);
             EXPECT_EQ(
-                three.judge.call(relayer, encode_acknowledge(three.bank.id, bundle,
+                three.judge.call(courier, encode_acknowledge(three.bank.id, bundle,
                                                              other_face.proof(bundle.name()))),
                 "");
             EXPECT_EQ(status_of(), U256(static_cast<uint64_t>(BundleStatus::aborted)));
         }
         three.pass(time_to_agree);
-        three.carry(bundle);
+        three.relay_bundle(bundle);
         EXPECT_EQ(status_of(), U256{}) << "forgotten";
     }
 }
@@ -355,11 +355,11 @@ TEST(LinkSources, AJudgeThatHasLostItsDecisionIsPaidAllTheSame) {
             EXPECT_EQ(three.judge.call(ann, encode_cancel(bundle)), "");
         }
         if (remembers == Backup::older) three.pass(time_to_agree);
-        three.carry(bundle);
+        three.relay_bundle(bundle);
         EXPECT_EQ(three.judge.ask(encode_balance_of(three.bank.id, account_address(ben))), ether);
         EXPECT_EQ(three.bank.ask(encode_money_with(three.judge.id, three.bank.id)), ether);
         three.pass(time_to_agree + loss_is_certain_after);
-        three.carry(bundle);
+        three.relay_bundle(bundle);
         for (LinkedLedger* one : three.all()) EXPECT_EQ(one->slot(open_count_slot()), U256{});
         EXPECT_EQ(three.judge.ask(encode_balance_of(three.bank.id, account_address(ben))), ether);
     }
@@ -370,10 +370,10 @@ TEST(LinkSources, LedgersUnderOlderRulesTakePart) {
         SCOPED_TRACE(bank);
         Three three(make_linked(bank_chain, {bank}), make_linked(shop_chain, {shop}));
         const Bundle bundle = three.begin_payment();
-        three.carry(bundle);
+        three.relay_bundle(bundle);
         EXPECT_EQ(three.at_shop(), ether);
         three.pass(time_to_agree);
-        three.carry(bundle);
+        three.relay_bundle(bundle);
         three.expect_all_backed();
     }
 }

@@ -13,7 +13,7 @@ using namespace testing;  // NOLINT(google-build-using-namespace)
 using chain::Bundle;
 using chain::BundleStatus;
 
-constexpr uint64_t alice = 1, bob = 2, carrier = 3;
+constexpr uint64_t alice = 1, bob = 2, relayer = 3;
 constexpr uint64_t soon = 600;
 
 chain::Genesis make_side(uint64_t chain_id, chain::EngineKind engine) {
@@ -55,13 +55,13 @@ class LinksTest : public ::testing::Test {
                 .amount = amount};
     }
     /// All steps of a bundle, sent by an account that has no part in it.
-    void carry(const Bundle& bundle) {
+    void relay_bundle(const Bundle& bundle) {
         const Hash32 name = bundle.name();
-        ASSERT_EQ(second.call(carrier, encode_prepare(bundle, first.proof(name))), "");
-        ASSERT_EQ(first.call(carrier, encode_vote(second.id, bundle, second.proof(name))), "");
-        ASSERT_EQ(second.call(carrier, encode_finish(bundle, first.proof(name))), "");
+        ASSERT_EQ(second.call(relayer, encode_prepare(bundle, first.proof(name))), "");
+        ASSERT_EQ(first.call(relayer, encode_vote(second.id, bundle, second.proof(name))), "");
+        ASSERT_EQ(second.call(relayer, encode_finish(bundle, first.proof(name))), "");
         if (decode_status(first.slot(status_slot(name))).awaited == 0) return;
-        ASSERT_EQ(first.call(carrier, encode_acknowledge(second.id, bundle, second.proof(name))),
+        ASSERT_EQ(first.call(relayer, encode_acknowledge(second.id, bundle, second.proof(name))),
                   "");
     }
     /// A ledger whose members invented a genesis with this value in the links contract. The first
@@ -87,14 +87,14 @@ TEST_F(LinksTest, MoneyArrivesAsATokenAndComesBack) {
     const Bundle there = payment(ether * U256(5));
     ASSERT_EQ(first.call(alice, encode_begin(there)), "");
     EXPECT_EQ(first.status(there.name()), BundleStatus::preparing);
-    carry(there);
+    relay_bundle(there);
     EXPECT_EQ(first.status(there.name()), BundleStatus::committed);
     EXPECT_EQ(second.status(there.name()), BundleStatus::committed);
     EXPECT_EQ(first.balance(account_address(alice)), before - ether * U256(5));
     EXPECT_EQ(of_bob(), ether * U256(5));
     EXPECT_EQ(first.ask(encode_money_with(second.id, first.id)), ether * U256(5));
 
-    ASSERT_EQ(second.call(bob, encode_send(first.id, account_address(carrier), ether)), "");
+    ASSERT_EQ(second.call(bob, encode_send(first.id, account_address(relayer), ether)), "");
     Bundle back{.deadline = deadline(), .salt = 1, .moves = {there.moves}};
     std::swap(back.moves[0].from_ledger, back.moves[0].to_ledger);
     back.moves[0].from = account_address(bob);
@@ -103,9 +103,9 @@ TEST_F(LinksTest, MoneyArrivesAsATokenAndComesBack) {
     back.moves[0].amount = ether * U256(4);
     ASSERT_EQ(second.call(bob, encode_begin(back)), "");
     const Hash32 name = back.name();
-    ASSERT_EQ(first.call(carrier, encode_prepare(back, second.proof(name))), "");
-    ASSERT_EQ(second.call(carrier, encode_vote(first.id, back, first.proof(name))), "");
-    ASSERT_EQ(first.call(carrier, encode_finish(back, second.proof(name))), "");
+    ASSERT_EQ(first.call(relayer, encode_prepare(back, second.proof(name))), "");
+    ASSERT_EQ(second.call(relayer, encode_vote(first.id, back, first.proof(name))), "");
+    ASSERT_EQ(first.call(relayer, encode_finish(back, second.proof(name))), "");
     EXPECT_EQ(first.balance(account_address(alice)), before - ether);
     EXPECT_EQ(second.ask(encode_supply_of(first.id)), ether);
 }
@@ -115,14 +115,14 @@ TEST_F(LinksTest, WhoeverGoesBackGetsEverything) {
     const Bundle bundle = payment(ether);
     const Hash32 name = bundle.name();
     ASSERT_EQ(first.call(alice, encode_begin(bundle)), "");
-    ASSERT_EQ(second.call(carrier, encode_prepare(bundle, first.proof(name))), "");
-    EXPECT_EQ(first.call(carrier, encode_cancel(bundle)),
+    ASSERT_EQ(second.call(relayer, encode_prepare(bundle, first.proof(name))), "");
+    EXPECT_EQ(first.call(relayer, encode_cancel(bundle)),
               "the deadline has not come, and it takes nothing from the caller");
     ASSERT_EQ(first.call(alice, encode_cancel(bundle)), "");
     EXPECT_EQ(first.balance(account_address(alice)), before);
-    ASSERT_EQ(first.call(carrier, encode_vote(second.id, bundle, second.proof(name))), "");
+    ASSERT_EQ(first.call(relayer, encode_vote(second.id, bundle, second.proof(name))), "");
     EXPECT_EQ(first.status(name), BundleStatus::aborted) << "the first decision stays";
-    ASSERT_EQ(second.call(carrier, encode_finish(bundle, first.proof(name))), "");
+    ASSERT_EQ(second.call(relayer, encode_finish(bundle, first.proof(name))), "");
     EXPECT_EQ(second.status(name), BundleStatus::aborted);
     EXPECT_EQ(second.ask(encode_supply_of(first.id)), U256{});
 }
@@ -131,10 +131,10 @@ TEST_F(LinksTest, WhatWasDoneIsDoneOnce) {
     const Bundle bundle = payment(ether);
     ASSERT_EQ(first.call(alice, encode_begin(bundle)), "");
     const chain::StorageProof preparing = first.proof(bundle.name());
-    carry(bundle);
-    carry(bundle);
+    relay_bundle(bundle);
+    relay_bundle(bundle);
     ASSERT_EQ(first.call(alice, encode_begin(bundle)), "");
-    ASSERT_EQ(second.call(carrier, encode_prepare(bundle, preparing)), "");
+    ASSERT_EQ(second.call(relayer, encode_prepare(bundle, preparing)), "");
     EXPECT_EQ(of_bob(), ether);
 }
 
@@ -142,16 +142,16 @@ TEST_F(LinksTest, NothingIsTakenFromWhoDoesNotAgree) {
     Bundle trade = payment(ether);
     trade.moves.push_back(from_bob(second, alice, ether * U256(2)));
     const Hash32 name = trade.name();
-    EXPECT_EQ(first.call(carrier, encode_begin(trade)), "somebody does not agree");
+    EXPECT_EQ(first.call(relayer, encode_begin(trade)), "somebody does not agree");
     ASSERT_EQ(first.call(alice, encode_begin(trade)), "");
     const auto prepare = [&](uint64_t by) {
         return second.call(by, encode_prepare(trade, first.proof(name)));
     };
-    EXPECT_EQ(prepare(carrier), "somebody does not agree");
+    EXPECT_EQ(prepare(relayer), "somebody does not agree");
     EXPECT_EQ(second.status(name), BundleStatus::unknown) << "he may agree later";
     ASSERT_EQ(second.call(bob, encode_agree(name)), "");
-    ASSERT_EQ(prepare(carrier), "");
-    carry(trade);
+    ASSERT_EQ(prepare(relayer), "");
+    relay_bundle(trade);
     EXPECT_EQ(of_bob(), ether);
     EXPECT_EQ(second.balance(account_address(alice)), ether * U256(1002));
 }
@@ -161,11 +161,11 @@ TEST_F(LinksTest, ARefusalEndsItAtOnce) {
     trade.moves.push_back(from_bob(first, alice, {}));
     const Hash32 name = trade.name();
     ASSERT_EQ(first.call(alice, encode_begin(trade)), "");
-    EXPECT_EQ(second.call(carrier, encode_refuse(trade)), "it takes nothing from the caller");
+    EXPECT_EQ(second.call(relayer, encode_refuse(trade)), "it takes nothing from the caller");
     ASSERT_EQ(second.call(bob, encode_refuse(trade)), "");
     ASSERT_EQ(second.call(bob, encode_prepare(trade, first.proof(name))), "");
     EXPECT_EQ(second.status(name), BundleStatus::refused);
-    ASSERT_EQ(first.call(carrier, encode_vote(second.id, trade, second.proof(name))), "");
+    ASSERT_EQ(first.call(relayer, encode_vote(second.id, trade, second.proof(name))), "");
     EXPECT_EQ(first.status(name), BundleStatus::aborted);
     EXPECT_EQ(first.balance(account_address(alice)), ether * U256(1000));
 }
@@ -191,7 +191,7 @@ TEST_F(LinksTest, WhoGivesOnlyHisConsentIsToldWhatBecameOfIt) {
     ASSERT_EQ(second.call(bob, encode_agree(paid.name())), "");
     ASSERT_EQ(first.call(alice, encode_begin(paid)), "");
     EXPECT_EQ(claim(paid), BundleStatus::unknown);
-    carry(paid);
+    relay_bundle(paid);
     EXPECT_EQ(second.call(bob, encode_agree(paid.name())), "too late");
     const Bundle never_begun = with_consent(), refused = with_consent();
     ASSERT_EQ(second.call(bob, encode_agree(never_begun.name())), "");
@@ -199,7 +199,7 @@ TEST_F(LinksTest, WhoGivesOnlyHisConsentIsToldWhatBecameOfIt) {
     ASSERT_EQ(second.call(bob, encode_refuse(refused)), "");
     EXPECT_EQ(claim(refused), BundleStatus::refused);
     second.pass(soon);
-    ASSERT_EQ(second.call(carrier, encode_forget(paid)), "");
+    ASSERT_EQ(second.call(relayer, encode_forget(paid)), "");
     ASSERT_EQ(second.call(bob, encode_refuse(paid)), "") << "and changes nothing";
     EXPECT_EQ(claim(paid), BundleStatus::committed) << "though the ledger has forgotten it";
     EXPECT_EQ(claim(paid), BundleStatus::unknown) << "once";
@@ -231,12 +231,12 @@ TEST_F(LinksTest, AStrangersLedgerTakesNothing) {
     bundle.moves[0].to_ledger = {};
     bundle.moves[0].to = account_address(alice);
     bundle.moves.insert(bundle.moves.begin(),
-                        code_question(dishonest_ledger.id, account_address(carrier)));
-    EXPECT_EQ(dishonest_ledger.call(carrier, encode_begin(bundle)), "somebody does not agree")
+                        code_question(dishonest_ledger.id, account_address(relayer)));
+    EXPECT_EQ(dishonest_ledger.call(relayer, encode_begin(bundle)), "somebody does not agree")
         << "no code";
     bundle.moves[0].asset = dishonest_ledger.id;
-    ASSERT_EQ(dishonest_ledger.call(carrier, encode_begin(bundle)), "");
-    EXPECT_EQ(first.call(carrier, encode_prepare(bundle, dishonest_ledger.proof(bundle.name()))),
+    ASSERT_EQ(dishonest_ledger.call(relayer, encode_begin(bundle)), "");
+    EXPECT_EQ(first.call(relayer, encode_prepare(bundle, dishonest_ledger.proof(bundle.name()))),
               "somebody does not agree");
 }
 
@@ -250,10 +250,10 @@ TEST_F(LinksTest, WhatNobodyPaysIsInNobodysWay) {
     ASSERT_EQ(second.call(bob, encode_begin(announced)), "");
     const Bundle bundle = payment(ether);
     ASSERT_EQ(first.call(alice, encode_begin(bundle)), "");
-    carry(bundle);
+    relay_bundle(bundle);
     EXPECT_EQ(of_bob(), ether);
     second.pass(200 * soon);
-    ASSERT_EQ(second.call(carrier, encode_cancel(announced)), "");
+    ASSERT_EQ(second.call(relayer, encode_cancel(announced)), "");
     EXPECT_EQ(second.ask(encode_supply_of(first.id)), ether);
 }
 
@@ -261,7 +261,7 @@ TEST_F(LinksTest, WhatNobodyPaysIsInNobodysWay) {
 TEST_F(LinksTest, WhatCannotBePaidOutIsUndone) {
     const Bundle there = payment(ether);
     ASSERT_EQ(first.call(alice, encode_begin(there)), "");
-    carry(there);
+    relay_bundle(there);
     const U256 before = first.balance(account_address(alice));
     LinkedLedger dishonest_ledger =
         make_dishonest_ledger(token_slot(first.id, account_address(bob)), ether * U256(100));
@@ -276,9 +276,9 @@ TEST_F(LinksTest, WhatCannotBePaidOutIsUndone) {
     const Hash32 name = bundle.name();
     ASSERT_EQ(dishonest_ledger.call(bob, encode_agree(name)), "");
     ASSERT_EQ(first.call(alice, encode_begin(bundle)), "");
-    ASSERT_EQ(dishonest_ledger.call(carrier, encode_prepare(bundle, first.proof(name))), "");
+    ASSERT_EQ(dishonest_ledger.call(relayer, encode_prepare(bundle, first.proof(name))), "");
     ASSERT_EQ(
-        first.call(carrier, encode_vote(dishonest_ledger.id, bundle, dishonest_ledger.proof(name))),
+        first.call(relayer, encode_vote(dishonest_ledger.id, bundle, dishonest_ledger.proof(name))),
         "");
     EXPECT_EQ(first.status(name), BundleStatus::aborted);
     EXPECT_EQ(first.balance(account_address(alice)), before);
@@ -290,20 +290,20 @@ TEST_F(LinksTest, BothForgetWhatIsOver) {
     const Hash32 name = bundle.name();
     ASSERT_EQ(first.call(alice, encode_begin(bundle)), "");
     const chain::StorageProof preparing = first.proof(name);
-    carry(bundle);
-    EXPECT_EQ(second.call(carrier, encode_forget(bundle)), "the deadline has not come");
+    relay_bundle(bundle);
+    EXPECT_EQ(second.call(relayer, encode_forget(bundle)), "the deadline has not come");
     const auto pass = [&] {
         for (LinkedLedger* side : {&first, &second}) side->pass(soon);
     };
     pass();
-    EXPECT_EQ(first.call(carrier, encode_forget(bundle)), "others have not finished it");
-    ASSERT_EQ(second.call(carrier, encode_forget(bundle)), "");
-    ASSERT_EQ(first.call(carrier, encode_acknowledge(second.id, bundle, second.proof(name))), "");
-    ASSERT_EQ(first.call(carrier, encode_forget(bundle)), "");
+    EXPECT_EQ(first.call(relayer, encode_forget(bundle)), "others have not finished it");
+    ASSERT_EQ(second.call(relayer, encode_forget(bundle)), "");
+    ASSERT_EQ(first.call(relayer, encode_acknowledge(second.id, bundle, second.proof(name))), "");
+    ASSERT_EQ(first.call(relayer, encode_forget(bundle)), "");
     EXPECT_EQ(first.slot(status_slot(name)), U256{});
     EXPECT_EQ(second.slot(status_slot(name)), U256{});
     EXPECT_EQ(first.call(alice, encode_begin(bundle)), "the deadline has passed");
-    EXPECT_EQ(second.call(carrier, encode_prepare(bundle, preparing)), "the deadline has passed");
+    EXPECT_EQ(second.call(relayer, encode_prepare(bundle, preparing)), "the deadline has passed");
     EXPECT_EQ(of_bob(), ether);
 }
 
@@ -316,19 +316,19 @@ TEST_F(LinksTest, WhatItHadHeldAndLostArrivesNevertheless) {
         const Bundle bundle = payment(ether);
         const Hash32 name = bundle.name();
         ASSERT_EQ(first.call(alice, encode_begin(bundle)), "");
-        ASSERT_EQ(second.call(carrier, encode_prepare(bundle, first.proof(name))), "");
-        ASSERT_EQ(first.call(carrier, encode_vote(second.id, bundle, second.proof(name))), "");
+        ASSERT_EQ(second.call(relayer, encode_prepare(bundle, first.proof(name))), "");
+        ASSERT_EQ(first.call(relayer, encode_vote(second.id, bundle, second.proof(name))), "");
         second.chain.begin_again_from(backup);
         second.pass(later);
         const chain::StorageProof decided = first.proof(name);
         for (int times = 0; times < 2; ++times) {
-            ASSERT_EQ(second.call(carrier, encode_finish(bundle, decided)), "");
+            ASSERT_EQ(second.call(relayer, encode_finish(bundle, decided)), "");
             EXPECT_EQ(of_bob(), before + ether);
         }
         // It arrives only once, even after the bundle is forgotten.
         second.pass(soon);
-        ASSERT_EQ(second.call(carrier, encode_forget(bundle)), "");
-        ASSERT_EQ(second.call(carrier, encode_finish(bundle, decided)), "");
+        ASSERT_EQ(second.call(relayer, encode_forget(bundle)), "");
+        ASSERT_EQ(second.call(relayer, encode_finish(bundle, decided)), "");
         EXPECT_EQ(of_bob(), before + ether);
         first.pass(later + soon);
     }
@@ -341,14 +341,14 @@ TEST_F(LinksTest, WhatWasLostTakesNothingAfterItsDeadline) {
     const Hash32 name = bundle.name();
     ASSERT_EQ(first.call(alice, encode_begin(bundle)), "");
     ASSERT_EQ(second.call(bob, encode_prepare(bundle, first.proof(name))), "");
-    ASSERT_EQ(first.call(carrier, encode_vote(second.id, bundle, second.proof(name))), "");
+    ASSERT_EQ(first.call(relayer, encode_vote(second.id, bundle, second.proof(name))), "");
     second.chain.begin_again_from(backup);
     const U256 before = second.balance(account_address(bob));
     const chain::StorageProof decided = first.proof(name);
-    EXPECT_EQ(second.call(carrier, encode_finish(bundle, decided)), "somebody does not agree");
+    EXPECT_EQ(second.call(relayer, encode_finish(bundle, decided)), "somebody does not agree");
     ASSERT_EQ(second.call(bob, encode_agree(name)), "");
     second.pass(soon);
-    EXPECT_EQ(second.call(carrier, encode_finish(bundle, decided)), "the deadline has passed");
+    EXPECT_EQ(second.call(relayer, encode_finish(bundle, decided)), "the deadline has passed");
     EXPECT_EQ(second.balance(account_address(bob)), before);
 }
 
@@ -358,13 +358,13 @@ TEST_F(LinksTest, AHoldEndsThoughWhoDecidesHasLostIt) {
     const Bundle bundle = payment(ether);
     const Hash32 name = bundle.name();
     ASSERT_EQ(first.call(alice, encode_begin(bundle)), "");
-    ASSERT_EQ(second.call(carrier, encode_prepare(bundle, first.proof(name))), "");
+    ASSERT_EQ(second.call(relayer, encode_prepare(bundle, first.proof(name))), "");
     first.chain.begin_again_from(backup);
     EXPECT_EQ(first.balance(account_address(alice)), before);
     first.pass(soon);
-    EXPECT_EQ(second.call(carrier, encode_finish(bundle, first.proof(name))), "it is not decided");
+    EXPECT_EQ(second.call(relayer, encode_finish(bundle, first.proof(name))), "it is not decided");
     first.pass(loss_is_certain_after);
-    ASSERT_EQ(second.call(carrier, encode_finish(bundle, first.proof(name))), "");
+    ASSERT_EQ(second.call(relayer, encode_finish(bundle, first.proof(name))), "");
     EXPECT_EQ(second.status(name), BundleStatus::aborted);
     EXPECT_EQ(of_bob(), U256{});
 }
@@ -381,14 +381,14 @@ TEST_F(LinksTest, MembersAreFollowed) {
     ASSERT_EQ(changes.size(), 1U);
     first.chain.execute({});
     const chain::StorageProof proof = first.proof(bundle.name());
-    EXPECT_EQ(second.call(carrier, encode_prepare(bundle, proof)),
+    EXPECT_EQ(second.call(relayer, encode_prepare(bundle, proof)),
               "other members than those that are known");
     chain::MemberChange forged = changes.front();
     forged.block.signatures.resize(1);
-    EXPECT_EQ(second.call(carrier, encode_follow(first.id, {.members = before, .next = forged})),
+    EXPECT_EQ(second.call(relayer, encode_follow(first.id, {.members = before, .next = forged})),
               "not certified");
-    ASSERT_EQ(second.call(carrier, encode_follow(first.id, {before, changes.front()})), "");
-    EXPECT_EQ(second.call(carrier, encode_prepare(bundle, proof)), "");
+    ASSERT_EQ(second.call(relayer, encode_follow(first.id, {before, changes.front()})), "");
+    EXPECT_EQ(second.call(relayer, encode_prepare(bundle, proof)), "");
 }
 
 // After a restart from a backup, only signatures of the new instance can move money.
@@ -425,15 +425,15 @@ TEST_F(LinksTest, ARestartIsFollowedFromRulesSixOn) {
         const auto steps =
             member_steps_from(first.chain.reader(), Height{}, first.chain.genesis().members.hash());
         ASSERT_TRUE(steps && steps->size() == 1);
-        EXPECT_EQ(other.call(carrier, encode_follow(first.id, steps->front().step)),
+        EXPECT_EQ(other.call(relayer, encode_follow(first.id, steps->front().step)),
                   rules == 5 ? "not approved" : "");
     }
-    EXPECT_EQ(second.call(carrier, encode_prepare(bundle, proof)),
+    EXPECT_EQ(second.call(relayer, encode_prepare(bundle, proof)),
               "other members than those that are known");
-    ASSERT_EQ(second.call(carrier, encode_follow(first.id, {members, restart})), "");
-    EXPECT_EQ(second.call(carrier, encode_prepare(bundle, proof)), "");
+    ASSERT_EQ(second.call(relayer, encode_follow(first.id, {members, restart})), "");
+    EXPECT_EQ(second.call(relayer, encode_prepare(bundle, proof)), "");
     old_arrival.members = restart.members;
-    EXPECT_EQ(second.call(carrier, encode_prepare(discarded, old_arrival)), "not certified");
+    EXPECT_EQ(second.call(relayer, encode_prepare(discarded, old_arrival)), "not certified");
 }
 
 // A later ledger of a family starts with its share of the money in the reserve.
@@ -451,9 +451,9 @@ TEST_F(LinksTest, AFamilySharesItsMoney) {
     there.moves[0].to_ledger = later.id;
     const Hash32 name = there.name();
     ASSERT_EQ(first.call(alice, encode_begin(there)), "");
-    ASSERT_EQ(later.call(carrier, encode_prepare(there, first.proof(name))), "");
-    ASSERT_EQ(first.call(carrier, encode_vote(later.id, there, later.proof(name))), "");
-    ASSERT_EQ(later.call(carrier, encode_finish(there, first.proof(name))), "");
+    ASSERT_EQ(later.call(relayer, encode_prepare(there, first.proof(name))), "");
+    ASSERT_EQ(first.call(relayer, encode_vote(later.id, there, later.proof(name))), "");
+    ASSERT_EQ(later.call(relayer, encode_finish(there, first.proof(name))), "");
     EXPECT_EQ(later.balance(account_address(bob)), ether) << "money, and no token";
     EXPECT_EQ(later.balance(links_address()), ether * U256(7999));
 }
@@ -488,7 +488,7 @@ TEST_F(LinksTest, AReservePromisesNothingWithoutGas) {
                      {.to = other, .data = vote, .overrides = {{.address = other, .code = code}}});
         ASSERT_TRUE(answer && answer->success);
     }
-    EXPECT_EQ(later.call(carrier, vote), "");
+    EXPECT_EQ(later.call(relayer, vote), "");
     EXPECT_EQ(later.status(bundle.name()), BundleStatus::aborted) << "there is less than both take";
 }
 

@@ -89,7 +89,8 @@ class MinedWorld {
         if (random_.chance(1, 8)) take_back();
         if (random_.chance(1, 3)) show(random_.chance(1, 2) ? bank_ : shop_);
         if (random_.chance(1, 20)) pass(random_.below(20));
-        carry(begun_[begun_.size() - 1 - random_.below(std::min<size_t>(begun_.size(), 5))], true);
+        relay_bundle(begun_[begun_.size() - 1 - random_.below(std::min<size_t>(begun_.size(), 5))],
+                     true);
     }
     void expect_sound() {
         for (const Side& home : sides_) {
@@ -118,7 +119,7 @@ class MinedWorld {
             pass(rounds == 20 ? 1000 : 5);
             for (uint64_t i = 0; i < buried_depth; ++i) mined_.mine({}, 500);
             for (LinkedLedger* one : {&bank_, &shop_}) show(*one);
-            for (const chain::Bundle& bundle : begun_) carry(bundle, false);
+            for (const chain::Bundle& bundle : begun_) relay_bundle(bundle, false);
         }
         for (const Side& home : sides_) {
             EXPECT_EQ(home.slot(open_count_slot()), U256{});
@@ -192,7 +193,7 @@ class MinedWorld {
     }
 
     /// Relays all steps that are due. If `is_lazy`, only some of them.
-    void carry(const chain::Bundle& bundle, bool is_lazy) {
+    void relay_bundle(const chain::Bundle& bundle, bool is_lazy) {
         const Hash32 name = bundle.name();
         for (const Side& at : sides_) {
             std::map<Hash32, BundlePart> parts;

@@ -27,9 +27,9 @@ void add_contracts_with_logs(const Reader& reader, Height height, std::set<Addre
 
 }  // namespace
 
-AstrayPage find_astray(const Reader& reader, Height from,
-                       const std::function<Result<chain::Genesis>()>& genesis) {
-    AstrayPage page{.accounts = {}, .contracts = {}, .next = from};
+MisplacedPage find_misplaced(const Reader& reader, Height from,
+                             const std::function<Result<chain::Genesis>()>& genesis) {
+    MisplacedPage page{.accounts = {}, .contracts = {}, .next = from};
     const ReadSlot slots = links_slots(reader);
     const Hash32 here = reader.genesis();
     if (!is_part(slots, here))

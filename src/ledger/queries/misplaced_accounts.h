@@ -5,14 +5,14 @@
 
 namespace holdfast::ledger {
 
-struct Astray {
+struct MisplacedAccount {
     Address account;
     U256 balance;
     Hash32 home;  ///< where it belongs
-    bool operator==(const Astray&) const = default;
+    bool operator==(const MisplacedAccount&) const = default;
 };
-struct AstrayPage {
-    std::vector<Astray> accounts;  ///< by ascending address
+struct MisplacedPage {
+    std::vector<MisplacedAccount> accounts;  ///< by ascending address
     /// With their code here, though the ring has them elsewhere: money for them may be there.
     std::vector<Address> contracts;
     Height next;  ///< where to go on; above the head: that was all
@@ -22,7 +22,7 @@ struct AstrayPage {
 /// ledger keeps accounts by the hashes of their addresses, so it cannot list them; whom contracts
 /// alone have paid is found once somebody asks for him. `genesis` has its accounts, and is read for
 /// block 0 only.
-AstrayPage find_astray(const Reader& reader, Height from,
-                       const std::function<Result<chain::Genesis>()>& genesis);
+MisplacedPage find_misplaced(const Reader& reader, Height from,
+                             const std::function<Result<chain::Genesis>()>& genesis);
 
 }  // namespace holdfast::ledger

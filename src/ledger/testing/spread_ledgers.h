@@ -79,7 +79,7 @@ class HomesTest : public ::testing::Test {
             if (i != but && &home(i) == parts[number].get()) return i;
         throw std::runtime_error("no account belongs there");
     }
-    chain::Bundle homeward_bundle(LinkedLedger& from, const Astray& one) {
+    chain::Bundle homeward_bundle(LinkedLedger& from, const MisplacedAccount& one) {
         return {.deadline = from.chain.ledger().head_block().header.timestamp + 500,
                 .salt = ++salt,
                 .moves = {{.from_ledger = from.id,
@@ -89,7 +89,7 @@ class HomesTest : public ::testing::Test {
                            .asset = parts[0]->id,
                            .amount = one.balance}}};
     }
-    std::string carry(const chain::Bundle& bundle) {
+    std::string relay_bundle(const chain::Bundle& bundle) {
         LinkedLedger& from = part(bundle.coordinator());
         const auto others = bundle.participants();
         if (others.empty()) return "no other ledger takes part";
@@ -104,19 +104,19 @@ class HomesTest : public ::testing::Test {
         if (decode_status(from.slot(status_slot(name))).awaited == 0) return "";
         return from.call(mover, encode_acknowledge(to.id, bundle, to.proof(name)));
     }
-    static std::vector<Astray> astray(LinkedLedger& at) {
-        return find_astray(at.chain.reader(), Height{},
-                           [&] { return Result<chain::Genesis>(at.chain.genesis()); })
+    static std::vector<MisplacedAccount> misplaced_accounts(LinkedLedger& at) {
+        return find_misplaced(at.chain.reader(), Height{},
+                              [&] { return Result<chain::Genesis>(at.chain.genesis()); })
             .accounts;
     }
     /// Returns how many accounts were moved home.
     size_t bring_all_home() {
         size_t count = 0;
         for (const auto& one : parts)
-            for (const Astray& who : astray(*one)) {
+            for (const MisplacedAccount& who : misplaced_accounts(*one)) {
                 const chain::Bundle bundle = homeward_bundle(*one, who);
                 EXPECT_EQ(one->call(mover, encode_begin(bundle)), "");
-                EXPECT_EQ(carry(bundle), "");
+                EXPECT_EQ(relay_bundle(bundle), "");
                 ++count;
             }
         return count;

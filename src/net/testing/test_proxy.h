@@ -68,8 +68,8 @@ class TestProxy {
                 boost::asio::buffer(buffer),
                 [self = shared_from_this(), &from, &to, &buffer](auto error, size_t size) {
                     if (error) return self->close();
-                    self->carried += size;
-                    if (self->carried > self->proxy.stall_bytes_) return;
+                    self->forwarded += size;
+                    if (self->forwarded > self->proxy.stall_bytes_) return;
                     const size_t passing = std::min<uint64_t>(size, self->left);
                     self->left -= passing;
                     boost::asio::async_write(to, boost::asio::buffer(buffer, passing),
@@ -85,7 +85,7 @@ class TestProxy {
         TestProxy& proxy;
         tcp::socket near, far;
         std::array<char, 4096> forth{}, back{};
-        uint64_t left = 0, carried = 0;
+        uint64_t left = 0, forwarded = 0;
     };
 
     void accept() {

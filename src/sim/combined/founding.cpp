@@ -71,8 +71,8 @@ chain::Genesis genesis_with(const Plan& plan, bool is_free) {
 std::vector<uint64_t> sending_accounts(const Plan& plan) {
     std::vector<uint64_t> all{treasury};
     for (uint64_t user = 0; user < user_count; ++user) all.push_back(first_user + user);
-    for (uint64_t carrier = 0; carrier < carrier_count; ++carrier)
-        all.push_back(first_carrier + carrier);
+    for (uint64_t relayer = 0; relayer < relayer_account_count; ++relayer)
+        all.push_back(first_relayer_account + relayer);
     for (uint64_t id = 1; id <= plan.nodes + plan.spares; ++id)
         all.push_back(reporter_number(NodeId(id)));
     return all;

@@ -7,10 +7,10 @@
 
 namespace holdfast::sim {
 
-/// Numbers of accounts. Users pay between ledgers, the treasury repays debts, and carriers pay for
-/// the calls of relayers.
+/// Numbers of accounts. Users pay between ledgers, the treasury repays debts, and other accounts
+/// pay for the calls of relayers.
 inline constexpr uint64_t first_user = 0, user_count = 3, treasury = 3;
-inline constexpr uint64_t first_carrier = 10, carrier_count = 12;
+inline constexpr uint64_t first_relayer_account = 10, relayer_account_count = 12;
 /// All of these, and those that pay for the reports and posts of nodes.
 std::vector<uint64_t> sending_accounts(const Plan& plan);
 

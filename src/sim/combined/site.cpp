@@ -189,7 +189,7 @@ void Site::call_links(uint64_t account, Bytes data) {
 }
 
 void Site::call_links(Bytes data, Machine* via) {
-    send(first_carrier + calls_++ % carrier_count,
+    send(first_relayer_account + calls_++ % relayer_account_count,
          {.to = ledger::links_address(), .data = std::move(data)}, via);
 }
 

@@ -45,7 +45,7 @@ class Site {
     /// Through `via`, or any server. Nothing tells whether it is executed.
     void send(uint64_t account, const ContractCall& call, Machine* via = nullptr);
     void call_links(uint64_t account, Bytes data);
-    /// By a carrier.
+    /// From a relayer's account.
     void call_links(Bytes data, Machine* via = nullptr);
     /// Offers twice the base fee that `reader` has.
     [[nodiscard]] ledger::TransactionPtr sign(uint64_t account, uint64_t nonce,

@@ -118,10 +118,10 @@ void Network::send(NodeId from, NodeId to, const Buffer& message) {
         waiting_.push_back({from, to, message});
         return;
     }
-    carry(from, to, message);
+    route_message(from, to, message);
 }
 
-void Network::carry(NodeId from, NodeId to, const Buffer& message) {
+void Network::route_message(NodeId from, NodeId to, const Buffer& message) {
     const Condition link = condition(from, to);
     Random rng = random(from, to);
     if (rng.below(1000) < link.loss) return;

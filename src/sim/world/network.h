@@ -90,7 +90,7 @@ class Network {
     Random random(NodeId from, NodeId to);
     Duration delay(const Condition& link, NodeId from, NodeId to, size_t bytes, Random& random);
     void at(Duration when, NodeId to, Schedule::Action action);
-    void carry(NodeId from, NodeId to, const Buffer& message);
+    void route_message(NodeId from, NodeId to, const Buffer& message);
     void arrive(NodeId from, NodeId to, const Buffer& message);
     void hand_over(NodeId from, NodeId to, const Buffer& message);
     void transmit(ConnectionId id, Connection& connection, NodeId from, const Buffer& bytes);
