@@ -43,13 +43,13 @@ Clock::duration duration_of(double seconds) {
 }  // namespace
 
 struct Load::Impl {
-    enum class Asked : uint8_t { nothing, nonce, transfer, receipt };
+    enum class RequestKind : uint8_t { nothing, nonce, transfer, receipt };
     struct Client {
         size_t connection = 0;
         size_t done = 0;  ///< transfers acknowledged
         uint64_t sequence = 0;
-        Asked asked = Asked::nothing;
-        Clock::time_point first_sent, asked_at;
+        RequestKind requested = RequestKind::nothing;
+        Clock::time_point first_sent, requested_at;
         std::optional<Clock::time_point> retry_at;
         Clock::time_point due;  ///< of the next transfer; long ago if none is to wait
         std::optional<boost::asio::steady_timer> pace;
@@ -80,7 +80,7 @@ struct Load::Impl {
     void on_nonce(Client& client, std::string_view message);
     void on_answer(Client& client, size_t index, std::string_view message);
     void send_next(size_t index);
-    void ask(size_t index, Asked what);
+    void send_request(size_t index, RequestKind what);
     void on_tick();
     void finish();
 };
@@ -103,10 +103,11 @@ void Load::Impl::open_links() {
 
 void Load::Impl::on_opened(size_t link) {
     for (size_t index = link; index < clients.size(); index += links.size()) {
-        if (counting_nonces && !clients[index].nonce) ask(index, Asked::nonce);
+        if (counting_nonces && !clients[index].nonce) send_request(index, RequestKind::nonce);
         // What became of a transfer that was on its way is not known: ask before sending again.
         if (running && clients[index].due <= Clock::now())
-            ask(index, clients[index].sequence == 0 ? Asked::transfer : Asked::receipt);
+            send_request(
+                index, clients[index].sequence == 0 ? RequestKind::transfer : RequestKind::receipt);
     }
 }
 
@@ -119,26 +120,26 @@ void Load::Impl::on_closed(size_t link, const std::string& why) {
 
 /// With the next transfer, when its time has come.
 void Load::Impl::send_next(size_t index) {
-    if (options.per_second <= 0) return ask(index, Asked::transfer);
+    if (options.per_second <= 0) return send_request(index, RequestKind::transfer);
     Client& client = clients[index];
     const auto turn = static_cast<double>(client.done * clients.size() + index);
     client.due = begun + duration_of(turn / options.per_second);
     if (!client.pace) client.pace.emplace(context);
     client.pace->expires_at(client.due);
     client.pace->async_wait([this, index](auto error) {
-        if (!error && running && clients[index].asked == Asked::nothing)
-            ask(index, Asked::transfer);
+        if (!error && running && clients[index].requested == RequestKind::nothing)
+            send_request(index, RequestKind::transfer);
     });
 }
 
-void Load::Impl::ask(size_t index, Asked what) {
+void Load::Impl::send_request(size_t index, RequestKind what) {
     Client& client = clients[index];
     Connection& connection = *links[client.connection].connection;
     client.retry_at.reset();
     if (!connection.is_open()) return;  // asked when it opens
     const Clock::time_point now = Clock::now();
-    if (what == Asked::nonce) {
-        client.asked = what;
+    if (what == RequestKind::nonce) {
+        client.requested = what;
         connection.send(
             fmt::format(R"({{"jsonrpc":"2.0","id":{},"method":"eth_getTransactionCount",)"
                         R"("params":["{}","pending"]}})",
@@ -149,13 +150,13 @@ void Load::Impl::ask(size_t index, Asked what) {
         result.ran_out = true;
         return finish();
     }
-    if (client.asked == Asked::nothing)
+    if (client.requested == RequestKind::nothing)
         client.first_sent = options.per_second > 0 ? client.due : now;
-    client.asked = what;
-    client.asked_at = now;
+    client.requested = what;
+    client.requested_at = now;
     client.sequence = (client.sequence + 1) % sequence_span;
     const uint64_t id = index * sequence_span + client.sequence;
-    const bool is_receipt = what == Asked::receipt;
+    const bool is_receipt = what == RequestKind::receipt;
     connection.send(fmt::format(
         R"({{"jsonrpc":"2.0","id":{},"method":"{}","params":["{}"]}})", id,
         is_receipt ? "eth_getTransactionReceipt" : "eth_sendRawTransactionSync",
@@ -167,7 +168,7 @@ void Load::Impl::on_message(std::string_view message) {
     if (!id || *id / sequence_span >= clients.size()) return;
     const auto index = static_cast<size_t>(*id / sequence_span);
     Client& client = clients[index];
-    if (client.asked == Asked::nonce) return on_nonce(client, message);
+    if (client.requested == RequestKind::nonce) return on_nonce(client, message);
     if (running && client.sequence == *id % sequence_span) on_answer(client, index, message);
 }
 
@@ -176,7 +177,7 @@ void Load::Impl::on_nonce(Client& client, std::string_view message) {
     const size_t at = message.find(name);
     if (at == std::string_view::npos) throw std::runtime_error(std::string(message));
     client.nonce = std::stoull(std::string(message.substr(at + name.size(), 16)), nullptr, 16);
-    client.asked = Asked::nothing;
+    client.requested = RequestKind::nothing;
     if (std::ranges::all_of(clients, [](const Client& each) { return each.nonce.has_value(); }))
         context.stop();
 }
@@ -189,12 +190,12 @@ void Load::Impl::on_answer(Client& client, size_t index, std::string_view messag
         if (now >= measure_from)
             result.acknowledged_at_s.push_back(seconds_between(measure_from, now));
         client.done += 1;
-        client.asked = Asked::nothing;
+        client.requested = RequestKind::nothing;
         return send_next(index);
     }
-    if (client.asked == Asked::receipt) {  // null: not there, or not yet
+    if (client.requested == RequestKind::receipt) {  // null: not there, or not yet
         result.sent_again += 1;
-        return ask(index, Asked::transfer);
+        return send_request(index, RequestKind::transfer);
     }
     result.last_refusal = message.substr(0, 300);
     client.retry_at = now + retry_pause;
@@ -216,10 +217,11 @@ void Load::Impl::on_tick() {
     }
     for (size_t index = 0; running && index < clients.size(); ++index) {
         Client& client = clients[index];
-        const bool is_late = client.asked != Asked::nothing &&
-                             seconds_between(client.asked_at, now) > options.timeout_s;
+        const bool is_late = client.requested != RequestKind::nothing &&
+                             seconds_between(client.requested_at, now) > options.timeout_s;
         if (is_late) client.connection = (client.connection + 1) % links.size();
-        if (is_late || (client.retry_at && now >= *client.retry_at)) ask(index, Asked::receipt);
+        if (is_late || (client.retry_at && now >= *client.retry_at))
+            send_request(index, RequestKind::receipt);
     }
     timer.expires_after(tick_period);
     timer.async_wait([this](auto error) {

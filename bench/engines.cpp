@@ -127,7 +127,7 @@ void Engines::carry_out(size_t at, const Effect& effect) {
         node.alarm = timer->at;
         look_at_alarm_later(at);
     } else if (const auto* need = std::get_if<NeedPayload>(&effect)) {
-        later(payload_takes, at, PayloadReady{need->ask, payload_});
+        later(payload_takes, at, PayloadReady{need->request_id, payload_});
     } else if (const auto* deliver = std::get_if<Deliver>(&effect)) {
         CHECK(deliver->position.value == ++node.delivered, "engines deliver without gaps");
     }

@@ -58,7 +58,7 @@ class Client {
         socket_.connect(endpoint);
         socket_.set_option(tcp::no_delay(true));
     }
-    void ask() {
+    void send_request() {
         sent_at_ = Clock::now();
         if (sent_at_ >= tally_.measure_until) return;
         const std::string& request = tally_.requests[tally_.next++ % tally_.requests.size()];
@@ -90,7 +90,7 @@ class Client {
             tally_.latencies_us.push_back(seconds_between(sent_at_, Clock::now()) * 1e6);
             tally_.answer_bytes += in_.size();
         }
-        ask();
+        send_request();
     }
 
     tcp::socket socket_;
@@ -139,7 +139,7 @@ int parse_and_run(int argc, char** argv) {
     std::vector<std::unique_ptr<Client>> clients;
     for (size_t index = 0; index < connections; ++index)
         clients.push_back(std::make_unique<Client>(context, tally, endpoint));
-    for (const auto& client : clients) client->ask();
+    for (const auto& client : clients) client->send_request();
     context.run();
     print(tally, measured_s);
     return 0;

@@ -31,7 +31,7 @@ GenesisFields::GenesisFields(GenesisDiagnostics& diagnostics, const Json& json, 
 }
 
 const Json* GenesisFields::take(std::string_view name) {
-    asked_.insert(name);
+    requested_.insert(name);
     const Json* json = json_.find(name);
     return json != nullptr && json->kind != Json::Kind::null ? json : nullptr;
 }
@@ -106,7 +106,7 @@ void GenesisFields::address(std::string_view name, Address& out) {
 }
 
 void GenesisFields::ignore(std::initializer_list<std::string_view> names) {
-    asked_.insert(names);
+    requested_.insert(names);
 }
 
 void GenesisFields::must_be_zero(std::string_view name) {
@@ -118,22 +118,23 @@ void GenesisFields::must_be_zero(std::string_view name) {
 }
 
 void GenesisFields::must_be_absent(std::string_view name, std::string_view why) {
-    asked_.insert(name);
+    requested_.insert(name);
     if (json_.find(name) != nullptr) refuse(name, why, errc::genesis_unknown_field);
 }
 
 void GenesisFields::finish() {
     for (const auto& [name, value] : json_.fields) {
-        if (asked_.contains(name)) continue;
-        const auto meant = std::ranges::find(asked_, plain(name), plain);
+        if (requested_.contains(name)) continue;
+        const auto meant = std::ranges::find(requested_, plain(name), plain);
         refuse(name,
-               meant == asked_.end()
+               meant == requested_.end()
                    ? "is not a field of a genesis"
                    : fmt::format("is not a field of a genesis, but {} is", *meant),
                errc::genesis_unknown_field);
     }
     if (diagnostics_.known_fields != nullptr)
-        for (const std::string_view name : asked_) diagnostics_.known_fields->insert(path_of(name));
+        for (const std::string_view name : requested_)
+            diagnostics_.known_fields->insert(path_of(name));
 }
 
 std::string GenesisFields::path_of(std::string_view name) const {

@@ -62,7 +62,7 @@ class GenesisFields {
     GenesisDiagnostics& diagnostics_;
     const Json& json_;
     std::string path_;
-    std::set<std::string_view> asked_;
+    std::set<std::string_view> requested_;
 };
 
 /// Checks the checksum in the case of the letters, if there is one. `place` is for the message.

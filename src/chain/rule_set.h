@@ -35,7 +35,7 @@ struct RuleSet {
     /// A ledger credits money only after the ledger that it comes from has reported its own commit;
     /// before, the coordinator of a bundle vouched for all participants. Nothing is reserved for
     /// money that is not proven.
-    [[nodiscard]] constexpr bool asks_each_source() const { return number >= 6; }
+    [[nodiscard]] constexpr bool verifies_each_source() const { return number >= 6; }
     /// An account that moves between the parts of a ledger skips nonces, so a payment that was
     /// refused because of the move never becomes valid.
     [[nodiscard]] constexpr bool skips_nonces_on_moves() const { return number >= 6; }

@@ -23,7 +23,7 @@ struct SetTimer {
 /// delivered, oldest first. The host leaves their transactions out. At most one request is
 /// unanswered.
 struct NeedPayload {
-    AskId ask;
+    RequestId request_id;
     std::vector<Buffer> ancestors;
     size_t bytes_max = 0;
     WallMillis time_min_ms = 0;  ///< the payload's time must not be earlier
@@ -31,7 +31,7 @@ struct NeedPayload {
 /// Is the payload well formed, are its signatures good, is its time within bounds? Never: does it
 /// execute. For an engine that reverts: does it name what executing the last delivered block gave?
 struct Check {
-    AskId ask;
+    RequestId request_id;
     Buffer parent;  ///< null if it was delivered already, or if there is none
     Buffer payload;
 };
@@ -42,18 +42,18 @@ struct VerifyItem {
 };
 /// Check these signatures. The answer may come at once.
 struct Verify {
-    AskId ask;
+    RequestId request_id;
     std::vector<VerifyItem> items;
 };
 /// A device has this voting key of the node: let it sign, however long it takes.
 struct Sign {
-    AskId ask;
+    RequestId request_id;
     crypto::NodePublicKey key;
     Bytes message;
 };
 /// The answer to this ask is no longer needed.
 struct Cancel {
-    AskId ask;
+    RequestId request_id;
 };
 /// In order, without gaps. `position` is the block height; no-ops and configuration entries have
 /// none. `checkpoint` is opaque to the host and stored with the block: an engine restarts from it.
@@ -85,7 +85,7 @@ struct Forget {
 };
 /// Find the nonce that seals the header (proof_of_work.h). Replaces the last one; Cancel ends it.
 struct Seal {
-    AskId ask;
+    RequestId request_id;
     Bytes header;
     std::array<uint8_t, 32> target{};
 };

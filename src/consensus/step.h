@@ -17,7 +17,7 @@ namespace holdfast::consensus {
 /// A place in the journal. Tokens only grow and are never reused, not even after a truncation.
 using Token = Ordinal<struct TokenTag>;
 /// Identifies a question to the host, so that an answer to an older one is recognized.
-using AskId = Ordinal<struct AskTag>;
+using RequestId = Ordinal<struct RequestTag>;
 using ReadId = Ordinal<struct ReadTag>;
 
 /// Where a payload came from. Execution uses it, so it is the same on all nodes.
@@ -43,7 +43,7 @@ struct Durable {
 };
 /// The answer to NeedPayload.
 struct PayloadReady {
-    AskId ask;
+    RequestId request_id;
     Buffer payload;
     WallMillis time_ms = 0;  ///< of the payload, for engines whose headers repeat it
     /// The other nodes may learn this much later that it is final: no client of theirs waits.
@@ -51,18 +51,18 @@ struct PayloadReady {
 };
 /// The answer to Check.
 struct Checked {
-    AskId ask;
+    RequestId request_id;
     Verdict verdict = Verdict::ok;
     WallMillis time_ms = 0;  ///< of the payload
 };
 /// The answer to Verify: one verdict for each item.
 struct Verified {
-    AskId ask;
+    RequestId request_id;
     std::vector<bool> valid;
 };
 /// The answer to Sign.
 struct Signed {
-    AskId ask;
+    RequestId request_id;
     crypto::NodeSignature signature;
 };
 /// The node caught up outside the engine: the ledger now stands at `position`.
@@ -90,7 +90,7 @@ struct Admin {
 };
 /// Proof of work found.
 struct Sealed {
-    AskId ask;
+    RequestId request_id;
     uint64_t nonce = 0;
 };
 /// All nodes that this node can reach now. Engines with closed membership ignore it.

@@ -157,7 +157,7 @@ Cause cause_of(const node::MissingMember& member, std::span<const Contact> conta
         const node::Leaving leaving = contact->vitals->leaving;
         if (leaving == node::Leaving::disk_full) return Cause::disk_full;
         if (leaving == node::Leaving::failed) return Cause::failed;
-        if (leaving == node::Leaving::asked) return Cause::stopped;
+        if (leaving == node::Leaving::requested) return Cause::stopped;
     }
     if (member.is_connected) return Cause::silent;
     if (!is_known || contact->last_error.empty()) return Cause::unknown;

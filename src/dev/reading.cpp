@@ -53,10 +53,10 @@ ledger::Reader reader_for(Network& network, const api::Call& call, const StateRe
 /// An estimate may send more than the sender has, as with anvil and Hardhat: test suites ask what a
 /// contract will need before they pay it.
 ledger::Reader with_money(ledger::Reader reader, const api::Call& call, uint64_t chain_id) {
-    const auto asked = call.params().call(0, chain_id);
-    if (!asked || asked->call.value.bit_length() > balance_bits_max) return reader;
-    const Address& from = asked->call.from;
-    const U256& value = asked->call.value;
+    const auto requested = call.params().call(0, chain_id);
+    if (!requested || requested->call.value.bit_length() > balance_bits_max) return reader;
+    const Address& from = requested->call.from;
+    const U256& value = requested->call.value;
     if (reader.account_at_head(from).balance >= value) return reader;
     const auto held = std::make_shared<const ledger::Reader>(std::move(reader));
     return ledger::Reader(
@@ -68,21 +68,22 @@ ledger::Reader with_money(ledger::Reader reader, const api::Call& call, uint64_t
 void report_call(Network& network, const api::Call& call, const StateRead& read,
                  const ledger::Reader& reader, const Answer& answer) {
     Report& report = network.report();
-    auto asked = call.params().call(0, network.genesis().chain_id);
+    auto requested = call.params().call(0, network.genesis().chain_id);
     auto overrides = call.params().overrides(2);
-    if (!asked || !overrides) return;
-    report.look_at(asked->call.data);
+    if (!requested || !overrides) return;
+    report.look_at(requested->call.data);
     for (const ledger::AccountOverride& account : *overrides)
         if (account.code) report.look_at(*account.code);
     // An estimate is usually followed by the transaction, which logs the same.
     const bool shows_logs = report.expects_logs() && (!answer || read.name == call_name);
     if (!shows_logs && (answer || !report.shows_failures())) return;
-    asked->call.overrides = std::move(*overrides);
-    if (const auto block = call.params().block_override(3)) asked->call.block = *block;
+    requested->call.overrides = std::move(*overrides);
+    if (const auto block = call.params().block_override(3)) requested->call.block = *block;
     const auto height = api::state_height(call, read.block_at, reader);
     ConsoleTracer tracer = report.tracer(!answer);
     if (height)
-        std::ignore = ledger::simulate(reader, network.genesis(), *height, asked->call, &tracer);
+        std::ignore =
+            ledger::simulate(reader, network.genesis(), *height, requested->call, &tracer);
     std::string failure = answer ? "" : failure_text(tracer);
     if (!answer && failure.empty()) failure = answer.error().message;
     report.call(tracer.logged, failure);
@@ -136,12 +137,12 @@ Answer checked(Answer answer) {
 // Test suites expect many failures, so only the test that fails asks for its lines.
 Answer failing_lines(const Request& request) {
     Network& network = request.context.network;
-    const auto asked = request.params.call(0, network.genesis().chain_id);
-    if (!asked) return std::unexpected(asked.error());
+    const auto requested = request.params.call(0, network.genesis().chain_id);
+    if (!requested) return std::unexpected(requested.error());
     const ledger::Reader reader = network.reader();
     ConsoleTracer tracer(network.report().compilations);
     const auto done =
-        ledger::simulate(reader, network.genesis(), reader.head(), asked->call, &tracer);
+        ledger::simulate(reader, network.genesis(), reader.head(), requested->call, &tracer);
     if (!done) return api::rpc_fail(done.error());
     api::JsonOut out;
     out.array();

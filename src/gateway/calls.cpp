@@ -56,15 +56,15 @@ boost::asio::awaitable<std::optional<api::RpcError>> GatewayRouter::refusal(Addr
 }
 
 // If several ledgers have the contract, the one on the caller's home ledger is meant.
-boost::asio::awaitable<api::Answer> GatewayRouter::simulate(Asked asked) {
-    const auto wanted = call_in(asked.call.params());
+boost::asio::awaitable<api::Answer> GatewayRouter::simulate(RoutedCall routed) {
+    const auto wanted = call_in(routed.call.params());
     if (!wanted) co_return std::unexpected(wanted.error());
-    if (block_of(asked) == Block::hashed) co_return co_await by_hash(asked);
-    const bool waits = is_linearizable(asked);
+    if (block_of(routed) == Block::hashed) co_return co_await by_hash(routed);
+    const bool waits = is_linearizable(routed);
     CodePlaces places;
     if (wanted->call.to) places = co_await code_of(*wanted->call.to, waits);
     if (places.unknown) co_return std::unexpected(ledgers_.silence_of(*places.unknown));
-    if (places.ledgers.size() == 1) co_return co_await forward(asked, places.ledgers.front());
+    if (places.ledgers.size() == 1) co_return co_await forward(routed, places.ledgers.front());
     Hash32 home = ledgers_.own();
     if (wanted->has_from) {
         const auto found = co_await home_of(wanted->call.from, waits);
@@ -72,27 +72,27 @@ boost::asio::awaitable<api::Answer> GatewayRouter::simulate(Asked asked) {
         home = *found;
     }
     const Hash32 place = best_of(places.ledgers, home).value_or(home);
-    co_return co_await forward(asked, place);
+    co_return co_await forward(routed, place);
 }
 
-boost::asio::awaitable<api::Answer> GatewayRouter::estimate_at_home(Asked asked) {
-    const auto wanted = call_in(asked.call.params());
+boost::asio::awaitable<api::Answer> GatewayRouter::estimate_at_home(RoutedCall routed) {
+    const auto wanted = call_in(routed.call.params());
     if (!wanted) co_return std::unexpected(wanted.error());
-    if (!wanted->has_from) co_return co_await simulate(asked);
-    if (block_of(asked) == Block::hashed) co_return co_await by_hash(asked);
-    const auto home = co_await settled_home_of(wanted->call.from, is_linearizable(asked));
+    if (!wanted->has_from) co_return co_await simulate(routed);
+    if (block_of(routed) == Block::hashed) co_return co_await by_hash(routed);
+    const auto home = co_await settled_home_of(wanted->call.from, is_linearizable(routed));
     if (!home) co_return std::unexpected(home.error());
     if (wanted->call.to) {
         auto refused = co_await refusal(*wanted->call.to, *home);
         if (refused) co_return std::unexpected(std::move(*refused));
     }
-    co_return co_await forward(asked, *home);
+    co_return co_await forward(routed, *home);
 }
 
 // Wallets call this before they let the user sign. If it fails, they show the reason of a revert,
 // and of other errors only that there was one.
-boost::asio::awaitable<api::Answer> GatewayRouter::estimate(Asked asked) {
-    Answer answer = co_await estimate_at_home(asked);
+boost::asio::awaitable<api::Answer> GatewayRouter::estimate(RoutedCall routed) {
+    Answer answer = co_await estimate_at_home(routed);
     if (answer || !answer.error().name.name.starts_with("gateway.")) co_return answer;
     const std::string& reason = answer.error().message;
     co_return std::unexpected(api::reverted(ledger::abi::encode_revert(reason), reason));
@@ -100,11 +100,11 @@ boost::asio::awaitable<api::Answer> GatewayRouter::estimate(Asked asked) {
 
 // A transaction that was signed for one part is invalid on the others, so its nonce determines the
 // part. If there is no such part, this node's own ledger refuses it with its usual error.
-boost::asio::awaitable<api::Answer> GatewayRouter::send(Asked asked) {
-    const auto raw = asked.call.params().data(0, api::raw_bytes_max);
+boost::asio::awaitable<api::Answer> GatewayRouter::send(RoutedCall routed) {
+    const auto raw = routed.call.params().data(0, api::raw_bytes_max);
     if (!raw) co_return std::unexpected(raw.error());
     const auto transaction = chain::decode_transaction(*raw);
-    if (!transaction) co_return co_await forward(asked, ledgers_.own());
+    if (!transaction) co_return co_await forward(routed, ledgers_.own());
     Hash32 ledger = ledgers_.own();
     for (const GatewayLedgers::Part& part : ledgers_.parts())
         if (part.number == transaction->nonce >> chain::Parameters::part_shift)
@@ -114,7 +114,7 @@ boost::asio::awaitable<api::Answer> GatewayRouter::send(Asked asked) {
         if (refused) co_return std::unexpected(std::move(*refused));
     }
     sent_to_.put(crypto::keccak256(*raw), ledger);
-    co_return co_await forward(asked, ledger);
+    co_return co_await forward(routed, ledger);
 }
 
 }  // namespace holdfast::gateway

@@ -118,7 +118,7 @@ asio::awaitable<bool> Client::secure(api::TlsStream& stream, const std::string& 
 }
 
 asio::awaitable<bool> Client::exchange(Connection& connection, const std::string& body,
-                                       Asking how) {
+                                       CallOptions how) {
     api::TlsStream& stream = connection.stream;
     const auto deadline = std::chrono::steady_clock::now() + how.timeout;
     if (!stream.socket().is_open()) {
@@ -151,8 +151,8 @@ asio::awaitable<bool> Client::exchange(Connection& connection, const std::string
     co_return true;
 }
 
-asio::awaitable<Answers> Client::ask_on(std::unique_ptr<Connection> connection,
-                                        std::vector<Question> questions, Asking how) {
+asio::awaitable<Answers> Client::query_on(std::unique_ptr<Connection> connection,
+                                          std::vector<Question> questions, CallOptions how) {
     const std::string body =
         questions.size() == 1 ? encode_request(questions[0], 0) : encode_batch(questions);
     busy_.insert(connection.get());
@@ -178,17 +178,17 @@ asio::awaitable<Answers> Client::ask_on(std::unique_ptr<Connection> connection,
     co_return answers;
 }
 
-asio::awaitable<Answers> Client::ask(std::vector<Question> questions, Asking how) {
+asio::awaitable<Answers> Client::query(std::vector<Question> questions, CallOptions how) {
     if (!answers_) co_return Answers(questions.size(), std::unexpected(silence()));
     if (busy_.size() >= connections_max)
         co_return Answers(questions.size(), api::rpc_fail({api::errc::overloaded, name_}));
     auto connection = take();
-    co_return co_await ask_on(std::move(connection), std::move(questions), how);
+    co_return co_await query_on(std::move(connection), std::move(questions), how);
 }
 
-asio::awaitable<Answers> Client::probe(std::vector<Question> questions, Asking how) {
+asio::awaitable<Answers> Client::probe(std::vector<Question> questions, CallOptions how) {
     auto connection = take();
-    Answers answers = co_await ask_on(std::move(connection), std::move(questions), how);
+    Answers answers = co_await query_on(std::move(connection), std::move(questions), how);
     const bool is_silent = !answers.front() && answers.front().error().name == errc::ledger_silent;
     if (is_silent && answers_) mark_silent();
     if (!is_silent) answers_ = !is_closed_;

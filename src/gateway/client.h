@@ -34,7 +34,7 @@ struct Endpoint {
 using Question = rpc_client::Request;
 using Answers = std::vector<api::Answer>;
 
-struct Asking {
+struct CallOptions {
     std::chrono::milliseconds timeout{3'000};  ///< for all: the name, the connection, the answer
     bool is_linearizable = false;
 };
@@ -52,9 +52,9 @@ class Client {
 
     /// Sends all questions in one request, and returns an answer for each. Errors of the node are
     /// passed on unchanged; others are errc::ledger_silent, errc::rpc_*, api::errc::overloaded.
-    boost::asio::awaitable<Answers> ask(std::vector<Question> questions, Asking how);
+    boost::asio::awaitable<Answers> query(std::vector<Question> questions, CallOptions how);
     /// The same, even if the node did not answer before: this detects that it is back.
-    boost::asio::awaitable<Answers> probe(std::vector<Question> questions, Asking how);
+    boost::asio::awaitable<Answers> probe(std::vector<Question> questions, CallOptions how);
 
     /// Cancels pending requests, and refuses new ones.
     void close();
@@ -65,10 +65,10 @@ class Client {
   private:
     struct Connection;
     std::unique_ptr<Connection> take();
-    boost::asio::awaitable<Answers> ask_on(std::unique_ptr<Connection> connection,
-                                           std::vector<Question> questions, Asking how);
+    boost::asio::awaitable<Answers> query_on(std::unique_ptr<Connection> connection,
+                                             std::vector<Question> questions, CallOptions how);
     boost::asio::awaitable<bool> exchange(Connection& connection, const std::string& body,
-                                          Asking how);
+                                          CallOptions how);
     boost::asio::awaitable<bool> secure(api::TlsStream& stream, const std::string& host);
     void mark_silent();
 

@@ -25,8 +25,8 @@ TEST(GatewayClient, ClosesWhileANameIsLookedUp) {
                       silent);
         std::vector<Question> questions;
         questions.push_back({"eth_blockNumber"});
-        const Asking how{.timeout = std::chrono::hours(1)};
-        asio::co_spawn(io, client.ask(std::move(questions), how),
+        const CallOptions how{.timeout = std::chrono::hours(1)};
+        asio::co_spawn(io, client.query(std::move(questions), how),
                        [&](std::exception_ptr, Answers got) { answers = std::move(got); });
         asio::post(io, [&] { client.close(); });
         io.run();

@@ -48,9 +48,9 @@ class FakePart {
         const std::scoped_lock lock(mutex_);
         texts_[method] = std::move(text);
     }
-    std::vector<std::string> take_asked() {
+    std::vector<std::string> take_requested() {
         const std::scoped_lock lock(mutex_);
-        return std::exchange(asked_, {});
+        return std::exchange(requested_, {});
     }
     void stop() { server_->stop(); }
     [[nodiscard]] std::string endpoint() const {
@@ -60,7 +60,7 @@ class FakePart {
   private:
     api::Answer answer(const std::string& method) {
         const std::scoped_lock lock(mutex_);
-        if (!method.starts_with("holdfast_")) asked_.push_back(method);
+        if (!method.starts_with("holdfast_")) requested_.push_back(method);
         const auto text = texts_.find(method);
         if (text == texts_.end()) return "null";
         if (text->second.starts_with("error "))
@@ -70,7 +70,7 @@ class FakePart {
 
     std::mutex mutex_;
     std::map<std::string, std::string> texts_;
-    std::vector<std::string> asked_;
+    std::vector<std::string> requested_;
     api::OwnMethods methods_;
     api::testing::TestBackend backend_;
     std::unique_ptr<api::Server> server_;
@@ -116,7 +116,7 @@ class GatewayToTwo : public ::testing::Test {
         }
     }
     /// The result as JSON text, or "error CODE: MESSAGE".
-    std::string ask(std::string_view method, std::string_view params = "") {
+    std::string query(std::string_view method, std::string_view params = "") {
         const auto answer = json::parse(
             http->request("POST", "/",
                           fmt::format(R"({{"jsonrpc":"2.0","id":1,"method":"{}","params":[{}]}})",
@@ -146,10 +146,10 @@ class GatewayToTwo : public ::testing::Test {
 
 TEST_F(GatewayToTwo, AddsUpWhatLiesOnAllAndTellsTheHighestBlock) {
     set_home(other_hash);
-    EXPECT_EQ(ask("eth_getBalance", someone + R"(,"latest")"), R"("0x7")");
-    EXPECT_EQ(ask("eth_blockNumber"), R"("0x9")");
-    EXPECT_EQ(ask("eth_getBalance", someone + R"(,"0x9")"), R"("0x7")") << "it means the latest";
-    EXPECT_EQ(ask("eth_chainId"), R"("0x1092")") << "what is the same everywhere";
+    EXPECT_EQ(query("eth_getBalance", someone + R"(,"latest")"), R"("0x7")");
+    EXPECT_EQ(query("eth_blockNumber"), R"("0x9")");
+    EXPECT_EQ(query("eth_getBalance", someone + R"(,"0x9")"), R"("0x7")") << "it means the latest";
+    EXPECT_EQ(query("eth_chainId"), R"("0x1092")") << "what is the same everywhere";
 }
 
 /// The other ledger's node has HTTPS, with a certificate that only a variable names.
@@ -169,14 +169,14 @@ class GatewayByHttps : public GatewayToTwo {
 
 TEST_F(GatewayByHttps, AddsUpWhatLiesOnAll) {
     for (int i = 0; i < 3; ++i)
-        EXPECT_EQ(ask("eth_getBalance", someone + R"(,"latest")"), R"("0x7")");
+        EXPECT_EQ(query("eth_getBalance", someone + R"(,"latest")"), R"("0x7")");
 }
 
 TEST_F(GatewayToTwo, AsksTheHomeOfAnAccountForItsNonce) {
     other.set_result("eth_getTransactionCount", R"("0x10000000003")");
     set_home(other_hash);
-    EXPECT_EQ(ask("eth_getTransactionCount", someone + R"(,"pending")"), R"("0x10000000003")");
-    const json::value home = json::parse(ask("holdfast_home", someone));
+    EXPECT_EQ(query("eth_getTransactionCount", someone + R"(,"pending")"), R"("0x10000000003")");
+    const json::value home = json::parse(query("holdfast_home", someone));
     EXPECT_EQ(home.at("home").as_string(), hex(other_hash));
     EXPECT_EQ(home.at("balance").as_string(), "0x7");
 }
@@ -185,9 +185,9 @@ TEST_F(GatewayToTwo, BringsATransactionWhereItWasSignedFor) {
     set_home(own_hash);
     own.set_result("eth_sendRawTransaction", R"("0x01")");
     other.set_result("eth_sendRawTransaction", R"("0x02")");
-    EXPECT_EQ(ask("eth_sendRawTransaction", payment(4, payee)), R"("0x01")");
+    EXPECT_EQ(query("eth_sendRawTransaction", payment(4, payee)), R"("0x01")");
     const std::string far = payment((uint64_t{1} << 40) + 4, payee);
-    EXPECT_EQ(ask("eth_sendRawTransaction", far), R"("0x02")");
+    EXPECT_EQ(query("eth_sendRawTransaction", far), R"("0x02")");
 }
 
 TEST_F(GatewayToTwo, CallsAContractWhereItIsAndLetsNobodyPayItFromElsewhere) {
@@ -195,31 +195,32 @@ TEST_F(GatewayToTwo, CallsAContractWhereItIsAndLetsNobodyPayItFromElsewhere) {
     other.set_result("eth_getCode", R"("0x6001")");
     other.set_result("eth_call", "error execution reverted: no");
     const std::string call = fmt::format(R"({{"from":{},"to":{}}})", someone, someone);
-    EXPECT_EQ(ask("eth_call", call + R"(,"latest")"), "error 3: execution reverted: no");
-    const std::string estimated = ask("eth_estimateGas", call);
+    EXPECT_EQ(query("eth_call", call + R"(,"latest")"), "error 3: execution reverted: no");
+    const std::string estimated = query("eth_estimateGas", call);
     EXPECT_TRUE(estimated.starts_with("error 3: execution reverted: gateway.contract_elsewhere"))
         << estimated;
     EXPECT_TRUE(estimated.contains("`holdfast link home other`")) << estimated;
-    own.take_asked();
-    const std::string sent = ask("eth_sendRawTransaction", payment(0, payee));
+    own.take_requested();
+    const std::string sent = query("eth_sendRawTransaction", payment(0, payee));
     EXPECT_TRUE(sent.contains("gateway.contract_elsewhere")) << sent;
-    for (const std::string& method : own.take_asked()) EXPECT_NE(method, "eth_sendRawTransaction");
+    for (const std::string& method : own.take_requested())
+        EXPECT_NE(method, "eth_sendRawTransaction");
 }
 
 TEST_F(GatewayToTwo, FindsATransactionWhoeverHasIt) {
     const std::string hash = fmt::format(R"("{}")", hex(other_hash));
-    EXPECT_EQ(ask("eth_getTransactionReceipt", hash), "null");
+    EXPECT_EQ(query("eth_getTransactionReceipt", hash), "null");
     other.set_result("holdfast_transactionFate", R"({"status":"pending"})");
     other.set_result("eth_getTransactionReceipt", R"({"status":"0x1"})");
-    EXPECT_EQ(ask("eth_getTransactionReceipt", hash), R"({"status":"0x1"})");
+    EXPECT_EQ(query("eth_getTransactionReceipt", hash), R"({"status":"0x1"})");
 }
 
 TEST_F(GatewayToTwo, MergesLogsAndAsksEachAsFarAsItIs) {
     own.set_result("eth_getLogs", R"([{"blockTimestamp":"0x2"}])");
     other.set_result("eth_getLogs", R"([{"blockTimestamp":"0x1"}])");
-    EXPECT_EQ(ask("eth_getLogs", R"({"fromBlock":"0x1","toBlock":"0x9"})"),
+    EXPECT_EQ(query("eth_getLogs", R"({"fromBlock":"0x1","toBlock":"0x9"})"),
               R"([{"blockTimestamp":"0x1"},{"blockTimestamp":"0x2"}])");
-    EXPECT_EQ(ask("eth_getLogs", R"({"fromBlock":"0x6","toBlock":"0x9"})"),
+    EXPECT_EQ(query("eth_getLogs", R"({"fromBlock":"0x6","toBlock":"0x9"})"),
               R"([{"blockTimestamp":"0x1"}])");
 }
 
@@ -228,27 +229,28 @@ TEST_F(GatewayToTwo, HasRemovedAFilterIfOneLedgerHas) {
         part->set_result("eth_newFilter", R"("0x1")");
         part->set_result("eth_uninstallFilter", "false");
     }
-    const std::string filter = ask("eth_newFilter", "{}");
-    EXPECT_EQ(ask("eth_uninstallFilter", filter), "false") << "the nodes have forgotten it";
+    const std::string filter = query("eth_newFilter", "{}");
+    EXPECT_EQ(query("eth_uninstallFilter", filter), "false") << "the nodes have forgotten it";
     other.set_result("eth_uninstallFilter", "true");
-    EXPECT_EQ(ask("eth_uninstallFilter", filter), "true");
+    EXPECT_EQ(query("eth_uninstallFilter", filter), "true");
 }
 
 TEST_F(GatewayToTwo, GoesOnWithoutOneThatDoesNotAnswer) {
     set_home(own_hash, 1);
     own.set_result("eth_sendRawTransaction", R"("0x01")");
-    EXPECT_EQ(ask("eth_getBalance", someone), R"("0x7")");
+    EXPECT_EQ(query("eth_getBalance", someone), R"("0x7")");
     other.stop();
-    EXPECT_EQ(ask("eth_getBalance", someone), R"("0x3")") << "what was on its way is missing";
-    EXPECT_EQ(ask("eth_sendRawTransaction", payment(0, payee)), R"("0x01")");
-    const std::string unknown = ask("eth_sendRawTransaction", payment((uint64_t{1} << 40), payee));
+    EXPECT_EQ(query("eth_getBalance", someone), R"("0x3")") << "what was on its way is missing";
+    EXPECT_EQ(query("eth_sendRawTransaction", payment(0, payee)), R"("0x01")");
+    const std::string unknown =
+        query("eth_sendRawTransaction", payment((uint64_t{1} << 40), payee));
     EXPECT_TRUE(unknown.contains("gateway.ledger_silent")) << unknown;
     EXPECT_TRUE(unknown.contains("ledger other at 127.0.0.1:")) << unknown;
     set_home(other_hash);
-    const std::string balance = ask("eth_getBalance", someone);
+    const std::string balance = query("eth_getBalance", someone);
     EXPECT_TRUE(balance.contains("gateway.ledger_silent")) << balance;
     // The address might be a contract there.
-    const std::string risky = ask("eth_sendRawTransaction", payment(1, led::plain_address(8)));
+    const std::string risky = query("eth_sendRawTransaction", payment(1, led::plain_address(8)));
     EXPECT_TRUE(risky.contains("gateway.ledger_silent")) << risky;
 }
 

@@ -62,15 +62,15 @@ void GatewayLedgers::close() {
 
 asio::awaitable<void> GatewayLedgers::known() {
     while (!is_closed_ &&
-           !std::ranges::all_of(all_, [](const auto& one) { return one->was_asked; }))
+           !std::ranges::all_of(all_, [](const auto& one) { return one->was_queried; }))
         co_await known_.async_wait(asio::as_tuple(asio::use_awaitable));
 }
 
-asio::awaitable<api::Answer> GatewayLedgers::ask_for_parts(Watched& watched) {
+asio::awaitable<api::Answer> GatewayLedgers::fetch_parts(Watched& watched) {
     std::vector<Question> questions;
     questions.push_back({.method = "holdfast_parts"});
     questions.push_back({.method = "holdfast_home", .params = zero_address_json});
-    const Asking how;
+    const CallOptions how;
     Answers answers = co_await watched.client.probe(std::move(questions), how);
     update_watched(watched, answers);
     co_return std::move(answers.front());
@@ -78,8 +78,8 @@ asio::awaitable<api::Answer> GatewayLedgers::ask_for_parts(Watched& watched) {
 
 asio::awaitable<void> GatewayLedgers::watch(Watched& watched) {
     while (!is_closed_) {
-        co_await ask_for_parts(watched);
-        watched.was_asked = true;
+        co_await fetch_parts(watched);
+        watched.was_queried = true;
         known_.cancel();
         if (is_closed_) break;
         watched.pause.expires_after(watched.client.answers() ? watch_interval
@@ -131,11 +131,11 @@ api::RpcError GatewayLedgers::silence_of(const Hash32& ledger) const {
                                           to_hex0x(ledger.view()))});
 }
 
-asio::awaitable<Answers> GatewayLedgers::ask(Hash32 ledger, std::vector<Question> questions,
-                                             Asking how) {
+asio::awaitable<Answers> GatewayLedgers::query(Hash32 ledger, std::vector<Question> questions,
+                                               CallOptions how) {
     Watched* way = node_of(ledger);
     if (way == nullptr) co_return Answers(questions.size(), std::unexpected(silence_of(ledger)));
-    co_return co_await way->client.ask(std::move(questions), how);
+    co_return co_await way->client.query(std::move(questions), how);
 }
 
 }  // namespace holdfast::gateway

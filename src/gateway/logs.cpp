@@ -28,20 +28,20 @@ json::array logs_in(const std::string& text) {
 
 }  // namespace
 
-boost::asio::awaitable<api::Answer> GatewayRouter::logs_at(Asked asked, Hash32 ledger) {
-    const json::value* filter = asked.call.params().at(0);
-    if (filter == nullptr) co_return co_await forward(asked, ledger);
+boost::asio::awaitable<api::Answer> GatewayRouter::logs_at(RoutedCall routed, Hash32 ledger) {
+    const json::value* filter = routed.call.params().at(0);
+    if (filter == nullptr) co_return co_await forward(routed, ledger);
     std::vector<Question> first;
     first.push_back({"eth_blockNumber"});
-    const Asking how{.timeout = timeout_, .is_linearizable = is_linearizable(asked)};
-    const Answers numbers = co_await ledgers_.ask(ledger, std::move(first), how);
+    const CallOptions how{.timeout = timeout_, .is_linearizable = is_linearizable(routed)};
+    const Answers numbers = co_await ledgers_.query(ledger, std::move(first), how);
     if (!numbers.front()) co_return numbers.front();
     const auto head = quantity_in(*numbers.front());
     const auto fitting = log_filter_at(filter->get_object(), head.value_or(0));
     if (!fitting) co_return "[]";
     std::vector<Question> second;
     second.push_back({"eth_getLogs", "[" + json::serialize(*fitting) + "]"});
-    const Answers found = co_await ledgers_.ask(ledger, std::move(second), how);
+    const Answers found = co_await ledgers_.query(ledger, std::move(second), how);
     co_return found.front();
 }
 
@@ -61,17 +61,17 @@ GatewayRouter::ledgers_with_logs(std::vector<Address> addresses, bool is_lineari
     co_return std::vector<Hash32>(wanted.begin(), wanted.end());
 }
 
-boost::asio::awaitable<api::Answer> GatewayRouter::logs(Asked asked) {
-    const auto filter = asked.call.params().log_filter(0);
+boost::asio::awaitable<api::Answer> GatewayRouter::logs(RoutedCall routed) {
+    const auto filter = routed.call.params().log_filter(0);
     if (!filter) co_return std::unexpected(filter.error());
     if (filter->block_hash) {
         Question question = question_about_block(*filter->block_hash);
-        co_return co_await forward_to_holder(asked, std::move(question));
+        co_return co_await forward_to_holder(routed, std::move(question));
     }
-    const auto ledgers = co_await ledgers_with_logs(filter->addresses, is_linearizable(asked));
+    const auto ledgers = co_await ledgers_with_logs(filter->addresses, is_linearizable(routed));
     if (!ledgers) co_return std::unexpected(ledgers.error());
     std::vector<Awaitable<Answer>> steps;
-    for (const Hash32& ledger : *ledgers) steps.push_back(logs_at(asked, ledger));
+    for (const Hash32& ledger : *ledgers) steps.push_back(logs_at(routed, ledger));
     const auto answers = co_await together<Answer>(io_, std::move(steps));
     std::vector<json::array> logs;
     for (const std::optional<Answer>& answer : answers) {
@@ -83,13 +83,13 @@ boost::asio::awaitable<api::Answer> GatewayRouter::logs(Asked asked) {
 
 // ----------------------------------------------------------------------------------- filters
 
-boost::asio::awaitable<api::Answer> GatewayRouter::new_filter(Asked asked) {
-    const auto filter = asked.call.params().log_filter(0);
+boost::asio::awaitable<api::Answer> GatewayRouter::new_filter(RoutedCall routed) {
+    const auto filter = routed.call.params().log_filter(0);
     if (!filter) co_return std::unexpected(filter.error());
-    const auto ledgers = co_await ledgers_with_logs(filter->addresses, is_linearizable(asked));
+    const auto ledgers = co_await ledgers_with_logs(filter->addresses, is_linearizable(routed));
     if (!ledgers) co_return std::unexpected(ledgers.error());
     std::vector<Awaitable<Answer>> steps;
-    for (const Hash32& ledger : *ledgers) steps.push_back(forward(asked, ledger));
+    for (const Hash32& ledger : *ledgers) steps.push_back(forward(routed, ledger));
     const auto ids = co_await together<Answer>(io_, std::move(steps));
     std::vector<FilterAt> made;
     for (size_t i = 0; i < ids.size(); ++i) {
@@ -105,15 +105,15 @@ boost::asio::awaitable<api::Answer> GatewayRouter::new_filter(Asked asked) {
 }
 
 boost::asio::awaitable<std::expected<std::vector<api::Answer>, api::RpcError>>
-GatewayRouter::ask_about_filter(Asked asked) {
-    const auto* known = filters_.find(std::string(*asked.call.params().text(0)));
+GatewayRouter::query_filter(RoutedCall routed) {
+    const auto* known = filters_.find(std::string(*routed.call.params().text(0)));
     if (known == nullptr) co_return api::rpc_fail(api::rpc_code::server_error, "filter not found");
     std::vector<Awaitable<Answers>> steps;
-    const Asking how{.timeout = timeout_, .is_linearizable = is_linearizable(asked)};
+    const CallOptions how{.timeout = timeout_, .is_linearizable = is_linearizable(routed)};
     for (const FilterAt& filter : *known) {
         std::vector<Question> questions;
-        questions.push_back({std::string(asked.row->method), "[" + filter.id + "]"});
-        steps.push_back(ledgers_.ask(filter.ledger, std::move(questions), how));
+        questions.push_back({std::string(routed.row->method), "[" + filter.id + "]"});
+        steps.push_back(ledgers_.query(filter.ledger, std::move(questions), how));
     }
     const auto all = co_await together<Answers>(io_, std::move(steps));
     std::vector<Answer> answers;
@@ -122,8 +122,8 @@ GatewayRouter::ask_about_filter(Asked asked) {
 }
 
 // If a ledger does not answer now, its logs come later, unless its node has forgotten the filter.
-boost::asio::awaitable<api::Answer> GatewayRouter::filter_changes(Asked asked) {
-    const auto answers = co_await ask_about_filter(asked);
+boost::asio::awaitable<api::Answer> GatewayRouter::filter_changes(RoutedCall routed) {
+    const auto answers = co_await query_filter(routed);
     if (!answers) co_return std::unexpected(answers.error());
     std::vector<json::array> logs;
     for (const Answer& answer : *answers) {
@@ -135,8 +135,8 @@ boost::asio::awaitable<api::Answer> GatewayRouter::filter_changes(Asked asked) {
     co_return json::serialize(merge_logs(std::move(logs)));
 }
 
-boost::asio::awaitable<api::Answer> GatewayRouter::uninstall_filter(Asked asked) {
-    const auto answers = co_await ask_about_filter(asked);
+boost::asio::awaitable<api::Answer> GatewayRouter::uninstall_filter(RoutedCall routed) {
+    const auto answers = co_await query_filter(routed);
     const bool was_there = answers && std::ranges::any_of(*answers, [](const Answer& answer) {
                                return answer && *answer == "true";
                            });

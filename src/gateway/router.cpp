@@ -154,15 +154,15 @@ void GatewayRouter::start(api::Service& service, const api::Call& call, const Ro
                           });
 }
 
-boost::asio::awaitable<api::Answer> GatewayRouter::answer(Asked asked) {
+boost::asio::awaitable<api::Answer> GatewayRouter::answer(RoutedCall routed) {
     co_await ledgers_.known();
     Answer returned;
-    if (ledgers_.parts().size() == 1 && !asked.row->is_always_here)
-        returned = co_await forward(asked, ledgers_.own());
+    if (ledgers_.parts().size() == 1 && !routed.row->is_always_here)
+        returned = co_await forward(routed, ledgers_.own());
     else
-        returned = co_await (this->*asked.row->route)(asked);
+        returned = co_await (this->*routed.row->route)(routed);
     // A client that may not read can still send. The gateway may read, and got the whole receipt.
-    if (returned && asked.call.caller().refusal) returned = api::outcome_json(*returned);
+    if (returned && routed.call.caller().refusal) returned = api::outcome_json(*returned);
     co_return returned;
 }
 
@@ -172,12 +172,12 @@ bool GatewayRouter::LedgerResult::is_silent() const {
     return answers && !answers->front() && answers->front().error().name == errc::ledger_silent;
 }
 
-bool GatewayRouter::is_linearizable(const Asked& asked) {
-    return asked.call.caller().consistency == api::Consistency::linearizable;
+bool GatewayRouter::is_linearizable(const RoutedCall& routed) {
+    return routed.call.caller().consistency == api::Consistency::linearizable;
 }
 
-GatewayRouter::Block GatewayRouter::block_of(const Asked& asked) const {
-    const auto block = asked.call.params().block(asked.row->place);
+GatewayRouter::Block GatewayRouter::block_of(const RoutedCall& routed) const {
+    const auto block = routed.call.params().block(routed.row->place);
     if (!block) return Block::newest;  // any ledger returns what is wrong with it
     if (block->kind == api::BlockRef::Kind::hash) return Block::hashed;
     const bool is_old = block->kind == api::BlockRef::Kind::earliest ||
@@ -186,13 +186,13 @@ GatewayRouter::Block GatewayRouter::block_of(const Asked& asked) const {
     return is_old ? Block::numbered : Block::newest;
 }
 
-Question GatewayRouter::question_of(const Asked& asked) const {
-    const api::Params& params = asked.call.params();
-    const size_t place = asked.row->place;
+Question GatewayRouter::question_of(const RoutedCall& routed) const {
+    const api::Params& params = routed.call.params();
+    const size_t place = routed.row->place;
     const json::value* block = place == 0 ? nullptr : params.at(place);
     const bool was_published = block != nullptr && params.block(place) &&
                                params.block(place)->kind == api::BlockRef::Kind::number &&
-                               block_of(asked) == Block::newest;
+                               block_of(routed) == Block::newest;
     api::JsonOut out;
     out.array();
     for (size_t i = 0; i < params.size(); ++i) {
@@ -201,24 +201,24 @@ Question GatewayRouter::question_of(const Asked& asked) const {
         else
             out.raw(params.at(i) == nullptr ? "null" : json::serialize(*params.at(i)));
     }
-    return {.method = std::string(asked.row->method), .params = out.end_array().take()};
+    return {.method = std::string(routed.row->method), .params = out.end_array().take()};
 }
 
-boost::asio::awaitable<api::Answer> GatewayRouter::forward(Asked asked, Hash32 ledger) {
+boost::asio::awaitable<api::Answer> GatewayRouter::forward(RoutedCall routed, Hash32 ledger) {
     std::vector<Question> questions;
-    questions.push_back(question_of(asked));
-    const Asking how{.timeout = timeout_, .is_linearizable = is_linearizable(asked)};
-    Answers answers = co_await ledgers_.ask(ledger, std::move(questions), how);
+    questions.push_back(question_of(routed));
+    const CallOptions how{.timeout = timeout_, .is_linearizable = is_linearizable(routed)};
+    Answers answers = co_await ledgers_.query(ledger, std::move(questions), how);
     co_return std::move(answers.front());
 }
 
-boost::asio::awaitable<std::vector<GatewayRouter::LedgerResult>> GatewayRouter::ask_all(
-    std::vector<Question> questions, Asking how, Enough is_enough) {
+boost::asio::awaitable<std::vector<GatewayRouter::LedgerResult>> GatewayRouter::query_all(
+    std::vector<Question> questions, CallOptions how, Enough is_enough) {
     std::vector<LedgerResult> ledger_results;
     std::vector<Awaitable<Answers>> steps;
     for (const GatewayLedgers::Part& part : ledgers_.parts()) {
         ledger_results.push_back({.ledger = part.ledger, .answers = std::nullopt});
-        steps.push_back(ledgers_.ask(part.ledger, questions, how));
+        steps.push_back(ledgers_.query(part.ledger, questions, how));
     }
     auto answers = co_await together<Answers>(io_, std::move(steps), std::move(is_enough));
     for (size_t i = 0; i < ledger_results.size(); ++i)
@@ -230,23 +230,23 @@ Question GatewayRouter::question_about_block(const Hash32& hash) {
     return {"eth_getBlockTransactionCountByHash", fmt::format(R"(["{}"])", to_hex0x(hash.view()))};
 }
 
-boost::asio::awaitable<api::Answer> GatewayRouter::forward_to_holder(Asked asked,
+boost::asio::awaitable<api::Answer> GatewayRouter::forward_to_holder(RoutedCall routed,
                                                                      Question question) {
     std::vector<Question> questions;
     questions.push_back(std::move(question));
-    const Asking how{.is_linearizable = is_linearizable(asked)};
+    const CallOptions how{.is_linearizable = is_linearizable(routed)};
     Enough is_enough = is_known;
     const std::vector<LedgerResult> all =
-        co_await ask_all(std::move(questions), how, std::move(is_enough));
+        co_await query_all(std::move(questions), how, std::move(is_enough));
     std::optional<Hash32> silent;
     for (const LedgerResult& ledger_result : all) {
         if (ledger_result.answers && is_known(*ledger_result.answers))
-            co_return co_await forward(asked, ledger_result.ledger);
+            co_return co_await forward(routed, ledger_result.ledger);
         if (ledger_result.is_silent()) silent = ledger_result.ledger;
     }
     if (silent) co_return std::unexpected(ledgers_.silence_of(*silent));
     // That ledger returns the usual answer for something unknown.
-    co_return co_await forward(asked, ledgers_.own());
+    co_return co_await forward(routed, ledgers_.own());
 }
 
 boost::asio::awaitable<GatewayRouter::View> GatewayRouter::look(Address address,
@@ -255,9 +255,9 @@ boost::asio::awaitable<GatewayRouter::View> GatewayRouter::look(Address address,
     std::vector<Question> questions;
     questions.push_back({"holdfast_home", fmt::format(R"(["{}"])", name)});
     questions.push_back({"eth_getCode", fmt::format(R"(["{}","latest"])", name)});
-    const Asking how{.is_linearizable = is_linearizable};
+    const CallOptions how{.is_linearizable = is_linearizable};
     View view;
-    const std::vector<LedgerResult> all = co_await ask_all(std::move(questions), how);
+    const std::vector<LedgerResult> all = co_await query_all(std::move(questions), how);
     for (const LedgerResult& ledger_result : all) {
         const auto sight = ledger_result.answers
                                ? sight_in(ledger_result.ledger, *ledger_result.answers)
@@ -310,12 +310,12 @@ boost::asio::awaitable<std::expected<Hash32, api::RpcError>> GatewayRouter::sett
 
 // --------------------------------------------------------------------------- what it answers
 
-boost::asio::awaitable<api::Answer> GatewayRouter::block_number(Asked asked) {
+boost::asio::awaitable<api::Answer> GatewayRouter::block_number(RoutedCall routed) {
     std::vector<Question> questions;
     questions.push_back({"eth_blockNumber"});
-    const Asking how{.is_linearizable = is_linearizable(asked)};
+    const CallOptions how{.is_linearizable = is_linearizable(routed)};
     std::vector<uint64_t> numbers;
-    const std::vector<LedgerResult> all = co_await ask_all(std::move(questions), how);
+    const std::vector<LedgerResult> all = co_await query_all(std::move(questions), how);
     for (const LedgerResult& ledger_result : all) {
         if (!ledger_result.answers || !ledger_result.answers->front()) continue;
         const auto number = quantity_in(*ledger_result.answers->front());
@@ -327,18 +327,18 @@ boost::asio::awaitable<api::Answer> GatewayRouter::block_number(Asked asked) {
 
 // If a ledger does not answer, only money in flight from there is missing. But if it is the
 // account's home, the request fails.
-boost::asio::awaitable<api::Answer> GatewayRouter::balance(Asked asked) {
-    const auto address = asked.call.params().address(0);
+boost::asio::awaitable<api::Answer> GatewayRouter::balance(RoutedCall routed) {
+    const auto address = routed.call.params().address(0);
     if (!address) co_return std::unexpected(address.error());
-    const Block block = block_of(asked);
-    if (block == Block::hashed) co_return co_await by_hash(asked);
-    if (block == Block::numbered) co_return co_await forward(asked, ledgers_.own());
-    const auto home = co_await home_of(*address, is_linearizable(asked));
+    const Block block = block_of(routed);
+    if (block == Block::hashed) co_return co_await by_hash(routed);
+    if (block == Block::numbered) co_return co_await forward(routed, ledgers_.own());
+    const auto home = co_await home_of(*address, is_linearizable(routed));
     if (!home) co_return std::unexpected(home.error());
     std::vector<Question> questions;
-    questions.push_back(question_of(asked));
-    const Asking how{.is_linearizable = is_linearizable(asked)};
-    const std::vector<LedgerResult> all = co_await ask_all(std::move(questions), how);
+    questions.push_back(question_of(routed));
+    const CallOptions how{.is_linearizable = is_linearizable(routed)};
+    const std::vector<LedgerResult> all = co_await query_all(std::move(questions), how);
     U256 sum;
     for (const LedgerResult& ledger_result : all) {
         const Answer& answer = ledger_result.answers->front();
@@ -348,19 +348,19 @@ boost::asio::awaitable<api::Answer> GatewayRouter::balance(Asked asked) {
     co_return api::json_quantity(sum);
 }
 
-boost::asio::awaitable<api::Answer> GatewayRouter::at_home(Asked asked) {
-    const auto address = asked.call.params().address(0);
+boost::asio::awaitable<api::Answer> GatewayRouter::at_home(RoutedCall routed) {
+    const auto address = routed.call.params().address(0);
     if (!address) co_return std::unexpected(address.error());
-    if (block_of(asked) == Block::hashed) co_return co_await by_hash(asked);
-    const auto home = co_await settled_home_of(*address, is_linearizable(asked));
+    if (block_of(routed) == Block::hashed) co_return co_await by_hash(routed);
+    const auto home = co_await settled_home_of(*address, is_linearizable(routed));
     if (!home) co_return std::unexpected(home.error());
-    co_return co_await forward(asked, *home);
+    co_return co_await forward(routed, *home);
 }
 
-boost::asio::awaitable<api::Answer> GatewayRouter::home(Asked asked) {
-    const auto address = asked.call.params().address(0);
+boost::asio::awaitable<api::Answer> GatewayRouter::home(RoutedCall routed) {
+    const auto address = routed.call.params().address(0);
     if (!address) co_return std::unexpected(address.error());
-    const View view = co_await look(*address, is_linearizable(asked));
+    const View view = co_await look(*address, is_linearizable(routed));
     const auto home = home_in(view.seen);
     const auto sight = std::ranges::find(view.seen, home.value_or(Hash32{}), &Sight::ledger);
     if (sight == view.seen.end())
@@ -372,38 +372,38 @@ boost::asio::awaitable<api::Answer> GatewayRouter::home(Asked asked) {
     co_return out.end_object().take();
 }
 
-boost::asio::awaitable<api::Answer> GatewayRouter::by_hash(Asked asked) {
-    const auto block = asked.call.params().block(asked.row->place);
+boost::asio::awaitable<api::Answer> GatewayRouter::by_hash(RoutedCall routed) {
+    const auto block = routed.call.params().block(routed.row->place);
     if (!block) co_return std::unexpected(block.error());
     Question question = question_about_block(block->hash);
-    co_return co_await forward_to_holder(asked, std::move(question));
+    co_return co_await forward_to_holder(routed, std::move(question));
 }
 
-boost::asio::awaitable<api::Answer> GatewayRouter::transaction_by_hash(Asked asked) {
-    const auto hash = asked.call.params().hash(0);
+boost::asio::awaitable<api::Answer> GatewayRouter::transaction_by_hash(RoutedCall routed) {
+    const auto hash = routed.call.params().hash(0);
     if (!hash) co_return std::unexpected(hash.error());
-    if (const Hash32* ledger = sent_to_.find(*hash)) co_return co_await forward(asked, *ledger);
+    if (const Hash32* ledger = sent_to_.find(*hash)) co_return co_await forward(routed, *ledger);
     // A dropped transaction is only known by its status.
     Question question{"holdfast_transactionFate", fmt::format(R"(["{}"])", to_hex0x(hash->view()))};
-    co_return co_await forward_to_holder(asked, std::move(question));
+    co_return co_await forward_to_holder(routed, std::move(question));
 }
 
-boost::asio::awaitable<api::Answer> GatewayRouter::by_block(Asked asked) {
-    if (block_of(asked) == Block::hashed) co_return co_await by_hash(asked);
-    co_return co_await forward(asked, ledgers_.own());
+boost::asio::awaitable<api::Answer> GatewayRouter::by_block(RoutedCall routed) {
+    if (block_of(routed) == Block::hashed) co_return co_await by_hash(routed);
+    co_return co_await forward(routed, ledgers_.own());
 }
 
-boost::asio::awaitable<api::Answer> GatewayRouter::at_code(Asked asked) {
-    const auto address = asked.call.params().address(0);
+boost::asio::awaitable<api::Answer> GatewayRouter::at_code(RoutedCall routed) {
+    const auto address = routed.call.params().address(0);
     if (!address) co_return std::unexpected(address.error());
-    if (block_of(asked) == Block::hashed) co_return co_await by_hash(asked);
-    const CodePlaces places = co_await code_of(*address, is_linearizable(asked));
+    if (block_of(routed) == Block::hashed) co_return co_await by_hash(routed);
+    const CodePlaces places = co_await code_of(*address, is_linearizable(routed));
     if (places.unknown) co_return std::unexpected(ledgers_.silence_of(*places.unknown));
     if (const auto place = best_of(places.ledgers, ledgers_.own()))
-        co_return co_await forward(asked, *place);
-    const auto home = co_await home_of(*address, is_linearizable(asked));
+        co_return co_await forward(routed, *place);
+    const auto home = co_await home_of(*address, is_linearizable(routed));
     if (!home) co_return std::unexpected(home.error());
-    co_return co_await forward(asked, *home);
+    co_return co_await forward(routed, *home);
 }
 
 }  // namespace holdfast::gateway

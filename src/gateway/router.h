@@ -37,11 +37,11 @@ class GatewayRouter {
     using Awaitable = boost::asio::awaitable<T>;
     using Answer = api::Answer;
     struct Row;
-    struct Asked {
+    struct RoutedCall {
         api::Call call;
         const Row* row;
     };
-    using Route = Awaitable<Answer> (GatewayRouter::*)(Asked asked);
+    using Route = Awaitable<Answer> (GatewayRouter::*)(RoutedCall routed);
     struct Row {
         std::string_view method;
         Route route;
@@ -51,34 +51,34 @@ class GatewayRouter {
     };
     static std::span<const Row> rows();
     void start(api::Service& service, const api::Call& call, const Row& row);
-    Awaitable<Answer> answer(Asked asked);
+    Awaitable<Answer> answer(RoutedCall routed);
 
     // router.cpp
-    Awaitable<Answer> block_number(Asked asked);
-    Awaitable<Answer> balance(Asked asked);
-    Awaitable<Answer> at_home(Asked asked);
-    Awaitable<Answer> home(Asked asked);
+    Awaitable<Answer> block_number(RoutedCall routed);
+    Awaitable<Answer> balance(RoutedCall routed);
+    Awaitable<Answer> at_home(RoutedCall routed);
+    Awaitable<Answer> home(RoutedCall routed);
     // NOLINTNEXTLINE(performance-unnecessary-value-param): all of these have one type
-    Awaitable<Answer> parts(Asked) { return ledgers_.ask_for_parts(); }
-    Awaitable<Answer> by_hash(Asked asked);
-    Awaitable<Answer> transaction_by_hash(Asked asked);
-    Awaitable<Answer> by_block(Asked asked);  ///< routed only if the block is named by hash
-    Awaitable<Answer> at_code(Asked asked);
+    Awaitable<Answer> parts(RoutedCall) { return ledgers_.fetch_parts(); }
+    Awaitable<Answer> by_hash(RoutedCall routed);
+    Awaitable<Answer> transaction_by_hash(RoutedCall routed);
+    Awaitable<Answer> by_block(RoutedCall routed);  ///< routed only if the block is named by hash
+    Awaitable<Answer> at_code(RoutedCall routed);
     // calls.cpp
-    Awaitable<Answer> simulate(Asked asked);
-    Awaitable<Answer> estimate(Asked asked);
-    Awaitable<Answer> estimate_at_home(Asked asked);
-    Awaitable<Answer> send(Asked asked);
+    Awaitable<Answer> simulate(RoutedCall routed);
+    Awaitable<Answer> estimate(RoutedCall routed);
+    Awaitable<Answer> estimate_at_home(RoutedCall routed);
+    Awaitable<Answer> send(RoutedCall routed);
     // logs.cpp
-    Awaitable<Answer> logs(Asked asked);
-    Awaitable<Answer> logs_at(Asked asked, Hash32 ledger);
+    Awaitable<Answer> logs(RoutedCall routed);
+    Awaitable<Answer> logs_at(RoutedCall routed, Hash32 ledger);
     Awaitable<std::expected<std::vector<Hash32>, api::RpcError>> ledgers_with_logs(
         std::vector<Address> addresses, bool is_linearizable);
-    Awaitable<Answer> new_filter(Asked asked);
+    Awaitable<Answer> new_filter(RoutedCall routed);
     /// One answer from each ledger that has a part of the filter.
-    Awaitable<std::expected<std::vector<Answer>, api::RpcError>> ask_about_filter(Asked asked);
-    Awaitable<Answer> filter_changes(Asked asked);  ///< also for eth_getFilterLogs
-    Awaitable<Answer> uninstall_filter(Asked asked);
+    Awaitable<std::expected<std::vector<Answer>, api::RpcError>> query_filter(RoutedCall routed);
+    Awaitable<Answer> filter_changes(RoutedCall routed);  ///< also for eth_getFilterLogs
+    Awaitable<Answer> uninstall_filter(RoutedCall routed);
     /// Whether the filter is one of this listener's own, and not from `new_filter`.
     static bool is_own_filter(const api::Call& call, const Row& row);
 
@@ -104,22 +104,23 @@ class GatewayRouter {
     };
     using Enough = std::function<bool(const Answers&)>;
     /// Asks all parts the same at once. The answers are in the order of the parts.
-    Awaitable<std::vector<LedgerResult>> ask_all(std::vector<Question> questions, Asking how,
-                                                 Enough is_enough);
-    Awaitable<std::vector<LedgerResult>> ask_all(std::vector<Question> questions, Asking how) {
-        return ask_all(std::move(questions), how, nullptr);
+    Awaitable<std::vector<LedgerResult>> query_all(std::vector<Question> questions, CallOptions how,
+                                                   Enough is_enough);
+    Awaitable<std::vector<LedgerResult>> query_all(std::vector<Question> questions,
+                                                   CallOptions how) {
+        return query_all(std::move(questions), how, nullptr);
     }
     /// Forwards the call to the ledger that has an answer to `question`, or to this node's own if
     /// none has.
-    Awaitable<Answer> forward_to_holder(Asked asked, Question question);
+    Awaitable<Answer> forward_to_holder(RoutedCall routed, Question question);
     static Question question_about_block(const Hash32& hash);
     /// Sends the same call to that ledger, and returns its answer unchanged.
-    Awaitable<Answer> forward(Asked asked, Hash32 ledger);
-    [[nodiscard]] Question question_of(const Asked& asked) const;
-    [[nodiscard]] static bool is_linearizable(const Asked& asked);
+    Awaitable<Answer> forward(RoutedCall routed, Hash32 ledger);
+    [[nodiscard]] Question question_of(const RoutedCall& routed) const;
+    [[nodiscard]] static bool is_linearizable(const RoutedCall& routed);
     /// How the call names its block.
     enum class Block : uint8_t { newest, numbered, hashed };
-    [[nodiscard]] Block block_of(const Asked& asked) const;
+    [[nodiscard]] Block block_of(const RoutedCall& routed) const;
 
     boost::asio::io_context& io_;
     GatewayLedgers& ledgers_;

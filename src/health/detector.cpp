@@ -71,13 +71,13 @@ void Detector::on_heartbeat(Instant now, NodeId from, const Heartbeat& heartbeat
     peer.incarnation = std::max(peer.incarnation, heartbeat.incarnation);
     peer.heartbeat_at = now;
     peer.unreachable = heartbeat.unreachable;
-    peer.asked = peer.asked || heartbeat.asks;
+    peer.reply_requested = peer.reply_requested || heartbeat.wants_reply;
     // An earlier run used this number, or a peer suspects the present run: take the next number.
     const bool is_suspected =
         std::ranges::find(heartbeat.unreachable, self_) != heartbeat.unreachable.end();
     if (heartbeat.yours > incarnation_ || (is_suspected && heartbeat.yours == incarnation_)) {
         incarnation_ = heartbeat.yours + 1;
-        peer.asked = true;
+        peer.reply_requested = true;
     }
     wake_at_ = std::min(wake_at_, now);
 }
@@ -122,11 +122,11 @@ std::vector<Detector::HeartbeatTo> Detector::tick(Instant now,
         const auto last_sent = last_sent_at.find(id);
         const Instant next =
             last_sent == last_sent_at.end() ? now : last_sent->second + Limits::heartbeat;
-        const bool was_asked = std::exchange(peer.asked, false);
-        if (news || was_asked || now >= next)
+        const bool was_requested = std::exchange(peer.reply_requested, false);
+        if (news || was_requested || now >= next)
             beats.push_back({id, Heartbeat{.incarnation = incarnation_,
                                            .yours = peer.incarnation,
-                                           .asks = has_suspects,
+                                           .wants_reply = has_suspects,
                                            .unreachable = unreachable}});
         else
             wake_at_ = std::min(wake_at_, next);

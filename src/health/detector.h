@@ -59,7 +59,7 @@ class Detector {
         bool is_reported = false;
         std::optional<Instant> heartbeat_at = {};  ///< when it sent `unreachable`; null: never
         std::vector<NodeId> unreachable = {};
-        bool asked = false;  ///< for a heartbeat of this node
+        bool reply_requested = false;  ///< for a heartbeat of this node
     };
     void note_own_pause(Instant now);
     /// The time until which it counts as alive without further messages.

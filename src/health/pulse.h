@@ -16,13 +16,13 @@ inline constexpr size_t unreachable_max = 1024;
 struct Heartbeat {
     uint64_t incarnation = 0;  ///< of the sender's present run
     uint64_t yours = 0;        ///< the receiver's highest that the sender knows
-    bool asks = false;         ///< for the receiver's own heartbeat
+    bool wants_reply = false;  ///< for the receiver's own heartbeat
     WallMillis clock_ms = 0;   ///< the sender's clock; the host fills it in
     std::vector<NodeId> unreachable;
     bool operator==(const Heartbeat&) const = default;
 };
 void fields(auto& codec, Like<Heartbeat> auto& it) {
-    codec(it.incarnation, it.yours, it.asks, it.clock_ms);
+    codec(it.incarnation, it.yours, it.wants_reply, it.clock_ms);
     codec.list(it.unreachable, unreachable_max);
 }
 

@@ -98,14 +98,14 @@ TEST_F(ContractsRunTest, SeeNoOtherBlocksHashInACallWithAnotherNumber) {
         deploy(assemble({0, calldataload, blockhash, 0, mstore, 32, 0, return_output}));
     for (int i = 0; i < 5; ++i) chain.execute({});
     const Height head = chain.ledger().head();
-    const auto hash_at = [&](const TestChain& node, uint64_t block, uint64_t asked) {
+    const auto hash_at = [&](const TestChain& node, uint64_t block, uint64_t requested) {
         Call call{.to = probe_contract,
-                  .data = to_bytes(Hash32{U256(asked).to_big_endian()}.view())};
+                  .data = to_bytes(Hash32{U256(requested).to_big_endian()}.view())};
         call.block.number = block;
         return Hash32::from(simulate(node.reader(), node.genesis(), head, call)->output);
     };
-    const auto hash_in = [&](uint64_t block, uint64_t asked) {
-        return hash_at(chain, block, asked);
+    const auto hash_in = [&](uint64_t block, uint64_t requested) {
+        return hash_at(chain, block, requested);
     };
     EXPECT_EQ(hash_in(head.value + 1, head.value), chain.reader().block_hash(head));
     EXPECT_EQ(hash_in(head.value, 2), chain.reader().block_hash(Height(2)));
@@ -155,7 +155,7 @@ TEST(Fee, GoesWithABeneficiaryThatDestroysItself) {
 TEST_F(ContractsRunTest, CallNativeOnesAndNeverStepIntoTheirStorage) {
     const Bytes reading = to_bytes(ByteView(abi::selector("members()")));
     const Bytes writing = encode_add_member(make_member(4));
-    const auto ask = [&](Opcode kind, const Bytes& data) {
+    const auto call_view = [&](Opcode kind, const Bytes& data) {
         const Address contract = deploy(caller_of(kind));
         // To the native contract, the caller is this contract, which operates no member.
         return *simulate(chain.reader(), chain.genesis(), chain.ledger().head(),
@@ -165,13 +165,14 @@ TEST_F(ContractsRunTest, CallNativeOnesAndNeverStepIntoTheirStorage) {
                                  {.to = validators_address(), .data = reading});
     ASSERT_TRUE(direct->success);
     for (const Opcode kind : {Opcode::call, staticcall}) {
-        const CallResult through = ask(kind, reading);
+        const CallResult through = call_view(kind, reading);
         EXPECT_TRUE(through.success);
         EXPECT_EQ(through.output, direct->output);
     }
     for (const Opcode kind : {callcode, delegatecall})
-        EXPECT_EQ(ask(kind, reading).output, abi::encode_revert("works on its own storage only"));
-    EXPECT_EQ(ask(Opcode::call, writing).output,
+        EXPECT_EQ(call_view(kind, reading).output,
+                  abi::encode_revert("works on its own storage only"));
+    EXPECT_EQ(call_view(Opcode::call, writing).output,
               abi::encode_revert("the caller operates no member"));
 }
 

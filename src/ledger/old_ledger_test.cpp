@@ -259,15 +259,15 @@ TEST(OldLedger, InstallsALargeStateWholeOrNotAtAll) {
 }
 
 TEST(OldLedger, ContractsSeeTheRightBlockHashesAfterTheirRingIsFull) {
-    const Address asker = plain_address(0xa5c);
+    const Address querier = plain_address(0xa5c);
     chain::Genesis genesis = free_genesis();
-    genesis.alloc[asker].code = assemble({0, Opcode::calldataload, Opcode::blockhash, 0,
-                                          Opcode::mstore, 32, 0, Opcode::return_output});
+    genesis.alloc[querier].code = assemble({0, Opcode::calldataload, Opcode::blockhash, 0,
+                                            Opcode::mstore, 32, 0, Opcode::return_output});
     TestChain chain(genesis);
     for (const uint64_t head : {300U, 8190U, 8191U, 8192U, 8193U, 8191U + 255, 8191U + 300}) {
         while (chain.ledger().head().value < head) chain.execute({});
         const Reader reader = chain.reader();
-        const auto ask = [&](const Address& to, uint64_t number) {
+        const auto call_view = [&](const Address& to, uint64_t number) {
             const auto answer = simulate(reader, genesis, reader.head(),
                                          {.to = to, .data = to_bytes(key_of(number).view())});
             return Hash32::from(answer.value().output).value_or(Hash32{});
@@ -275,8 +275,9 @@ TEST(OldLedger, ContractsSeeTheRightBlockHashesAfterTheirRingIsFull) {
         for (const uint64_t back : {1U, 2U, 100U, 255U, 258U, 299U, 8190U, 8193U}) {
             if (back > head) continue;
             const Hash32 hash = reader.block_hash(Height(head - back)).value();
-            EXPECT_EQ(ask(asker, head - back), back < 256 ? hash : Hash32{}) << head << " " << back;
-            EXPECT_EQ(ask(block_hashes_address(), head - back),
+            EXPECT_EQ(call_view(querier, head - back), back < 256 ? hash : Hash32{})
+                << head << " " << back;
+            EXPECT_EQ(call_view(block_hashes_address(), head - back),
                       back < block_hashes_kept ? hash : Hash32{})
                 << head << " " << back;
         }

@@ -15,13 +15,13 @@ namespace {
 using chain::approval_bytes;
 
 /// A block asks by its time modulo this number. Blocks of old programs do so by chance, one in 16.
-constexpr uint64_t asking_modulus = 64;
+constexpr uint64_t signal_modulus = 64;
 constexpr uint64_t steps_max = 4;
 
 /// The rules that a block with this time asks for.
-chain::RuleSet asked_by(WallMillis time_ms, chain::RuleSet now) {
+chain::RuleSet signalled_by(WallMillis time_ms, chain::RuleSet now) {
     const uint64_t steps =
-        (time_ms + asking_modulus - now.number % asking_modulus) % asking_modulus;
+        (time_ms + signal_modulus - now.number % signal_modulus) % signal_modulus;
     return steps <= steps_max ? chain::RuleSet{now.number + steps} : now;
 }
 
@@ -29,14 +29,15 @@ chain::RuleSet asked_by(WallMillis time_ms, chain::RuleSet now) {
 chain::RuleSet rules_of_work(Height newest, chain::RuleSet now, const Reader& reader,
                              const chain::Genesis& genesis) {
     const WorkVote vote = work_vote(genesis);
-    std::vector<chain::RuleSet> asked;
+    std::vector<chain::RuleSet> signalled;
     for (uint64_t back = 0; back < vote.blocks; ++back) {
         const auto header = reader.header(newest - back);
         CHECK(header.has_value(), "with proof of work, every header stays");
-        asked.push_back(asked_by(chain::extra_of(*header).value_or(chain::Extra{}).time_ms, now));
+        signalled.push_back(
+            signalled_by(chain::extra_of(*header).value_or(chain::Extra{}).time_ms, now));
     }
-    std::ranges::sort(asked, std::greater());
-    return asked[vote.needed - 1];
+    std::ranges::sort(signalled, std::greater());
+    return signalled[vote.needed - 1];
 }
 
 /// For a block that came as a snapshot. Without a record, it had no vote.
@@ -104,13 +105,13 @@ WorkVote work_vote(const chain::Genesis& genesis) {
                        : WorkVote{.blocks = 1000, .needed = 950};
 }
 
-chain::RuleSet next_to_ask_for(chain::RuleSet now, chain::RuleSet wanted) {
+chain::RuleSet next_to_signal(chain::RuleSet now, chain::RuleSet wanted) {
     return std::min(wanted, chain::RuleSet{now.number + steps_max});
 }
 
-WallMillis asking_time(WallMillis at, chain::RuleSet rules) {
-    const uint64_t wanted = rules.number % asking_modulus;
-    return at + (wanted + asking_modulus - at % asking_modulus) % asking_modulus;
+WallMillis signalling_time(WallMillis at, chain::RuleSet rules) {
+    const uint64_t wanted = rules.number % signal_modulus;
+    return at + (wanted + signal_modulus - at % signal_modulus) % signal_modulus;
 }
 
 chain::RuleSet rules_after(const chain::Block& block, chain::RuleSet now,

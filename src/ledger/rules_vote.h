@@ -56,9 +56,9 @@ struct WorkVote {
 WorkVote work_vote(const chain::Genesis& genesis);
 /// The rules that blocks can ask for under `now`, if their miner wants `wanted`. A block's time can
 /// express only a few steps ahead.
-chain::RuleSet next_to_ask_for(chain::RuleSet now, chain::RuleSet wanted);
+chain::RuleSet next_to_signal(chain::RuleSet now, chain::RuleSet wanted);
 /// The first time from `at` on that asks for these rules.
-WallMillis asking_time(WallMillis at, chain::RuleSet rules);
+WallMillis signalling_time(WallMillis at, chain::RuleSet rules);
 
 /// The rules of the next block. `now` are those of `block`, and `members` are those before it.
 chain::RuleSet rules_after(const chain::Block& block, chain::RuleSet now,

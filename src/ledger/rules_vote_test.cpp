@@ -191,7 +191,7 @@ TEST(RulesVoteByWork, CountsBlocksOnceTheyAreFinal) {
     TestChain chain(genesis_by_work());
     const auto mine = [&](chain::RuleSet rules) {
         OrderedPayload payload = chain.payload({});
-        payload.time_ms = asking_time(payload.time_ms, rules);
+        payload.time_ms = signalling_time(payload.time_ms, rules);
         return chain.ledger().execute(payload).next_rules;
     };
     const auto mine_to = [&](uint64_t height, chain::RuleSet rules) {
@@ -224,7 +224,8 @@ TEST(RulesVoteByWork, ComesToTheNewestRulesInSteps) {
     chain::RuleSet now = first_rules;
     for (uint64_t i = 0; i < 4 * needed.blocks; ++i) {
         OrderedPayload payload = chain.payload({});
-        payload.time_ms = asking_time(payload.time_ms, next_to_ask_for(now, chain::newest_rules));
+        payload.time_ms =
+            signalling_time(payload.time_ms, next_to_signal(now, chain::newest_rules));
         now = chain.ledger().execute(payload).next_rules;
     }
     EXPECT_EQ(now, chain::newest_rules);
@@ -232,10 +233,10 @@ TEST(RulesVoteByWork, ComesToTheNewestRulesInSteps) {
 
 TEST(RulesVoteByWork, AsksByTheTime) {
     for (uint64_t at = 1'700'000'000'000; at < 1'700'000'000'200; ++at) {
-        const WallMillis time_ms = asking_time(at, second_rules);
+        const WallMillis time_ms = signalling_time(at, second_rules);
         EXPECT_GE(time_ms, at);
         EXPECT_LT(time_ms, at + 64);
-        EXPECT_EQ(asking_time(time_ms, second_rules), time_ms);
+        EXPECT_EQ(signalling_time(time_ms, second_rules), time_ms);
     }
 }
 

@@ -108,11 +108,11 @@ Status check_roles(const RightsView& view, const Rules& rules, const Address& se
 Status may_send(const Reader& reader, const chain::Genesis& genesis, const Address& sender,
                 const std::optional<Address>& to) {
     const Rules rules = rules_at(reader, genesis, reader.head().next());
-    chain::RecoveredTransaction asked;
-    asked.sender = sender;
-    asked.transaction.to = to;
+    chain::RecoveredTransaction requested;
+    requested.sender = sender;
+    requested.transaction.to = to;
     const chain::Account account = reader.account_at_head(sender);
-    TRY(check_home(links_slots(reader), rules, asked, account));
+    TRY(check_home(links_slots(reader), rules, requested, account));
     return check_roles(rights_view(reader), rules, sender, to);
 }
 

@@ -35,7 +35,7 @@ AccountMover::Round AccountMover::move(Instant now) {
         round_.is_spread |= side.decision != 0;
         round_.misplaced += side.misplaced.size();
     }
-    asked_.clear();
+    requested_.clear();
     look_for_contracts();
     return std::move(round_);
 }
@@ -113,7 +113,7 @@ Status AccountMover::look_for_contracts_at(LinkedLedger& ledger,
 
 // Accounts that were refused, those whose transaction may be lost, and those that clients ask for.
 Status AccountMover::check_again(LinkedLedger& ledger, Side& side) {
-    std::set<Address> all = asked_;
+    std::set<Address> all = requested_;
     for (const auto& [account, misplaced] : side.misplaced)
         if ((misplaced.was_refused || misplaced.disputed_since) && all.size() < accounts_max)
             all.insert(account);
@@ -204,8 +204,8 @@ Status AccountMover::begin(LinkedLedger& ledger, Side& side) {
     const auto money = TRY(ledger.money());
     const auto time = TRY(ledger.time());
     std::vector<chain::Bundle> bundles;
-    std::map<Hash32, std::vector<chain::Bundle>> asking;  // by the ledger that decides them
-    std::map<Hash32, size_t> with_capacity;               // the last one to each ledger
+    std::map<Hash32, std::vector<chain::Bundle>> code_queries;  // by the ledger that decides them
+    std::map<Hash32, size_t> with_capacity;                     // the last one to each ledger
     for (const Address& account : accounts) {
         const Misplaced& misplaced = side.misplaced.at(account);
         const chain::Move move{.from_ledger = ledger.ledger(),
@@ -216,7 +216,7 @@ Status AccountMover::begin(LinkedLedger& ledger, Side& side) {
                                .amount = misplaced.balance};
         const chain::Bundle empty{.deadline = time + within_s, .salt = random_.next(), .moves = {}};
         if (misplaced.has_code) {
-            auto& there = asking[misplaced.home];
+            auto& there = code_queries[misplaced.home];
             if (there.size() == bundles_max) continue;
             there.push_back(empty);
             there.back().moves = {ledger::code_question(misplaced.home, account), move};
@@ -232,7 +232,7 @@ Status AccountMover::begin(LinkedLedger& ledger, Side& side) {
         }
         (has_capacity ? bundles[last->second] : bundles.back()).moves.push_back(move);
     }
-    for (const auto& [home, there] : asking) TRY(send(ledger, *ledgers_.find(home), there));
+    for (const auto& [home, there] : code_queries) TRY(send(ledger, *ledgers_.find(home), there));
     return send(ledger, ledger, bundles);
 }
 

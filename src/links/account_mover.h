@@ -30,7 +30,7 @@ class AccountMover {
     /// Reads the new blocks of all ledgers that answer, and begins what is due.
     Round move(Instant now);
     /// A client asks for this account, which no transaction may have named.
-    void look_at(const Address& account) { asked_.insert(account); }
+    void look_at(const Address& account) { requested_.insert(account); }
 
   private:
     struct Misplaced {
@@ -70,7 +70,7 @@ class AccountMover {
     Duration wait_;
     Random random_;
     std::map<Hash32, Side> sides_;  ///< by ledger
-    std::set<Address> asked_;
+    std::set<Address> requested_;
     std::map<Address, Hash32> contracts_;  ///< with their code on another ledger than the ring says
     Instant contracts_at_;                 ///< when to look for their money again
     Address next_contract_;                ///< where to continue then

@@ -25,9 +25,9 @@ Result<ledger::BundlePart> part_after(const ledger::Reader& reader, const Hash32
 }
 
 Result<Report> report_on_work(const ledger::Reader& reader, const Hash32& bundle,
-                              std::optional<Height> asked) {
+                              std::optional<Height> requested) {
     const Height final = reader.final();
-    const Height height = asked.value_or(final == Height{} ? final : final.previous());
+    const Height height = requested.value_or(final == Height{} ? final : final.previous());
     const auto part = TRY(part_after(reader, bundle, height));
     const auto newest = TRY(part_after(reader, bundle, reader.head()));
     Report report{.part = part, .statement = {}, .newest = newest};

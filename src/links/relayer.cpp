@@ -198,17 +198,17 @@ bool Relayer::rest(const Hash32& name, Open& open) const {
     ledgers.push_back(open.bundle.coordinator());
     const auto reached = std::ranges::count_if(
         ledgers, [this](const Hash32& ledger) { return sources_.contains(ledger); });
-    size_t asked = 0;
+    size_t requested = 0;
     bool is_gone = true;
     for (const auto& [ledger, reports] : reports_)
         if (const auto report = reports.find(name); report != reports.end()) {
-            ++asked;
+            ++requested;
             is_gone = is_gone && is_forgotten(report->second.newest.record) &&
                       report->second.newest.time >= open.bundle.deadline;
         }
-    if (std::cmp_equal(asked, reached) && is_gone) return true;
+    if (std::cmp_equal(requested, reached) && is_gone) return true;
     const auto coordinator = reports_.find(open.bundle.coordinator());
-    if (asked != ledgers.size() || coordinator == reports_.end()) {
+    if (requested != ledgers.size() || coordinator == reports_.end()) {
         open.next = now_ + away_interval;
         return false;
     }

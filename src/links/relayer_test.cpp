@@ -62,7 +62,7 @@ class RelayerTest : public ::testing::Test {
         return last;
     }
     U256 arrived() {
-        return all[1]->ask(ledger::encode_balance_of(all[0]->id, account_address(payer)));
+        return all[1]->call_view(ledger::encode_balance_of(all[0]->id, account_address(payer)));
     }
 
     std::vector<std::unique_ptr<TestLedger>> all;

@@ -11,13 +11,13 @@ namespace holdfast::links {
 namespace {
 
 Result<ledger::Spread> spread_at(LinkedLedger& at) {
-    Status asked;
+    Status requested;
     ledger::Spread spread = ledger::read_spread([&](const Hash32& key) {
         const auto slot = at.slot(key);
-        if (!slot) asked = std::unexpected(slot.error());
+        if (!slot) requested = std::unexpected(slot.error());
         return slot.value_or(U256{});
     });
-    TRY(asked);
+    TRY(requested);
     return spread;
 }
 

@@ -83,7 +83,8 @@ TEST_F(WorkRelayerTest, APaymentFromWorkArrivesOnceItsBlocksAreFinal) {
     EXPECT_EQ(signing.status(bundle.name()), BundleStatus::unknown) << "the block is not final yet";
     relay(relayer, 40);
     EXPECT_EQ(signing.status(bundle.name()), BundleStatus::committed);
-    EXPECT_EQ(signing.ask(ledger::encode_balance_of(mined.id, account_address(payer))), ether);
+    EXPECT_EQ(signing.call_view(ledger::encode_balance_of(mined.id, account_address(payer))),
+              ether);
 }
 
 TEST_F(WorkRelayerTest, APaymentToWorkArrives) {

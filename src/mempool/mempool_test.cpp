@@ -74,13 +74,13 @@ class Table {
             EXPECT_EQ(status ? "ok" : status.error().code.name, want) << text;
             if (status) names_[transaction->hash] = name_of(text);
         } else {
-            ask(command, in, want, text);
+            check_query(command, in, want, text);
         }
     }
 
   private:
-    void ask(const std::string& command, std::istringstream& in, const std::string& want,
-             const std::string& text) {
+    void check_query(const std::string& command, std::istringstream& in, const std::string& want,
+                     const std::string& text) {
         if (command == "dropped") {
             const auto reason = pool().dropped_because(make(fields(in))->hash);
             EXPECT_EQ(reason ? reason->code.name : "unknown", want) << text;

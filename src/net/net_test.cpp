@@ -340,7 +340,7 @@ TEST(Network, stopping_in_the_middle_of_everything_is_clean) {
         std::thread sender([&] {
             for (uint64_t i = 1; i <= 2000; ++i) a.send(b, i, 100);
         });
-        std::thread asker([&] {
+        std::thread requester([&] {
             for (unsigned i = 0; i < 50; ++i) (void)a.network->peers();
         });
         std::thread changer([&] {  // each time, a peer that has to be dialed
@@ -350,7 +350,7 @@ TEST(Network, stopping_in_the_middle_of_everything_is_clean) {
         EXPECT_TRUE(b.wait([&] { return b.last_from(a) >= round * 100; }));
         a.network->stop();
         sender.join();
-        asker.join();
+        requester.join();
         changer.join();
         a.network->stop();
         EXPECT_FALSE(a.info(b).connected);
@@ -385,12 +385,12 @@ TEST(Network, its_peers_are_known_while_it_stops) {
     };
     std::thread first(stop), second(stop);
     returned.acquire();
-    std::latch asking(1);
+    std::latch requesting(1);
     auto peers = std::async(std::launch::async, [&] {
-        asking.count_down();
+        requesting.count_down();
         return network.peers();
     });
-    asking.wait();
+    requesting.wait();
     may_stop.set_value();
     EXPECT_EQ(peers.get().size(), 1U);
     first.join();

@@ -365,10 +365,10 @@ void Attestor::on_tick() {
 
 // A node that joins has executed blocks that were certified earlier. No member sends attestations
 // of these any more, and to request each alone would take longer than the ledger takes to grow.
-void Attestor::ask_for_certificates() {
-    last_asked_ = context_.next_member(last_asked_);
-    if (last_asked_ != NodeId{})
-        context_.send(last_asked_, env::Priority::bulk, CertificatesRequest{certified_.next()});
+void Attestor::request_certificates() {
+    last_queried_ = context_.next_member(last_queried_);
+    if (last_queried_ != NodeId{})
+        context_.send(last_queried_, env::Priority::bulk, CertificatesRequest{certified_.next()});
 }
 
 void Attestor::on_certificates_request(NodeId from, const CertificatesRequest& request) {
@@ -392,7 +392,7 @@ void Attestor::on_certificates(NodeId from, const Certificates& message) {
 void Attestor::repeat_own() {
     next_repeat_ =
         context_.now() + (context_.traits.members_vote ? repeat_interval : repeat_interval_by_post);
-    if (slots_.size() > portion(repeats_max, 8)) ask_for_certificates();
+    if (slots_.size() > portion(repeats_max, 8)) request_certificates();
     size_t repeated = 0;
     for (auto& [height, slot] : slots_) {
         // The attestations of the newest blocks may still arrive.

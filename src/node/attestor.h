@@ -79,7 +79,7 @@ class Attestor {
     void sign_next();
     void send_own();
     void repeat_own();
-    void ask_for_certificates();
+    void request_certificates();
     void note_conflict(Height height, Slot& slot);
     void store(Height height, Slot& slot, const chain::Certificate& certificate);
     void advance();
@@ -95,7 +95,7 @@ class Attestor {
     bool is_signing_ = false;  ///< a device
     std::string dispute_;
     Instant next_repeat_;
-    NodeId last_asked_;      ///< for certificates
+    NodeId last_queried_;    ///< for certificates
     Height head_at_repeat_;  ///< blocks up to here have waited for a full interval
 };
 

@@ -161,18 +161,19 @@ TEST_F(Backlog, FewBlocksAreOrderedAheadOfASlowOne) {
 
 TEST_F(Backlog, APaymentDoesNotWaitForPayloadsThatWaitForTheNetwork) {
     make(1);
-    consensus::NeedPayload ask{.ask = {}, .ancestors = {}, .bytes_max = chain::payload_bytes_max};
-    const auto ask_again = [&ask](consensus::Effects& out) {
-        ++ask.ask;
-        out.emplace_back(ask);
+    consensus::NeedPayload request{
+        .request_id = {}, .ancestors = {}, .bytes_max = chain::payload_bytes_max};
+    const auto request_again = [&request](consensus::Effects& out) {
+        ++request.request_id;
+        out.emplace_back(request);
     };
     machine(1).restore = [&](const RestoreArguments& arguments) {
-        ask_again(arguments.effects);
+        request_again(arguments.effects);
         return std::make_unique<ScriptedEngine>([&](const auto& input, consensus::Effects& out) {
             const auto* ready = std::get_if<consensus::PayloadReady>(&input);
             if (ready == nullptr) return;
-            ask.ancestors.push_back(ready->payload);
-            ask_again(out);
+            request.ancestors.push_back(ready->payload);
+            request_again(out);
         });
     };
     machine(1).start();
@@ -180,10 +181,10 @@ TEST_F(Backlog, APaymentDoesNotWaitForPayloadsThatWaitForTheNetwork) {
         ASSERT_TRUE(machine(1).node->submit(make_transaction(1, nonce, account(9), 1)));
         run_and_deliver();
     }
-    EXPECT_EQ(ask.ancestors.size(), 2U) << "one is too few to follow two";
+    EXPECT_EQ(request.ancestors.size(), 2U) << "one is too few to follow two";
     EXPECT_LE(machine(1).node->deadline().value(), clock_.now() + 10ms);
     settle();
-    EXPECT_EQ(ask.ancestors.size(), 3U);
+    EXPECT_EQ(request.ancestors.size(), 3U);
     EXPECT_GT(machine(1).node->deadline().value(), clock_.now());
 }
 
@@ -258,20 +259,21 @@ TEST_F(FetchedEpochs, TheNextWaitsUntilNewMembersAreKnown) {
 TEST_F(Backlog, ACommitNoticeWaitsOnlyInARunOfPaymentsFromTheLeadersOwnClients) {
     make(1);
     std::vector<Duration> delays;
-    consensus::NeedPayload ask{.ask = {}, .ancestors = {}, .bytes_max = chain::payload_bytes_max};
-    const auto ask_again = [&ask](consensus::Effects& out) {
-        ++ask.ask;
-        out.emplace_back(ask);
+    consensus::NeedPayload request{
+        .request_id = {}, .ancestors = {}, .bytes_max = chain::payload_bytes_max};
+    const auto request_again = [&request](consensus::Effects& out) {
+        ++request.request_id;
+        out.emplace_back(request);
     };
     machine(1).restore = [&](const RestoreArguments& arguments) {
-        ask_again(arguments.effects);
+        request_again(arguments.effects);
         return std::make_unique<ScriptedEngine>([&](const auto& input, consensus::Effects& out) {
             const auto* ready = std::get_if<consensus::PayloadReady>(&input);
             if (ready == nullptr) return;
             delays.push_back(ready->notice_delay);
             out.emplace_back(
                 consensus::Deliver{.position = Height(delays.size()), .payload = ready->payload});
-            ask_again(out);
+            request_again(out);
         });
     };
     machine(1).start();

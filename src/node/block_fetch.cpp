@@ -47,8 +47,8 @@ bool BlockFetch::is_target_suspect() const {
 
 void BlockFetch::request() {
     is_held_ = members_may_lie() && pipeline_.next_height() > attested_upto();
-    if (is_held_) return source_.ask_again_later();
-    source_.ask(BlocksRequest{pipeline_.next_height()});
+    if (is_held_) return source_.retry_later();
+    source_.send_request(BlocksRequest{pipeline_.next_height()});
 }
 
 void BlockFetch::on_blocks(BlocksReply& reply) {
@@ -119,7 +119,7 @@ void BlockFetch::take(std::span<const SyncBlock> blocks) {
             if (pipeline_.depth() == 0)
                 return source_.give_up("it left out transactions by rules that hold no more");
             is_held_ = true;  // the blocks before this one show its rules once they are executed
-            return source_.ask_again_later();
+            return source_.retry_later();
         }
         if (context_.genesis.is_boundary(block.header.number)) {
             epoch_end_ = block.header.number;
@@ -132,7 +132,7 @@ void BlockFetch::take(std::span<const SyncBlock> blocks) {
     if (!blocks.empty() && !is_full()) return request();
     is_held_ = !blocks.empty();
     arrived_();
-    if (source_.wanted() == SyncSource::Wanted::blocks) source_.ask_again_later();
+    if (source_.wanted() == SyncSource::Wanted::blocks) source_.retry_later();
 }
 
 void BlockFetch::on_executed() {

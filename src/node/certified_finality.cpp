@@ -236,7 +236,7 @@ Duration CertifiedFinality::stall_timeout() const {
     return std::max<Duration>(least, intervals * interval);
 }
 
-void CertifiedFinality::ask_when_quiet() {
+void CertifiedFinality::poll_when_quiet() {
     if (!context_.traits.members_vote) return;  // then no peer has blocks for this node
     if (sync_.active()) moved_at_ = context_.now();
     if (context_.now() < moved_at_ + stall_timeout()) return;
@@ -246,7 +246,7 @@ void CertifiedFinality::ask_when_quiet() {
 
 void CertifiedFinality::on_tick() {
     attestor_.on_tick();
-    ask_when_quiet();
+    poll_when_quiet();
     sync_.on_tick();
 }
 

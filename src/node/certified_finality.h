@@ -36,7 +36,7 @@ class CertifiedFinality final : public Finality {
     void on_caught_up();
     [[nodiscard]] Height head_for_engine() const;
     void log_if_outside() const;
-    void ask_when_quiet();
+    void poll_when_quiet();
     [[nodiscard]] Duration stall_timeout() const;
 
     Attestor attestor_;

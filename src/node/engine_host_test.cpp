@@ -26,7 +26,9 @@ class Recorder final : public EngineClient {
         seen.push_back(std::visit(
             Overload{
                 [](const Send& it) { return fmt::format("send {}", it.to); },
-                [](const consensus::NeedPayload& it) { return fmt::format("need {}", it.ask); },
+                [](const consensus::NeedPayload& it) {
+                    return fmt::format("need {}", it.request_id);
+                },
                 [](const Deliver& it) { return fmt::format("deliver {}", it.position); },
                 [](const Final& it) { return fmt::format("final {}", it.upto); },
                 [](const consensus::Revert& it) { return fmt::format("revert {}", it.above); },

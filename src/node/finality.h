@@ -55,7 +55,7 @@ class Finality {
     virtual void on_catch_up(const consensus::CatchUp& wanted) = 0;
     virtual void on_final(Height /*upto*/) {}
     virtual void on_seal(const consensus::Seal& /*effect*/) {}
-    virtual void on_cancel(consensus::AskId /*ask*/) {}
+    virtual void on_cancel(consensus::RequestId /*request_id*/) {}
     /// False: the question waits until the ledger has reached its block.
     virtual bool may_check(const consensus::Check& /*effect*/) { return true; }
     /// Journal records may be deleted only when all their results are on disk in the store.

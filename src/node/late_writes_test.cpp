@@ -25,7 +25,7 @@ class HostUnderLoad final : public EngineClient {
     void play() {
         for (int step = 0; step < 150; ++step) {
             if (random_.chance(1, 2)) lanes_.run_half();
-            if (random_.chance(1, 2)) ask();
+            if (random_.chance(1, 2)) send_request();
             if (random_.chance(1, 20) && !std::exchange(is_paused_, true)) host_.pause();
             if (random_.chance(1, 4)) resume();
         }
@@ -35,7 +35,7 @@ class HostUnderLoad final : public EngineClient {
         }
         EXPECT_TRUE(sends_.empty() && deliveries_.empty());
         EXPECT_EQ(reported_durable_, last_token_);
-        EXPECT_EQ(reads_completed_, reads_asked_);
+        EXPECT_EQ(reads_completed_, reads_requested_);
         EXPECT_FALSE(host_.holds_orders());
     }
 
@@ -50,7 +50,7 @@ class HostUnderLoad final : public EngineClient {
             EXPECT_LE(deliveries_.front(), on_disk());
             deliveries_.pop_front();
         }
-        if (random_.chance(1, 6)) ask();  // as the node answers some questions at once
+        if (random_.chance(1, 6)) send_request();  // as the node answers some questions at once
     }
 
   private:
@@ -66,7 +66,7 @@ class HostUnderLoad final : public EngineClient {
             synced_ = journal::scan(device_, identity_).last;
         return synced_;
     }
-    void ask() { host_.step(consensus::Read{++reads_asked_}); }
+    void send_request() { host_.step(consensus::Read{++reads_requested_}); }
     void resume() {
         if (std::exchange(is_paused_, false)) host_.resume({.position = Height(0)});
     }
@@ -109,7 +109,7 @@ class HostUnderLoad final : public EngineClient {
     std::map<uint64_t, Waiting> sends_;
     std::deque<Token> deliveries_;
     Token last_token_, reported_durable_, synced_;
-    consensus::ReadId reads_asked_, reads_completed_;
+    consensus::ReadId reads_requested_, reads_completed_;
     uint64_t last_send_ = 0, scanned_at_ = 0;
     Height position_;
     bool is_paused_ = false, is_quiet_ = false;

@@ -241,14 +241,15 @@ void Node::on_effect(const consensus::Effect& effect) {
                    [&](const consensus::Sign& it) {
                        context_.signing->sign(
                            context_.config.key_of(it.key), it,
-                           [this, ask = it.ask](const auto& signature) {
-                               host_.step(consensus::Signed{.ask = ask, .signature = signature});
+                           [this, request_id = it.request_id](const auto& signature) {
+                               host_.step(consensus::Signed{.request_id = request_id,
+                                                            .signature = signature});
                            });
                    },
                    [&](const consensus::Cancel& it) {
-                       context_.signing->cancel(it.ask);
-                       proposer_.on_cancel(it.ask);
-                       finality_->on_cancel(it.ask);
+                       context_.signing->cancel(it.request_id);
+                       proposer_.on_cancel(it.request_id);
+                       finality_->on_cancel(it.request_id);
                    },
                    [&](const consensus::Deliver& it) { pipeline_.deliver(it); },
                    [&](const consensus::Final& it) { finality_->on_final(it.upto); },
@@ -271,9 +272,11 @@ void Node::check(const consensus::Check& question) {
     const bool names_parent = context_.traits.payload_names_parent;
     const auto find = [this](const Hash32& hash) { return intake_.pool().find(hash); };
     const auto payload = payloads_.know(question.payload, find);
-    const auto answer = [this, ask = question.ask, time_ms = names_parent ? payload->time_ms : 0](
-                            consensus::Verdict verdict) {
-        host_.step(consensus::Checked{.ask = ask, .verdict = verdict, .time_ms = time_ms});
+    const auto answer = [this, request_id = question.request_id,
+                         time_ms =
+                             names_parent ? payload->time_ms : 0](consensus::Verdict verdict) {
+        host_.step(
+            consensus::Checked{.request_id = request_id, .verdict = verdict, .time_ms = time_ms});
     };
     const WallMillis latest =
         context_.common_time() + context_.genesis.parameters.clock_ahead_max_ms;
@@ -301,9 +304,9 @@ void Node::check(const consensus::Check& question) {
 void Node::verify(const consensus::Verify& question) {
     constexpr size_t at_once_max = 4;
     const auto valid = std::make_shared<std::vector<bool>>();
-    const auto answer = [this, valid, ask = question.ask] {
+    const auto answer = [this, valid, request_id = question.request_id] {
         context_.counters.signatures_verified += valid->size();
-        host_.step(consensus::Verified{.ask = ask, .valid = *valid});
+        host_.step(consensus::Verified{.request_id = request_id, .valid = *valid});
     };
     const auto is_confirmed = [this](const consensus::VerifyItem& item) {
         return context_.voting_keys->confirms(item.key, item.message, item.signature);
@@ -359,7 +362,7 @@ Status Node::set_mining(bool on) {
 
 // A leader that has used its turn would only keep transactions from the next one.
 void Node::on_idle() {
-    intake_.flush(context_.traits.leaders_take_turns ? proposer_.is_asked()
+    intake_.flush(context_.traits.leaders_take_turns ? proposer_.has_request()
                                                      : host_.leader() == context_.config.self);
 }
 

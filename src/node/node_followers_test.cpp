@@ -146,7 +146,7 @@ TEST_F(FollowerTest, HasNoVoice) {
 
 TEST_F(FollowerTest, GetsTheCertificateThatItAsksForByAnAttestation) {
     bond(1);
-    const auto ask = [&](Height height) {
+    const auto request_blocks = [&](Height height) {
         const crypto::NodeKey key(node_seed(4, 1));
         const Hash32 genesis = chain::genesis_hash(genesis_);
         machine(1).node->on_message(NodeId(4), encode_message(AttestationAgain{chain::attest(
@@ -159,13 +159,13 @@ TEST_F(FollowerTest, GetsTheCertificateThatItAsksForByAnAttestation) {
     };
     ASSERT_GE(machine(1).status().certified, Height(1));
     wire_.items.clear();
-    ask(Height(1));
+    request_blocks(Height(1));
     ASSERT_EQ(wire_.items.size(), 1U);
     EXPECT_EQ(wire_.items.front().to, NodeId(4));
     EXPECT_TRUE(is_about_certificates(wire_.items.front().bytes));
     // Its own message is not kept.
     const uint64_t before = uncertified();
-    ask(machine(1).status().head + 100);
+    request_blocks(machine(1).status().head + 100);
     EXPECT_EQ(uncertified(), before);
     EXPECT_EQ(wire_.items.size(), 1U);
 }
@@ -173,12 +173,12 @@ TEST_F(FollowerTest, GetsTheCertificateThatItAsksForByAnAttestation) {
 TEST_F(FollowerTest, ServedAfterMembers) {
     bond(1);
     // All followers together get half of the capacity at most.
-    const Buffer ask = encode_message(BlocksRequest{Height(1)});
+    const Buffer request = encode_message(BlocksRequest{Height(1)});
     const auto refused = [&] { return machine(1).status().counters.messages_refused; };
     const uint64_t before = refused();
-    for (int i = 0; i < 40; ++i) machine(1).node->on_message(NodeId(4), ask);
+    for (int i = 0; i < 40; ++i) machine(1).node->on_message(NodeId(4), request);
     EXPECT_EQ(refused(), before + 8);
-    machine(1).node->on_message(NodeId(3), ask);
+    machine(1).node->on_message(NodeId(3), request);
     EXPECT_EQ(refused(), before + 8);
 }
 

@@ -157,9 +157,9 @@ TEST_F(OpenNodeTest, EachSearchForBlocksAsksAllPeersAgain) {
     mine(1, 12);
     int requests = 0, requests_lost = std::numeric_limits<int>::max();
     tamper_ = [&](Wire::Item& item) {
-        const bool asks =
+        const bool signals =
             std::holds_alternative<BlocksRequest>(decode_message(*item.bytes).value());
-        if (asks && ++requests <= requests_lost) item.to = NodeId(99);
+        if (signals && ++requests <= requests_lost) item.to = NodeId(99);
     };
     heal();
     pass(10s);

@@ -226,15 +226,15 @@ TEST_F(HasLeft, StaysAPeerUntilTheEngineHasFollowed) {
 }
 
 TEST_F(HasLeft, IsAskedForBlocksToo) {
-    std::set<NodeId> asked;
+    std::set<NodeId> requested;
     tamper_ = [&](Wire::Item& item) {
         const auto message = decode_message(*item.bytes);
         if (item.from == NodeId(2) && message && std::holds_alternative<BlocksRequest>(*message))
-            asked.insert(item.to);
+            requested.insert(item.to);
     };
     cut_.insert(1);
     pass(30s);
-    EXPECT_TRUE(asked.contains(NodeId(3)));
+    EXPECT_TRUE(requested.contains(NodeId(3)));
 }
 
 TEST_F(HasLeft, GivesTheCertificateOfItsLastBlock) {

@@ -49,28 +49,29 @@ Proposer::Proposer(const Context& context, Payloads& payloads, EngineHost& host,
       hooks_(std::move(hooks)),
       quiet_since_(context.now()) {}
 
-void Proposer::on_need_payload(const consensus::NeedPayload& ask) {
-    CHECK(!ask_ || ask_->ask < ask.ask, "engine: an ask was repeated");
-    ask_ = ask;
-    asked_at_ = context_.now();
-    if (context_.genesis.traits().is_private) drop_unpostable(intake_.pool(), ask.bytes_max);
+void Proposer::on_need_payload(const consensus::NeedPayload& request) {
+    CHECK(!payload_request_ || payload_request_->request_id < request.request_id,
+          "engine: an ask was repeated");
+    payload_request_ = request;
+    requested_at_ = context_.now();
+    if (context_.genesis.traits().is_private) drop_unpostable(intake_.pool(), request.bytes_max);
     poke();
 }
 
-void Proposer::on_cancel(consensus::AskId ask) {
-    if (ask_ && ask_->ask == ask) ask_.reset();
+void Proposer::on_cancel(consensus::RequestId request_id) {
+    if (payload_request_ && payload_request_->request_id == request_id) payload_request_.reset();
 }
 
 void Proposer::on_executed(const KnownPayload& payload) {
     quiet_since_ = context_.now();
     usual_ = std::max(payload.hashes.size(), usual_ * 3 / 4);
-    if (ask_) std::erase(ask_->ancestors, payload.bytes);
+    if (payload_request_) std::erase(payload_request_->ancestors, payload.bytes);
 }
 
 std::vector<std::shared_ptr<KnownPayload>> Proposer::on_their_way() {
     // Some ancestors may have been delivered since the engine named them.
     std::vector<Buffer> all = pipeline_.unexecuted();
-    for (const Buffer& bytes : ask_->ancestors)
+    for (const Buffer& bytes : payload_request_->ancestors)
         if (std::ranges::find(all, bytes) == all.end()) all.push_back(bytes);
     std::vector<std::shared_ptr<KnownPayload>> payloads;
     for (const Buffer& bytes : all)
@@ -89,13 +90,13 @@ bool Proposer::is_worth_it(size_t under_way) const {
 }
 
 Instant Proposer::gathering_end(size_t under_way) const {
-    if (under_way > 0) return std::min(*asked_at_, quiet_since_) + gathering_max;
+    if (under_way > 0) return std::min(*requested_at_, quiet_since_) + gathering_max;
     return quiet_since_ + std::min(static_cast<int64_t>(usual_) * gathering_each, gathering_max);
 }
 
 void Proposer::poke() {
     gathering_until_.reset();
-    if (!ask_ || context_.stopped() || hooks_.busy()) return;
+    if (!payload_request_ || context_.stopped() || hooks_.busy()) return;
     std::string why = hooks_.hold();
     if (why != holding_) {
         if (!why.empty())
@@ -125,17 +126,17 @@ void Proposer::poke() {
 }
 
 std::optional<Instant> Proposer::deadline() const {
-    if (!ask_ || !holding_.empty() || hooks_.busy()) return std::nullopt;
+    if (!payload_request_ || !holding_.empty() || hooks_.busy()) return std::nullopt;
     return std::min(due(), gathering_until_.value_or(Instant::max()));
 }
 
 Instant Proposer::due() const {
     // A miner needs a block at once, and an empty one is worth as much work as any.
-    if (!context_.traits.members_sign) return *asked_at_;
+    if (!context_.traits.members_sign) return *requested_at_;
     Duration interval = std::chrono::milliseconds(context_.genesis.parameters.empty_interval_ms);
     // Where members do not meet, the engine keeps an empty payload until one is due.
     if (!context_.traits.members_vote) interval = std::min<Duration>(interval, 1s);
-    return std::max(*asked_at_, quiet_since_) + interval;
+    return std::max(*requested_at_, quiet_since_) + interval;
 }
 
 Duration Proposer::notice_delay(const KnownPayload& payload) const {
@@ -146,8 +147,9 @@ Duration Proposer::notice_delay(const KnownPayload& payload) const {
 }
 
 void Proposer::answer(const std::unordered_set<Hash32>& excluded) {
-    const size_t bytes_max = std::min<size_t>(
-        {ask_->bytes_max, context_.genesis.parameters.payload_bytes_max, chain::payload_bytes_max});
+    const size_t bytes_max =
+        std::min<size_t>({payload_request_->bytes_max,
+                          context_.genesis.parameters.payload_bytes_max, chain::payload_bytes_max});
     const bool is_mined = !context_.traits.members_sign;
     const bool names_parent = context_.traits.payload_names_parent;
     const size_t overhead = chain::payload_overhead_bytes + (names_parent ? Hash32::size_bytes : 0);
@@ -155,14 +157,15 @@ void Proposer::answer(const std::unordered_set<Hash32>& excluded) {
     auto selection = intake_.pool().select(excluded, bytes_max - overhead,
                                            chain::usable_gas(context_.genesis.gas_limit),
                                            context_.next_base_fee);
-    const WallMillis time_ms = std::max(context_.common_time(), ask_->time_min_ms);
+    const WallMillis time_ms = std::max(context_.common_time(), payload_request_->time_min_ms);
     // Rules on trial get no votes.
-    const auto asked_for = ledger::next_to_ask_for(
+    const auto signalled = ledger::next_to_signal(
         context_.rules, std::min(context_.config.newest_rules, chain::final_rules));
-    const bool asks = is_mined && asked_for > chain::RuleSet{};
-    chain::Payload payload{.time_ms = asks ? ledger::asking_time(time_ms, asked_for) : time_ms,
-                           .fee_recipient = context_.config.fee_recipient,
-                           .transactions = std::move(selection.transactions)};
+    const bool signals = is_mined && signalled > chain::RuleSet{};
+    chain::Payload payload{
+        .time_ms = signals ? ledger::signalling_time(time_ms, signalled) : time_ms,
+        .fee_recipient = context_.config.fee_recipient,
+        .transactions = std::move(selection.transactions)};
     auto known = std::make_shared<KnownPayload>();
     Bytes bytes = chain::encode_payload(payload);
     if (names_parent) {
@@ -179,11 +182,11 @@ void Proposer::answer(const std::unordered_set<Hash32>& excluded) {
     if (is_mined) payloads_.forget(std::exchange(worked_on_, known->bytes));
     payloads_.add(known);
 
-    consensus::PayloadReady ready{.ask = ask_->ask,
+    consensus::PayloadReady ready{.request_id = payload_request_->request_id,
                                   .payload = known->bytes,
                                   .time_ms = names_parent ? known->time_ms : 0,
                                   .notice_delay = notice_delay(*known)};
-    ask_.reset();
+    payload_request_.reset();
     quiet_since_ = context_.now();
     ++context_.counters.payloads_proposed;
     // The other nodes do not get a block before a miner has found it.

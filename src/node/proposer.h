@@ -24,15 +24,15 @@ class Proposer {
     Proposer(const Context& context, Payloads& payloads, EngineHost& host, Intake& intake,
              const Pipeline& pipeline, Hooks hooks);
 
-    void on_need_payload(const consensus::NeedPayload& ask);
-    void on_cancel(consensus::AskId ask);
+    void on_need_payload(const consensus::NeedPayload& request);
+    void on_cancel(consensus::RequestId request_id);
     /// This payload is no longer in flight.
     void on_executed(const KnownPayload& payload);
     /// Something changed: a transaction arrived, a block was executed, time passed.
     void poke();
     /// None while `busy`: the part that ends it calls `poke`.
     [[nodiscard]] std::optional<Instant> deadline() const;
-    [[nodiscard]] bool is_asked() const { return ask_.has_value(); }
+    [[nodiscard]] bool has_request() const { return payload_request_.has_value(); }
     /// Why a request waits; empty if none does.
     [[nodiscard]] const std::string& holding() const { return holding_; }
 
@@ -51,8 +51,8 @@ class Proposer {
     Intake& intake_;
     const Pipeline& pipeline_;
     Hooks hooks_;
-    std::optional<consensus::NeedPayload> ask_;
-    std::optional<Instant> asked_at_;
+    std::optional<consensus::NeedPayload> payload_request_;
+    std::optional<Instant> requested_at_;
     /// Transactions wait for others until then, unless a block is being executed.
     std::optional<Instant> gathering_until_;
     size_t usual_ = 0;     ///< transactions in the larger ones of the last blocks

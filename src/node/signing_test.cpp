@@ -28,8 +28,8 @@ class SigningTest : public ::testing::Test {
     void request_signature(const std::string& text) {
         signing_.sign(key_, to_bytes(std::string_view(text)), note(text));
     }
-    void vote(uint64_t ask, const std::string& text) {
-        const consensus::Sign statement{.ask = consensus::AskId(ask),
+    void vote(uint64_t request_id, const std::string& text) {
+        const consensus::Sign statement{.request_id = consensus::RequestId(request_id),
                                         .key = key_.public_key(),
                                         .message = to_bytes(std::string_view(text))};
         signing_.sign(key_, statement, note(text));
@@ -63,7 +63,7 @@ TEST_F(SigningTest, VotesGoFirstAndOnlyIfNeeded) {
     request_signature("b");
     vote(1, "vote 1");
     vote(2, "vote 2");
-    signing_.cancel(consensus::AskId(1));
+    signing_.cancel(consensus::RequestId(1));
     for (int i = 0; i < 3; ++i) answer();
     EXPECT_EQ(signed_, (std::vector<std::string>{"a", "vote 2", "b"}));
     EXPECT_EQ(lanes_.waiting(env::Lane::sign), 0U);
@@ -89,7 +89,7 @@ TEST_F(SigningTest, RefusalIsReportedAndTriedAgain) {
 TEST_F(SigningTest, RefusalOfWhatIsNoLongerNeededIsNotRepeated) {
     device_->is_there = false;
     vote(1, "vote");
-    signing_.cancel(consensus::AskId(1));
+    signing_.cancel(consensus::RequestId(1));
     answer();
     clock_.advance(10s);
     signing_.on_tick();

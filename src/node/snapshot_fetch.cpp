@@ -44,14 +44,14 @@ void SnapshotFetch::start() {
 void SnapshotFetch::request() {
     switch (phase_) {
         case Phase::offer:
-            return source_.ask(SnapshotRequest{});
+            return source_.send_request(SnapshotRequest{});
         case Phase::history:
-            return source_.ask(HistoryRequest{.after = history_asked_.value_or(Height(0)),
-                                              .upto = last_of_history()});
+            return source_.send_request(HistoryRequest{
+                .after = history_requested_.value_or(Height(0)), .upto = last_of_history()});
         case Phase::body:
-            return source_.ask(BlocksRequest{offer_.block->header.number});
+            return source_.send_request(BlocksRequest{offer_.block->header.number});
         case Phase::chunks:
-            return source_.ask(
+            return source_.send_request(
                 ChunkRequest{.height = offer_.block->header.number, .cursor = cursor_});
         case Phase::importing:
             return;
@@ -87,12 +87,12 @@ Status SnapshotFetch::check_offer(const SnapshotOffer& offer) const {
 
 void SnapshotFetch::on_offer(NodeId from, SnapshotOffer& offer) {
     if (!expects(from, Phase::offer)) return;
-    if (!offer.block) return source_.ask_again_after(pause_without_offer);
+    if (!offer.block) return source_.retry_after(pause_without_offer);
     if (const auto status = check_offer(offer); !status)
         return source_.give_up(describe(status.error()));
     offer_ = std::move(offer);
     phase_ = Phase::history;
-    history_asked_.reset();
+    history_requested_.reset();
     source_.stop_waiting();
     context_.log().info("sync", "node {} offers a snapshot of block {}", from,
                         offer_.block->header.number);
@@ -119,22 +119,23 @@ void SnapshotFetch::follow_history(std::vector<chain::MemberChange> changes) {
             job->attested = ledger_.check_attested(job->block);
             job->at = ledger_.import_history_at();
         },
-        [this, job, asked = history_asked_] {
+        [this, job, requested = history_requested_] {
             if (!job->good) return source_.give_up(describe(job->good.error()));
             if (job->attested) {
                 if (!may_hold_vote(job->block.header)) return fetch_state();
                 phase_ = Phase::body;
-            } else if (asked && job->changes.empty()) {
+            } else if (requested && job->changes.empty()) {
                 return source_.give_up("its snapshot: " + describe(job->attested.error()));
             } else {
-                history_asked_ = job->at;
+                history_requested_ = job->at;
             }
             request();
         });
 }
 
 void SnapshotFetch::on_history(NodeId from, HistoryReply& reply) {
-    if (!expects(from, Phase::history) || !source_.is_waiting() || reply.after != history_asked_)
+    if (!expects(from, Phase::history) || !source_.is_waiting() ||
+        reply.after != history_requested_)
         return;
     follow_history(std::move(reply.changes));
 }
@@ -227,7 +228,7 @@ void SnapshotFetch::finish_import() {
         [this, job] {
             if (job->is_saved) return import_finished(job->status);
             context_.log().warn("sync", "no room for this node's pieces: the snapshot waits");
-            source_.ask_again_after(pause_without_space);
+            source_.retry_after(pause_without_space);
         });
 }
 

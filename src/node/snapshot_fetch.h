@@ -61,8 +61,8 @@ class SnapshotFetch {
     Hooks hooks_;
     Phase phase_ = Phase::offer;
     SnapshotOffer offer_;
-    std::optional<Height> history_asked_;  ///< changes of members above it
-    std::set<NodeId> without_body_;        ///< offered a snapshot, but lack the body of its block
+    std::optional<Height> history_requested_;  ///< changes of members above it
+    std::set<NodeId> without_body_;  ///< offered a snapshot, but lack the body of its block
     Bytes cursor_;
     unsigned retries_ = 0;
 };

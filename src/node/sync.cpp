@@ -55,7 +55,7 @@ void Sync::on_blocks(NodeId from, BlocksReply& reply) {
 bool Sync::prefers_snapshot(NodeId from, Height its_head) {
     const uint64_t most = context_.config.catch_up_blocks_max;
     return most != 0 && its_head.value > most && pipeline_.next_height() == Height(1) &&
-           asked_by_choice_.insert(from).second;
+           tried_by_choice_.insert(from).second;
 }
 
 // The blocks are there, and their certificates may be waiting for this node's attestation.
@@ -115,7 +115,7 @@ void Sync::on_tick() {
     if (source_.wanted() == Wanted::snapshot) return snapshot_.on_timeout();
     finish_if_caught_up();
     if (!active()) return;
-    if (blocks_.is_full()) return source_.ask_again_later();
+    if (blocks_.is_full()) return source_.retry_later();
     source_.next();
     blocks_.request();
 }

@@ -62,7 +62,7 @@ class Sync {
     bool found_ = false;
     bool is_notable_ = false;  ///< worth a line in the log
     /// Peers that were asked for a snapshot although they have the blocks. Each is asked once.
-    std::set<NodeId> asked_by_choice_;
+    std::set<NodeId> tried_by_choice_;
     bool is_by_choice_ = false;  ///< the present snapshot
 };
 

@@ -37,7 +37,7 @@ void SyncSource::give_up(std::string_view why) {
     context_.log().warn("sync", "node {} is of no use for catching up: {}; trying another", id_,
                         why);
     if (wanted_ == Wanted::snapshot) wanted_ = Wanted::blocks;
-    ask_again_later();  // and then the next one
+    retry_later();  // and then the next one
 }
 
 }  // namespace holdfast::node

@@ -23,10 +23,10 @@ class SyncSource {
     void want(Wanted wanted) { wanted_ = wanted; }
     /// Whether such an answer of this peer is still of interest.
     [[nodiscard]] bool expects_blocks(NodeId from) const {
-        return (wanted_ == Wanted::news || wanted_ == Wanted::blocks) && is_asked(from);
+        return (wanted_ == Wanted::news || wanted_ == Wanted::blocks) && is_source(from);
     }
     [[nodiscard]] bool expects_snapshot(NodeId from) const {
-        return wanted_ == Wanted::snapshot && is_asked(from);
+        return wanted_ == Wanted::snapshot && is_source(from);
     }
 
     /// This peer has the blocks; if the id is null, the next one may.
@@ -35,22 +35,24 @@ class SyncSource {
     /// The source is of no use: another one is asked for blocks later.
     void give_up(std::string_view why);
 
-    void ask(const Message& message) {
+    void send_request(const Message& message) {
         context_.send(id_, env::Priority::bulk, message);
-        ask_again_later();
+        retry_later();
     }
-    void ask_again_later() { ask_at_ = context_.now() + std::max(retry_interval, retry_.next()); }
-    void ask_again_after(Duration delay) { ask_at_ = context_.now() + delay; }
+    void retry_later() {
+        next_request_at_ = context_.now() + std::max(retry_interval, retry_.next());
+    }
+    void retry_after(Duration delay) { next_request_at_ = context_.now() + delay; }
     /// An answer came, or a lane is busy with it.
-    void stop_waiting() { ask_at_.reset(); }
-    [[nodiscard]] bool is_waiting() const { return ask_at_.has_value(); }
-    [[nodiscard]] std::optional<Instant> deadline() const { return ask_at_; }
+    void stop_waiting() { next_request_at_.reset(); }
+    [[nodiscard]] bool is_waiting() const { return next_request_at_.has_value(); }
+    [[nodiscard]] std::optional<Instant> deadline() const { return next_request_at_; }
 
     void on_useful_answer() { retry_.reset(); }
     void on_block() { rounds_ = 0; }
 
   private:
-    [[nodiscard]] bool is_asked(NodeId id) const { return id == id_ && !context_.stopped(); }
+    [[nodiscard]] bool is_source(NodeId id) const { return id == id_ && !context_.stopped(); }
 
     static constexpr Duration retry_interval = 2s;
     static constexpr unsigned rounds_alone_max = 2;
@@ -58,7 +60,7 @@ class SyncSource {
     const Context& context_;
     NodeId id_;
     Wanted wanted_ = Wanted::nothing;
-    std::optional<Instant> ask_at_;
+    std::optional<Instant> next_request_at_;
     Retry retry_{{.first = retry_interval, .cap = 4 * retry_interval}, 0};
     bool is_aside_ = false;  ///< the source is a follower, or a member that this node does not hear
     NodeId last_member_, last_aside_;

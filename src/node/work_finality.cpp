@@ -41,16 +41,17 @@ void WorkFinality::on_neighbours() {
 
 void WorkFinality::on_seal(const consensus::Seal& effect) {
     CHECK(context_.ports.miner != nullptr, "node: there is work, and nobody to do it");
-    sealing_ = effect.ask;
+    sealing_ = effect.request_id;
     context_.ports.miner->seek(
-        effect.header, effect.target, [this, ask = effect.ask](uint64_t nonce) {
-            if (sealing_ == ask) parts_.host.step(consensus::Sealed{.ask = ask, .nonce = nonce});
+        effect.header, effect.target, [this, request_id = effect.request_id](uint64_t nonce) {
+            if (sealing_ == request_id)
+                parts_.host.step(consensus::Sealed{.request_id = request_id, .nonce = nonce});
         });
 }
 
-void WorkFinality::on_cancel(consensus::AskId ask) {
-    if (check_waits_ && check_waits_->ask == ask) check_waits_.reset();
-    if (sealing_ != ask || sealing_ == consensus::AskId{}) return;
+void WorkFinality::on_cancel(consensus::RequestId request_id) {
+    if (check_waits_ && check_waits_->request_id == request_id) check_waits_.reset();
+    if (sealing_ != request_id || sealing_ == consensus::RequestId{}) return;
     sealing_ = {};
     context_.ports.miner->stop();
 }

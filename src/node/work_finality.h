@@ -18,7 +18,7 @@ class WorkFinality final : public Finality {
     void on_catch_up(const consensus::CatchUp& wanted) override { work_sync_.on_catch_up(wanted); }
     void on_final(Height upto) override { parts_.pipeline.settle(upto); }
     void on_seal(const consensus::Seal& effect) override;
-    void on_cancel(consensus::AskId ask) override;
+    void on_cancel(consensus::RequestId request_id) override;
     bool may_check(const consensus::Check& effect) override;
     void on_executed(PipelineItem& item) override;
     [[nodiscard]] bool is_busy() const override { return !is_level(); }
@@ -46,7 +46,7 @@ class WorkFinality final : public Finality {
 
     WorkSync work_sync_;
     std::optional<consensus::Check> check_waits_;  ///< until the ledger is level
-    consensus::AskId sealing_;                     ///< the search in progress
+    consensus::RequestId sealing_;                 ///< the search in progress
 };
 
 }  // namespace holdfast::node

@@ -55,12 +55,12 @@ void WorkSync::begin() {
 void WorkSync::request() {
     if (source_ == NodeId{} && !context_.neighbours.empty()) source_ = context_.neighbours.front();
     if (source_ == NodeId{}) return finish("nobody can be reached");
-    phase_ = Phase::asking;
+    phase_ = Phase::requesting;
     retry_at_ = context_.now() + work_retry_timeout;
     context_.send(source_, env::Priority::bulk, BlocksRequest{next_});
 }
 
-void WorkSync::ask_next_peer(std::string_view why) {
+void WorkSync::try_next_peer(std::string_view why) {
     context_.log().info("sync", "node {} is of no use for catching up: {}", source_, why);
     if (why == too_old && from_ == first_) ++lacking_;
     from_ = first_;
@@ -106,16 +106,16 @@ void WorkSync::finish(std::string_view why) {
 }
 
 void WorkSync::on_blocks(NodeId from, BlocksReply& reply) {
-    if (phase_ != Phase::asking || from != source_ || context_.stopped()) return;
-    if (reply.lowest > next_) return ask_next_peer(too_old);
+    if (phase_ != Phase::requesting || from != source_ || context_.stopped()) return;
+    if (reply.lowest > next_) return try_next_peer(too_old);
     const Height before = next_;
     for (SyncBlock& block : reply.blocks) {
         if (block.header.number < next_) continue;  // the answer to an earlier, repeated request
         const auto error = take(block);
         if (error == parted && chain_.empty() && step_back()) return;
-        if (!error.empty()) return ask_next_peer(error);
+        if (!error.empty()) return try_next_peer(error);
         if (from_ < first_ && context_.now() > give_up_at_)
-            return ask_next_peer("it takes long to show a chain that parts below what is final");
+            return try_next_peer("it takes long to show a chain that parts below what is final");
     }
     head_there_ = reply.head;
     if (is_worth_more()) {
@@ -124,9 +124,9 @@ void WorkSync::on_blocks(NodeId from, BlocksReply& reply) {
         if (hooks_.is_level()) replace();
         return;
     }
-    if (next_ == before) return ask_next_peer("it has no more work to show");
+    if (next_ == before) return try_next_peer("it has no more work to show");
     if (chain_.size() > chain_blocks_max || chain_bytes_ > chain_bytes_max)
-        return ask_next_peer("it sends much with little work in it");
+        return try_next_peer("it sends much with little work in it");
     request();
 }
 
@@ -194,7 +194,7 @@ void WorkSync::replace() {
         // Perhaps a dead branch: other peers may have more work on top of the final blocks here.
         outweighed_by_ = source_;
         outweighed_until_ = context_.now() + outweighed_kept;
-        return ask_next_peer("more work goes on below what is final here");
+        return try_next_peer("more work goes on below what is final here");
     }
     HF_SOMETIMES("pow.more_work_fetched");
     left_behind_until_ = outweighed_until_ = {};
@@ -222,7 +222,7 @@ void WorkSync::on_wrong_block(Height height) {
 void WorkSync::on_tick() {
     if (!retry_at_ || context_.now() < *retry_at_) return;
     retry_at_.reset();
-    if (phase_ == Phase::asking) ask_next_peer("it does not answer");
+    if (phase_ == Phase::requesting) try_next_peer("it does not answer");
 }
 
 }  // namespace holdfast::node

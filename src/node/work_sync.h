@@ -49,10 +49,10 @@ class WorkSync {
   private:
     enum class Phase : uint8_t {
         idle,
-        wanted,     ///< starts when the ledger is level
-        asking,     ///< a request for blocks is pending
-        ready,      ///< the fetched chain has more work: it waits until the ledger is level
-        executing,  ///< the engine waits
+        wanted,      ///< starts when the ledger is level
+        requesting,  ///< a request for blocks is pending
+        ready,       ///< the fetched chain has more work: it waits until the ledger is level
+        executing,   ///< the engine waits
     };
     /// A block that follows the one before, as far as its header shows.
     struct Fetched {
@@ -63,7 +63,7 @@ class WorkSync {
 
     void begin();
     void request();
-    void ask_next_peer(std::string_view why);
+    void try_next_peer(std::string_view why);
     bool step_back();
     void finish(std::string_view why);
     [[nodiscard]] std::string_view take(SyncBlock& block);

@@ -44,8 +44,8 @@ const KeyKind& account_kind() {
 
 class VotingKeyInDevice final : public crypto::VotingDevice {
   public:
-    VotingKeyInDevice(const KeyUri& uri, AskPin ask_pin)
-        : session_(uri, voting_kind(), std::move(ask_pin)), name_(uri.name()) {}
+    VotingKeyInDevice(const KeyUri& uri, PinPrompt prompt_pin)
+        : session_(uri, voting_kind(), std::move(prompt_pin)), name_(uri.name()) {}
     Status open() {
         public_key_ = *crypto::NodePublicKey::from(TRY(session_.public_key()));
         return {};
@@ -66,8 +66,8 @@ class VotingKeyInDevice final : public crypto::VotingDevice {
 
 class AccountKeyInDevice final : public crypto::AccountDevice {
   public:
-    AccountKeyInDevice(const KeyUri& uri, AskPin ask_pin)
-        : session_(uri, account_kind(), std::move(ask_pin)), name_(uri.name()) {}
+    AccountKeyInDevice(const KeyUri& uri, PinPrompt prompt_pin)
+        : session_(uri, account_kind(), std::move(prompt_pin)), name_(uri.name()) {}
     Status open() {
         public_key_ = *crypto::PublicKey::from(TRY(session_.public_key()));
         return {};
@@ -88,28 +88,28 @@ class AccountKeyInDevice final : public crypto::AccountDevice {
 };
 
 template <class Key, class InDevice>
-Result<Key> open_key(const KeyUri& uri, AskPin ask_pin) {
-    auto key = std::make_shared<InDevice>(uri, std::move(ask_pin));
+Result<Key> open_key(const KeyUri& uri, PinPrompt prompt_pin) {
+    auto key = std::make_shared<InDevice>(uri, std::move(prompt_pin));
     TRY(key->open());
     return Key(std::move(key));
 }
 
 }  // namespace
 
-Result<crypto::VotingKey> open_voting_key(const KeyUri& uri, AskPin ask_pin) {
-    return open_key<crypto::VotingKey, VotingKeyInDevice>(uri, std::move(ask_pin));
+Result<crypto::VotingKey> open_voting_key(const KeyUri& uri, PinPrompt prompt_pin) {
+    return open_key<crypto::VotingKey, VotingKeyInDevice>(uri, std::move(prompt_pin));
 }
 
-Result<crypto::AccountKey> open_account_key(const KeyUri& uri, AskPin ask_pin) {
-    return open_key<crypto::AccountKey, AccountKeyInDevice>(uri, std::move(ask_pin));
+Result<crypto::AccountKey> open_account_key(const KeyUri& uri, PinPrompt prompt_pin) {
+    return open_key<crypto::AccountKey, AccountKeyInDevice>(uri, std::move(prompt_pin));
 }
 
-Status create_voting_key(const KeyUri& uri, AskPin ask_pin) {
-    return Session(uri, voting_kind(), std::move(ask_pin)).create_key();
+Status create_voting_key(const KeyUri& uri, PinPrompt prompt_pin) {
+    return Session(uri, voting_kind(), std::move(prompt_pin)).create_key();
 }
 
-Status create_account_key(const KeyUri& uri, AskPin ask_pin) {
-    return Session(uri, account_kind(), std::move(ask_pin)).create_key();
+Status create_account_key(const KeyUri& uri, PinPrompt prompt_pin) {
+    return Session(uri, account_kind(), std::move(prompt_pin)).create_key();
 }
 
 }  // namespace holdfast::pkcs11

@@ -24,7 +24,7 @@ KeyUri uri(std::string_view path) {
     return KeyUri::parse(fmt::format("pkcs11:{}?module-path={}", path, library)).value();
 }
 
-AskPin pin(std::string digits) {
+PinPrompt pin(std::string digits) {
     return [digits = std::move(digits)](const std::string& /*token*/) { return digits; };
 }
 
@@ -122,15 +122,15 @@ TEST(DevicePoints, AreCheckedWhateverTheirCurveIsCalled) {
 
 // A device locks itself after some wrong ones.
 TEST_F(DeviceKeys, WrongPinIsNotTriedAgain) {
-    int asked = 0;
-    const AskPin wrong = [&asked](const std::string& token) -> Result<std::string> {
+    int prompts = 0;
+    const PinPrompt wrong = [&prompts](const std::string& token) -> Result<std::string> {
         EXPECT_EQ(token, "test");
-        ++asked;
+        ++prompts;
         return std::string("9999");
     };
     modules_at(library)->front()->start_again();  // ends all logins
     EXPECT_EQ(open_voting_key(uri("token=test;object=voting"), wrong).error().code, errc::bad_pin);
-    EXPECT_EQ(asked, 1);
+    EXPECT_EQ(prompts, 1);
 }
 
 TEST_F(DeviceKeys, MissingTokenIsNamed) {

@@ -112,7 +112,7 @@ Status Session::log_in(const CK_TOKEN_INFO& token) {
     const std::string name = "token " + label_of(token);
     if (!has_keys && (pin_.empty() || pin_token_ != serial)) {
         pin_.clear();
-        std::string pin = TRY(ask_pin_(label_of(token)));
+        std::string pin = TRY(prompt_pin_(label_of(token)));
         if (refused_pins().contain(serial, pin))
             return fail(errc::bad_pin, name + " has refused this PIN, which is not tried again");
         if ((token.flags & CKF_USER_PIN_FINAL_TRY) != 0)

@@ -24,8 +24,8 @@ struct KeyKind {
 
 class Session {
   public:
-    Session(KeyUri uri, const KeyKind& kind, AskPin ask_pin)
-        : uri_(std::move(uri)), kind_(kind), ask_pin_(std::move(ask_pin)) {}
+    Session(KeyUri uri, const KeyKind& kind, PinPrompt prompt_pin)
+        : uri_(std::move(uri)), kind_(kind), prompt_pin_(std::move(prompt_pin)) {}
     /// Leaves the session to the device: to close it, a node that stops could have to wait for a
     /// call that hangs.
     ~Session() = default;
@@ -56,7 +56,7 @@ class Session {
 
     KeyUri uri_;
     const KeyKind& kind_;
-    AskPin ask_pin_;
+    PinPrompt prompt_pin_;
     Mutex mutex_;
     Module* module_ GUARDED_BY(mutex_) = nullptr;  ///< null: no session is open
     CK_SESSION_HANDLE handle_ GUARDED_BY(mutex_) = 0;

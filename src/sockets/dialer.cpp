@@ -134,8 +134,8 @@ class Dialer::Calls : public std::enable_shared_from_this<Calls> {
         if (late_ && late_->first == endpoint)
             return call->connect(std::exchange(late_, std::nullopt)->second);
         call->wait_for_addresses();
-        if (std::ranges::count(asked_, endpoint) != 0) return;
-        asked_.push_back(endpoint);
+        if (std::ranges::count(requested_, endpoint) != 0) return;
+        requested_.push_back(endpoint);
         start_lookup(resolve_, endpoint, [self = shared_from_this(), endpoint](auto found) {
             const MutexLock lock(self->mutex_);
             if (self->io_ == nullptr) return;
@@ -155,7 +155,7 @@ class Dialer::Calls : public std::enable_shared_from_this<Calls> {
 
   private:
     void on_found(const Endpoint& endpoint, const Result<Addresses>& found) {
-        std::erase(asked_, endpoint);
+        std::erase(requested_, endpoint);
         bool is_used = false;
         for (const auto& weak : calls_) {
             const auto call = weak.lock();
@@ -168,7 +168,7 @@ class Dialer::Calls : public std::enable_shared_from_this<Calls> {
 
     Resolve resolve_;
     std::vector<std::weak_ptr<Call>> calls_;
-    std::vector<Endpoint> asked_;  ///< their lookups are running
+    std::vector<Endpoint> requested_;  ///< their lookups are running
     std::optional<std::pair<Endpoint, Addresses>> late_;
     Mutex mutex_;
     asio::io_context* io_ GUARDED_BY(mutex_);  ///< null: the dialer is gone

@@ -80,11 +80,11 @@ class BucketObjects final : public Objects {
         : url_(std::move(url)), token_(variable("AWS_SESSION_TOKEN")), http_(std::move(settings)) {}
 
     Status put(const std::string& name, ByteView bytes) override {
-        const auto answer = TRY(ask("PUT", name, bytes));
+        const auto answer = TRY(send_request("PUT", name, bytes));
         return answer.status < 300 ? Status() : refused(name, answer);
     }
     Result<std::optional<Bytes>> get(const std::string& name) override {
-        auto answer = TRY(ask("GET", name, {}));
+        auto answer = TRY(send_request("GET", name, {}));
         // A bucket that does not exist is also a 404, with another code.
         if (answer.status == 404 && text_of(answer.body).contains("NoSuchKey"))
             return std::optional<Bytes>();
@@ -97,7 +97,7 @@ class BucketObjects final : public Objects {
 
   private:
     /// Repeats the request if the server is busy or cannot be reached.
-    Result<HttpAnswer> ask(const char* method, const std::string& name, ByteView body) {
+    Result<HttpAnswer> send_request(const char* method, const std::string& name, ByteView body) {
         constexpr int attempts = 5;
         // The signature covers this hash, so the content cannot be changed in transit.
         std::vector<std::string> headers{
@@ -107,7 +107,7 @@ class BucketObjects final : public Objects {
         if (std::string_view(method) == "PUT")
             if (auto md5 = content_md5(body)) headers.push_back(std::move(*md5));
         for (int attempt = 1;; ++attempt) {
-            auto answer = http_.ask(method, url_ + encoded_path(name), headers, body);
+            auto answer = http_.send_request(method, url_ + encoded_path(name), headers, body);
             if (answer && !is_passing(*answer)) return answer;
             const Errc cause = answer ? errc::http_no_answer : answer.error().code;
             if (cause != errc::http_no_answer || attempt == attempts)

@@ -27,7 +27,7 @@ struct Receiving {
     }
 };
 
-int ask_whether_stopping(void* settings, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
+int poll_stopping(void* settings, curl_off_t, curl_off_t, curl_off_t, curl_off_t) {
     const auto& is_stopping = static_cast<const HttpSettings*>(settings)->is_stopping;
     return is_stopping && is_stopping() ? 1 : 0;
 }
@@ -88,8 +88,9 @@ Status HttpClient::set_up_tls() {
     return {};
 }
 
-Result<HttpAnswer> HttpClient::ask(const char* method, const std::string& url,
-                                   const std::vector<std::string>& headers, ByteView body) {
+Result<HttpAnswer> HttpClient::send_request(const char* method, const std::string& url,
+                                            const std::vector<std::string>& headers,
+                                            ByteView body) {
     CURL* curl = curl_.get();
     curl_easy_reset(curl);  // keeps the connection
     if (!url.starts_with("http://")) TRY(set_up_tls());
@@ -126,7 +127,7 @@ Result<HttpAnswer> HttpClient::ask(const char* method, const std::string& url,
     curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, Receiving::take);
     curl_easy_setopt(curl, CURLOPT_WRITEDATA, &receiving);
     curl_easy_setopt(curl, CURLOPT_NOPROGRESS, 0L);
-    curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, ask_whether_stopping);
+    curl_easy_setopt(curl, CURLOPT_XFERINFOFUNCTION, poll_stopping);
     curl_easy_setopt(curl, CURLOPT_XFERINFODATA, &settings_);
     if (const CURLcode code = curl_easy_perform(curl); code != CURLE_OK)
         return std::unexpected(error_of(code, receiving.bytes_max));

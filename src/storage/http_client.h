@@ -49,8 +49,8 @@ class HttpClient {
     explicit HttpClient(HttpSettings settings);
 
     /// `headers`: "Name: value". Any method but GET sends `body`, also an empty one.
-    Result<HttpAnswer> ask(const char* method, const std::string& url,
-                           const std::vector<std::string>& headers, ByteView body);
+    Result<HttpAnswer> send_request(const char* method, const std::string& url,
+                                    const std::vector<std::string>& headers, ByteView body);
 
   private:
     Status set_up_tls();

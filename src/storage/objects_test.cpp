@@ -68,9 +68,9 @@ class FakeBucket {
 
     [[nodiscard]] int requests() const { return requests_; }
     /// The first line of the last request.
-    [[nodiscard]] std::string asked() const {
+    [[nodiscard]] std::string requested() const {
         const std::scoped_lock lock(mutex_);
-        return asked_;
+        return requested_;
     }
     [[nodiscard]] Result<std::optional<Bytes>> get(
         const std::string& name, const std::string& place = "s3://bucket/folder") const {
@@ -95,7 +95,7 @@ class FakeBucket {
             ++requests_;
             {
                 const std::scoped_lock lock(mutex_);
-                asked_ = request.substr(0, request.find("\r\n"));
+                requested_ = request.substr(0, request.find("\r\n"));
             }
             ::send(client.fd(), answer_.data(), answer_.size(), MSG_NOSIGNAL);
         }
@@ -106,7 +106,7 @@ class FakeBucket {
     uint16_t port_ = 0;
     std::atomic<int> requests_ = 0;
     mutable std::mutex mutex_;
-    std::string asked_;
+    std::string requested_;
     std::thread thread_;
 };
 
@@ -144,7 +144,7 @@ TEST(BucketObjects, AreMissingOnlyIfTheBucketExists) {
 TEST(BucketObjects, HaveThePathThatS3Signs) {
     const FakeBucket bucket(http("200 OK", "1"));
     ASSERT_TRUE(bucket.get("backups/a b?", "s3://bucket/Az09-._~/#+=:*%41\xe8\xb4\xa6/"));
-    EXPECT_EQ(bucket.asked(),
+    EXPECT_EQ(bucket.requested(),
               "GET /bucket/Az09-._~/%23%2B%3D%3A%2A%2541%E8%B4%A6/backups/a%20b%3F HTTP/1.1");
 }
 

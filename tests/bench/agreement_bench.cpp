@@ -113,15 +113,15 @@ class Validators {
             nodes_[at].alarm = std::max(timer->at, now_);
             later(*nodes_[at].alarm - now_, at, Tick{});
         } else if (const auto* need = std::get_if<NeedPayload>(&effect)) {
-            later({}, at, PayloadReady{need->ask, some_payload()});
+            later({}, at, PayloadReady{need->request_id, some_payload()});
         } else if (const auto* check = std::get_if<Check>(&effect)) {
-            later({}, at, Checked{.ask = check->ask});
+            later({}, at, Checked{.request_id = check->request_id});
         } else if (const auto* verify = std::get_if<Verify>(&effect)) {
             std::vector<bool> valid;
             for (const VerifyItem& it : verify->items)
                 valid.push_back(crypto::verify(it.key, it.message, it.signature));
             checked += valid.size();
-            later({}, at, Verified{verify->ask, std::move(valid)});
+            later({}, at, Verified{verify->request_id, std::move(valid)});
         } else if (const auto* deliver = std::get_if<Deliver>(&effect)) {
             CHECK(deliver->position.value == ++nodes_[at].delivered, "without gaps");
             finalities.push_back(now_ - made_.at(*deliver->payload));

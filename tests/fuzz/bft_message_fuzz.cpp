@@ -130,7 +130,7 @@ class Boot {
         std::vector<bool> valid;
         valid.reserve(verify.items.size());
         for (const consensus::VerifyItem& item : verify.items) valid.push_back(is_signed(item));
-        step(consensus::Verified{verify.ask, std::move(valid)});
+        step(consensus::Verified{verify.request_id, std::move(valid)});
     }
     [[nodiscard]] bool is_signed(const consensus::VerifyItem& item) {
         Reader in(item.message);
@@ -148,11 +148,11 @@ class Boot {
     }
     void carry_out(const consensus::Check& check) {
         const bool is_valid = fuzz::HonestVoters::is_valid(*check.payload);
-        step(consensus::Checked{check.ask,
+        step(consensus::Checked{check.request_id,
                                 is_valid ? consensus::Verdict::ok : consensus::Verdict::bad});
     }
     void carry_out(const consensus::NeedPayload& need) {
-        step(consensus::PayloadReady{need.ask, make_buffer({7})});
+        step(consensus::PayloadReady{need.request_id, make_buffer({7})});
     }
     void carry_out(const consensus::Deliver& block) {
         CHECK(block.position == delivered_.next(), "blocks come in order, without gaps");

@@ -326,8 +326,8 @@ void HttpSession::answer_options() {
     response.set("Access-Control-Allow-Methods", "GET, POST, OPTIONS");
     // All headers are allowed: tracers and libraries add their own, and none can do harm here.
     std::string headers = "Content-Type, Authorization, Holdfast-Consistency";
-    const auto asked = field(request_, http::field::access_control_request_headers);
-    if (!asked.empty()) headers.append(", ").append(asked);
+    const auto requested = field(request_, http::field::access_control_request_headers);
+    if (!requested.empty()) headers.append(", ").append(requested);
     response.set("Access-Control-Allow-Headers", headers);
     response.set("Access-Control-Max-Age", "600");
     // Some browsers ask before a public page may access a private address.

@@ -218,11 +218,11 @@ Answer create_access_list(Service& service, const Call& call, const ledger::Read
     simulation->call.is_estimate = true;
     auto result = run(service, reader, *simulation);
     if (!result) return std::unexpected(result.error());
-    const ledger::Call& asked = simulation->call;
+    const ledger::Call& requested = simulation->call;
     std::erase_if(result->accessed, [&](const chain::AccessListEntry& entry) {
         return entry.storage_keys.empty() &&
-               (entry.address == asked.from || entry.address == asked.to ||
-                entry.address == asked.block.beneficiary);
+               (entry.address == requested.from || entry.address == requested.to ||
+                entry.address == requested.block.beneficiary);
     });
     // The cost with the list.
     simulation->call.access_list = std::move(result->accessed);

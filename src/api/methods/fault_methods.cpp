@@ -11,8 +11,8 @@ namespace holdfast::api {
 namespace {
 
 /// Empty: these rules, or this engine, have no such function.
-Bytes ask_contract(const ledger::Reader& reader, const chain::Genesis& genesis, const Address& to,
-                   Bytes call) {
+Bytes query_contract(const ledger::Reader& reader, const chain::Genesis& genesis, const Address& to,
+                     Bytes call) {
     auto answer =
         ledger::simulate(reader, genesis, reader.head(), {.to = to, .data = std::move(call)});
     return answer && answer->success ? std::move(answer->output) : Bytes{};
@@ -25,8 +25,8 @@ std::map<NodeId, uint64_t> proven_lies(const ledger::Reader& reader,
     std::map<NodeId, uint64_t> lies;
     const auto members = reader.members(reader.head()).value_or(chain::MemberSet{});
     for (const chain::Member& member : members.members) {
-        const Bytes offences = ask_contract(reader, genesis, ledger::faults_address(),
-                                            ledger::encode_offences_call(member.id));
+        const Bytes offences = query_contract(reader, genesis, ledger::faults_address(),
+                                              ledger::encode_offences_call(member.id));
         lies[member.id] = U256::from_big_endian(offences).value_or(U256{}).low64();
     }
     return lies;
@@ -35,8 +35,8 @@ std::map<NodeId, uint64_t> proven_lies(const ledger::Reader& reader,
 Answer method::faults(Service& service, const Call& /*call*/) {
     const ledger::Reader reader = service.backend().reader();
     const chain::Genesis& genesis = service.backend().genesis();
-    const auto all = ledger::read_faults(
-        ask_contract(reader, genesis, ledger::validators_address(), ledger::encode_faults_call()));
+    const auto all = ledger::read_faults(query_contract(
+        reader, genesis, ledger::validators_address(), ledger::encode_faults_call()));
     JsonOut out;
     out.object().key("reports").array();
     for (const ledger::Fault& one : all.value_or(std::vector<ledger::Fault>{})) {

@@ -39,9 +39,9 @@ std::expected<ToFill, RpcError> read_to_fill(const Params& params, uint64_t chai
     auto request = params.call(0, chain_id);
     if (!request) return std::unexpected(request.error());
     const boost::json::object& object = params.at(0)->get_object();
-    const ledger::Call& asked = request->call;
+    const ledger::Call& requested = request->call;
     ToFill fill;
-    if (request->has_from) fill.from = asked.from;
+    if (request->has_from) fill.from = requested.from;
     std::string problem;
     const auto read = scalar::field_reader(object, problem);
     read("type", &scalar::quantity, fill.type);
@@ -50,19 +50,19 @@ std::expected<ToFill, RpcError> read_to_fill(const Params& params, uint64_t chai
     read("maxFeePerGas", &scalar::amount, fill.cap);
     read("maxPriorityFeePerGas", &scalar::amount, fill.tip);
     if (request->has_blobs) problem = no_blobs;
-    if (problem.empty()) problem = refusal_of_type(fill, asked);
+    if (problem.empty()) problem = refusal_of_type(fill, requested);
     // Otherwise a misspelt "to" would burn the value.
-    if (problem.empty() && !asked.to && asked.data.empty())
+    if (problem.empty() && !requested.to && requested.data.empty())
         problem = "contract creation without any data provided";
     if (!problem.empty()) return bad_param(0, problem);
     chain::Transaction& transaction = fill.transaction;
     transaction.chain_id = chain_id;
-    transaction.gas_limit = asked.gas_limit;
-    transaction.to = asked.to;
-    transaction.value = asked.value;
-    transaction.data = asked.data;
-    transaction.access_list = asked.access_list;
-    transaction.authorizations = asked.authorizations;
+    transaction.gas_limit = requested.gas_limit;
+    transaction.to = requested.to;
+    transaction.value = requested.value;
+    transaction.data = requested.data;
+    transaction.access_list = requested.access_list;
+    transaction.authorizations = requested.authorizations;
     fill.request = std::move(*request);
     return fill;
 }

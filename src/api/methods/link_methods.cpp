@@ -84,10 +84,10 @@ Answer bundle(Service& service, const Call& call, const ledger::Reader& reader) 
     std::optional<Height> height;
     if (reader.is_final_by_work()) {
         const Height final = reader.final();
-        const auto asked =
+        const auto requested =
             call.params().quantity_or(1, final == Height{} ? 0 : final.previous().value);
-        if (!asked) return std::unexpected(asked.error());
-        height = Height(*asked);
+        if (!requested) return std::unexpected(requested.error());
+        height = Height(*requested);
     }
     const auto report = links::report_on(reader, *name, height);
     if (!report) return rpc_fail(report.error());

@@ -73,13 +73,13 @@ bool involves_address(const ledger::Executed& executed, size_t index, const Addr
     return std::ranges::find(logs, who, &chain::Log::address) != logs.end();
 }
 
-struct SearchAsked {
+struct SearchQuery {
     Address who;
     uint64_t block = 0;  ///< where to start; 0: at the end
     uint64_t size = 0;
 };
 
-std::expected<SearchAsked, RpcError> read_search(const Call& call) {
+std::expected<SearchQuery, RpcError> read_search(const Call& call) {
     const auto who = call.params().address(0);
     if (!who) return std::unexpected(who.error());
     const auto block = call.params().quantity(1);
@@ -88,7 +88,7 @@ std::expected<SearchAsked, RpcError> read_search(const Call& call) {
     if (!size) return std::unexpected(size.error());
     if (*size == 0 || *size > found_max)
         return bad_param(2, fmt::format("a page has 1 to {} transactions", found_max));
-    return SearchAsked{*who, *block, *size};
+    return SearchQuery{*who, *block, *size};
 }
 
 Answer found_page(const std::vector<PlacedTransaction>& found, bool is_first, bool is_last) {
@@ -175,16 +175,16 @@ std::expected<std::optional<PlacedTransaction>, RpcError> find_by_nonce(
 }  // namespace
 
 Answer search_before(Service& service, const Call& call, const ledger::Reader& reader) {
-    const auto asked = read_search(call);
-    if (!asked) return std::unexpected(asked.error());
+    const auto requested = read_search(call);
+    if (!requested) return std::unexpected(requested.error());
     const Height head = reader.head();
-    const bool is_first = asked->block == 0 || asked->block > head.value;
-    BlockSearch search(service, reader, asked->who);
-    Height height = search.down_from(is_first ? head : Height(asked->block - 1));
+    const bool is_first = requested->block == 0 || requested->block > head.value;
+    BlockSearch search(service, reader, requested->who);
+    Height height = search.down_from(is_first ? head : Height(requested->block - 1));
     std::vector<PlacedTransaction> found;
     // Genesis has no transactions.
-    while (height.value > 0 && found.size() < asked->size && search.may_look_at(height)) {
-        add_found(search.look_at(height), asked->who, found);
+    while (height.value > 0 && found.size() < requested->size && search.may_look_at(height)) {
+        add_found(search.look_at(height), requested->who, found);
         height = search.down_from(height.previous());
     }
     if (found.empty() && height.value > 0) return not_found_so_far(height);
@@ -192,21 +192,21 @@ Answer search_before(Service& service, const Call& call, const ledger::Reader& r
 }
 
 Answer search_after(Service& service, const Call& call, const ledger::Reader& reader) {
-    const auto asked = read_search(call);
-    if (!asked) return std::unexpected(asked.error());
+    const auto requested = read_search(call);
+    if (!requested) return std::unexpected(requested.error());
     const Height head = reader.head();
-    BlockSearch search(service, reader, asked->who);
-    Height height =
-        search.up_from(std::max(Height(std::min(asked->block, head.value) + 1), search.lowest()));
+    BlockSearch search(service, reader, requested->who);
+    Height height = search.up_from(
+        std::max(Height(std::min(requested->block, head.value) + 1), search.lowest()));
     std::vector<PlacedTransaction> found;
-    while (height <= head && found.size() < asked->size && search.may_look_at(height)) {
+    while (height <= head && found.size() < requested->size && search.may_look_at(height)) {
         std::vector<PlacedTransaction> here;
-        add_found(search.look_at(height), asked->who, here);
+        add_found(search.look_at(height), requested->who, here);
         found.insert(found.begin(), here.begin(), here.end());
         height = search.up_from(height.next());
     }
     if (found.empty() && height <= head) return not_found_so_far(height);
-    const bool is_last = asked->block == 0 && search.lowest().value <= 1;
+    const bool is_last = requested->block == 0 && search.lowest().value <= 1;
     return found_page(found, height > head, is_last);
 }
 

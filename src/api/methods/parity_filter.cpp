@@ -97,10 +97,11 @@ class CallSearch {
 }  // namespace
 
 Answer parity_filter(Service& service, const Call& call, const ledger::Reader& reader) {
-    const json::value* asked = call.params().at(0);
-    if (asked == nullptr || !asked->is_object()) return bad_param(0, "expected a filter object");
+    const json::value* requested = call.params().at(0);
+    if (requested == nullptr || !requested->is_object())
+        return bad_param(0, "expected a filter object");
     CallFilter filter;
-    const std::string problem = read_filter(asked->get_object(), filter);
+    const std::string problem = read_filter(requested->get_object(), filter);
     if (!problem.empty()) return bad_param(0, problem);
     const auto from = filter.from.resolve(reader), to = filter.to.resolve(reader);
     if (!from || !to) return rpc_fail(rpc_code::server_error, "header not found");

@@ -277,15 +277,15 @@ Answer parity_call(Service& service, const Call& call, const ledger::Reader& rea
 }
 
 Answer parity_call_many(Service& service, const Call& call, const ledger::Reader& reader) {
-    const json::value* asked = call.params().at(0);
-    if (asked == nullptr || !asked->is_array())
+    const json::value* requested = call.params().at(0);
+    if (requested == nullptr || !requested->is_array())
         return bad_param(0, "expected an array of calls, each with its trace types");
     const auto height = state_height(call, 1, reader);
     if (!height) return std::unexpected(height.error());
     CallsInARow calls(service, reader, *height);
     JsonOut out;
     out.array();
-    for (const json::value& item : asked->get_array()) {
+    for (const json::value& item : requested->get_array()) {
         const json::array* const pair = item.if_array();
         if (pair == nullptr || pair->size() != 2 || !(*pair)[0].is_object())
             return bad_param(0, "expected an array of calls, each with its trace types");

@@ -18,7 +18,7 @@ constexpr size_t calls_in_block_max = 5'000;
 constexpr size_t calls_max = 10'000;
 constexpr size_t simulation_bytes_max = 48 * 1024 * 1024;  ///< of one response
 
-struct Asked {
+struct SimulationRequest {
     std::vector<ledger::BlockToSimulate> blocks;
     ledger::SimulationRules rules;
     Transactions transactions = Transactions::hashes;
@@ -143,23 +143,24 @@ std::expected<ledger::BlockToSimulate, RpcError> read_simulated_block(const json
     return result;
 }
 
-std::expected<Asked, RpcError> read_simulation_of_blocks(const Call& call, const Chain& chain) {
+std::expected<SimulationRequest, RpcError> read_simulation_of_blocks(const Call& call,
+                                                                     const Chain& chain) {
     const json::value* value = call.params().at(0);
     if (value == nullptr || !value->is_object())
         return bad_param(0, "expected an object with blockStateCalls");
     const json::object& object = value->get_object();
-    Asked asked;
-    asked.rules.gas_max = call_gas_max;
+    SimulationRequest requested;
+    requested.rules.gas_max = call_gas_max;
     bool is_whole = false;
     std::string problem = scalar::check_names(
         object, {"blockStateCalls", "traceTransfers", "validation", "returnFullTransactions"},
         scalar::Others::refused);
-    for (const auto& [name, flag] : {std::pair{"traceTransfers", &asked.rules.logs_payments},
-                                     {"validation", &asked.rules.validates},
+    for (const auto& [name, flag] : {std::pair{"traceTransfers", &requested.rules.logs_payments},
+                                     {"validation", &requested.rules.validates},
                                      {"returnFullTransactions", &is_whole}})
         if (problem.empty()) problem = read_flag(object, name, *flag, true);
     if (!problem.empty()) return bad_param(0, problem);
-    asked.transactions = is_whole ? Transactions::whole : Transactions::hashes;
+    requested.transactions = is_whole ? Transactions::whole : Transactions::hashes;
     const json::value* blocks = field(object, "blockStateCalls");
     if (blocks == nullptr || !blocks->is_array() || blocks->get_array().empty())
         return rpc_fail(rpc_code::invalid_params, "empty input");
@@ -172,9 +173,9 @@ std::expected<Asked, RpcError> read_simulation_of_blocks(const Call& call, const
         calls += block->transactions.size();
         if (calls > calls_max)
             return rpc_fail(too_much, fmt::format("too many calls: {} > {}", calls, calls_max));
-        asked.blocks.push_back(std::move(*block));
+        requested.blocks.push_back(std::move(*block));
     }
-    return asked;
+    return requested;
 }
 
 void write_failure(JsonOut& out, const ledger::SimulatedResult& result) {
@@ -201,19 +202,19 @@ void write_result(JsonOut& out, const ledger::SimulatedBlock& simulated, size_t 
 
 Answer simulate_blocks(Service& service, const Call& call, const ledger::Reader& reader) {
     const chain::Genesis& genesis = service.backend().genesis();
-    auto asked = read_simulation_of_blocks(
+    auto requested = read_simulation_of_blocks(
         call, {.id = genesis.chain_id, .has_blobs = ledger::forks_in(reader.view()).has_value()});
-    if (!asked) return std::unexpected(asked.error());
+    if (!requested) return std::unexpected(requested.error());
     const auto height = state_height(call, 1, reader);
     if (!height) return std::unexpected(height.error());
-    const auto blocks =
-        ledger::simulate_blocks(reader, genesis, *height, std::move(asked->blocks), asked->rules);
+    const auto blocks = ledger::simulate_blocks(reader, genesis, *height,
+                                                std::move(requested->blocks), requested->rules);
     if (!blocks) return refuse_simulation(blocks.error());
     JsonOut out;
     out.array();
     for (const ledger::SimulatedBlock& simulated : *blocks) {
         out.object();
-        write_block_fields(out, simulated.block, asked->transactions, Logs::whole,
+        write_block_fields(out, simulated.block, requested->transactions, Logs::whole,
                            simulated.header_fields);
         out.key("calls").array();
         for (size_t i = 0; i < simulated.results.size(); ++i) {

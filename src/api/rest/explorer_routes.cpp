@@ -23,7 +23,7 @@ struct Visit {
         : links(request.query, request.path),
           texts(
               &console::Texts::in(links.language().empty() ? request.language : links.language())),
-          asked(explorer::asked_in(request.query)),
+          page_query(explorer::parse_page_query(request.query)),
           reply(std::move(to_client)) {}
 
     [[nodiscard]] RestResponse response(const explorer::Page& page) const {
@@ -38,7 +38,7 @@ struct Visit {
 
     console::Links links;
     const console::Texts* texts;
-    explorer::Asked asked;
+    explorer::PageQuery page_query;
     RestReply reply;
     bool may_replay = false;  ///< the page of a failed transaction executes its block again
 };
@@ -54,7 +54,7 @@ void write_page(Service& service, const Visit& visit, MakeExplorerPage make) {
                 .genesis = self->backend().genesis(),
                 .texts = *visit.texts,
                 .links = visit.links,
-                .asked = visit.asked,
+                .page_query = visit.page_query,
                 .here_from = self->backend().reader().lowest_block(),
                 .is_node = !self->config().config_file.empty(),
                 .accounts = places == nullptr ? nullptr : places->accounts(),
@@ -65,7 +65,7 @@ void write_page(Service& service, const Visit& visit, MakeExplorerPage make) {
             };
         },
         [visit](const Error& error) { visit.fail(error); },
-        visit.asked.shows_calls || visit.may_replay ? Work::long_read : Work::read);
+        visit.page_query.shows_calls || visit.may_replay ? Work::long_read : Work::read);
 }
 
 /// The same from any thread.
@@ -93,7 +93,7 @@ void get_blocks_page(Service& service, const RestRequest& request, std::string_v
 void get_found_page(Service& service, const RestRequest& request, std::string_view name,
                     const RestReply& reply) {
     Visit visit(request, reply);
-    const std::string typed = name.empty() ? visit.asked.typed : explorer::url_decoded(name);
+    const std::string typed = name.empty() ? visit.page_query.typed : explorer::url_decoded(name);
     const auto hash = explorer::hash_in(typed);
     visit.may_replay = !hash && !fixed_from_hex<Address>(typed);  // it may be the start of a hash
     if (!hash)

@@ -31,7 +31,7 @@ size_t write_matching(JsonOut& out, const ledger::Executed& executed, const LogF
 
 // Indexers recognize these texts, and ask for that range or for half of theirs. [graph-node
 // ethereum_adapter.rs, @ponder/utils getLogsRetryHelper]
-std::unexpected<RpcError> ask_for_less(std::string_view why, const BlockRange& fitting) {
+std::unexpected<RpcError> suggest_smaller_range(std::string_view why, const BlockRange& fitting) {
     return rpc_fail(rpc_code::limit_exceeded,
                     fmt::format("{}. Try with this block range [0x{:x}, 0x{:x}]", why,
                                 fitting.from.value, fitting.to.value));
@@ -76,15 +76,15 @@ std::optional<RpcError> LogSearch::look_at(const ledger::Executed& executed) {
     const Height height = executed.block.header.number;
     // A client cannot ask for less than a block.
     if (found_ <= logs_max || height == from_) return std::nullopt;
-    return ask_for_less(fmt::format("query returned more than {} results", logs_max),
-                        {from_, height.previous()})
+    return suggest_smaller_range(fmt::format("query returned more than {} results", logs_max),
+                                 {from_, height.previous()})
         .error();
 }
 
 }  // namespace
 
 std::unexpected<RpcError> range_too_large(std::string_view why, const BlockRange& fitting) {
-    return ask_for_less(fmt::format("block range too large: {}", why), fitting);
+    return suggest_smaller_range(fmt::format("block range too large: {}", why), fitting);
 }
 
 Answer find_logs_between(Service& service, const ledger::Reader& reader, const LogFilter& filter,

@@ -69,12 +69,12 @@ Result<std::vector<OneCertificate>> certificates_in(const PemFile& file) {
 }
 
 /// What OpenSSL asks for, perhaps several times.
-struct Asked {
+struct PassphraseRequest {
     const TlsCertificate::Passphrase& passphrase;
     std::optional<Result<std::string>> answer = {};
 
-    static int ask(char* into, int capacity, int /*writes*/, void* asked) {
-        auto& self = *static_cast<Asked*>(asked);
+    static int supply(char* into, int capacity, int /*writes*/, void* request) {
+        auto& self = *static_cast<PassphraseRequest*>(request);
         if (!self.answer) self.answer = self.passphrase();
         if (!*self.answer || (*self.answer)->size() > static_cast<size_t>(capacity)) return -1;
         std::ranges::copy(**self.answer, into);
@@ -84,14 +84,15 @@ struct Asked {
 
 Result<PrivateKey> key_in(const PemFile& file, const TlsCertificate::Passphrase& passphrase) {
     const Bio bio = bio_of(TRY(saved_text(file.text, errc::tls_unusable)));
-    Asked asked{.passphrase = passphrase};
-    PrivateKey key(PEM_read_bio_PrivateKey(bio.get(), nullptr, Asked::ask, &asked));
+    PassphraseRequest request{.passphrase = passphrase};
+    PrivateKey key(
+        PEM_read_bio_PrivateKey(bio.get(), nullptr, PassphraseRequest::supply, &request));
     ERR_clear_error();
     if (key) return key;
-    if (asked.answer && !*asked.answer)
+    if (request.answer && !*request.answer)
         return unusable(file, fmt::format("is encrypted, and its passphrase is missing: {}",
-                                          asked.answer->error().detail));
-    if (asked.answer) return unusable(file, "is encrypted with another passphrase");
+                                          request.answer->error().detail));
+    if (request.answer) return unusable(file, "is encrypted with another passphrase");
     return unusable(file,
                     file.text.contains("PRIVATE KEY-----") ? cut_off : "has no private key in PEM");
 }

@@ -9,7 +9,7 @@ namespace holdfast::api::testing {
 
 struct GuardedCall {
     std::string_view name;           ///< a method, or a route as in "GET /v1/chain"
-    std::string_view ask;            ///< its parameters; for a route: target, blank, body
+    std::string_view params;         ///< its parameters; for a route: target, blank, body
     std::string_view reader_marker;  ///< only in the response to a reader
 };
 
@@ -130,7 +130,7 @@ inline constexpr auto mined_calls = std::to_array<GuardedCall>({
     {"holdfast_workOnTop", R"(["0x1"])", R"("mark":"0x)"},
 });
 
-/// By name; `ask` has the topic and its options.
+/// By name; `send_request` has the topic and its options.
 inline constexpr auto subscriptions = std::to_array<GuardedCall>({
     {"newHeads", R"(["newHeads"])", "$fee"},
     {"logs", R"(["logs",{"address":"$teller"}])", "$kept"},
@@ -141,7 +141,7 @@ inline constexpr auto subscriptions = std::to_array<GuardedCall>({
 
 /// A method that never shows the ledger's data.
 struct OpenCall {
-    std::string_view name, ask;
+    std::string_view name, params;
     std::string_view why;
 };
 

@@ -85,9 +85,9 @@ void ValidationTracer::count(Used& used, const evm::Frame& frame, uint8_t op) {
     constexpr uint8_t gas = code_of(Opcode::gas);
     if (last_ && last_->named) {
         // To check that there is code at all is allowed. [EIP-7562]
-        const bool only_asks =
+        const bool only_probes =
             last_->op == code_of(Opcode::extcodesize) && op == code_of(Opcode::iszero);
-        if (!only_asks) used.code_reads.push_back(*last_->named);
+        if (!only_probes) used.code_reads.push_back(*last_->named);
         add_bytes(item_bytes);
     }
     if (reads_code(op) || calls(op)) {

@@ -65,17 +65,17 @@ class RunningPieces {
     RunningPieces& operator=(const RunningPieces&) = delete;
 
     Result<uint64_t> begin() {
-        TRY(ask({}));
+        TRY(send_request({}));
         return store_bytes_;
     }
     Result<std::optional<Bytes>> next() {
         if (!waiting_ && copy_ == 0) return std::optional<Bytes>();
-        if (!waiting_) TRY(ask({copy_, place_}));
+        if (!waiting_) TRY(send_request({copy_, place_}));
         return std::exchange(waiting_, std::nullopt);
     }
 
   private:
-    Status ask(json::array params) {
+    Status send_request(json::array params) {
         const auto answer = client_->call("holdfast_backup", std::move(params));
         if (!answer && answer.error().code == errc::rpc_unreachable) copy_ = 0;
         if (!answer) return std::unexpected(explain_refusal(answer.error(), client_->url()));
@@ -98,7 +98,7 @@ class RunningPieces {
 };
 
 /// Fetches the range in parts, since an answer has a limited size.
-CallResult<Bytes> ask_range(RpcClient& client, Height height) {
+CallResult<Bytes> request_range(RpcClient& client, Height height) {
     Bytes range;
     for (json::value at = 0; !at.is_null();) {
         const auto answer = TRY(client.call("holdfast_oldBlocks", {height.value, at}));
@@ -113,12 +113,12 @@ CallResult<Bytes> ask_range(RpcClient& client, Height height) {
 }
 
 /// Retries, because members may be away for a moment, and a busy node may refuse.
-Result<Bytes> ask_old_blocks(RpcClient& client, Height height) {
+Result<Bytes> fetch_old_blocks(RpcClient& client, Height height) {
     constexpr int attempts = 5;
     Retry retry({.first = std::chrono::milliseconds(250), .cap = std::chrono::seconds(4)},
                 height.value);
     for (int attempt = 1;; ++attempt) {
-        auto range = ask_range(client, height);
+        auto range = request_range(client, height);
         if (range) return range;
         const CallError& error = range.error();
         if (error.is(RpcFailure::unknown_method))
@@ -134,7 +134,7 @@ Result<Bytes> ask_old_blocks(RpcClient& client, Height height) {
     }
 }
 
-Result<chain::Genesis> ask_genesis(RpcClient& client) {
+Result<chain::Genesis> fetch_genesis(RpcClient& client) {
     const auto answer = client.call("holdfast_genesis");
     if (!answer) return std::unexpected(explain_refusal(answer.error(), client.url()));
     const json::value* text = field_at(*answer, "/genesis");
@@ -164,8 +164,8 @@ Result<BackupOrigin> begin_running(const OperatorAccess& access, const Config* c
     const auto client = std::make_shared<RpcClient>(access.endpoint, copy_timeout_ms);
     client->set_token(access.token);
     BackupOrigin origin;
-    origin.genesis =
-        TRY(config == nullptr ? ask_genesis(*client) : read_genesis(config->path(config->genesis)));
+    origin.genesis = TRY(config == nullptr ? fetch_genesis(*client)
+                                           : read_genesis(config->path(config->genesis)));
     const auto status = TRY(client->call("holdfast_status"));
     if (config != nullptr)
         origin.config = *config;
@@ -180,7 +180,7 @@ Result<BackupOrigin> begin_running(const OperatorAccess& access, const Config* c
     const auto pieces = std::make_shared<RunningPieces>(client);
     origin.store_bytes = TRY(pieces->begin());
     origin.next = [pieces] { return pieces->next(); };
-    origin.old_blocks = [client](Height height) { return ask_old_blocks(*client, height); };
+    origin.old_blocks = [client](Height height) { return fetch_old_blocks(*client, height); };
     return origin;
 }
 

@@ -52,7 +52,7 @@ class OldBlocks : public testing::Test {
         };
         from.old_blocks = [this](Height height) -> Result<Bytes> {
             const auto& [first, bytes] = range_of.at(height);
-            asked.push_back(first);
+            requested.push_back(first);
             if (first == out_of_reach) return fail(node::errc::out_of_reach, "no node answers");
             return bytes;
         };
@@ -76,7 +76,7 @@ class OldBlocks : public testing::Test {
     led::TestChain chain;
     std::map<Height, std::pair<Height, Bytes>> range_of;
     Height out_of_reach;
-    std::vector<Height> asked;
+    std::vector<Height> requested;
     std::string note;
     WallMillis now_ms = 0;
 };
@@ -84,14 +84,14 @@ class OldBlocks : public testing::Test {
 TEST_F(OldBlocks, AreInTheBackup) {
     auto whole = origin();
     ASSERT_TRUE(write_backup(folder / "whole", whole, [](uint64_t) {}));
-    EXPECT_TRUE(asked.empty()) << "nothing was lacking";
+    EXPECT_TRUE(requested.empty()) << "nothing was lacking";
     chain.ledger().prune(Height(10));
     auto from = origin();
     uint64_t reported = 0;
     const auto made =
         write_backup(folder / "backup", from, [&](uint64_t done) { reported = done; });
     ASSERT_TRUE(made) << describe(made.error());
-    EXPECT_EQ(asked, (std::vector{Height(6), Height(1)}));
+    EXPECT_EQ(requested, (std::vector{Height(6), Height(1)}));
     EXPECT_EQ(from.note, "");
     EXPECT_LE(reported, from.store_bytes);
     EXPECT_EQ(blocks_in(folder / "backup"), blocks_in(folder / "whole"));
@@ -134,20 +134,20 @@ TEST_F(OldBlocks, AreAskedForOnceByBackupsThatShare) {
     out_of_reach = Height(1);
     ASSERT_TRUE(add_to(*vault));
     EXPECT_EQ(note, "it begins with block 6: no node answers");
-    EXPECT_EQ(asked, (std::vector{Height(6), Height(1)}));
+    EXPECT_EQ(requested, (std::vector{Height(6), Height(1)}));
     EXPECT_EQ(find_backup(*vault, {})->first_block, Height(6));
 
     out_of_reach = {};
-    asked.clear();
+    requested.clear();
     const auto second = add_to(*vault);
     ASSERT_TRUE(second);
     EXPECT_EQ(note, "");
-    EXPECT_EQ(asked, std::vector{Height(1)});
+    EXPECT_EQ(requested, std::vector{Height(1)});
     EXPECT_EQ(second->new_bytes, range_of[Height(1)].second.size());
 
-    asked.clear();
+    requested.clear();
     EXPECT_EQ(add_to(*vault)->new_bytes, 0U);
-    EXPECT_TRUE(asked.empty());
+    EXPECT_TRUE(requested.empty());
 
     const VaultBackup newest = find_backup(*vault, {}).value();
     EXPECT_EQ(newest.first_block, Height(0));
@@ -186,11 +186,11 @@ TEST_F(OldBlocks, ThatThePlaceHasLostAreRequestedAgainOrNamed) {
     const std::string hash = to_hex(add_to(*vault)->backup.ranges.back().hash.view());
     const fs::path oldest = folder / "vault/chunks" / hash.substr(0, 2) / hash;
     fs::resize_file(oldest, 3);
-    asked.clear();
+    requested.clear();
     const auto repaired = add_to(*vault);
     ASSERT_TRUE(repaired);
     EXPECT_EQ(repaired->lost_parts, 1U);
-    EXPECT_EQ(asked, std::vector{Height(1)});
+    EXPECT_EQ(requested, std::vector{Height(1)});
     EXPECT_EQ(note, "");
     EXPECT_TRUE(check_backup(*vault, repaired->backup, [](uint64_t) {}));
 

@@ -36,7 +36,7 @@ bool ends_chunk(const Hash32& hash, size_t record_bytes) {
 }
 
 /// Checks them now: otherwise, an error would only show once they are needed.
-Result<Bytes> ask_for(const archive::Manifest& range, const BackupOrigin& origin) {
+Result<Bytes> fetch_from_origin(const archive::Manifest& range, const BackupOrigin& origin) {
     auto bytes = TRY(origin.old_blocks(range.from));
     const auto cut = archive::cut_range(range.number, range.from, range.upto, bytes, range.code());
     if (cut.manifest == range) return bytes;
@@ -188,7 +188,7 @@ Status VaultParts::add_old_blocks(BackupOrigin& origin,
         if (known != known_ranges_.end() && !TRY(is_intact(known->second.hash)))
             known = known_ranges_.end();
         if (known == known_ranges_.end() && is_next) {
-            const auto bytes = ask_for(range.manifest, origin);
+            const auto bytes = fetch_from_origin(range.manifest, origin);
             if (!bytes) {
                 why = bytes.error();
                 continue;

@@ -8,11 +8,11 @@
 namespace holdfast::app {
 
 /// Errors: rpc.*.
-using AskNode = std::function<RpcResponse(std::string_view method, boost::json::array params)>;
+using CallNode = std::function<RpcResponse(std::string_view method, boost::json::array params)>;
 
 /// `client` has `call`, like RpcClient, and must outlive the result.
 template <class Client>
-AskNode calls_of(Client& client) {
+CallNode calls_of(Client& client) {
     return [&client](std::string_view method, boost::json::array&& params) {
         return client.call(method, std::move(params));
     };

@@ -5,7 +5,7 @@
 
 namespace holdfast::app {
 
-Result<boost::json::value> ask_status(RpcClient& client) {
+Result<boost::json::value> fetch_status(RpcClient& client) {
     auto status = TRY(client.call("holdfast_status"));
     const std::string problem = text_at(status, "/trouble");
     if (text_at(status, "/engine").empty() && !problem.empty())

@@ -7,6 +7,6 @@ namespace holdfast::app {
 
 /// The answer to holdfast_status. An overloaded node gives one without facts, which is refused.
 /// Errors: those of RpcClient::call.
-Result<boost::json::value> ask_status(RpcClient& client);
+Result<boost::json::value> fetch_status(RpcClient& client);
 
 }  // namespace holdfast::app

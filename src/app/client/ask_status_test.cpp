@@ -19,10 +19,10 @@ Result<boost::json::value> status_from_json(const std::string& json) {
     const auto server =
         TRY(api::Server::start({.listen = "127.0.0.1:0", .own_methods = &methods}, backend, {}));
     RpcClient client(fmt::format("127.0.0.1:{}", server->port()));
-    return ask_status(client);
+    return fetch_status(client);
 }
 
-TEST(AskStatus, RefusesTheBlankStatusOfAnOverloadedNode) {
+TEST(FetchStatus, RefusesTheBlankStatusOfAnOverloadedNode) {
     EXPECT_TRUE(status_from_json(R"({"engine":"raft","trouble":"no quorum"})"));
     const auto blank =
         status_from_json(R"({"engine":"","trouble":"node.overloaded","missing":[]})");

@@ -74,7 +74,7 @@ Result<Config::Bootstrap> bootstrap_from(const json::value& answer) {
 
 // The operator's own genesis identifies the ledger. The other node only returns its current
 // members.
-Result<Config::Bootstrap> ask_bootstrap(RpcClient& client, const Hash32& genesis) {
+Result<Config::Bootstrap> fetch_bootstrap(RpcClient& client, const Hash32& genesis) {
     const auto theirs = TRY(client.call("holdfast_genesis"));
     const auto hash = fixed_from_hex<Hash32>(string_at(theirs, "/hash"));
     if (!hash) return fail(errc::rpc_malformed, "the answer has no genesis hash");

@@ -28,12 +28,12 @@ CallResult<Bytes> bytes_of(const RpcResponse& answer, const std::string& url) {
 
 }  // namespace
 
-CallResult<Bytes> ask_contract(RpcClient& client, const Address& contract, const Bytes& call) {
+CallResult<Bytes> query_contract(RpcClient& client, const Address& contract, const Bytes& call) {
     return bytes_of(client.call("eth_call", call_params(contract, call)), client.url());
 }
 
-Result<std::vector<Bytes>> ask_contract(RpcClient& client, const Address& contract,
-                                        const std::vector<Bytes>& calls) {
+Result<std::vector<Bytes>> query_contract(RpcClient& client, const Address& contract,
+                                          const std::vector<Bytes>& calls) {
     std::vector<json::array> params;
     for (const Bytes& call : calls) params.push_back(call_params(contract, call));
     const auto responses = TRY(client.batch("eth_call", params));

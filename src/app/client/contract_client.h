@@ -7,11 +7,11 @@
 namespace holdfast::app {
 
 /// Calls a view function at the newest block.
-CallResult<Bytes> ask_contract(RpcClient& client, const Address& contract, const Bytes& call);
+CallResult<Bytes> query_contract(RpcClient& client, const Address& contract, const Bytes& call);
 /// The same for many calls, in a few requests. If one call fails, all that is returned is its
 /// error.
-Result<std::vector<Bytes>> ask_contract(RpcClient& client, const Address& contract,
-                                        const std::vector<Bytes>& calls);
+Result<std::vector<Bytes>> query_contract(RpcClient& client, const Address& contract,
+                                          const std::vector<Bytes>& calls);
 
 struct Sending {
     Address to;

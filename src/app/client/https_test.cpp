@@ -39,7 +39,7 @@ class HttpsClient : public ::testing::Test {
         ASSERT_TRUE(storage::write_file(folder / name, view_of(text), 0600));
     }
     /// "0x7", or the error.
-    std::string ask(const std::string& host, const std::string& ca) {
+    std::string send_request(const std::string& host, const std::string& ca) {
         RpcClient client(fmt::format("{}:{}/{}{}", host, server_->port(),
                                      ca.empty() ? "" : "?ca=", ca.empty() ? "" : file(ca)));
         const auto answer = client.call("eth_chainId");
@@ -59,22 +59,25 @@ class HttpsClient : public ::testing::Test {
 
 TEST_F(HttpsClient, TrustsTheAuthoritiesThatItIsGiven) {
     start(true);
-    EXPECT_EQ(ask("https://localhost", "authority.pem"), "0x7");
-    EXPECT_TRUE(ask("https://localhost", "").contains("unable to get local issuer certificate"));
-    EXPECT_TRUE(ask("https://localhost", "other.pem").contains("unable to get local issuer"));
-    EXPECT_TRUE(ask("https://127.0.0.1", "authority.pem").contains("IP address mismatch"));
-    EXPECT_EQ(ask("https://127.0.0.1", "server.pem"), "0x7") << "that very certificate was named";
-    EXPECT_TRUE(ask("https://localhost", "missing.pem").starts_with("rpc.tls: "));
+    EXPECT_EQ(send_request("https://localhost", "authority.pem"), "0x7");
+    EXPECT_TRUE(
+        send_request("https://localhost", "").contains("unable to get local issuer certificate"));
+    EXPECT_TRUE(
+        send_request("https://localhost", "other.pem").contains("unable to get local issuer"));
+    EXPECT_TRUE(send_request("https://127.0.0.1", "authority.pem").contains("IP address mismatch"));
+    EXPECT_EQ(send_request("https://127.0.0.1", "server.pem"), "0x7")
+        << "that very certificate was named";
+    EXPECT_TRUE(send_request("https://localhost", "missing.pem").starts_with("rpc.tls: "));
     ::setenv(rpc_client::ca_variable, file("authority.pem").c_str(), 1);
-    EXPECT_EQ(ask("https://localhost", ""), "0x7");
+    EXPECT_EQ(send_request("https://localhost", ""), "0x7");
     ::unsetenv(rpc_client::ca_variable);
 }
 
 TEST_F(HttpsClient, NamesTheSchemeThatIsWrong) {
     start(true);
-    EXPECT_TRUE(ask("http://localhost", "").contains("write https://"));
+    EXPECT_TRUE(send_request("http://localhost", "").contains("write https://"));
     start(false);
-    const std::string answer = ask("https://localhost", "");
+    const std::string answer = send_request("https://localhost", "");
     EXPECT_TRUE(answer.starts_with("rpc.tls: ")) << answer;
     EXPECT_TRUE(answer.contains("plain HTTP")) << answer;
 }

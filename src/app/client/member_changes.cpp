@@ -63,45 +63,45 @@ size_t MemberChanges::needed() const {
     return chain::operators_of(members).size() / 2 + 1;
 }
 
-CallResult<chain::MemberSet> ask_members(RpcClient& client) {
+CallResult<chain::MemberSet> fetch_members(RpcClient& client) {
     const auto answer =
-        TRY(ask_contract(client, ledger::validators_address(), ledger::encode_members_call()));
+        TRY(query_contract(client, ledger::validators_address(), ledger::encode_members_call()));
     return understood(client, ledger::read_members(answer));
 }
 
-Result<MemberChanges> ask_changes(RpcClient& client) {
-    const auto ask = [&client](const Bytes& call) {
-        return ask_contract(client, ledger::validators_address(), call);
+Result<MemberChanges> fetch_changes(RpcClient& client) {
+    const auto call_view = [&client](const Bytes& call) {
+        return query_contract(client, ledger::validators_address(), call);
     };
-    auto members = TRY(ask_members(client));
-    const auto proposals = TRY(ask(ledger::encode_proposals_call()));
+    auto members = TRY(fetch_members(client));
+    const auto proposals = TRY(call_view(ledger::encode_proposals_call()));
     MemberChanges changes;
     auto open = TRY(understood(client, ledger::read_proposals(proposals)));
     changes.members = std::move(members);
     changes.open = std::move(open);
     // Without epochs no change is ever pending, and the contract does not have this function.
-    if (const auto pending = ask(ledger::encode_pending_call())) {
+    if (const auto pending = call_view(ledger::encode_pending_call())) {
         changes.decided = TRY(understood(client, ledger::read_pending(*pending)));
     }
     // Only under newer rules does the ledger wait for new members.
-    if (const auto expected = ask(ledger::encode_expected_call())) {
+    if (const auto expected = call_view(ledger::encode_expected_call())) {
         auto coming = TRY(understood(client, ledger::read_members(*expected)));
         changes.expected = std::move(coming.members);
     }
-    changes.zones = ask_zones(client);
+    changes.zones = fetch_zones(client);
     return changes;
 }
 
-std::vector<ledger::MemberNote> ask_notes(RpcClient& client) {
+std::vector<ledger::MemberNote> fetch_notes(RpcClient& client) {
     const auto answer =
-        ask_contract(client, ledger::validators_address(), ledger::encode_notes_call());
+        query_contract(client, ledger::validators_address(), ledger::encode_notes_call());
     if (!answer) return {};
     return ledger::read_notes(*answer).value_or(std::vector<ledger::MemberNote>{});
 }
 
-chain::Zones ask_zones(RpcClient& client) {
+chain::Zones fetch_zones(RpcClient& client) {
     chain::Zones zones;
-    for (const ledger::MemberNote& note : ask_notes(client))
+    for (const ledger::MemberNote& note : fetch_notes(client))
         if (!note.zone.empty()) zones.emplace(note.id, note.zone);
     return zones;
 }

@@ -20,11 +20,11 @@ struct MemberChanges {
     /// How many operators must approve. An account with several members counts once.
     [[nodiscard]] size_t needed() const;
 };
-CallResult<chain::MemberSet> ask_members(RpcClient& client);
-Result<MemberChanges> ask_changes(RpcClient& client);
+CallResult<chain::MemberSet> fetch_members(RpcClient& client);
+Result<MemberChanges> fetch_changes(RpcClient& client);
 /// Empty if the ledger has none.
-std::vector<ledger::MemberNote> ask_notes(RpcClient& client);
-chain::Zones ask_zones(RpcClient& client);
+std::vector<ledger::MemberNote> fetch_notes(RpcClient& client);
+chain::Zones fetch_zones(RpcClient& client);
 
 /// One change a line; empty if there are none.
 std::string changes_text(const MemberChanges& changes);

@@ -14,7 +14,7 @@
 
 namespace holdfast::app {
 
-Result<chain::MemberSet> ask_operators(RpcClient& client) {
+Result<chain::MemberSet> fetch_operators(RpcClient& client) {
     const auto answer = TRY(client.call("holdfast_members"));
     const auto malformed = fail(errc::rpc_malformed, "the answer contains no members");
     const boost::json::value* list = field_at(answer, "/members");
@@ -32,8 +32,8 @@ Result<chain::MemberSet> ask_operators(RpcClient& client) {
 
 Status check_enough(RpcClient& client, const std::string& text,
                     const std::vector<crypto::RecoverableSignature>& approvals) {
-    const auto members = TRY(ask_operators(client));
-    const auto status = TRY(ask_status(client));
+    const auto members = TRY(fetch_operators(client));
+    const auto status = TRY(fetch_status(client));
     const auto engine = chain::engine_kind_from(text_at(status, "/engine"));
     const chain::QuorumRule rule = chain::quorum_rule_of(engine.value_or(chain::EngineKind::bft));
     const auto approved =

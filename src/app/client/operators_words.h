@@ -14,7 +14,7 @@
 namespace holdfast::app {
 
 /// The members with their operators and weights, and nothing else.
-Result<chain::MemberSet> ask_operators(RpcClient& client);
+Result<chain::MemberSet> fetch_operators(RpcClient& client);
 /// Whether enough operators have approved `text`. The error is that of the ledger, and names those
 /// who have not.
 Status check_enough(RpcClient& client, const std::string& text,

@@ -14,24 +14,24 @@ Result<chain::Recoveries> recoveries_in(const boost::json::value& genesis) {
     return bytes->empty() ? chain::Recoveries{} : chain::decode_recoveries(*bytes);
 }
 
-Result<chain::Recoveries> ask_recoveries(const AskNode& ask) {
-    auto answer = ask("holdfast_genesis", {});
+Result<chain::Recoveries> fetch_recoveries(const CallNode& call_node) {
+    auto answer = call_node("holdfast_genesis", {});
     if (!answer && answer.error().is(RpcFailure::unknown_method)) return chain::Recoveries{};
     return recoveries_in(TRY(std::move(answer)));
 }
 
-Result<RecoveryNames> ask_recovery_names(const AskNode& ask) {
-    auto asked = ask("holdfast_recoveries", {});
-    RecoveryNames names{.all = {},
-                        .is_of_older_node = !asked && asked.error().is(RpcFailure::unknown_method)};
+Result<RecoveryNames> fetch_recovery_names(const CallNode& call_node) {
+    auto fetched = call_node("holdfast_recoveries", {});
+    RecoveryNames names{
+        .all = {}, .is_of_older_node = !fetched && fetched.error().is(RpcFailure::unknown_method)};
     if (names.is_of_older_node) {
-        for (const chain::Recovery& one : TRY(ask_recoveries(ask)))
+        for (const chain::Recovery& one : TRY(fetch_recoveries(call_node)))
             names.all.push_back({.name = one.name(),
                                  .height = one.height.value,
                                  .is_restart = chain::is_restart(one)});
         return names;
     }
-    const boost::json::value answer = TRY(std::move(asked));
+    const boost::json::value answer = TRY(std::move(fetched));
     if (!answer.is_array()) return fail(errc::rpc_malformed, "the answer is no list of recoveries");
     for (const boost::json::value& one : answer.get_array()) {
         const auto name = fixed_from_hex<Hash32>(text_at(one, "/name"));

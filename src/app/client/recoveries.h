@@ -12,7 +12,7 @@ namespace holdfast::app {
 /// From an answer to `holdfast_genesis`. Errors: errc::rpc_malformed, those of the encoding.
 Result<chain::Recoveries> recoveries_in(const boost::json::value& genesis);
 /// Nodes of other clients have none. Errors: rpc.*, those of the encoding.
-Result<chain::Recoveries> ask_recoveries(const AskNode& ask);
+Result<chain::Recoveries> fetch_recoveries(const CallNode& call_node);
 
 struct RecoveryNames {
     struct One {
@@ -23,7 +23,7 @@ struct RecoveryNames {
     std::vector<One> all;
     bool is_of_older_node = false;  ///< which had to send its whole genesis for them
 };
-/// A short answer, for callers that ask often. Errors: as ask_recoveries.
-Result<RecoveryNames> ask_recovery_names(const AskNode& ask);
+/// A short answer, for callers that ask often. Errors: as fetch_recoveries.
+Result<RecoveryNames> fetch_recovery_names(const CallNode& call_node);
 
 }  // namespace holdfast::app

@@ -7,9 +7,9 @@
 
 namespace holdfast::app {
 
-Result<RightsSettings> ask_rights(RpcClient& client) {
+Result<RightsSettings> fetch_rights(RpcClient& client) {
     const auto answer =
-        TRY(ask_contract(client, ledger::rights_address(), ledger::encode_rules_call()));
+        TRY(query_contract(client, ledger::rights_address(), ledger::encode_rules_call()));
     if (answer.empty())
         return fail(errc::no_rights,
                     fmt::format("{}: this ledger has no roles, so all accounts may do everything; "
@@ -28,11 +28,11 @@ Result<RightsSettings> ask_rights(RpcClient& client) {
     return in_force;
 }
 
-Result<std::vector<RightsHolder>> ask_holders(RpcClient& client, uint64_t listed) {
+Result<std::vector<RightsHolder>> fetch_holders(RpcClient& client, uint64_t listed) {
     std::vector<Bytes> calls;
     for (uint64_t from = 0; from < listed; from += ledger::holders_at_once)
         calls.push_back(ledger::encode_holders(from, ledger::holders_at_once));
-    const auto answers = TRY(ask_contract(client, ledger::rights_address(), calls));
+    const auto answers = TRY(query_contract(client, ledger::rights_address(), calls));
     std::vector<RightsHolder> holders;
     for (const Bytes& answer : answers) {
         ledger::abi::Decoder in(answer);
@@ -50,7 +50,7 @@ Result<std::vector<RightsHolder>> ask_holders(RpcClient& client, uint64_t listed
 
 Result<chain::AccessListEntry> make_stamp(RpcClient& client, const ledger::Stamped& what,
                                           uint64_t gas_limit) {
-    const auto in_force = TRY(ask_rights(client));
+    const auto in_force = TRY(fetch_rights(client));
     const ledger::Quota& quota = in_force.rules.quota;
     if (quota.gas == 0 || quota.hashes_per_gas == 0)
         return fail(errc::rights_argument, "this ledger has no quotas, or does not accept stamps");
@@ -61,7 +61,7 @@ Result<chain::AccessListEntry> make_stamp(RpcClient& client, const ledger::Stamp
                                   .storage_keys = {Hash32{salt.to_big_endian()}}};
 }
 
-Result<Hash32> ask_ledger_id(RpcClient& client) {
+Result<Hash32> fetch_ledger_id(RpcClient& client) {
     const auto answer = TRY(client.call("holdfast_genesis"));
     const auto hash = fixed_from_hex<Hash32>(text_at(answer, "/hash"));
     if (!hash) return fail(errc::rpc_malformed, client.url());

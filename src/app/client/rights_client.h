@@ -18,7 +18,7 @@ struct RightsSettings {
     uint64_t decision = 0;  ///< number of the operators' last decision
 };
 /// Errors: errc::no_rights.
-Result<RightsSettings> ask_rights(RpcClient& client);
+Result<RightsSettings> fetch_rights(RpcClient& client);
 
 struct RightsHolder {
     Address account;
@@ -26,7 +26,7 @@ struct RightsHolder {
     uint64_t own_gas = 0;
 };
 /// All accounts that ever had a role or a quota of their own.
-Result<std::vector<RightsHolder>> ask_holders(RpcClient& client, uint64_t listed);
+Result<std::vector<RightsHolder>> fetch_holders(RpcClient& client, uint64_t listed);
 
 /// Computes a stamp, which may take seconds. Errors: errc::rights_argument if the ledger accepts no
 /// stamps.
@@ -34,7 +34,7 @@ Result<chain::AccessListEntry> make_stamp(RpcClient& client, const ledger::Stamp
                                           uint64_t gas_limit);
 
 /// The hash of the genesis, which approvals contain.
-Result<Hash32> ask_ledger_id(RpcClient& client);
+Result<Hash32> fetch_ledger_id(RpcClient& client);
 
 std::vector<std::string> names_of(ledger::Roles roles);
 /// Errors: errc::rights_argument.

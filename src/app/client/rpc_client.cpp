@@ -29,7 +29,7 @@ Result<api::Pass> pass_for(const RpcResponse& named, const crypto::AccountKey& k
 
 }  // namespace
 
-bool asks_for_pass(const CallError& refusal) {
+bool requires_pass(const CallError& refusal) {
     return refusal.is(api::errc::pass_needed);
 }
 
@@ -40,7 +40,7 @@ RpcResponse RpcClient::call(std::string_view method, json::array params) {
     const rpc_client::Request request{std::string(method),
                                       json::serialize(json::value(std::move(params)))};
     auto result = client_.call(request);
-    if (result || !asks_for_pass(result.error())) return result;
+    if (result || !requires_pass(result.error())) return result;
     if (!reader_ && client_.address.pass.empty()) reader_ = TRY(read_command_key());
     if (!reader_) return result;
     const auto pass =
@@ -66,12 +66,12 @@ Result<U256> quantity_of(const json::value& value) {
     return *number;
 }
 
-Result<U256> ask_quantity(RpcClient& client, std::string_view method, json::array params) {
+Result<U256> fetch_quantity(RpcClient& client, std::string_view method, json::array params) {
     return quantity_of(TRY(client.call(method, std::move(params))));
 }
 
-Result<uint64_t> ask_number(RpcClient& client, std::string_view method, json::array params) {
-    const auto value = TRY(ask_quantity(client, method, std::move(params)));
+Result<uint64_t> fetch_number(RpcClient& client, std::string_view method, json::array params) {
+    const auto value = TRY(fetch_quantity(client, method, std::move(params)));
     if (!value.fits_u64()) return fail(errc::rpc_malformed, "a number has more than 64 bits");
     return value.low64();
 }
@@ -81,7 +81,7 @@ Result<api::Pass> make_pass(RpcClient& client, const crypto::AccountKey& key,
     return pass_for(client.call(genesis_hash), key, valid);
 }
 
-Result<std::optional<json::object>> ask_receipt(RpcClient& client, const Hash32& hash) {
+Result<std::optional<json::object>> fetch_receipt(RpcClient& client, const Hash32& hash) {
     const auto value = TRY(client.call("eth_getTransactionReceipt", {to_hex0x(hash.view())}));
     if (value.is_null()) return std::optional<json::object>();
     const json::object* object = value.if_object();

@@ -21,7 +21,7 @@ using RpcFailure = rpc_client::Failure;
 using RpcResponse = rpc_client::Response;
 
 /// The node answers this only with a valid pass.
-bool asks_for_pass(const CallError& refusal);
+bool requires_pass(const CallError& refusal);
 
 class RpcClient {
   public:
@@ -59,14 +59,14 @@ class RpcClient {
 
 // Calls that several commands need. Numbers are hexadecimal, as in Ethereum's JSON.
 Result<U256> quantity_of(const boost::json::value& value);
-Result<U256> ask_quantity(RpcClient& client, std::string_view method,
-                          boost::json::array params = {});
-Result<uint64_t> ask_number(RpcClient& client, std::string_view method,
+Result<U256> fetch_quantity(RpcClient& client, std::string_view method,
                             boost::json::array params = {});
+Result<uint64_t> fetch_number(RpcClient& client, std::string_view method,
+                              boost::json::array params = {});
 /// A pass to read the node's ledger. It expires by this machine's clock.
 Result<api::Pass> make_pass(RpcClient& client, const crypto::AccountKey& key,
                             std::chrono::seconds valid);
 /// Null until the transaction is in a block.
-Result<std::optional<boost::json::object>> ask_receipt(RpcClient& client, const Hash32& hash);
+Result<std::optional<boost::json::object>> fetch_receipt(RpcClient& client, const Hash32& hash);
 
 }  // namespace holdfast::app

@@ -33,11 +33,11 @@ TEST(ClientOfReaders, GivesUpWhereNobodySaysWhatToSign) {
 // A node of a linked ledger could name our ledger, and use the pass there.
 TEST(ClientOfReaders, SignsNoPassForTheLedgerThatItGuards) {
     const Hash32 named{{7}}, other{{8}};
-    std::atomic<int> asked = 0;
+    std::atomic<int> requested = 0;
     api::OwnMethods methods;
     methods.by_name["eth_blockNumber"] = {
         .name = "eth_blockNumber", .run = [&](api::Service&, const api::Call&) -> api::Answer {
-            ++asked;
+            ++requested;
             return api::rpc_fail(Error{api::errc::pass_needed, {}});
         }};
     methods.by_name["holdfast_genesisHash"] = {
@@ -53,7 +53,7 @@ TEST(ClientOfReaders, SignsNoPassForTheLedgerThatItGuards) {
         client.read_as(ledger::testing::secret_key(1));
         client.sign_no_pass_for(guarded);
         EXPECT_FALSE(client.call("eth_blockNumber"));
-        EXPECT_EQ(asked.exchange(0), times) << "a second call with a pass, or none";
+        EXPECT_EQ(requested.exchange(0), times) << "a second call with a pass, or none";
     }
 }
 

@@ -62,10 +62,10 @@ bool has_rival(RpcClient& client, const Signed& ours) {
 /// Another transaction of the account has used this nonce in a final block. Before that, proof of
 /// work can still replace the block by one with this transaction.
 bool is_used_up(RpcClient& client, const Signed& transaction) {
-    const auto count = ask_number(client, "eth_getTransactionCount",
-                                  {to_hex0x(transaction.from.view()), "finalized"});
+    const auto count = fetch_number(client, "eth_getTransactionCount",
+                                    {to_hex0x(transaction.from.view()), "finalized"});
     if (!count || *count <= transaction.nonce) return false;
-    const auto receipt = ask_receipt(client, transaction.hash);
+    const auto receipt = fetch_receipt(client, transaction.hash);
     return receipt && !*receipt;
 }
 
@@ -79,7 +79,7 @@ CallResult<boost::json::object> send_and_wait(RpcClient& client, const Signed& t
     Retry retry({.first = 50ms, .cap = 1s}, transaction.hash.bytes[0]);
     int polls = 0;
     while (std::chrono::steady_clock::now() < deadline) {
-        auto receipt = ask_receipt(client, transaction.hash);
+        auto receipt = fetch_receipt(client, transaction.hash);
         if (receipt && *receipt) return std::move(**receipt);
         if (receipt) {
             if (++polls % polls_until_count == 0 && is_used_up(client, transaction))
@@ -156,22 +156,22 @@ constexpr uint64_t gas_to_spare = 300'000;
 
 Result<chain::Transaction> prepare(RpcClient& client, const Address& from, const Address& to,
                                    const U256& value, Bytes data, std::optional<uint64_t> gas) {
-    const auto chain_id = TRY(ask_number(client, "eth_chainId"));
+    const auto chain_id = TRY(fetch_number(client, "eth_chainId"));
     const std::string sender = to_hex0x(from.view());
-    const auto price = TRY(ask_quantity(client, "eth_gasPrice"));
+    const auto price = TRY(fetch_quantity(client, "eth_gasPrice"));
     if (!gas) {
         const auto estimated =
-            TRY(ask_number(client, "eth_estimateGas",
-                           {boost::json::object{{"from", sender},
-                                                {"to", to_hex0x(to.view())},
-                                                {"value", value.to_hex_quantity()},
-                                                {"data", to_hex0x(data)}}}));
+            TRY(fetch_number(client, "eth_estimateGas",
+                             {boost::json::object{{"from", sender},
+                                                  {"to", to_hex0x(to.view())},
+                                                  {"value", value.to_hex_quantity()},
+                                                  {"data", to_hex0x(data)}}}));
         gas = data.empty() ? estimated : estimated + gas_to_spare;
     }
     chain::Transaction transaction;
     transaction.chain_id = chain_id;
     // The last question, so that another sender has little time to take the nonce.
-    transaction.nonce = TRY(ask_number(client, "eth_getTransactionCount", {sender, "pending"}));
+    transaction.nonce = TRY(fetch_number(client, "eth_getTransactionCount", {sender, "pending"}));
     offer_for_gas(transaction, price);
     transaction.gas_limit = *gas;
     transaction.to = to;

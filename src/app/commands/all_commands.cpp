@@ -15,7 +15,7 @@ void add_all_commands(CLI::App& app, Run& chosen, std::span<char*> command_line)
     add_node_command(app, chosen);
     add_status_command(app, chosen);
     add_transfer_command(app, chosen);
-    add_ask_commands(app, chosen);
+    add_query_commands(app, chosen);
     add_member_command(app, chosen);
     add_stake_command(app, chosen);
     add_link_command(app, chosen);

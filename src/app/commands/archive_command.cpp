@@ -73,7 +73,7 @@ void print_status(const json::value& status) {
 
 Result<ExitCode> show(const ArchiveArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
-    const auto status = TRY(ask_status(*client));
+    const auto status = TRY(fetch_status(*client));
     const json::value* archive = field_at(status, "/archive");
     if (options.json)
         fmt::print("{}\n", archive == nullptr ? "{}" : json::serialize(*archive));
@@ -113,8 +113,8 @@ void print_plan(const ArchivePlan& plan, const ArchiveShape& shape) {
 
 Result<ExitCode> plan(const ArchiveArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
-    const auto status = TRY(ask_status(*client));
-    const auto now = ask_notes(*client);
+    const auto status = TRY(fetch_status(*client));
+    const auto now = fetch_notes(*client);
     const ArchiveShape shape = shape_of(status);
     if (now.empty() || shape.ranges == 0) {
         print_status(status);

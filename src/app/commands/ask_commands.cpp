@@ -16,7 +16,7 @@ namespace {
 
 namespace json = boost::json;
 
-struct AskArguments {
+struct QueryArguments {
     Connection connection;
     OperatorConnection operators;
     std::vector<std::string> accounts;
@@ -37,15 +37,17 @@ Result<Address> account_from(const std::string& text) {
     return account_of(TRY(read_account_key(text)));
 }
 
-Result<ExitCode> balance(const AskArguments& options) {
+Result<ExitCode> balance(const QueryArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
     json::array list;
     for (const std::string& text : options.accounts) {
         const auto account = TRY(account_from(text));
         const std::string address = to_hex0x(account.view());
-        const auto wei = TRY(ask_quantity(*client, "eth_getBalance", {address, "latest"}));
-        const auto sent = TRY(ask_number(*client, "eth_getTransactionCount", {address, "latest"}));
-        const auto next = TRY(ask_number(*client, "eth_getTransactionCount", {address, "pending"}));
+        const auto wei = TRY(fetch_quantity(*client, "eth_getBalance", {address, "latest"}));
+        const auto sent =
+            TRY(fetch_number(*client, "eth_getTransactionCount", {address, "latest"}));
+        const auto next =
+            TRY(fetch_number(*client, "eth_getTransactionCount", {address, "pending"}));
         const uint64_t waiting = next > sent ? next - sent : 0;
         if (!options.json)
             fmt::print("{}  {}{}\n", crypto::with_checksum(account), amount_text(wei),
@@ -60,7 +62,7 @@ Result<ExitCode> balance(const AskArguments& options) {
 }
 
 /// Exit code 0 once it is executed and final.
-Result<ExitCode> transaction(const AskArguments& options) {
+Result<ExitCode> transaction(const QueryArguments& options) {
     const auto hash = fixed_from_hex<Hash32>(options.transaction);
     if (!hash)
         return refuse_option(options.transaction +
@@ -85,7 +87,7 @@ Result<ExitCode> transaction(const AskArguments& options) {
     return status == "executed" && is_final ? ExitCode::ok : ExitCode::failed;
 }
 
-Result<ExitCode> peers(const AskArguments& options) {
+Result<ExitCode> peers(const QueryArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
     const auto answer = TRY(client->call("holdfast_peers"));
     if (options.json || !answer.is_array()) return print_json(answer);
@@ -98,7 +100,7 @@ Result<ExitCode> peers(const AskArguments& options) {
     return ExitCode::ok;
 }
 
-Result<ExitCode> faults(const AskArguments& options) {
+Result<ExitCode> faults(const QueryArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
     const auto answer = TRY(client->call("holdfast_faults"));
     const json::value* members = field_at(answer, "/members");
@@ -125,7 +127,7 @@ Result<ExitCode> faults(const AskArguments& options) {
     return ExitCode::ok;
 }
 
-Result<ExitCode> leader(const AskArguments& options) {
+Result<ExitCode> leader(const QueryArguments& options) {
     const auto client = TRY(connect_to(options.operators));
     if (options.to != 0)
         TRY(client->call("holdfast_transferLeadership", {U256(options.to).to_hex_quantity()}));
@@ -144,27 +146,30 @@ Result<ExitCode> leader(const AskArguments& options) {
 
 }  // namespace
 
-void add_ask_commands(CLI::App& app, Run& chosen) {
-    auto options = std::make_shared<AskArguments>();
+void add_query_commands(CLI::App& app, Run& chosen) {
+    auto options = std::make_shared<QueryArguments>();
     const auto command = [&](const char* name, const char* description,
-                             Result<ExitCode> (*act)(const AskArguments&)) {
+                             Result<ExitCode> (*act)(const QueryArguments&)) {
         CLI::App* made = app.add_subcommand(name, description);
         made->add_flag("--json", options->json, "Print JSON");
         on_verb(*made, chosen, options, act);
         return made;
     };
-    CLI::App* asking = command("balance", "Show the balance of accounts", balance);
-    asking->add_option("account", options->accounts, "Addresses, or dev:0 to dev:9")->required();
-    add_rpc_option(*asking, options->connection);
-    asking = command("transaction", "Show what happened to a transaction", transaction);
-    asking->add_option("hash", options->transaction, "Hash of the transaction")->required();
-    add_rpc_option(*asking, options->connection);
+    CLI::App* balance_command = command("balance", "Show the balance of accounts", balance);
+    balance_command->add_option("account", options->accounts, "Addresses, or dev:0 to dev:9")
+        ->required();
+    add_rpc_option(*balance_command, options->connection);
+    balance_command = command("transaction", "Show what happened to a transaction", transaction);
+    balance_command->add_option("hash", options->transaction, "Hash of the transaction")
+        ->required();
+    add_rpc_option(*balance_command, options->connection);
     add_rpc_option(*command("peers", "List the peers of a node", peers), options->connection);
     add_rpc_option(*command("faults", "List members that were reported for faults", faults),
                    options->connection);
-    asking = command("leader", "Show the leader, or transfer the leadership", leader);
-    asking->add_option("--to", options->to, "Id of the member that should lead (only raft, paxos)");
-    add_operator_options(*asking, options->operators);
+    balance_command = command("leader", "Show the leader, or transfer the leadership", leader);
+    balance_command->add_option("--to", options->to,
+                                "Id of the member that should lead (only raft, paxos)");
+    add_operator_options(*balance_command, options->operators);
 }
 
 }  // namespace holdfast::app

@@ -23,7 +23,7 @@ void add_all_commands(CLI::App& app, Run& chosen, std::span<char*> command_line)
 void add_ledger_options(CLI::App& command, InitOptions& options);
 /// Call it after parsing. True if no option decides the engine, and the command runs in a terminal,
 /// so that it can ask. Scripts get the default.
-bool may_ask_engine(const CLI::App& command);
+bool may_prompt_for_engine(const CLI::App& command);
 
 // create and inspect, without a running node
 void add_init_command(CLI::App& app, Run& chosen);
@@ -62,7 +62,8 @@ void add_parameters_command(CLI::App& app, Run& chosen);
 void add_stake_command(CLI::App& app, Run& chosen);
 void add_link_command(CLI::App& app, Run& chosen);
 void add_private_command(CLI::App& app, Run& chosen);
-void add_ask_commands(CLI::App& app, Run& chosen);  ///< balance, transaction, peers, faults, leader
+void add_query_commands(CLI::App& app,
+                        Run& chosen);  ///< balance, transaction, peers, faults, leader
 void add_mine_command(CLI::App& app, Run& chosen);
 void add_proof_command(CLI::App& app, Run& chosen);   ///< or a stopped one
 void add_backup_command(CLI::App& app, Run& chosen);  ///< or a stopped one

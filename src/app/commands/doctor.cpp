@@ -105,7 +105,7 @@ class Examination {
     void look_at_genesis();
     void look_at_keys();
     void look_at_report_key();
-    void ask_own_members();
+    void fetch_own_members();
     void look_at_seat();
     void look_at_data();
     void look_at_journal(const fs::path& data);
@@ -116,7 +116,7 @@ class Examination {
     void check_process();
     void look_at_machine();
     void compare_with(const std::string& rpc);
-    void compare_clocks(const boost::json::value& status, int64_t asked_ms);
+    void compare_clocks(const boost::json::value& status, int64_t requested_ms);
 
     fs::path file_;
     Config config_;
@@ -185,16 +185,16 @@ void Examination::look_at_report_key() {
 
 /// A running node locks its store, and genesis may be out of date. So the members come from the
 /// node's API.
-void Examination::ask_own_members() {
+void Examination::fetch_own_members() {
     if (!running_ || running_->is_suspended || genesis_->traits().is_open) return;
     RpcClient client(own_endpoint(config_), answer_ms_max);
-    if (auto members = ask_members(client)) members_ = std::move(*members);
+    if (auto members = fetch_members(client)) members_ = std::move(*members);
 }
 
 /// Uses the members in the node's own ledger or, while it has none, in genesis.
 void Examination::look_at_seat() {
     if (!genesis_ || !keys_) return;
-    ask_own_members();
+    fetch_own_members();
     const NodeId self(config_.id);
     const chain::Member* member = members_.find(self);
     keys_ = keys_->named_by(member);
@@ -394,7 +394,7 @@ void Examination::look_at_machine() {
         "raise the limits of the machine, or configure less");
 }
 
-void Examination::compare_clocks(const boost::json::value& status, int64_t asked_ms) {
+void Examination::compare_clocks(const boost::json::value& status, int64_t requested_ms) {
     boost::system::error_code error;
     const auto number = [&](const char* path) -> std::optional<int64_t> {
         const boost::json::value* at = field_at(status, path);
@@ -405,14 +405,14 @@ void Examination::compare_clocks(const boost::json::value& status, int64_t asked
     const auto clock = number("/clockMs");
     if (!clock) return;  // the other node has an earlier version
     const int64_t answered_ms = wall_ms(), there_ms = *clock;
-    const int64_t apart = there_ms < asked_ms      ? asked_ms - there_ms
+    const int64_t apart = there_ms < requested_ms  ? requested_ms - there_ms
                           : there_ms > answered_ms ? there_ms - answered_ms
                                                    : 0;
     if (apart <= clock_ms_good) return good("clock", "within a second of the other node's");
     const uint64_t borne = genesis_.value_or(chain::Genesis{}).parameters.clock_ahead_max_ms;
     add("clock", static_cast<uint64_t>(apart) > borne ? Health::bad : Health::warning,
         fmt::format("{:.1f} s {} the other node's", static_cast<double>(apart) / 1000,
-                    there_ms < asked_ms ? "ahead of" : "behind"),
+                    there_ms < requested_ms ? "ahead of" : "behind"),
         fmt::format("synchronize the clocks of both machines (chrony, systemd-timesyncd): members "
                     "reject blocks that are {} s ahead",
                     borne / 1000));
@@ -420,17 +420,17 @@ void Examination::compare_clocks(const boost::json::value& status, int64_t asked
 
 void Examination::compare_with(const std::string& rpc) {
     RpcClient client(rpc, answer_ms_max);
-    const int64_t asked_ms = wall_ms();
+    const int64_t requested_ms = wall_ms();
     const auto status = client.call("holdfast_status");
     if (!status)
         return add("other node", Health::warning, status.error().detail,
                    "start that node, or name another one with --rpc");
-    compare_clocks(*status, asked_ms);
+    compare_clocks(*status, requested_ms);
     boost::system::error_code error;
     if (const auto* head = field_at(*status, "/head/number"))
         ledger_height_ = head->to_number<uint64_t>(error);
     if (!genesis_) return;
-    const auto members = ask_bootstrap(client, chain::genesis_hash(*genesis_));
+    const auto members = fetch_bootstrap(client, chain::genesis_hash(*genesis_));
     if (!members) return bad("other node", members.error());
     good("other node", client.url() + " has the same ledger");
 }

@@ -65,12 +65,12 @@ std::string command_in(const std::string& note, const Config& config, const std:
 /// The other members discard their journals, so they cannot vote at first. With Raft and Paxos,
 /// there would be no majority. So the plan removes these members, and they join again.
 std::string treat_unread_as_lost(const std::string& plan, int64_t self) {
-    constexpr std::string_view lost = "--lost ", unasked = " --without-journal ";
-    const size_t at = plan.find(unasked), list = plan.find(lost);
+    constexpr std::string_view lost = "--lost ", not_consulted = " --without-journal ";
+    const size_t at = plan.find(not_consulted), list = plan.find(lost);
     if (at == std::string::npos || list == std::string::npos || at < list) return plan;
-    const size_t end = std::min(plan.find(' ', at + unasked.size()), plan.size());
+    const size_t end = std::min(plan.find(' ', at + not_consulted.size()), plan.size());
     std::string result = plan.substr(0, at);
-    std::istringstream ids(plan.substr(at + unasked.size(), end - at - unasked.size()));
+    std::istringstream ids(plan.substr(at + not_consulted.size(), end - at - not_consulted.size()));
     for (std::string id; std::getline(ids, id, ',');)
         if (id != std::to_string(self)) result += (result.ends_with(' ') ? "" : ",") + id;
     return result + plan.substr(end);

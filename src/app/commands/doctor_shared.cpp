@@ -22,16 +22,16 @@ constexpr uint64_t shared_timeout_ms = 3'000;
 constexpr uint64_t posts_of_a_day = 2 * 1'440, least_post_bytes = 1'100;
 
 /// Whether the shared ledger would take a post of this account now, and for how long it can pay.
-Result<std::string> ask_about_posts(RpcClient& shared, const Address& inbox, const Address& payer) {
+Result<std::string> query_posts(RpcClient& shared, const Address& inbox, const Address& payer) {
     const std::string account = to_hex0x(payer.view());
-    const auto gas = ask_number(
+    const auto gas = fetch_number(
         shared, "eth_estimateGas",
         {boost::json::object{{"from", account},
                              {"to", to_hex0x(inbox.view())},
                              {"data", to_hex0x(Bytes(least_post_bytes, sealing::post_version))}}});
     if (!gas) return fail(errc::shared_refused, gas.error().detail);
-    const U256 price = TRY(ask_quantity(shared, "eth_gasPrice"));
-    const U256 balance = TRY(ask_quantity(shared, "eth_getBalance", {account, "latest"}));
+    const U256 price = TRY(fetch_quantity(shared, "eth_gasPrice"));
+    const U256 balance = TRY(fetch_quantity(shared, "eth_getBalance", {account, "latest"}));
     const std::string who = crypto::with_checksum(payer);
     if (price.is_zero()) return fmt::format("takes posts of {}, and gas is free", who);
     if (balance < price * U256(*gas) * U256(posts_of_a_day))
@@ -48,13 +48,13 @@ Result<std::string> examine_shared(const Config& config, const chain::Genesis& g
     for (const std::string& node : config.shared.nodes) {
         RpcClient shared(node, shared_timeout_ms);
         shared.read_as(key);
-        const auto first = ask_first_block(shared);
+        const auto first = fetch_first_block(shared);
         if (!first) {
             last = first.error().detail;
             continue;
         }
         if (*first != genesis.hosted.ledger) return fail(group::errc::other_ledger, shared.url());
-        const auto posts = TRY(ask_about_posts(shared, inbox_of(config, genesis), account_of(key)));
+        const auto posts = TRY(query_posts(shared, inbox_of(config, genesis), account_of(key)));
         return fmt::format("{} {}", shared.url(), posts);
     }
     return fail(errc::shared_unreachable, last);

@@ -167,7 +167,7 @@ class Drill {
     Result<uint64_t> live_head(RpcClient& live) const {
         const auto hash = TRY(live.call("holdfast_genesisHash"));
         TRY(check_ledger(text_at(hash, ""), live.url()));
-        return ask_number(live, "eth_blockNumber");
+        return fetch_number(live, "eth_blockNumber");
     }
 
     // In a child: this process must have only one thread when it changes its network.

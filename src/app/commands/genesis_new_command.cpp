@@ -27,7 +27,7 @@ struct NewGenesisArguments {
     InitOptions ledger;
     std::vector<std::string> files;
     std::string state, out = "genesis.json";
-    bool asks = false, yes = false, json = false;
+    bool prompts = false, yes = false, json = false;
 };
 
 /// Imports the accounts only to compute their root. Each founder imports them again.
@@ -104,7 +104,8 @@ std::vector<std::string> warnings_about(const chain::MemberSet& set) {
 
 ExitCode run_new(NewGenesisArguments options) {
     options.ledger.state = options.state;
-    if (options.asks) options.ledger.engine = ask_engine(std::cin, std::cout, options.files.size());
+    if (options.prompts)
+        options.ledger.engine = prompt_for_engine(std::cin, std::cout, options.files.size());
     ImportedState imported;
     const auto genesis = new_genesis(options, imported);
     if (!genesis) return report(genesis.error());
@@ -142,7 +143,7 @@ void add_genesis_new_command(CLI::App& app, Run& chosen) {
     command->add_flag("--json", options->json, "Print JSON, and ask no questions");
     command->callback([options, command, &chosen] {
         if (command->count("--chain-id") == 0) options->ledger.chain_id = free_chain_id();
-        options->asks = may_ask_engine(*command);
+        options->prompts = may_prompt_for_engine(*command);
         chosen = [options] { return run_new(*options); };
     });
 }

@@ -33,7 +33,7 @@ struct InitArguments {
     std::string out, genesis, config, data, rpc, peer, state, key;
     std::vector<std::string> addresses;
     bool found = false, join = false, rejoin = false, discard = false, refound = false;
-    bool founder = false, asks = false, yes = false, json = false;
+    bool founder = false, prompts = false, yes = false, json = false;
     uint64_t id = 0;
 };
 
@@ -83,7 +83,7 @@ ExitCode create_ledger(const InitArguments& options) {
     InitOptions ledger = options.ledger;
     ledger.out = options.out;
     ledger.state = options.state;
-    if (options.asks) ledger.engine = ask_engine(std::cin, std::cout, ledger.nodes);
+    if (options.prompts) ledger.engine = prompt_for_engine(std::cin, std::cout, ledger.nodes);
     ImportedState imported;
     if (auto ok = init_ledger(ledger, &imported); !ok) return report(ok.error());
     auto warnings = warnings_about(ledger, ledger.node_count());
@@ -351,7 +351,7 @@ ExitCode (*choose(const CLI::App& command, const InitArguments& options))(const 
 
 }  // namespace
 
-bool may_ask_engine(const CLI::App& command) {
+bool may_prompt_for_engine(const CLI::App& command) {
     for (const char* option : {"--engine", "--policy", "--yes", "--json"})
         if (command.count(option) > 0) return false;
     return ::isatty(STDIN_FILENO) == 1 && ::isatty(STDOUT_FILENO) == 1;
@@ -402,7 +402,7 @@ void add_init_command(CLI::App& app, Run& chosen) {
     add_again_options(*command, *options);
     command->callback([options, command, &chosen] {
         const auto begin = choose(*command, *options);
-        options->asks = may_ask_engine(*command);
+        options->prompts = may_prompt_for_engine(*command);
         chosen = [options, begin] { return begin(*options); };
     });
 }

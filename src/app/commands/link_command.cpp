@@ -147,8 +147,8 @@ Result<ExitCode> balance(const LinkArguments& options) {
     for (const auto& here : nodes)
         for (const auto& home : nodes) {
             const bool is_own = here == home;
-            const auto amount = TRY(is_own ? ask_quantity(here->client(), "eth_getBalance",
-                                                          {to_hex0x(account.view()), "latest"})
+            const auto amount = TRY(is_own ? fetch_quantity(here->client(), "eth_getBalance",
+                                                            {to_hex0x(account.view()), "latest"})
                                            : here->balance(home->ledger(), account));
             all.push_back(json::object{
                 {"on", here->name()}, {"moneyOf", home->name()}, {"amount", amount.to_decimal()}});

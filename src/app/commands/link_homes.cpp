@@ -23,7 +23,7 @@ struct Seen {
     bool is_here = false;
     U256 balance;
 };
-Result<Seen> ask_home(LinkedNode& node, const Address& account) {
+Result<Seen> fetch_home(LinkedNode& node, const Address& account) {
     const auto answer = TRY(node.client().call("holdfast_home", {to_hex0x(account.view())}));
     const json::value* is_here = field_at(answer, "/isHere");
     const auto balance = U256::parse(text_at(answer, "/balance"));
@@ -141,12 +141,12 @@ Result<ExitCode> move_home(const LinkArguments& options) {
     LinkedNode* from = to->get();
     U256 balance;
     for (const auto& node : nodes) {
-        const auto seen = TRY(ask_home(*node, account));
+        const auto seen = TRY(fetch_home(*node, account));
         if (!seen.is_here || node == *to || seen.balance < balance) continue;
         from = node.get();
         balance = seen.balance;
     }
-    const auto price = TRY(ask_quantity(from->client(), "eth_gasPrice"));
+    const auto price = TRY(fetch_quantity(from->client(), "eth_gasPrice"));
     const auto money = TRY(from->money());
     constexpr uint64_t gas_for_it = 2'000'000;
     const auto rest = checked_sub(balance, price * U256(2 * gas_for_it)).value_or(U256{});

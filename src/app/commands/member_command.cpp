@@ -52,7 +52,7 @@ Result<ExitCode> list_members(const MemberArguments& options) {
 
 Result<ExitCode> list_proposals(const MemberArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
-    const auto changes = TRY(ask_changes(*client));
+    const auto changes = TRY(fetch_changes(*client));
     if (options.json) return print_json(changes_json(changes));
     const std::string text = changes_text(changes);
     fmt::print("{}", text.empty() ? "no open proposals, and no pending changes\n" : text);
@@ -62,8 +62,8 @@ Result<ExitCode> list_proposals(const MemberArguments& options) {
 /// An operator pays for each approval, so one without money cannot approve anything.
 void warn_of_no_money(RpcClient& client, const Address& account) {
     const auto balance =
-        ask_quantity(client, "eth_getBalance", {to_hex0x(account.view()), "latest"});
-    const auto price = ask_quantity(client, "eth_gasPrice");
+        fetch_quantity(client, "eth_getBalance", {to_hex0x(account.view()), "latest"});
+    const auto price = fetch_quantity(client, "eth_gasPrice");
     if (balance && price && balance->is_zero() && !price->is_zero())
         fmt::print(stderr,
                    "holdfast: {} has no money, so this member's operator cannot pay for approvals. "
@@ -105,13 +105,13 @@ void report_approval(const MemberArguments& options, const Executed& done) {
 
 /// Sends a payment of nothing, and returns the members that have certified its block or a later
 /// one.
-Result<std::set<NodeId>> ask_who_signs(RpcClient& client, const crypto::AccountKey& key,
+Result<std::set<NodeId>> fetch_signers(RpcClient& client, const crypto::AccountKey& key,
                                        uint64_t wait_ms) {
     const auto trial = TRY(
         execute(client, key, {.to = account_of(key), .value = {}, .data = {}, .wait_ms = wait_ms}));
     const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(wait_ms);
     uint64_t certified = 0;
-    while ((certified = number_at(TRY(ask_status(client)), "/certified")) < trial.height()) {
+    while ((certified = number_at(TRY(fetch_status(client)), "/certified")) < trial.height()) {
         if (std::chrono::steady_clock::now() >= deadline)
             return fail(errc::too_few_sign, fmt::format("block {} has no certificate after {} ms",
                                                         trial.height(), wait_ms));
@@ -143,7 +143,7 @@ Status check_private_removal(RpcClient& client, const crypto::AccountKey& key, u
             errc::too_few_sign,
             fmt::format("member {} cannot sign its own removal, and the others are no majority",
                         leaving));
-    const auto signers = TRY(ask_who_signs(client, key, wait_ms));
+    const auto signers = TRY(fetch_signers(client, key, wait_ms));
     if (are_enough([&](NodeId id) { return signers.contains(id); })) return {};
     return fail(errc::too_few_sign,
                 fmt::format("the newest certificate needs the signature of member {}", leaving));
@@ -152,7 +152,7 @@ Status check_private_removal(RpcClient& client, const crypto::AccountKey& key, u
 /// Uses the members that this node reports as missing.
 Status check_removal(RpcClient& client, const crypto::AccountKey& key, uint64_t wait_ms,
                      const MemberChanges& changes, const ledger::PendingChange& change) {
-    const auto status = TRY(ask_status(client));
+    const auto status = TRY(fetch_status(client));
     const auto engine = chain::engine_kind_from(text_at(status, "/engine"));
     if (engine && chain::traits_of(*engine).is_private)
         return check_private_removal(client, key, wait_ms, changes.members, change.member.id);
@@ -209,12 +209,12 @@ Result<ExitCode> approve(const MemberArguments& options, RpcClient& client,
 
 Result<ExitCode> propose(const MemberArguments& options, const ledger::PendingChange& change) {
     const auto client = connect_to(endpoints_of(options.connection));
-    return approve(options, *client, TRY(ask_changes(*client)), change);
+    return approve(options, *client, TRY(fetch_changes(*client)), change);
 }
 
 Result<ExitCode> approve_open(const MemberArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
-    const auto changes = TRY(ask_changes(*client));
+    const auto changes = TRY(fetch_changes(*client));
     const auto open = TRY(find_proposal(changes, options.proposal));
     return approve(options, *client, changes, {open.action, open.member});
 }

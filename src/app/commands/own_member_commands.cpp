@@ -63,10 +63,10 @@ Result<ExitCode> move(const OwnArguments& options) {
 }
 
 /// A member, or a candidate without a seat.
-Result<chain::Member> ask_member(RpcClient& client, NodeId id) {
-    const auto members = TRY(ask_members(client));
+Result<chain::Member> fetch_member(RpcClient& client, NodeId id) {
+    const auto members = TRY(fetch_members(client));
     if (const chain::Member* member = members.find(id)) return *member;
-    if (const auto candidates = ask_candidates(client))
+    if (const auto candidates = fetch_candidates(client))
         for (const ledger::Candidate& one : candidates->all)
             if (one.member.id == id) return one.member;
     return fail(errc::not_a_member, fmt::format("the ledger has no member {}", id));
@@ -84,7 +84,7 @@ Result<ExitCode> make_keys(const OwnArguments& options) {
     const auto config = TRY(read_config(options.config));
     const auto genesis = TRY(read_genesis(config.path(config.genesis)));
     const auto client = connect_to(endpoints_of(options.connection));
-    const auto member = TRY(ask_member(*client, NodeId(config.id)));
+    const auto member = TRY(fetch_member(*client, NodeId(config.id)));
     const auto next = TRY(next_keys(config, genesis, member));
     fmt::print(stderr, "holdfast: the new keys are in {} and {}. Keep the old ones next to them\n",
                next.voting_file, next.transport_file);
@@ -137,9 +137,9 @@ Result<ExitCode> set_zone(const OwnArguments& options) {
 /// Empty if enough members keep old blocks after this change.
 std::string capacity_warning(RpcClient& client, const OwnArguments& options) {
     const auto status = client.call("holdfast_status");
-    auto notes = ask_notes(client);
+    auto notes = fetch_notes(client);
     const auto own = std::ranges::find(notes, NodeId(options.id), &ledger::MemberNote::id);
-    const auto members = ask_members(client);
+    const auto members = fetch_members(client);
     if (!status || !members || own == notes.end()) return {};
     own->capacity_gb = options.gigabytes;
     const auto engine = chain::engine_kind_from(text_at(*status, "/engine"));

@@ -50,11 +50,11 @@ Status check_changeable(RpcClient& client, chain::EngineKind engine) {
 }
 
 Result<U256> balance_at_head(RpcClient& client, const Address& account) {
-    return ask_quantity(client, "eth_getBalance", {to_hex0x(account.view()), "latest"});
+    return fetch_quantity(client, "eth_getBalance", {to_hex0x(account.view()), "latest"});
 }
 
 Status check_fee_reserve(RpcClient& client, const U256& fee) {
-    const auto members = TRY(ask_operators(client));
+    const auto members = TRY(fetch_operators(client));
     const U256 reserve = chain::vote_reserve(fee, members.members.size());
     for (const Address& account : chain::operators_of(members)) {
         const U256 balance = TRY(balance_at_head(client, account));
@@ -88,12 +88,12 @@ Result<chain::Transaction> prepare_vote(RpcClient& client, const Address& from, 
     auto vote = TRY(prepare(client, from, ledger::parameters_address(), {}, call));
     const U256 balance = TRY(balance_at_head(client, from));
     if (vote.max_fee_per_gas * U256(vote.gas_limit) <= balance) return vote;
-    vote.gas_limit = TRY(ask_number(client, "eth_estimateGas",
-                                    {json::object{{"from", to_hex0x(from.view())},
-                                                  {"to", to_hex0x(vote.to->view())},
-                                                  {"data", to_hex0x(call)}}}));
-    const U256 price = TRY(ask_quantity(client, "eth_gasPrice"));
-    const U256 tip = TRY(ask_quantity(client, "eth_maxPriorityFeePerGas"));
+    vote.gas_limit = TRY(fetch_number(client, "eth_estimateGas",
+                                      {json::object{{"from", to_hex0x(from.view())},
+                                                    {"to", to_hex0x(vote.to->view())},
+                                                    {"data", to_hex0x(call)}}}));
+    const U256 price = TRY(fetch_quantity(client, "eth_gasPrice"));
+    const U256 tip = TRY(fetch_quantity(client, "eth_maxPriorityFeePerGas"));
     vote.max_fee_per_gas = checked_sub(price, tip).value_or(price);
     vote.max_priority_fee_per_gas = {};
     return vote;
@@ -108,7 +108,7 @@ Result<Executed> send_vote(RpcClient& client, const crypto::AccountKey& key, con
 /// Each operator signs an approval, and one of them sends all.
 Result<ExitCode> change(const ParametersArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
-    const auto status = TRY(ask_status(*client));
+    const auto status = TRY(fetch_status(*client));
     const auto engine =
         chain::engine_kind_from(text_at(status, "/engine")).value_or(chain::EngineKind::raft);
     TRY(check_changeable(*client, engine));
@@ -119,7 +119,7 @@ Result<ExitCode> change(const ParametersArguments& options) {
     const auto terms = TRY(read_ledger_terms(now, engine));
     TRY(check_effects(*client, terms, decision, engine));
     const uint64_t number = number_at(now, "/decisions") + 1;
-    const auto id = TRY(ask_ledger_id(*client));
+    const auto id = TRY(fetch_ledger_id(*client));
     const std::string text = ledger::decision_text(id, number, decision);
     const auto collected =
         TRY(collect_approvals(text, options.approvals, options.keys, errc::parameters_invalid));

@@ -90,7 +90,7 @@ std::optional<ProofQuestion> question_from(const ProofArguments& options,
     return question;
 }
 
-RpcResponse ask_evidence(RpcClient& client, const ProofQuestion& question) {
+RpcResponse fetch_evidence(RpcClient& client, const ProofQuestion& question) {
     const json::value block =
         question.height ? json::value(hex_number(question.height->value)) : json::value();
     switch (question.kind) {
@@ -109,7 +109,7 @@ RpcResponse ask_evidence(RpcClient& client, const ProofQuestion& question) {
 RpcResponse wait_evidence(RpcClient& client, const ProofQuestion& question, uint64_t wait_ms) {
     const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(wait_ms);
     while (true) {
-        auto answer = ask_evidence(client, question);
+        auto answer = fetch_evidence(client, question);
         if (answer || !answer.error().is(ledger::errc::not_certified) ||
             std::chrono::steady_clock::now() >= deadline)
             return answer;
@@ -119,13 +119,14 @@ RpcResponse wait_evidence(RpcClient& client, const ProofQuestion& question, uint
 
 /// All changes of the members up to `upto`, the oldest first. Pages of different nodes fit
 /// together.
-Result<json::array> ask_history(std::vector<std::unique_ptr<RpcClient>>& clients, Height upto) {
+Result<json::array> fetch_history(std::vector<std::unique_ptr<RpcClient>>& clients, Height upto) {
     json::array newest_first;
-    size_t asked = 0;
+    size_t requested = 0;
     while (true) {
-        const auto page = clients[asked]->call("holdfast_memberHistory", {hex_number(upto.value)});
+        const auto page =
+            clients[requested]->call("holdfast_memberHistory", {hex_number(upto.value)});
         if (!page) {
-            if (++asked < clients.size()) continue;
+            if (++requested < clients.size()) continue;
             return std::unexpected(page.error());
         }
         const json::array* list = page->if_array();
@@ -163,7 +164,7 @@ Result<chain::Proof> from_nodes(const ProofArguments& options, const ProofQuesti
     auto proof = chain::parse_proof(json::serialize(file), chain::Form::any);
     const Height height = proof ? proof->block.header.number : Height(0);
     if (!proof || height == Height(0) || !proof->genesis.traits().members_sign) return proof;
-    auto history = ask_history(clients, height.previous());
+    auto history = fetch_history(clients, height.previous());
     if (!history) return std::unexpected(history.error());
     file["history"] = std::move(*history);
     if (const auto before = chain::before(TRY(recoveries_in(genesis)), height); !before.empty())

@@ -30,7 +30,7 @@ namespace holdfast::app {
 
 namespace errc {
 inline constexpr Errc recovery_not_lost{"recovery.not_lost"};  ///< a lost member answers
-inline constexpr Errc recovery_not_asked{
+inline constexpr Errc recovery_not_consulted{
     "recovery.not_asked"};  ///< the plan lacks the journal of a remaining member
 }  // namespace errc
 
@@ -107,18 +107,18 @@ void warn_if_moved(const Config& config, const chain::Recovery& next) {
 
 struct Plan {
     node::RecoveryPlan recovery;
-    std::vector<uint64_t> not_asked;  ///< remaining members whose journals were not read
+    std::vector<uint64_t> not_consulted;  ///< remaining members whose journals were not read
 };
 
 /// Blocks that only those members have are discarded, so the operator must name the members.
-Status check_not_asked(const Plan& plan, const std::vector<uint64_t>& without_journal) {
+Status check_not_consulted(const Plan& plan, const std::vector<uint64_t>& without_journal) {
     std::vector<uint64_t> unnamed;
-    for (const uint64_t id : plan.not_asked)
+    for (const uint64_t id : plan.not_consulted)
         if (std::ranges::find(without_journal, id) == without_journal.end()) unnamed.push_back(id);
     if (unnamed.empty()) return {};
     const bool is_one = unnamed.size() == 1;
     return fail(
-        errc::recovery_not_asked,
+        errc::recovery_not_consulted,
         fmt::format("{} may hold blocks after {} that clients know as final. If its data cannot be "
                     "read: --without-journal {}",
                     is_one ? fmt::format("the remaining member {}", unnamed.front())
@@ -138,12 +138,12 @@ Result<Plan> make_plan(const RecoverArguments& options) {
     const Hash32 instance = ledger::newest_instance(*store, chain::genesis_hash(genesis));
 
     std::vector<consensus::JournalRecords> journals;
-    std::set<NodeId> asked;
+    std::set<NodeId> queried;
     std::vector<std::filesystem::path> folders{options.journals.begin(), options.journals.end()};
     folders.push_back(journal_folder(data));
     for (const auto& folder : folders) {
         auto journal = TRY(read_journal(folder, instance));
-        asked.insert(journal.member);
+        queried.insert(journal.member);
         journals.push_back(std::move(journal.records));
     }
     const std::vector<NodeId> lost(options.lost.begin(), options.lost.end());
@@ -153,10 +153,10 @@ Result<Plan> make_plan(const RecoverArguments& options) {
         options.accept_loss ? consensus::Gap::accept : consensus::Gap::refuse));
     if (!options.though_they_answer) TRY(check_lost(recovery.newest()));
     warn_if_moved(config, recovery.newest());
-    Plan plan{.recovery = std::move(recovery), .not_asked = {}};
+    Plan plan{.recovery = std::move(recovery), .not_consulted = {}};
     for (const chain::Member& member : plan.recovery.newest().members.members)
-        if (!asked.contains(member.id)) plan.not_asked.push_back(member.id.value);
-    TRY(check_not_asked(plan, options.without_journal));
+        if (!queried.contains(member.id)) plan.not_consulted.push_back(member.id.value);
+    TRY(check_not_consulted(plan, options.without_journal));
     return plan;
 }
 
@@ -184,7 +184,7 @@ Result<ExitCode> plan(const RecoverArguments& options) {
     TRY(write_recovery_file(options.file, file));
     if (options.json) {
         json::object plan = to_json(file.recovery, options.file);
-        plan["notAsked"] = json::value_from(made.not_asked);
+        plan["notAsked"] = json::value_from(made.not_consulted);
         return print_json(plan);
     }
     fmt::print(
@@ -194,7 +194,7 @@ Result<ExitCode> plan(const RecoverArguments& options) {
         "one "
         "must send that transaction again.\n",
         options.file, file.decision().text());
-    for (const uint64_t id : made.not_asked)
+    for (const uint64_t id : made.not_consulted)
         fmt::print(
             "The journal of member {0} was not read. It may hold blocks from {1} on. This plan "
             "discards them, with all payments in them.\n",

@@ -52,8 +52,8 @@ json::object rules_json(const RightsSettings& in_force) {
 
 Result<ExitCode> list(const RightsArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
-    const auto in_force = TRY(ask_rights(*client));
-    const auto holders = TRY(ask_holders(*client, in_force.listed));
+    const auto in_force = TRY(fetch_rights(*client));
+    const auto holders = TRY(fetch_holders(*client, in_force.listed));
     if (!options.json) {
         const std::string demanded =
             fmt::format("{}", fmt::join(names_of(in_force.rules.demanded), ", "));
@@ -87,7 +87,7 @@ Result<ExitCode> send(const RightsArguments& options, const std::string& typed_k
     const auto key = TRY(read_account_key(typed_key));
     const auto client = connect_to(endpoints_of(options.connection));
     client->read_as(key);
-    const auto in_force = TRY(ask_rights(*client));
+    const auto in_force = TRY(fetch_rights(*client));
     const auto done = TRY(execute(
         *client, key,
         {.to = ledger::rights_address(), .value = {}, .data = call, .wait_ms = options.wait_ms}));
@@ -137,8 +137,8 @@ Result<ExitCode> limit(const RightsArguments& options) {
 Result<ExitCode> appoint(const RightsArguments& options) {
     const auto account = TRY(crypto::typed_address(options.account));
     const auto client = connect_to(endpoints_of(options.connection));
-    const auto in_force = TRY(ask_rights(*client));
-    const auto id = TRY(ask_ledger_id(*client));
+    const auto in_force = TRY(fetch_rights(*client));
+    const auto id = TRY(fetch_ledger_id(*client));
     const std::string text = ledger::appointment_text(id, in_force.decision + 1, account);
     const auto collected =
         TRY(collect_approvals(text, options.approvals, options.keys, errc::rights_argument));
@@ -154,10 +154,10 @@ Result<ExitCode> appoint(const RightsArguments& options) {
 Result<ExitCode> stamp(const RightsArguments& options) {
     const auto account = TRY(crypto::typed_address(options.account));
     const auto client = connect_to(endpoints_of(options.connection));
-    const auto chain_id = TRY(ask_number(*client, "eth_chainId"));
+    const auto chain_id = TRY(fetch_number(*client, "eth_chainId"));
     const auto nonce = TRY(options.nonce ? Result<uint64_t>(*options.nonce)
-                                         : ask_number(*client, "eth_getTransactionCount",
-                                                      {to_hex0x(account.view()), "pending"}));
+                                         : fetch_number(*client, "eth_getTransactionCount",
+                                                        {to_hex0x(account.view()), "pending"}));
     const auto entry = TRY(make_stamp(
         *client, {.chain_id = chain_id, .sender = account, .nonce = nonce}, options.gas));
     const json::object shown{

@@ -51,7 +51,7 @@ std::string activated_contracts(const chain::Genesis& genesis, chain::RuleSet no
 
 std::string risk_under(chain::RuleSet now) {
     if (now.credits_only_commits()) return {};
-    if (now.asks_each_source())
+    if (now.verifies_each_source())
         return fmt::format(
             "under rules {}, a linked ledger's restart from a backup can create money unnoticed"
             "{}",

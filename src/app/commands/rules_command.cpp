@@ -50,7 +50,7 @@ struct Electorate {
 
 /// The current rules, and the newest that each node knows. During an upgrade, old nodes do not have
 /// this method.
-Result<json::value> ask_rules(RpcClient& client) {
+Result<json::value> fetch_rules(RpcClient& client) {
     auto answer = client.call("holdfast_rules");
     if (answer || !answer.error().is(RpcFailure::unknown_method)) return answer;
     return fail(errc::rules_unknown, client.url() +
@@ -69,9 +69,9 @@ Status check_number(const json::value& nodes, uint64_t number) {
     return fail(errc::rules_in_force, fmt::format("rules {} already apply: nothing to do", now));
 }
 
-Result<Electorate> ask_electorate(RpcClient& client, const RulesArguments& options) {
+Result<Electorate> fetch_electorate(RpcClient& client, const RulesArguments& options) {
     Electorate result;
-    result.nodes = TRY(ask_rules(client));
+    result.nodes = TRY(fetch_rules(client));
     TRY(check_number(result.nodes, options.number));
     const auto genesis = TRY(client.call("holdfast_genesis"));
     result.rules = TRY(chain::parse_genesis(json::serialize(genesis.at("genesis"))));
@@ -85,8 +85,8 @@ Result<Electorate> ask_electorate(RpcClient& client, const RulesArguments& optio
                 vote.needed, vote.blocks));
     }
     result.genesis = chain::genesis_hash(result.rules);
-    result.members = TRY(ask_operators(client));
-    const auto head = TRY(ask_number(client, "eth_blockNumber"));
+    result.members = TRY(fetch_operators(client));
+    const auto head = TRY(fetch_number(client, "eth_blockNumber"));
     result.until =
         Height(options.until != 0 ? options.until : (head / until_step + 2) * until_step);
     return result;
@@ -95,7 +95,7 @@ Result<Electorate> ask_electorate(RpcClient& client, const RulesArguments& optio
 Result<ExitCode> show_rules(const RulesArguments& options) {
     const auto connected = connect_to(endpoints_of(options.connection));
     RpcClient& client = *connected;
-    const auto answer = TRY(ask_rules(client));
+    const auto answer = TRY(fetch_rules(client));
     if (options.json) return print_json(answer);
     fmt::print("rules {} apply; this node knows rules up to {}\n",
                json::serialize(answer.at("rules")), json::serialize(answer.at("known")));
@@ -115,7 +115,7 @@ Result<std::string> approve(const RulesArguments& options) {
     const auto key = TRY(read_account_key(options.key));
     const auto connected = connect_to(endpoints_of(options.connection));
     RpcClient& client = *connected;
-    const auto electorate = TRY(ask_electorate(client, options));
+    const auto electorate = TRY(fetch_electorate(client, options));
     const Address account = account_of(key);
     if (!chain::is_operator(electorate.members, account))
         return fail(errc::rules_bad_approval,
@@ -182,7 +182,7 @@ Result<uint64_t> adopt(const RulesArguments& options) {
     const auto key = TRY(read_account_key(options.key));
     const auto connected = connect_to(endpoints_of(options.connection));
     RpcClient& client = *connected;
-    const auto electorate = TRY(ask_electorate(client, options));
+    const auto electorate = TRY(fetch_electorate(client, options));
     TRY(check_rules_known(electorate.nodes, electorate.members, electorate.rules.quorum_rule(),
                           {options.number}, options.without));
     const auto vote = TRY(gather(options, electorate, key));
@@ -194,7 +194,7 @@ Result<uint64_t> adopt(const RulesArguments& options) {
     const std::string block(receipt.at("blockNumber").as_string());
     const uint64_t height = U256::parse(block).value_or(U256{}).low64();
     // The members may have changed in the meantime.
-    const auto now = TRY(ask_rules(client));
+    const auto now = TRY(fetch_rules(client));
     if (now.at("rules").to_number<uint64_t>() < options.number)
         return fail(errc::rules_not_enough,
                     fmt::format("the vote is in block {}, but decided nothing: the members have "

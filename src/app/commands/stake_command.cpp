@@ -41,9 +41,9 @@ std::string standing_of(const ledger::Candidate& one, const chain::MemberSet& me
 
 Result<ExitCode> list_candidates(const StakeArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
-    const auto candidates = TRY(ask_candidates(*client));
-    const auto members = TRY(ask_members(*client));
-    const auto expected = TRY(ask_expected(*client));
+    const auto candidates = TRY(fetch_candidates(*client));
+    const auto members = TRY(fetch_members(*client));
+    const auto expected = TRY(fetch_expected(*client));
     const auto is_expected = [&](NodeId id) { return expected && expected->contains(id); };
     json::array list;
     for (const ledger::Candidate& one : candidates.all) {
@@ -71,7 +71,7 @@ Result<ExitCode> list_candidates(const StakeArguments& options) {
 Result<ExitCode> show_holdings(const StakeArguments& options) {
     const auto account = TRY(crypto::typed_address(options.account));
     const auto client = connect_to(endpoints_of(options.connection));
-    const auto holdings = TRY(ask_holdings(*client, account));
+    const auto holdings = TRY(fetch_holdings(*client, account));
     fmt::print("{}\n",
                options.json ? json::serialize(holdings_json(holdings)) : holdings_text(holdings));
     return ExitCode::ok;
@@ -84,7 +84,7 @@ Result<ExitCode> send(const StakeArguments& options, const U256& value, Bytes ca
     const auto key = TRY(read_account_key(options.key));
     const auto client = connect_to(endpoints_of(options.connection));
     if (move) {
-        const auto forecast = TRY(ask_forecast(*client, account_of(key), *move));
+        const auto forecast = TRY(fetch_forecast(*client, account_of(key), *move));
         if (!forecast.empty()) fmt::print(stderr, "holdfast: {}\n", forecast);
     }
     const auto done = TRY(execute(*client, key,

@@ -27,12 +27,12 @@ std::set<NodeId> ids_of(const chain::MemberSet& set) {
 
 }  // namespace
 
-Result<std::optional<std::set<NodeId>>> ask_expected(RpcClient& client) {
+Result<std::optional<std::set<NodeId>>> fetch_expected(RpcClient& client) {
     const auto rules = client.call("holdfast_rules");
     if (!rules || !chain::RuleSet{number_at(*rules, "/rules")}.seats_only_arrived())
         return std::nullopt;
     const auto answer =
-        TRY(ask_contract(client, ledger::validators_address(), ledger::encode_expected_call()));
+        TRY(query_contract(client, ledger::validators_address(), ledger::encode_expected_call()));
     const auto expected = ledger::read_members(answer);
     if (!expected) return fail(errc::rpc_malformed, client.url());
     return ids_of(*expected);
@@ -100,11 +100,11 @@ ledger::Candidates moved(ledger::Candidates candidates, const StakeMove& move) {
     return candidates;
 }
 
-Result<std::string> ask_forecast(RpcClient& client, const Address& account, StakeMove move) {
-    auto candidates = TRY(ask_candidates(client));
+Result<std::string> fetch_forecast(RpcClient& client, const Address& account, StakeMove move) {
+    auto candidates = TRY(fetch_candidates(client));
     if (move.from) {  // an account can move only its own stake
-        const auto held = TRY(ask_contract(client, ledger::staking_address(),
-                                           ledger::encode_holding_call(*move.from, account)));
+        const auto held = TRY(query_contract(client, ledger::staking_address(),
+                                             ledger::encode_holding_call(*move.from, account)));
         move.value = std::min(move.value, ledger::read_holding(held).value_or(U256{}));
     }
     const auto answer = TRY(client.call("holdfast_genesis"));
@@ -112,7 +112,7 @@ Result<std::string> ask_forecast(RpcClient& client, const Address& account, Stak
     if (object == nullptr || !object->contains("genesis"))
         return fail(errc::rpc_malformed, client.url());
     const auto genesis = TRY(chain::parse_genesis(boost::json::serialize(object->at("genesis"))));
-    const auto expected = TRY(ask_expected(client));
+    const auto expected = TRY(fetch_expected(client));
     std::set<NodeId> waiting = expected.value_or(std::set<NodeId>{});
     const chain::MemberSet now = seats_by_stake(candidates, genesis.bft, waiting);
     const bool is_new = move.to && std::ranges::none_of(candidates.all, [&](const auto& one) {
@@ -121,9 +121,9 @@ Result<std::string> ask_forecast(RpcClient& client, const Address& account, Stak
     if (expected && is_new) waiting.insert(*move.to);
     const chain::MemberSet then =
         seats_by_stake(moved(std::move(candidates), move), genesis.bft, waiting);
-    std::string text = losses_text(now, then, chain::EngineKind::bft, ask_zones(client));
+    std::string text = losses_text(now, then, chain::EngineKind::bft, fetch_zones(client));
     if (expected || text.empty()) return text;
-    const auto members = TRY(ask_members(client));
+    const auto members = TRY(fetch_members(client));
     std::set<NodeId> absent = ids_of(then);
     for (const chain::Member& member : members.members) absent.erase(member.id);
     const std::string until = absent_text(then, absent);

@@ -16,7 +16,7 @@ struct StakeMove {
 
 /// Candidates that get no seat until their nodes have arrived. Null if the ledger's rules do not
 /// require that.
-Result<std::optional<std::set<NodeId>>> ask_expected(RpcClient& client);
+Result<std::optional<std::set<NodeId>>> fetch_expected(RpcClient& client);
 
 /// The members by the stakes of `candidates`. Those in `expected` get no seat until their nodes
 /// have arrived. Ignores absences until the end of the epoch.
@@ -31,6 +31,6 @@ ledger::Candidates moved(ledger::Candidates candidates, const StakeMove& move);
 
 /// How many members the ledger can lose now, and after `account` has made the move; empty if that
 /// changes no seat. Nodes that have not arrived count as absent.
-Result<std::string> ask_forecast(RpcClient& client, const Address& account, StakeMove move);
+Result<std::string> fetch_forecast(RpcClient& client, const Address& account, StakeMove move);
 
 }  // namespace holdfast::app

@@ -14,9 +14,9 @@ namespace holdfast::app {
 
 namespace json = boost::json;
 
-Result<ledger::Candidates> ask_candidates(RpcClient& client) {
+Result<ledger::Candidates> fetch_candidates(RpcClient& client) {
     const auto answer =
-        TRY(ask_contract(client, ledger::staking_address(), ledger::encode_candidates_call()));
+        TRY(query_contract(client, ledger::staking_address(), ledger::encode_candidates_call()));
     auto candidates = ledger::read_candidates(answer);
     // Ledgers without stakes do not have this contract, so the answer is empty.
     if (!candidates)
@@ -48,25 +48,25 @@ std::set<NodeId> once_left(RpcClient& client, const Address& account) {
 
 }  // namespace
 
-Result<Holdings> ask_holdings(RpcClient& client, const Address& account) {
-    const auto candidates = TRY(ask_candidates(client));
+Result<Holdings> fetch_holdings(RpcClient& client, const Address& account) {
+    const auto candidates = TRY(fetch_candidates(client));
     std::set<NodeId> ids = once_left(client, account);
     for (const ledger::Candidate& one : candidates.all) ids.insert(one.member.id);
-    const std::vector<NodeId> asked(ids.begin(), ids.end());
+    const std::vector<NodeId> requested(ids.begin(), ids.end());
     std::vector<Bytes> calls;
-    for (const NodeId id : asked) {
+    for (const NodeId id : requested) {
         calls.push_back(ledger::encode_holding_call(id, account));
         calls.push_back(ledger::encode_withdrawals_call(id, account));
     }
-    const auto answers = TRY(ask_contract(client, ledger::staking_address(), calls));
+    const auto answers = TRY(query_contract(client, ledger::staking_address(), calls));
     Holdings holdings{.epoch = candidates.epoch, .all = {}};
-    for (size_t i = 0; i < asked.size(); ++i) {
+    for (size_t i = 0; i < requested.size(); ++i) {
         const auto worth = ledger::read_holding(answers[2 * i]);
         auto leaving = ledger::read_withdrawals(answers[2 * i + 1]);
         if (!worth || !leaving) return fail(errc::rpc_malformed, client.url());
         if (!worth->is_zero() || !leaving->empty())
             holdings.all.push_back(
-                {.candidate = asked[i], .worth = *worth, .leaving = std::move(*leaving)});
+                {.candidate = requested[i], .worth = *worth, .leaving = std::move(*leaving)});
     }
     return holdings;
 }

@@ -7,7 +7,7 @@
 namespace holdfast::app {
 
 /// All candidates. Errors: errc::rpc_refused if the ledger has no stakes.
-Result<ledger::Candidates> ask_candidates(RpcClient& client);
+Result<ledger::Candidates> fetch_candidates(RpcClient& client);
 
 struct Holding {
     NodeId candidate;
@@ -19,7 +19,7 @@ struct Holdings {
     std::vector<Holding> all;
 };
 /// The stake at every candidate, including former ones with pending withdrawals.
-Result<Holdings> ask_holdings(RpcClient& client, const Address& account);
+Result<Holdings> fetch_holdings(RpcClient& client, const Address& account);
 
 std::string holdings_text(const Holdings& holdings);
 boost::json::object holdings_json(const Holdings& holdings);

@@ -32,7 +32,7 @@ std::string field(const json::value& value, std::initializer_list<std::string_vi
     return json::serialize(*at);
 }
 
-struct Asked {
+struct PolledNode {
     std::string endpoint;
     Result<json::value> status;
     std::string parameters;  ///< that votes have changed, or will change; a line for each
@@ -88,34 +88,34 @@ void print_missing(const std::string& endpoint, const json::value& status) {
     }
 }
 
-void print_table(const std::vector<Asked>& all) {
+void print_table(const std::vector<PolledNode>& all) {
     fmt::print("{:<22} {:<5} {:<9} {:<10} {:>6} {:>7} {:>9} {:>9} {:>9} {:>8}  {}\n", "endpoint",
                "node", "state", "role", "view", "leader", "head", "final", "certified", "pending",
                "trouble");
     std::map<std::string, std::map<std::string, std::string>> hash_at;  // head -> hash -> endpoints
-    for (const Asked& asked : all) {
-        if (!asked.status) {
-            fmt::print("{:<22} {}\n", asked.endpoint, explain(asked.status.error()));
+    for (const PolledNode& polled : all) {
+        if (!polled.status) {
+            fmt::print("{:<22} {}\n", polled.endpoint, explain(polled.status.error()));
             continue;
         }
-        const json::value& status = *asked.status;
+        const json::value& status = *polled.status;
         const std::string problem = field(status, {"trouble"});
         const std::string note = field(status, {"agreement", "note"});
         const std::string head = field(status, {"head", "number"});
         fmt::print("{:<22} {:<5} {:<9} {:<10} {:>6} {:>7} {:>9} {:>9} {:>9} {:>8}  {}\n",
-                   asked.endpoint, field(status, {"self"}), field(status, {"state"}),
+                   polled.endpoint, field(status, {"self"}), field(status, {"state"}),
                    field(status, {"agreement", "role"}), field(status, {"agreement", "view"}),
                    field(status, {"agreement", "leader"}), head,
                    field(status, {"agreement", "final"}), field(status, {"certified"}),
                    field(status, {"pool", "transactions"}),
                    problem != "-" && !problem.empty() ? problem : (note == "-" ? "" : note));
-        hash_at[head][field(status, {"head", "hash"})] += " " + asked.endpoint;
+        hash_at[head][field(status, {"head", "hash"})] += " " + polled.endpoint;
     }
-    for (const Asked& asked : all)
-        if (asked.status) print_missing(asked.endpoint, *asked.status);
+    for (const PolledNode& polled : all)
+        if (polled.status) print_missing(polled.endpoint, *polled.status);
     // All nodes have the same. One that is behind may not know the newest yet.
     const auto newest = std::ranges::max_element(
-        all, {}, [](const Asked& asked) { return asked.parameters.size(); });
+        all, {}, [](const PolledNode& polled) { return polled.parameters.size(); });
     if (newest != all.end() && !newest->parameters.empty())
         fmt::print("parameters that were changed by a vote:\n{}", newest->parameters);
     for (const auto& [head, hashes] : hash_at)
@@ -124,15 +124,15 @@ void print_table(const std::vector<Asked>& all) {
 }
 
 /// A node that abstains or learns can be ready too, but it adds nothing to the quorum.
-bool is_voting(const Asked& asked) {
-    if (!asked.status || field(*asked.status, {"ready"}) != "true") return false;
+bool is_voting(const PolledNode& polled) {
+    if (!polled.status || field(*polled.status, {"ready"}) != "true") return false;
     constexpr auto voters =
         std::to_array<std::string_view>({"leader", "follower", "validator", "member", "miner"});
-    return std::ranges::find(voters, field(*asked.status, {"agreement", "role"})) != voters.end();
+    return std::ranges::find(voters, field(*polled.status, {"agreement", "role"})) != voters.end();
 }
 
 ExitCode show_status(const std::vector<std::string>& endpoints, bool as_json, bool must_vote) {
-    std::vector<Asked> all;
+    std::vector<PolledNode> all;
     bool all_answer = true;
     for (const std::string& endpoint : endpoints) {
         RpcClient client(endpoint, status_timeout_ms);
@@ -146,11 +146,11 @@ ExitCode show_status(const std::vector<std::string>& endpoints, bool as_json, bo
     }
     if (as_json) {
         json::array list;
-        for (const Asked& asked : all)
+        for (const PolledNode& polled : all)
             list.push_back(json::object{
-                {"endpoint", asked.endpoint},
-                {asked.status ? "status" : "error",
-                 asked.status ? *asked.status : json::value(describe(asked.status.error()))}});
+                {"endpoint", polled.endpoint},
+                {polled.status ? "status" : "error",
+                 polled.status ? *polled.status : json::value(describe(polled.status.error()))}});
         print_json(list);
     } else {
         print_table(all);

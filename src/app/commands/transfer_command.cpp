@@ -78,7 +78,7 @@ Result<Sending> payment_of(const TransferArguments& options, const Address& to, 
 /// Examples name the development accounts, so they are easily copied to other ledgers.
 void warn_of_public_key(RpcClient& client, const Address& to) {
     if (!is_well_known(to)) return;
-    const auto chain_id = ask_number(client, "eth_chainId");
+    const auto chain_id = fetch_number(client, "eth_chainId");
     if (chain_id && *chain_id != development_chain_id)
         fmt::print(stderr,
                    "holdfast: warning: the key of {} is public, so the money can be stolen\n",
@@ -125,8 +125,8 @@ Result<ExitCode> transfer_once(const TransferArguments& options) {
 Status check_development_money(const std::vector<std::string>& endpoints) {
     const auto client = connect_to(endpoints);
     const std::string account = to_hex0x(development_accounts().front().address.view());
-    const auto price = ask_quantity(*client, "eth_gasPrice");
-    const auto balance = ask_quantity(*client, "eth_getBalance", {account, "latest"});
+    const auto price = fetch_quantity(*client, "eth_gasPrice");
+    const auto balance = fetch_quantity(*client, "eth_getBalance", {account, "latest"});
     if (!price || !balance || price->is_zero() || !balance->is_zero()) return {};
     return fail(errc::rpc_refused,
                 "--load without --key uses the public development accounts, and these have no "

@@ -84,7 +84,7 @@ Result<std::string> pin_of(const pkcs11::KeyUri& uri, const std::string& token) 
     return typed.emplace(token, *pin).first->second;
 }
 
-pkcs11::AskPin pin_for(const pkcs11::KeyUri& uri) {
+pkcs11::PinPrompt pin_for(const pkcs11::KeyUri& uri) {
     return [uri](const std::string& token) { return pin_of(uri, token); };
 }
 

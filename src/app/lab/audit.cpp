@@ -25,13 +25,13 @@ void Audit::acknowledge(const Hash32& hash, uint64_t height, uint64_t now_ms, ui
 
 Audit::Questions Audit::questions(uint64_t member, uint64_t height) const {
     const MutexLock lock(mutex_);
-    Questions asked{.first = std::max(progress_.at(member).next, first_), .transfers = {}};
-    for (size_t i = asked.first - first_; i < remembered_.size(); ++i) {
+    Questions requested{.first = std::max(progress_.at(member).next, first_), .transfers = {}};
+    for (size_t i = requested.first - first_; i < remembered_.size(); ++i) {
         const Transfer& transfer = remembered_[i].transfer;
-        if (transfer.height > height || asked.transfers.size() == questions_max) break;
-        asked.transfers.push_back(transfer);
+        if (transfer.height > height || requested.transfers.size() == questions_max) break;
+        requested.transfers.push_back(transfer);
     }
-    return asked;
+    return requested;
 }
 
 bool Audit::is_checked(const Remembered& one) const {
@@ -54,7 +54,7 @@ void Audit::answer(uint64_t member, uint64_t first, const std::vector<Finding>& 
     progress.counted = std::max(progress.counted, progress.next);
 }
 
-void Audit::ask_again(uint64_t member) {
+void Audit::recheck(uint64_t member) {
     const MutexLock lock(mutex_);
     progress_.at(member).next = 0;
 }

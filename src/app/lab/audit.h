@@ -34,10 +34,10 @@ class Audit {
     /// What to ask a member next, whose blocks up to `height` are final.
     Questions questions(uint64_t member, uint64_t height) const;
     enum class Finding : uint8_t { found, missing, block_deleted };
-    /// One for each question. Ignored if `ask_again` came in between.
+    /// One for each question. Ignored if `recheck` came in between.
     void answer(uint64_t member, uint64_t first, const std::vector<Finding>& findings);
     /// The member has restarted: it has to show all transfers again.
-    void ask_again(uint64_t member);
+    void recheck(uint64_t member);
 
     struct Totals {
         uint64_t acknowledged = 0;

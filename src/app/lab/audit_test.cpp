@@ -29,7 +29,7 @@ TEST(Audit, ATransferIsCheckedByMoreThanHalfOfTheMembers) {
     Audit audit({1, 2, 3});
     acknowledge_some(audit, 2);
     audit.answer(1, 0, {found, found});
-    audit.ask_again(1);
+    audit.recheck(1);
     audit.answer(1, 0, {found, found});
     EXPECT_EQ(audit.totals().checked, 0U) << "one member counts once";
     audit.answer(2, 0, {found, block_deleted});
@@ -45,7 +45,7 @@ TEST(Audit, ATransferThatAMemberMissesAfterItsRestartIsLostOnce) {
     Audit audit({1, 2, 3});
     acknowledge_some(audit, 3);
     for (const uint64_t member : {1U, 2U}) audit.answer(member, 0, {found, found});
-    audit.ask_again(2);
+    audit.recheck(2);
     audit.answer(2, 2, {found});  // asked before the restart
     EXPECT_EQ(audit.questions(2, 3).first, 0U);
     for (const uint64_t member : {2U, 3U}) audit.answer(member, 0, {found, missing});
@@ -56,11 +56,11 @@ TEST(Audit, ATransferThatAMemberMissesAfterItsRestartIsLostOnce) {
 TEST(Audit, RemembersNoMoreThanItsLimit) {
     Audit audit({1}, 2);
     acknowledge_some(audit, 5);
-    const auto asked = audit.questions(1, 9);
-    EXPECT_EQ(asked.first, 3U);
-    EXPECT_EQ(asked.transfers.size(), 2U);
+    const auto requested = audit.questions(1, 9);
+    EXPECT_EQ(requested.first, 3U);
+    EXPECT_EQ(requested.transfers.size(), 2U);
     audit.acknowledge({}, 6, 60, 1);
-    audit.answer(1, asked.first, {found, missing});
+    audit.answer(1, requested.first, {found, missing});
     EXPECT_EQ(audit.totals().acknowledged, 6U);
     EXPECT_EQ(audit.totals().lost, 1U);
 }

@@ -75,12 +75,12 @@ void Clients::keep_funded() {
 }
 
 Status Clients::fund(RpcClient& client) const {
-    if (TRY(ask_quantity(client, "eth_gasPrice")).is_zero()) return {};
+    if (TRY(fetch_quantity(client, "eth_gasPrice")).is_zero()) return {};
     const DevelopmentAccount& payer = development_accounts().back();
     for (const crypto::AccountKey& key : options_.keys) {
         const Address account = account_of(key);
         const auto balance =
-            TRY(ask_quantity(client, "eth_getBalance", {to_hex0x(account.view()), "latest"}));
+            TRY(fetch_quantity(client, "eth_getBalance", {to_hex0x(account.view()), "latest"}));
         if (balance >= ether(1)) continue;
         auto payment = TRY(prepare(client, payer.address, account, ether(client_ether), {}));
         const auto signed_one = TRY(sign(std::move(payment), payer.key));

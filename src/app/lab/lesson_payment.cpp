@@ -145,14 +145,14 @@ class PaymentPlot final : public Plot {
     /// The links contract has what is held, and only one account on each ledger pays.
     Status report_balances_at(size_t ledger, const ClusterNode& node) REQUIRES(report_mutex_) {
         RpcClient client(node.api, payment_timeout_ms);
-        const uint64_t height = TRY(ask_number(client, "eth_blockNumber"));
+        const uint64_t height = TRY(fetch_number(client, "eth_blockNumber"));
         if (height < heights_.at(ledger)) return fail(errc::lab_failed, "this member is behind");
         std::vector<std::string> coins;
         for (const Address& account :
              {account_of(alice_), account_of(bob_), ledger::links_address()}) {
             const auto wei =
-                TRY(ask_quantity(client, "eth_getBalance",
-                                 {to_hex0x(account.view()), fmt::format("{:#x}", height)}));
+                TRY(fetch_quantity(client, "eth_getBalance",
+                                   {to_hex0x(account.view()), fmt::format("{:#x}", height)}));
             coins.push_back((wei / ether(1)).to_decimal());
         }
         heights_.at(ledger) = height;

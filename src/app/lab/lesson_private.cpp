@@ -91,14 +91,14 @@ class PrivatePlot final : public Plot {
     Status write(const std::string& text) {
         RpcClient shared(shared_.front().api, private_timeout_ms);
         RpcClient group(group_.front().api, private_timeout_ms);
-        const uint64_t after = TRY(ask_number(shared, "eth_blockNumber"));
+        const uint64_t after = TRY(fetch_number(shared, "eth_blockNumber"));
         const DevelopmentAccount& writer = development_accounts().back();
         const auto done = TRY(execute(group, writer.key,
                                       {.to = writer.address,
                                        .value = {},
                                        .data = to_bytes(text),
                                        .wait_ms = secret_timeout_ms}));
-        const uint64_t upto = TRY(ask_number(shared, "eth_blockNumber"));
+        const uint64_t upto = TRY(fetch_number(shared, "eth_blockNumber"));
         secret_ = {.text = text, .transaction = done.transaction, .after = after, .upto = upto};
         for (const ClusterNode& node : group_) wait_for_block(node, done.height());
         for (const ClusterNode& node : shared_) wait_for_block(node, upto);
@@ -110,7 +110,7 @@ class PrivatePlot final : public Plot {
     static void wait_for_block(const ClusterNode& node, uint64_t height) {
         RpcClient client(node.api, private_timeout_ms);
         const auto end = RunLog::Clock::now() + std::chrono::milliseconds(private_timeout_ms);
-        while (ask_number(client, "eth_blockNumber").value_or(height) < height &&
+        while (fetch_number(client, "eth_blockNumber").value_or(height) < height &&
                RunLog::Clock::now() < end)
             std::this_thread::sleep_for(secret_pause);
     }
@@ -130,7 +130,7 @@ class PrivatePlot final : public Plot {
     Result<std::string> search_blocks(const ClusterNode& outsider) {
         const auto genesis = TRY(read_genesis(group_.front().folder / "genesis.json"));
         RpcClient client(outsider.api, private_timeout_ms);
-        const uint64_t head = TRY(ask_number(client, "eth_blockNumber"));
+        const uint64_t head = TRY(fetch_number(client, "eth_blockNumber"));
         std::vector<boost::json::array> params;
         for (uint64_t height = head - std::min(head, searched_blocks_max); height <= head; ++height)
             params.push_back({fmt::format("{:#x}", height), true});

@@ -90,10 +90,10 @@ class Load::Worker {
     /// Gets chain id and nonce from any endpoint that answers.
     bool begin() {
         while (!load_.stopping_ && has_turn()) {
-            const auto chain_id = ask_number(*client_, "eth_chainId");
-            const auto nonce = ask_number(*client_, "eth_getTransactionCount",
-                                          {to_hex0x(self_.view()), "pending"});
-            const auto price = ask_quantity(*client_, "eth_gasPrice");
+            const auto chain_id = fetch_number(*client_, "eth_chainId");
+            const auto nonce = fetch_number(*client_, "eth_getTransactionCount",
+                                            {to_hex0x(self_.view()), "pending"});
+            const auto price = fetch_quantity(*client_, "eth_gasPrice");
             if (chain_id && nonce && price) {
                 chain_id_ = *chain_id;
                 nonce_ = *nonce;

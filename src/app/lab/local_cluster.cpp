@@ -18,7 +18,7 @@ namespace holdfast::app {
 namespace {
 
 constexpr uint64_t stop_timeout_ms = 20'000;
-constexpr uint64_t ask_timeout_ms = 1'000;
+constexpr uint64_t request_timeout_ms = 1'000;
 constexpr size_t log_tail_bytes = 600;
 
 }  // namespace
@@ -110,7 +110,7 @@ std::optional<uint64_t> LocalCluster::leader() {
     std::optional<uint64_t> found;
     uint64_t newest = 0;
     for (const auto& [id, process] : processes_) {
-        RpcClient client(node(id).api, ask_timeout_ms);
+        RpcClient client(node(id).api, request_timeout_ms);
         const auto status = client.call("holdfast_status");
         if (!status) continue;
         // A former leader and its followers may not know the new one yet. So the newest view
@@ -136,7 +136,7 @@ uint64_t LocalCluster::highest() {
 }
 
 std::optional<uint64_t> LocalCluster::final(uint64_t id) {
-    RpcClient client(node(id).api, ask_timeout_ms);
+    RpcClient client(node(id).api, request_timeout_ms);
     const auto block = client.call("eth_getBlockByNumber", {"finalized", false});
     const auto* number = block ? field_at(*block, "/number") : nullptr;
     if (number == nullptr) return std::nullopt;
@@ -145,8 +145,8 @@ std::optional<uint64_t> LocalCluster::final(uint64_t id) {
 }
 
 std::optional<uint64_t> LocalCluster::head(uint64_t id) {
-    RpcClient client(node(id).api, ask_timeout_ms);
-    const auto number = ask_number(client, "eth_blockNumber");
+    RpcClient client(node(id).api, request_timeout_ms);
+    const auto number = fetch_number(client, "eth_blockNumber");
     if (!number) return std::nullopt;
     return *number;
 }

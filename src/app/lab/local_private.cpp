@@ -33,7 +33,7 @@ Status wait_for_same_blocks(const LocalCluster& cluster, const std::vector<uint6
                   [&](const auto& node) { return std::ranges::count(members, node.id) == 0; });
     const auto head = [](const ClusterNode& node) {
         RpcClient client(node.api, start_timeout_ms);
-        return ask_number(client, "eth_blockNumber").value_or(0);
+        return fetch_number(client, "eth_blockNumber").value_or(0);
     };
     uint64_t newest = 0;
     for (const ClusterNode& node : nodes) newest = std::max(newest, head(node));

@@ -82,7 +82,7 @@ void Watch::put_state(uint64_t id, MemberState state, std::string_view why) {
     take_leader(id, false, 0);
     member.is_split = false;
     if (member.taken_back) member.taken_back = 0;
-    if (audit_ != nullptr) audit_->ask_again(id);
+    if (audit_ != nullptr) audit_->recheck(id);
 }
 
 void Watch::follow(const ClusterNode& node) {
@@ -228,10 +228,10 @@ Status Watch::check_transfers(RpcClient& client, uint64_t id, uint64_t head) {
         const auto final = TRY(client.call("eth_getBlockByNumber", {"finalized", false}));
         head = quantity_at(final, "/number");
     }
-    const Audit::Questions asked = audit_->questions(id, head);
+    const Audit::Questions requested = audit_->questions(id, head);
     std::vector<boost::json::array> params;
-    params.reserve(asked.transfers.size());
-    for (const auto& one : asked.transfers) params.push_back({to_hex0x(one.hash.view())});
+    params.reserve(requested.transfers.size());
+    for (const auto& one : requested.transfers) params.push_back({to_hex0x(one.hash.view())});
     auto receipts = TRY(client.batch("eth_getTransactionReceipt", params));
     std::vector<Audit::Finding> findings;
     for (size_t i = 0; i < receipts.size() && receipts[i]; ++i) {
@@ -241,16 +241,16 @@ Status Watch::check_transfers(RpcClient& client, uint64_t id, uint64_t head) {
         }
         // The member may have restarted with fewer blocks, or have deleted old ones. So the receipt
         // counts as missing only if it still is after the member has shown the block.
-        const uint64_t height = asked.transfers[i].height;
-        if (TRY(ask_number(client, "eth_blockNumber")) < height) break;
+        const uint64_t height = requested.transfers[i].height;
+        if (TRY(fetch_number(client, "eth_blockNumber")) < height) break;
         const auto block = client.call("eth_getBlockByNumber", block_params(height));
         if (!block && block.error().code != errc::rpc_refused) break;
-        const auto receipt = TRY(ask_receipt(client, asked.transfers[i].hash));
+        const auto receipt = TRY(fetch_receipt(client, requested.transfers[i].hash));
         findings.push_back(receipt                       ? Audit::Finding::found
                            : block && block->is_object() ? Audit::Finding::missing
                                                          : Audit::Finding::block_deleted);
     }
-    audit_->answer(id, asked.first, findings);
+    audit_->answer(id, requested.first, findings);
     return {};
 }
 

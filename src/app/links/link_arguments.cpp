@@ -98,7 +98,7 @@ Result<std::optional<ClosedLink>> closed_link(LinkedNode& at, LinkedNode& other)
     ClosedLink link{.known = known, .reopened = {}};
     if (recoveries.empty() || recoveries.back().name() == link.known.instance) return std::nullopt;
     // A backup can end below that block.
-    const auto steps = other.steps_after(ledger::ask_steps_after(known.height));
+    const auto steps = other.steps_after(ledger::steps_query_start(known.height));
     const auto reopened = ledger::reopened_link(link.known, recoveries,
                                                 steps.value_or(std::vector<chain::MemberStep>{}));
     if (!reopened) return std::nullopt;
@@ -115,7 +115,7 @@ Status check_private_links(const LinkedNodes& nodes) {
     chain::RuleSet old;
     for (const auto& node : nodes) {
         const auto rules = TRY(node->rules());
-        if (!rules.asks_each_source()) {
+        if (!rules.verifies_each_source()) {
             name_of_old = node->name();
             old = rules;
         } else if (TRY(node->is_private())) {

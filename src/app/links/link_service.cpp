@@ -18,14 +18,15 @@ struct LinkService::Shared {
     Mutex mutex;
     std::condition_variable wake;
     bool is_ending GUARDED_BY(mutex) = false;
-    std::set<Address> asked GUARDED_BY(mutex);
+    std::set<Address> requested GUARDED_BY(mutex);
 
-    /// The answer to `ask`, which comes on another thread. Null: the service ends.
+    /// The answer to `send_request`, which comes on another thread. Null: the service ends.
     template <class T>
-    static std::optional<T> wait_for(const std::shared_ptr<Shared>& shared,
-                                     const std::function<void(std::function<void(T)>)>& ask) {
+    static std::optional<T> wait_for(
+        const std::shared_ptr<Shared>& shared,
+        const std::function<void(std::function<void(T)>)>& send_request) {
         const auto answer = std::make_shared<std::optional<T>>();
-        ask([shared, answer](T value) {
+        send_request([shared, answer](T value) {
             {
                 const MutexLock lock(shared->mutex);
                 *answer = std::move(value);
@@ -43,7 +44,7 @@ struct LinkService::Shared {
 namespace {
 
 constexpr std::string_view own_place = "this ledger";
-constexpr size_t asked_max = 10'000;
+constexpr size_t requested_max = 10'000;
 /// Each is signed on the core thread.
 constexpr size_t calls_at_once = 64;
 constexpr Duration compare_interval = 30s;
@@ -156,7 +157,7 @@ LinkService::~LinkService() {
 
 void LinkService::look_at(const Address& account) {
     const MutexLock lock(shared_->mutex);
-    if (shared_->asked.size() < asked_max) shared_->asked.insert(account);
+    if (shared_->requested.size() < requested_max) shared_->requested.insert(account);
 }
 
 // The relayer reports ledgers that do not answer.
@@ -183,7 +184,8 @@ void LinkService::work() {
     UniqueLock lock(shared_->mutex);
     const auto is_ending = [this]() REQUIRES(shared_->mutex) { return shared_->is_ending; };
     while (!shared_->wake.wait_for(lock.native(), pause, is_ending)) {
-        for (const Address& account : std::exchange(shared_->asked, {})) mover_.look_at(account);
+        for (const Address& account : std::exchange(shared_->requested, {}))
+            mover_.look_at(account);
         lock.unlock();
         const links::AccountMover::Round moves = mover_.move(time_now());
         lock.lock();

@@ -147,16 +147,16 @@ Result<std::unique_ptr<LinkedNode>> LinkedNode::connect(const LedgerPlace& place
 }
 
 Result<bool> LinkedNode::is_private() {
-    const auto status = TRY(ask_status(client_));
+    const auto status = TRY(fetch_status(client_));
     return text_at(status, "/engine") == chain::to_string(chain::EngineKind::hosted);
 }
 
 Result<chain::Recoveries> LinkedNode::recoveries() {
-    return ask_recoveries(calls_of(client_));
+    return fetch_recoveries(calls_of(client_));
 }
 
 Result<bool> LinkedNode::has_gone_back() {
-    return !TRY(ask_recovery_names(calls_of(client_))).all.empty();
+    return !TRY(fetch_recovery_names(calls_of(client_))).all.empty();
 }
 
 // A node of an earlier version returns more than names.
@@ -203,7 +203,7 @@ CallResult<std::map<Hash32, chain::Bundle>> LinkedNode::fetch_open_bundles(
 }
 
 Result<links::NewBundles> LinkedNode::new_bundles(std::optional<Height> from) {
-    const auto head = TRY(ask_number(client_, "eth_blockNumber"));
+    const auto head = TRY(fetch_number(client_, "eth_blockNumber"));
     links::NewBundles found{.bundles = {}, .next = Height(head + 1)};
     // A node may have pruned older blocks, or refuse so many logs: then open_bundles finds the
     // rest.
@@ -269,7 +269,7 @@ Result<std::optional<ledger::Link>> LinkedNode::link(const Hash32& ledger) {
 }
 
 Result<chain::MemberSet> LinkedNode::members() {
-    return ask_members(client_);
+    return fetch_members(client_);
 }
 
 // A node of an earlier version names no recovery after a change of members in the same answer.
@@ -280,7 +280,7 @@ Result<std::vector<chain::MemberStep>> LinkedNode::member_steps(const ledger::Li
         steps.erase(steps.begin(), std::ranges::find(steps, known.members, members_of));
         return steps;
     };
-    auto steps = TRY(from_known(ledger::ask_steps_after(known.height)));
+    auto steps = TRY(from_known(ledger::steps_query_start(known.height)));
     return steps.empty() && known.height != Height{} ? from_known(known.height) : steps;
 }
 
@@ -383,13 +383,14 @@ Result<std::vector<bool>> LinkedNode::are_sending(const std::vector<Address>& ac
 }
 
 Result<U256> LinkedNode::slot(const Hash32& key) {
-    return ask_quantity(client_, "eth_getStorageAt",
-                        {to_hex0x(ledger::links_address().view()), to_hex0x(key.view()), "latest"});
+    return fetch_quantity(
+        client_, "eth_getStorageAt",
+        {to_hex0x(ledger::links_address().view()), to_hex0x(key.view()), "latest"});
 }
 
 Result<U256> LinkedNode::balance(const Hash32& asset, const Address& owner) {
     const auto answer = TRY(
-        ask_contract(client_, ledger::links_address(), ledger::encode_balance_of(asset, owner)));
+        query_contract(client_, ledger::links_address(), ledger::encode_balance_of(asset, owner)));
     return U256::from_big_endian(answer).value_or(U256{});
 }
 
@@ -404,9 +405,9 @@ Result<std::vector<Status>> LinkedNode::send(const std::vector<Bytes>& calls) {
         params.push_back(
             {json::object{{"from", from}, {"to", contract}, {"data", to_hex0x(call)}}});
     const auto gas = TRY(client_.batch("eth_estimateGas", params));
-    const auto price = TRY(ask_quantity(client_, "eth_gasPrice"));
-    const auto nonce = TRY(ask_number(client_, "eth_getTransactionCount", {from, "pending"}));
-    if (chain_id_ == 0) chain_id_ = TRY(ask_number(client_, "eth_chainId"));
+    const auto price = TRY(fetch_quantity(client_, "eth_gasPrice"));
+    const auto nonce = TRY(fetch_number(client_, "eth_getTransactionCount", {from, "pending"}));
+    if (chain_id_ == 0) chain_id_ = TRY(fetch_number(client_, "eth_chainId"));
     std::vector<Status> done;
     std::vector<json::array> raw;
     std::vector<size_t> places;

@@ -86,13 +86,13 @@ TEST_F(LinkedNodeTest, AnOlderNodeNamesRecoveriesInItsGenesis) {
 }
 
 TEST_F(LinkedNodeTest, AsksOnceForTheStepsAfterGenesis) {
-    std::atomic<int> asked = 0;
-    offer("holdfast_memberSteps", [&asked](api::Service&, const api::Call&) -> api::Answer {
-        ++asked;
+    std::atomic<int> requested = 0;
+    offer("holdfast_memberSteps", [&requested](api::Service&, const api::Call&) -> api::Answer {
+        ++requested;
         return std::string("[]");
     });
     EXPECT_TRUE(connect()->member_steps({}));
-    EXPECT_EQ(asked, 1);
+    EXPECT_EQ(requested, 1);
 }
 
 }  // namespace

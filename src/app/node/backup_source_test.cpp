@@ -33,7 +33,7 @@ class BackupSourceTest : public testing::Test {
                                                   .gas_limit = 10'000'000})});
         whole = archive::read_range(chain.reader(), Height(2), Height(13)).value();
     }
-    Result<api::RangePart> ask(Height height, uint64_t at) {
+    Result<api::RangePart> send_request(Height height, uint64_t at) {
         Result<api::RangePart> answer = fail(node::errc::stopped);
         source.old_blocks(height, at, [&](Result<api::RangePart> part) { answer = part; });
         return answer;
@@ -55,7 +55,7 @@ TEST_F(BackupSourceTest, GathersARangeOnceAndHandsItOutInParts) {
     ASSERT_GT(whole.size(), 1U << 20);
     Bytes got;
     while (got.size() < whole.size()) {
-        const auto part = ask(Height(3), got.size());
+        const auto part = send_request(Height(3), got.size());
         ASSERT_TRUE(part);
         ASSERT_FALSE(part->part.empty());
         EXPECT_EQ(part->from, Height(2));
@@ -65,9 +65,9 @@ TEST_F(BackupSourceTest, GathersARangeOnceAndHandsItOutInParts) {
     }
     EXPECT_EQ(got, whole);
     EXPECT_EQ(fetched, 1);
-    EXPECT_TRUE(ask(Height(3), UINT64_MAX)->part.empty());
+    EXPECT_TRUE(send_request(Height(3), UINT64_MAX)->part.empty());
     EXPECT_EQ(fetched, 2) << "what was handed out whole is not kept";
-    EXPECT_EQ(ask(Height(1), 0).error().code, node::errc::not_archived);
+    EXPECT_EQ(send_request(Height(1), 0).error().code, node::errc::not_archived);
 }
 
 TEST_F(BackupSourceTest, FreesThePlaceOfACopyThatIsGivenUp) {
@@ -84,13 +84,13 @@ TEST_F(BackupSourceTest, FreesThePlaceOfACopyThatIsGivenUp) {
 }
 
 TEST_F(BackupSourceTest, ForgetsWhatNobodyGoesOnWith) {
-    ASSERT_TRUE(ask(Height(3), 0));
+    ASSERT_TRUE(send_request(Height(3), 0));
     source.on_block();
-    ASSERT_TRUE(ask(Height(3), 1));
+    ASSERT_TRUE(send_request(Height(3), 1));
     EXPECT_EQ(fetched, 1);
     clock.at += 10min;
     source.on_block();
-    ASSERT_TRUE(ask(Height(3), 1));
+    ASSERT_TRUE(send_request(Height(3), 1));
     EXPECT_EQ(fetched, 2);
 }
 

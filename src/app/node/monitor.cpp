@@ -92,11 +92,11 @@ void Monitor::leave(node::Leaving why) {
     close_sample(status.clock_ms);
     if (why == node::Leaving::no) return;
     // It had stopped itself before, so the others must not advise a plain start.
-    if (why == node::Leaving::asked && status.state == node::NodeState::stopped)
+    if (why == node::Leaving::requested && status.state == node::NodeState::stopped)
         why = node::Leaving::failed;
     report(status, why);
     note({.time_ms = status.clock_ms,
-          .what = why == node::Leaving::asked       ? console::Happening::node_stopped
+          .what = why == node::Leaving::requested   ? console::Happening::node_stopped
                   : why == node::Leaving::disk_full ? console::Happening::node_disk_full
                                                     : console::Happening::node_failed,
           .args = {status.head.value}});

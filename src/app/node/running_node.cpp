@@ -455,7 +455,7 @@ std::optional<Error> RunningNode::run() {
                      },
                  .flush = [this] { network_->flush(); }});
     watch.reset();
-    monitor_->leave(!reason_ ? (turn_ ? node::Leaving::no : node::Leaving::asked)
+    monitor_->leave(!reason_ ? (turn_ ? node::Leaving::no : node::Leaving::requested)
                     : reason_->code == storage::errc::no_space ? node::Leaving::disk_full
                                                                : node::Leaving::failed);
     network_->flush();

@@ -77,7 +77,7 @@ std::string engines_text(std::optional<size_t> nodes) {
     return text + "Speeds are of 3 or 4 nodes that share two cores.\n";
 }
 
-std::string ask_engine(std::istream& in, std::ostream& out, std::optional<size_t> nodes) {
+std::string prompt_for_engine(std::istream& in, std::ostream& out, std::optional<size_t> nodes) {
     out << "How should the nodes agree? This cannot be changed later. "
            "See docs/concepts/engines.md.\n\n"
         << engines_text(nodes) << "\nNumber or name [bft]: " << std::flush;

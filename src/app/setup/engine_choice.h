@@ -30,7 +30,7 @@ chain::Tolerance tolerance_with(chain::EngineKind engine, size_t nodes);
 /// `nodes`: how many were asked for; null: the usual number for each engine.
 std::string engines_text(std::optional<size_t> nodes);
 /// Shows them, and asks until the answer names one. Enter and the end of the input select bft.
-std::string ask_engine(std::istream& in, std::ostream& out, std::optional<size_t> nodes);
+std::string prompt_for_engine(std::istream& in, std::ostream& out, std::optional<size_t> nodes);
 
 /// Options that are allowed but rarely intended, each with the repair; fewer for development.
 std::vector<std::string> warnings_about(const InitOptions& options, size_t nodes);

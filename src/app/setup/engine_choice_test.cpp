@@ -23,7 +23,7 @@ std::string read_page(const std::string& name) {
 std::string answer_to(const std::string& typed) {
     std::istringstream in(typed);
     std::ostringstream out;
-    return ask_engine(in, out, std::nullopt);
+    return prompt_for_engine(in, out, std::nullopt);
 }
 
 TEST(EngineChoice, TakesNumbersNamesAndEnter) {
@@ -37,7 +37,7 @@ TEST(EngineChoice, TakesNumbersNamesAndEnter) {
 TEST(EngineChoice, ShowsWhatTheAskedNumberOfNodesBears) {
     std::istringstream in;
     std::ostringstream out;
-    ask_engine(in, out, 7);
+    prompt_for_engine(in, out, 7);
     const std::string shown = out.str();
     for (const char* row :
          {"1  bft        7            2        2", "2  raft       7            3        0",

@@ -160,17 +160,17 @@ Result<Joined> join_open(const JoinOptions& options, ByteView text, const chain:
 }
 
 /// The current members, if --rpc names a node that knows them.
-Result<Config::Bootstrap> ask_members(const JoinOptions& options, const chain::Genesis& genesis) {
+Result<Config::Bootstrap> fetch_members(const JoinOptions& options, const chain::Genesis& genesis) {
     if (options.rpc.empty()) return Config::Bootstrap{};
     const auto endpoint = TRY(typed_endpoint("--rpc", options.rpc));
     RpcClient client(endpoint);
-    auto asked = ask_bootstrap(client, chain::genesis_hash(genesis));
-    if (asked && std::ranges::find(asked->members, NodeId(options.id), &net::Peer::id) !=
-                     asked->members.end())
+    auto fetched = fetch_bootstrap(client, chain::genesis_hash(genesis));
+    if (fetched && std::ranges::find(fetched->members, NodeId(options.id), &net::Peer::id) !=
+                       fetched->members.end())
         return fail(
             errc::init_invalid,
             fmt::format("--id {}: a member has it; give one that no member ever had", options.id));
-    return asked;
+    return fetched;
 }
 
 }  // namespace
@@ -187,7 +187,7 @@ Result<Joined> init_join(const JoinOptions& options) {
         return fail(errc::init_invalid,
                     fmt::format("--id {}: a member of genesis has it, and ids are never used again",
                                 options.id));
-    auto bootstrap = TRY(ask_members(options, genesis));
+    auto bootstrap = TRY(fetch_members(options, genesis));
     return write_joined(options, text, genesis, node,
                         {.state = options.state, .bootstrap = std::move(bootstrap)});
 }

@@ -52,10 +52,11 @@ class Behind : public testing::Test {
                     cluster.ring(NodeId(id));  // when it is the turn of the node behind
                     continue;
                 }
-                const consensus::AskId ask = machine.need->ask;
+                const consensus::RequestId request_id = machine.need->request_id;
                 machine.need.reset();
-                cluster.feed(NodeId(id), consensus::PayloadReady{
-                                             ask, make_buffer(to_bytes(fmt::to_string(id)))});
+                cluster.feed(
+                    NodeId(id),
+                    consensus::PayloadReady{request_id, make_buffer(to_bytes(fmt::to_string(id)))});
             }
         }
         deliver_all(true);
@@ -144,9 +145,10 @@ class ForgedCheckpoint : public Behind {
                     cluster.ring(id);
                     continue;
                 }
-                const consensus::AskId ask = one.need->ask;
+                const consensus::RequestId request_id = one.need->request_id;
                 one.need.reset();
-                cluster.feed(id, consensus::PayloadReady{ask, make_buffer(to_bytes("next"))});
+                cluster.feed(id,
+                             consensus::PayloadReady{request_id, make_buffer(to_bytes("next"))});
             }
         }
         EXPECT_GE(machine.chain.size(), goal);
@@ -374,10 +376,10 @@ class Latecomer : public testing::Test {
         return cluster.machine(id).engine->status().members_epoch;
     }
     void give_payload(NodeId id) {
-        const consensus::AskId ask = cluster.machine(id).need->ask;
+        const consensus::RequestId request_id = cluster.machine(id).need->request_id;
         cluster.machine(id).need.reset();
-        asked.erase(id);
-        cluster.feed(id, consensus::PayloadReady{ask, make_buffer(to_bytes("a"))});
+        requested.erase(id);
+        cluster.feed(id, consensus::PayloadReady{request_id, make_buffer(to_bytes("a"))});
     }
     /// No node listens to the engine of a node without a seat.
     void deliver_first() {
@@ -395,14 +397,14 @@ class Latecomer : public testing::Test {
         std::function<void()> act;
         if (!due.empty()) act = [this] { deliver_first(); };
         for (auto& [id, machine] : cluster.machines()) {
-            if (machine.need) asked.try_emplace(id, cluster.now() + pace);
-            if (!machine.need) asked.erase(id);
+            if (machine.need) requested.try_emplace(id, cluster.now() + pace);
+            if (!machine.need) requested.erase(id);
             if (machine.alarm && *machine.alarm < at) {
                 at = *machine.alarm;
                 act = [this, id] { cluster.ring(id); };
             }
-            if (const auto payload = asked.find(id);
-                payload != asked.end() && payload->second < at) {
+            if (const auto payload = requested.find(id);
+                payload != requested.end() && payload->second < at) {
                 at = payload->second;
                 act = [this, id] { give_payload(id); };
             }
@@ -435,9 +437,9 @@ class Latecomer : public testing::Test {
         });
     }
     consensus::Cluster cluster;
-    std::vector<consensus::Packet> old;  ///< sent in its first moment, when no node listened
-    std::deque<Instant> due;             ///< of the packets, in their order
-    std::map<NodeId, Instant> asked;     ///< when the payload arrives
+    std::vector<consensus::Packet> old;   ///< sent in its first moment, when no node listened
+    std::deque<Instant> due;              ///< of the packets, in their order
+    std::map<NodeId, Instant> requested;  ///< when the payload arrives
 };
 
 TEST_F(Latecomer, TakesPartAtOnce) {

@@ -48,8 +48,8 @@ struct Opening {
 };
 
 /// A request to the host for a payload.
-struct PayloadAsk {
-    consensus::AskId id;
+struct PayloadRequest {
+    consensus::RequestId id;
     Opening opening;
     Instant waiting_sent_at;
 };
@@ -61,14 +61,14 @@ struct LedgerPlace {
     bool is_lost = false;  ///< the newest block came with a checkpoint that was refused
 };
 
-enum class Validity : uint8_t { unknown, asked, later, good, bad };
+enum class Validity : uint8_t { unknown, requested, later, good, bad };
 
 /// A candidate, and how far it is trusted.
 struct Known {
     Candidate candidate;
     Trust signature = Trust::unchecked;
     Validity validity = Validity::unknown;
-    Instant ask_again_at;                    ///< if `validity` is later
+    Instant retry_at;                        ///< if `validity` is later
     std::optional<Certificate> certificate;  ///< once delivered: what went into its checkpoint
 };
 
@@ -90,7 +90,7 @@ struct CheckpointCheck {
     CheckpointBlock block;
     Checkpoint checkpoint;
 };
-using Asked =
+using PendingCheck =
     std::variant<VoteCheck, CertificateCheck, ProposalCheck, EvidenceCheck, CheckpointCheck>;
 
 /// A peer that reported its progress, and got what it lacked.
@@ -111,7 +111,7 @@ struct Round {
     Instant again_at;
     std::map<NodeId, Answer> answers;
     std::map<NodeId, Recollected> recollections;
-    unsigned times_asked = 0;
+    unsigned attempts = 0;
     std::vector<consensus::ReadId> reads;
 };
 

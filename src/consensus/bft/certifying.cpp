@@ -18,10 +18,11 @@ consensus::VerifyItem Core::item(NodeId signer, const SignedStatement& one) cons
             .signature = one.signature};
 }
 
-void Core::verify(Asked asked, std::vector<consensus::VerifyItem> items) {
-    ++last_ask_;
-    verifying_.emplace(last_ask_, std::move(asked));
-    asks_.emplace_back(consensus::Verify{.ask = last_ask_, .items = std::move(items)});
+void Core::verify(PendingCheck requested, std::vector<consensus::VerifyItem> items) {
+    ++last_request_id_;
+    verifying_.emplace(last_request_id_, std::move(requested));
+    requests_.emplace_back(
+        consensus::Verify{.request_id = last_request_id_, .items = std::move(items)});
 }
 
 // ---------------------------------------------------------------------------------------- votes
@@ -202,32 +203,32 @@ void Core::resume_certifying(const Statement& statement) {
 }
 
 void Core::on_verified(const consensus::Verified& verified) {
-    const auto at = verifying_.find(verified.ask);
+    const auto at = verifying_.find(verified.request_id);
     if (at == verifying_.end()) return;
-    const Asked asked = std::move(at->second);
+    const PendingCheck requested = std::move(at->second);
     verifying_.erase(at);
     const bool all = std::ranges::all_of(verified.valid, [](bool valid) { return valid; });
-    if (const auto* checkpoint = std::get_if<CheckpointCheck>(&asked);
+    if (const auto* checkpoint = std::get_if<CheckpointCheck>(&requested);
         checkpoint != nullptr && !all)
         return refuse_checkpoint(checkpoint->block);
-    if (const auto* votes = std::get_if<VoteCheck>(&asked)) {
+    if (const auto* votes = std::get_if<VoteCheck>(&requested)) {
         on_votes_verified(*votes, verified.valid);
-    } else if (const auto* proposal = std::get_if<ProposalCheck>(&asked)) {
+    } else if (const auto* proposal = std::get_if<ProposalCheck>(&requested)) {
         if (!all) {
             candidates_.open().erase(proposal->digest);
         } else if (Known* known = candidates_.find(proposal->digest)) {
             known->signature = Trust::good;
         }
-    } else if (const auto* one = std::get_if<CertificateCheck>(&asked)) {
+    } else if (const auto* one = std::get_if<CertificateCheck>(&requested)) {
         on_certificate_verified(*one, all);
     } else if (!all) {
-        if (const auto* accusation = std::get_if<EvidenceCheck>(&asked))
+        if (const auto* accusation = std::get_if<EvidenceCheck>(&requested))
             accused_.erase(
                 {accusation->evidence.offender, place_of(accusation->evidence.first.statement)});
-    } else if (const auto* accusation = std::get_if<EvidenceCheck>(&asked)) {
+    } else if (const auto* accusation = std::get_if<EvidenceCheck>(&requested)) {
         deliveries_.emplace_back(consensus::Accuse{chain::encode(accusation->evidence)});
         HF_SOMETIMES("bft.accused");
-    } else if (const auto* checkpoint = std::get_if<CheckpointCheck>(&asked)) {
+    } else if (const auto* checkpoint = std::get_if<CheckpointCheck>(&requested)) {
         finish_sync(checkpoint->block.position, checkpoint->block.members, checkpoint->checkpoint);
     }
 }

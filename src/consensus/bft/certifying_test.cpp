@@ -24,7 +24,7 @@ class SlowWorkers : public testing::Test {
         for (const consensus::Voter& voter : members.voters) cluster.add(voter.id, members);
         cluster.machine(slow).workers_wait = true;
         const NodeId leader(cluster.machine(slow).engine->leader());
-        cluster.feed(leader, consensus::PayloadReady{cluster.machine(leader).need->ask,
+        cluster.feed(leader, consensus::PayloadReady{cluster.machine(leader).need->request_id,
                                                      make_buffer(to_bytes("a"))});
         while (!cluster.packets().empty()) {
             if (cluster.packets().front().to != slow) {

@@ -58,7 +58,7 @@ void Core::step(Instant now, consensus::Input input, consensus::Effects& out) {
             [&](const consensus::Tick&) { on_tick(); },
             [&](const consensus::Received& in) { on_received(in.from, in.bytes); },
             [&](const consensus::Durable& in) { on_durable(in.token); },
-            [&](const consensus::PayloadReady& in) { on_payload(in.ask, in.payload); },
+            [&](const consensus::PayloadReady& in) { on_payload(in.request_id, in.payload); },
             [&](const consensus::Checked& in) { on_checked(in); },
             [&](const consensus::Verified& in) { on_verified(in); },
             [&](const consensus::Synced& in) { on_synced(in); },
@@ -91,7 +91,7 @@ void Core::on_tick() {
     expire_reads();
     if (now_ >= announce_at_) announce();
     for (auto& [digest, known] : candidates_.open())
-        if (known.validity == Validity::later && now_ >= known.ask_again_at)
+        if (known.validity == Validity::later && now_ >= known.retry_at)
             known.validity = Validity::unknown;
 }
 
@@ -163,11 +163,11 @@ void Core::send_to_others(const Body& body, std::vector<consensus::Send>& out,
 // Certificates and answers promise nothing, so they leave at once. Statements are written first.
 void Core::flush(consensus::Effects& out) {
     flush_timer(out);
-    for (const consensus::AskId ask : keys_.forget(gate_.floor()))
-        asks_.emplace_back(consensus::Cancel{ask});
+    for (const consensus::RequestId request_id : keys_.forget(gate_.floor()))
+        requests_.emplace_back(consensus::Cancel{request_id});
     for (auto& effect : sends_) out.emplace_back(std::move(effect));
     for (auto& effect : deliveries_) out.push_back(std::move(effect));
-    for (auto& effect : asks_) out.push_back(std::move(effect));
+    for (auto& effect : requests_) out.push_back(std::move(effect));
     // Certificates alone can mostly wait for the next record: their votes are in the signers'
     // journals.
     if (record_.is_binding()) {
@@ -196,7 +196,7 @@ void Core::flush(consensus::Effects& out) {
     sends_.clear();
     sends_after_.clear();
     deliveries_.clear();
-    asks_.clear();
+    requests_.clear();
 }
 
 // Everything that still binds, and that may be needed to deliver what is final. This includes what
@@ -241,12 +241,13 @@ void Core::flush_timer(consensus::Effects& out) {
         if (at) next = std::min(next, *at);
     };
     sooner(skip_at());
-    if (ask_ && ask_->opening.view == current_) sooner(ask_->waiting_sent_at + config_.delta);
+    if (payload_request_ && payload_request_->opening.view == current_)
+        sooner(payload_request_->waiting_sent_at + config_.delta);
     if (round_) sooner(round_->again_at);
     if (!reads_next_.empty() || !reads_pending_.empty()) sooner(reads_expire_at_);
     for (const auto& [digest, fetching] : fetching_) sooner(fetching.again_at);
     for (const auto& [digest, known] : candidates_.open())
-        if (known.validity == Validity::later) sooner(known.ask_again_at);
+        if (known.validity == Validity::later) sooner(known.retry_at);
     if (armed_at_ && *armed_at_ <= next) return;
     armed_at_ = next;
     out.emplace_back(consensus::SetTimer{next});

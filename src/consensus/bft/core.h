@@ -75,7 +75,7 @@ class Core final : public consensus::Engine {
     void give_up_lost_turn();
     void propose(const Opening& opening, const Buffer& payload);
     void publish(const SignedStatement& signed_statement);
-    void on_payload(consensus::AskId ask, const Buffer& payload);
+    void on_payload(consensus::RequestId request_id, const Buffer& payload);
     void on_propose(NodeId from, const Propose& propose);
     void on_waiting(NodeId from, const Waiting& waiting);
     [[nodiscard]] std::optional<Opening> opening() const;
@@ -171,14 +171,14 @@ class Core final : public consensus::Engine {
     Candidates candidates_;
     RestoredState restored_;  ///< of later epochs
     // questions to the host
-    void verify(Asked asked, std::vector<consensus::VerifyItem> items);
+    void verify(PendingCheck requested, std::vector<consensus::VerifyItem> items);
     [[nodiscard]] consensus::VerifyItem item(NodeId signer, const SignedStatement& one) const;
-    std::map<consensus::AskId, Asked> verifying_;
+    std::map<consensus::RequestId, PendingCheck> verifying_;
     /// Statements with a quorum of signatures that are being checked; certificates that came since.
     std::map<Statement, std::vector<CertificateCheck>> certifying_;
-    std::map<consensus::AskId, Hash32> checking_;
-    consensus::AskId last_ask_;
-    std::optional<PayloadAsk> ask_;
+    std::map<consensus::RequestId, Hash32> checking_;
+    consensus::RequestId last_request_id_;
+    std::optional<PayloadRequest> payload_request_;
     std::optional<Candidate> proposing_;  ///< until it is signed
     std::set<std::pair<NodeId, Place>> accused_;
     Instant announce_at_, reads_expire_at_;
@@ -194,7 +194,7 @@ class Core final : public consensus::Engine {
     // output of one step
     bool changed_ = false;
     Record record_;
-    std::vector<consensus::Effect> asks_, deliveries_;
+    std::vector<consensus::Effect> requests_, deliveries_;
     std::vector<consensus::Send> sends_, sends_after_;
 };
 

@@ -50,7 +50,8 @@ void Core::digest(consensus::Digest& digest) const {
     put(out, final_certificate_);
     out(skip_at().transform(is_recent), proposal_at_.has_value(), is_recent(announce_at_),
         digest.may_catch_up && catch_up_again_at_ && is_recent(*catch_up_again_at_),
-        ask_ ? std::optional(ask_->opening.parent) : std::nullopt, cautious_turns_);
+        payload_request_ ? std::optional(payload_request_->opening.parent) : std::nullopt,
+        cautious_turns_);
     for (View view = current_ + 1; view <= digest.view_max; ++view)
         out(idle_leaders_.contains(epoch_.leader_of(view)));
     out.list(silent_, SIZE_MAX);

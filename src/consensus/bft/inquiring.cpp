@@ -16,7 +16,7 @@ namespace {
 constexpr size_t reads_max = 1024;
 constexpr Duration reads_timeout = 5s;
 /// Older programs do not report what they have notarized.
-constexpr unsigned times_asked_max = 3;
+constexpr unsigned inquiry_attempts_max = 3;
 
 /// Can nothing have been notarized in the view before the questions were asked? Else an honest
 /// member would have reported a vote for it.
@@ -75,7 +75,7 @@ void Core::inquire() {
                        .again_at = now_,
                        .answers = {},
                        .recollections = {},
-                       .times_asked = 0,
+                       .attempts = 0,
                        .reads = std::move(reads_next_)};
         reads_next_.clear();
         if (forgetful_ && !epoch_.can_replace_journal_of(config_.self))
@@ -86,7 +86,7 @@ void Core::inquire() {
     }
     if (!round_ || now_ < round_->again_at) return;
     round_->again_at = now_ + config_.delta * 2;
-    ++round_->times_asked;
+    ++round_->attempts;
     for (const consensus::Voter& one : epoch_.members.voters) {
         if (one.id == config_.self) continue;
         if (!round_->answers.contains(one.id)) send(one.id, Inquiry{round_->number});
@@ -185,7 +185,7 @@ void Core::remember() {
         is_all_reported = is_all_reported && round_->recollections.contains(from);
     }
     if (!consensus::more_than_two_thirds(weight, epoch_.whole)) return;
-    if (!is_all_reported && round_->times_asked < times_asked_max) return;
+    if (!is_all_reported && round_->attempts < inquiry_attempts_max) return;
     HF_SOMETIMES("bft.remembered");
     const View last = (highest.epoch == epoch_.number ? highest.view : 0) + 1;
     std::vector<View> untouched;

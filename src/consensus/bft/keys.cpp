@@ -24,33 +24,35 @@ std::optional<crypto::NodeSignature> Keys::sign(const Statement& statement) {
     return all_.at(chosen_).sign_at_once(chain::statement_bytes(genesis_, statement));
 }
 
-std::optional<consensus::Sign> Keys::ask(const Statement& statement, consensus::AskId ask,
-                                         Instant now) {
+std::optional<consensus::Sign> Keys::request_signature(const Statement& statement,
+                                                       consensus::RequestId request_id,
+                                                       Instant now) {
     const auto is_same = [&](const auto& entry) { return entry.second == statement; };
-    if (std::ranges::any_of(asked_, is_same)) return std::nullopt;
-    asked_.emplace(ask, statement);
+    if (std::ranges::any_of(requested_, is_same)) return std::nullopt;
+    requested_.emplace(request_id, statement);
     if (!waiting_since_) waiting_since_ = now;
-    return consensus::Sign{
-        .ask = ask, .key = in_force(), .message = chain::statement_bytes(genesis_, statement)};
+    return consensus::Sign{.request_id = request_id,
+                           .key = in_force(),
+                           .message = chain::statement_bytes(genesis_, statement)};
 }
 
 std::optional<SignedStatement> Keys::take(const consensus::Signed& answer, Instant now) {
-    const auto asked = asked_.extract(answer.ask);
+    const auto requested = requested_.extract(answer.request_id);
     // Whatever it has signed, the device works.
     withdrawn_ = 0;
-    waiting_since_ = asked_.empty() ? std::nullopt : std::optional(now);
-    if (asked.empty()) return std::nullopt;
-    return SignedStatement{asked.mapped(), answer.signature};
+    waiting_since_ = requested_.empty() ? std::nullopt : std::optional(now);
+    if (requested.empty()) return std::nullopt;
+    return SignedStatement{requested.mapped(), answer.signature};
 }
 
-std::vector<consensus::AskId> Keys::forget(Place floor) {
-    std::vector<consensus::AskId> needless;
-    for (const auto& [ask, statement] : asked_)
-        if (place_of(statement) <= floor) needless.push_back(ask);
-    for (const consensus::AskId ask : needless) asked_.erase(ask);
+std::vector<consensus::RequestId> Keys::forget(Place floor) {
+    std::vector<consensus::RequestId> needless;
+    for (const auto& [request_id, statement] : requested_)
+        if (place_of(statement) <= floor) needless.push_back(request_id);
+    for (const consensus::RequestId request_id : needless) requested_.erase(request_id);
     // The others may have been faster now and then. But if that is always so, the device is stuck.
     withdrawn_ += needless.size();
-    if (asked_.empty() && withdrawn_ < withdrawn_max) waiting_since_.reset();
+    if (requested_.empty() && withdrawn_ < withdrawn_max) waiting_since_.reset();
     std::erase_if(ready_, [&](const auto& entry) { return place_of(entry.first) <= floor; });
     return needless;
 }

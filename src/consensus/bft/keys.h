@@ -16,10 +16,10 @@ class Keys {
         return all_.at(chosen_).public_key();
     }
 
-    /// Null if a device has to sign: then `ask` requests it, unless it was requested before.
+    /// Null if a device has to sign: then `request_id` requests it, unless it was requested before.
     std::optional<crypto::NodeSignature> sign(const Statement& statement);
-    std::optional<consensus::Sign> ask(const Statement& statement, consensus::AskId ask,
-                                       Instant now);
+    std::optional<consensus::Sign> request_signature(const Statement& statement,
+                                                     consensus::RequestId request_id, Instant now);
     /// The answer, with the statement. Null if it is no longer needed.
     std::optional<SignedStatement> take(const consensus::Signed& answer, Instant now);
     /// Keeps a signature until `sign` needs it.
@@ -27,7 +27,7 @@ class Keys {
         ready_.emplace(signed_statement.statement, signed_statement.signature);
     }
     /// Nothing is signed up to here any more. Returns the requests that are no longer needed.
-    std::vector<consensus::AskId> forget(Place floor);
+    std::vector<consensus::RequestId> forget(Place floor);
     /// The device has signed nothing for so long, although it was asked to.
     [[nodiscard]] bool is_stuck(Instant now, Duration timeout) const {
         return waiting_since_ && now >= *waiting_since_ + timeout;
@@ -37,7 +37,7 @@ class Keys {
     Hash32 genesis_;
     std::vector<crypto::VotingKey> all_;
     size_t chosen_ = 0;
-    std::map<consensus::AskId, Statement> asked_;
+    std::map<consensus::RequestId, Statement> requested_;
     std::map<Statement, crypto::NodeSignature> ready_;
     std::optional<Instant> waiting_since_;
     size_t withdrawn_ = 0;  ///< requests, since the last answer

@@ -51,12 +51,14 @@ void Core::give_up_lost_turn() {
 void Core::lead() {
     give_up_lost_turn();
     const auto open = opening();
-    if (ask_ && ask_->opening != open)
-        asks_.emplace_back(consensus::Cancel{std::exchange(ask_, std::nullopt)->id});
+    if (payload_request_ && payload_request_->opening != open)
+        requests_.emplace_back(
+            consensus::Cancel{std::exchange(payload_request_, std::nullopt)->id});
     if (!open) return;
-    if (ask_) {
-        if (open->view != current_ || now_ < ask_->waiting_sent_at + config_.delta) return;
-        ask_->waiting_sent_at = leader_last_seen_ = now_;
+    if (payload_request_) {
+        if (open->view != current_ || now_ < payload_request_->waiting_sent_at + config_.delta)
+            return;
+        payload_request_->waiting_sent_at = leader_last_seen_ = now_;
         return broadcast(Waiting{place(current_)});
     }
     const auto height = height_of(open->parent_view, open->parent);
@@ -82,17 +84,17 @@ void Core::lead() {
         HF_SOMETIMES("bft.filler_proposed");
         return propose(*open, make_buffer({}));
     }
-    ask_ = {.id = ++last_ask_, .opening = *open, .waiting_sent_at = now_};
-    asks_.emplace_back(consensus::NeedPayload{.ask = ask_->id,
-                                              .ancestors = std::move(ancestors),
-                                              .bytes_max = config_.payload_bytes_max});
+    payload_request_ = {.id = ++last_request_id_, .opening = *open, .waiting_sent_at = now_};
+    requests_.emplace_back(consensus::NeedPayload{.request_id = payload_request_->id,
+                                                  .ancestors = std::move(ancestors),
+                                                  .bytes_max = config_.payload_bytes_max});
 }
 
-void Core::on_payload(consensus::AskId ask, const Buffer& payload) {
+void Core::on_payload(consensus::RequestId request_id, const Buffer& payload) {
     // A late answer was made for another view or parent.
-    if (!ask_ || ask_->id != ask) return;
+    if (!payload_request_ || payload_request_->id != request_id) return;
     CHECK(payload->size() <= payload_bytes_max, "the host answered with too large a payload");
-    propose(std::exchange(ask_, std::nullopt)->opening, payload);
+    propose(std::exchange(payload_request_, std::nullopt)->opening, payload);
 }
 
 // An empty buffer makes a filler: a payload always has some bytes.

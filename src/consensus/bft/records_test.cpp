@@ -98,10 +98,10 @@ TEST(Records, HoldFullBlocksWhileFinalityIsLate) {
         }
         for (auto& [id, machine] : cluster.machines()) {
             if (!machine.need) continue;
-            const consensus::AskId ask = machine.need->ask;
+            const consensus::RequestId request_id = machine.need->request_id;
             machine.need.reset();
-            cluster.feed(id,
-                         consensus::PayloadReady{ask, make_buffer(Bytes(payload_bytes, ++blocks))});
+            cluster.feed(id, consensus::PayloadReady{request_id,
+                                                     make_buffer(Bytes(payload_bytes, ++blocks))});
         }
     }
     // The oldest becomes final while the others are open.

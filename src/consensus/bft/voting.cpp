@@ -66,9 +66,9 @@ bool Core::may_participate() const {
 // A device signs later: `on_signed`. Until then, the gate keeps what was promised.
 std::optional<crypto::NodeSignature> Core::sign(const Statement& statement) {
     if (auto signature = keys_.sign(statement)) return signature;
-    if (auto request = keys_.ask(statement, last_ask_.next(), now_)) {
-        ++last_ask_;
-        asks_.emplace_back(std::move(*request));
+    if (auto request = keys_.request_signature(statement, last_request_id_.next(), now_)) {
+        ++last_request_id_;
+        requests_.emplace_back(std::move(*request));
     }
     return std::nullopt;
 }
@@ -190,21 +190,21 @@ void Core::check(Known& known) {
         changed_ = true;
         return;
     }
-    known.validity = Validity::asked;
-    ++last_ask_;
-    checking_.emplace(last_ask_, known.candidate.digest);
+    known.validity = Validity::requested;
+    ++last_request_id_;
+    checking_.emplace(last_request_id_, known.candidate.digest);
     const Known* parent = candidates_.find(known.candidate.proposal.parent);
-    asks_.emplace_back(
-        consensus::Check{.ask = last_ask_,
+    requests_.emplace_back(
+        consensus::Check{.request_id = last_request_id_,
                          .parent = parent == nullptr ? nullptr : parent->candidate.payload,
                          .payload = known.candidate.payload});
 }
 
 void Core::on_checked(const consensus::Checked& checked) {
-    const auto asked = checking_.find(checked.ask);
-    if (asked == checking_.end()) return;
-    Known* known = candidates_.find(asked->second);
-    checking_.erase(asked);
+    const auto requested = checking_.find(checked.request_id);
+    if (requested == checking_.end()) return;
+    Known* known = candidates_.find(requested->second);
+    checking_.erase(requested);
     if (known == nullptr) return;
     switch (checked.verdict) {
         case consensus::Verdict::ok:
@@ -215,7 +215,7 @@ void Core::on_checked(const consensus::Checked& checked) {
             break;
         case consensus::Verdict::later:
             known->validity = Validity::later;
-            known->ask_again_at = now_ + config_.delta;
+            known->retry_at = now_ + config_.delta;
             break;
     }
 }

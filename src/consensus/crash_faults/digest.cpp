@@ -15,7 +15,7 @@ void ThisNode::digest(Writer& out) const {
 void Outbox::digest(Digest& digest) const {
     digest.out(
         writes_until(next_token), writes_until(hard_state_token), hard_state_changed, delivered,
-        ask.has_value(),
+        payload_request.has_value(),
         digest.may_catch_up && catch_up_again_at && is_recent(*catch_up_again_at, self->now));
 }
 

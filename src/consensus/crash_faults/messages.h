@@ -19,11 +19,11 @@ struct BootId {
     bool operator==(const BootId&) const = default;
 };
 struct ReadRequest {
-    BootId asker;  ///< the run that asks
+    BootId requester;  ///< the run that asks
     uint64_t number = 0;
 };
 struct ReadReply {
-    BootId asker;
+    BootId requester;
     uint64_t number = 0;
     bool granted = false;
     Height height;
@@ -37,10 +37,10 @@ void fields(auto& codec, Like<BootId> auto& it) {
     codec(it.incarnation, it.boot);
 }
 void fields(auto& codec, Like<ReadRequest> auto& it) {
-    codec(it.asker, it.number);
+    codec(it.requester, it.number);
 }
 void fields(auto& codec, Like<ReadReply> auto& it) {
-    codec(it.asker, it.number, it.granted);
+    codec(it.requester, it.number, it.granted);
     counters(codec, it.height);
 }
 

@@ -12,15 +12,15 @@ void move_all(std::vector<T>& from, Effects& out) {
 
 }  // namespace
 
-void Outbox::ask_payload(std::vector<Buffer> ancestors, size_t bytes_max) {
-    ask = ++last_ask;
-    asks.emplace_back(
-        NeedPayload{.ask = *ask, .ancestors = std::move(ancestors), .bytes_max = bytes_max});
+void Outbox::request_payload(std::vector<Buffer> ancestors, size_t bytes_max) {
+    payload_request = ++last_request_id;
+    requests.emplace_back(NeedPayload{
+        .request_id = *payload_request, .ancestors = std::move(ancestors), .bytes_max = bytes_max});
 }
 
-void Outbox::cancel_ask() {
-    if (ask) asks.emplace_back(Cancel{*ask});
-    ask.reset();
+void Outbox::cancel_payload_request() {
+    if (payload_request) requests.emplace_back(Cancel{*payload_request});
+    payload_request.reset();
 }
 
 void Outbox::deliver(Deliver block) {
@@ -66,7 +66,7 @@ void Outbox::begin_flush(Instant deadline, Effects& out) {
     move_all(deliveries, out);
     // After the deliveries: a payload that was just delivered is no ancestor any more. A host that
     // did not know of it yet would put its transactions into the next payload again.
-    move_all(asks, out);
+    move_all(requests, out);
 }
 
 void Outbox::persist(Buffer record, Effects& out) {

@@ -23,8 +23,8 @@ struct Outbox {
     }
 
     /// Requests the next payload.
-    void ask_payload(std::vector<Buffer> ancestors, size_t bytes_max);
-    void cancel_ask();
+    void request_payload(std::vector<Buffer> ancestors, size_t bytes_max);
+    void cancel_payload_request();
     /// A block that is final at once.
     void deliver(Deliver block);
     /// Requests the blocks that the ledger lacks, and not again before it had some time for that.
@@ -59,12 +59,13 @@ struct Outbox {
     std::vector<Send> sends;
     std::vector<Send> sends_after;  ///< these wait for the records of this step
     std::vector<Effect> deliveries;
-    std::vector<Effect> asks;
+    std::vector<Effect> requests;
     std::optional<Token> forget;
 
-    Height delivered;          ///< the newest block that the ledger has, or will have
-    std::optional<AskId> ask;  ///< the request for a payload that is not answered yet
-    AskId last_ask;
+    Height delivered;  ///< the newest block that the ledger has, or will have
+    std::optional<RequestId>
+        payload_request;  ///< the request for a payload that is not answered yet
+    RequestId last_request_id;
     std::optional<Instant> catch_up_again_at;
     std::optional<Instant> armed_at;  ///< the timer that the host has set
 };

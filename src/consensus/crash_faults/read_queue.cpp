@@ -33,24 +33,24 @@ void ReadQueue::begin(ReadId id) {
 
 void ReadQueue::on_request(NodeId from, const ReadRequest& request) {
     if (self_.leads() && served_.size() < pending_max)
-        served_.push_back({.asker = from, .remote = request});
+        served_.push_back({.requester = from, .remote = request});
     else
-        out_.reply(from, {.asker = request.asker, .number = request.number});
+        out_.reply(from, {.requester = request.requester, .number = request.number});
 }
 
 // One request covers all waiting reads. Its number and its run distinguish its answer from an older
 // one, whose height could be too low.
 void ReadQueue::forward() {
-    const bool can_ask = self_.leader != NodeId{} && self_.leader != self_.id;
-    if (!can_ask || waiting_.empty() || !forwarded_.empty()) return;
+    const bool can_request = self_.leader != NodeId{} && self_.leader != self_.id;
+    if (!can_request || waiting_.empty() || !forwarded_.empty()) return;
     forwarded_.swap(waiting_);
     ++number_;
     expire_at_ = self_.now + self_.election_timeout * timeouts_waited_max;
-    out_.ask(self_.leader, {.asker = self_.boot_id(), .number = number_});
+    out_.send_request(self_.leader, {.requester = self_.boot_id(), .number = number_});
 }
 
 bool ReadQueue::on_reply(NodeId from, const ReadReply& reply) {
-    const bool is_current = from == self_.leader && reply.asker == self_.boot_id() &&
+    const bool is_current = from == self_.leader && reply.requester == self_.boot_id() &&
                             reply.number == number_ && !forwarded_.empty();
     if (!is_current) return true;
     if (reply.granted) {
@@ -92,10 +92,11 @@ std::optional<Instant> ReadQueue::deadline() const {
 
 void ReadQueue::refuse_all(const std::string& why) {
     for (const Served& read : served_) {
-        if (read.asker == NodeId{})
+        if (read.requester == NodeId{})
             refuse(read.local, why);
         else
-            out_.reply(read.asker, {.asker = read.remote.asker, .number = read.remote.number});
+            out_.reply(read.requester,
+                       {.requester = read.remote.requester, .number = read.remote.number});
     }
     for (const ReadId id : forwarded_) refuse(id, why);
     for (const ReadId id : waiting_) refuse(id, why);
@@ -121,13 +122,13 @@ void ReadQueue::confirm_by(uint64_t voters) {
 bool ReadQueue::serve(uint64_t confirmed) {
     while (!served_.empty() && served_.front().round != 0 && served_.front().round <= confirmed) {
         const Served& read = served_.front();
-        if (read.asker == NodeId{})
+        if (read.requester == NodeId{})
             out_.answers.emplace_back(ReadAt{.id = read.local, .height = read.height});
         else
-            out_.reply(read.asker, {.asker = read.remote.asker,
-                                    .number = read.remote.number,
-                                    .granted = true,
-                                    .height = read.height});
+            out_.reply(read.requester, {.requester = read.remote.requester,
+                                        .number = read.remote.number,
+                                        .granted = true,
+                                        .height = read.height});
         served_.pop_front();
     }
     // Optimization: reads that arrive during a round wait together for the next one.

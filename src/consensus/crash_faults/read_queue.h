@@ -16,7 +16,7 @@ class ReadQueue {
   public:
     struct Output {
         std::vector<Effect>& answers;
-        std::function<void(NodeId to, const ReadRequest& request)> ask;
+        std::function<void(NodeId to, const ReadRequest& request)> send_request;
         std::function<void(NodeId to, const ReadReply& reply)> reply;
     };
     ReadQueue(const ThisNode& self, Output out) : self_(self), out_(std::move(out)) {}
@@ -52,7 +52,7 @@ class ReadQueue {
   private:
     struct Served {
         uint64_t round = 0;  ///< 0: not started
-        NodeId asker;        ///< 0: a read of this node, `local`
+        NodeId requester;    ///< 0: a read of this node, `local`
         ReadId local;
         ReadRequest remote;
         Height height;

@@ -101,9 +101,9 @@ void Core::on_durable(consensus::Token token) {
 
 void Core::on_payload(const consensus::PayloadReady& ready) {
     // A late answer belongs to an earlier leadership.
-    if (out_.ask != ready.ask || !self_.leads()) return;
+    if (out_.payload_request != ready.request_id || !self_.leads()) return;
     CHECK(ready.payload->size() <= value_bytes_max, "the host answered with too large a payload");
-    out_.ask.reset();
+    out_.payload_request.reset();
     propose(own_value(Kind::payload, ready.payload), ready.notice_delay);
 }
 

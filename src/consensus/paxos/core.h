@@ -78,7 +78,7 @@ class Core final : public consensus::Engine {
     void check_quorum_contact();
 
     // recovery.cpp: phase 1, the proposer's side
-    void ask_promise(NodeId id, Peer& peer, bool insists);
+    void request_promise(NodeId id, Peer& peer, bool insists);
     void on_promise(NodeId from, const Header& header, const Promise& promise);
     void count_own_promise();
     void adopt(const Acceptance& acceptance);
@@ -97,7 +97,7 @@ class Core final : public consensus::Engine {
     void send_behind(NodeId id);
     void beat();
     void send_chosen();
-    void ask_payload();
+    void request_payload();
     Peer* note_response(NodeId from, const Header& header, uint64_t round);
     void on_accepted(NodeId from, const Header& header, const Accepted& accepted);
 
@@ -173,7 +173,7 @@ class Core final : public consensus::Engine {
     consensus::ReadQueue reads_{
         self_,
         {.answers = out_.deliveries,
-         .ask = [this](NodeId to, const ReadRequest& request) { send(to, request); },
+         .send_request = [this](NodeId to, const ReadRequest& request) { send(to, request); },
          .reply = [this](NodeId to, const ReadReply& reply) { send(to, reply); }}};
 };
 

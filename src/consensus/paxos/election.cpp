@@ -16,7 +16,7 @@ bool Core::may_campaign() const {
 
 void Core::become_follower(NodeId leader) {
     if (self_.leads()) {
-        out_.cancel_ask();
+        out_.cancel_payload_request();
         reads_.refuse_all("leadership was lost");
         transfer_.reset();
         last_accept_.reset();
@@ -55,7 +55,7 @@ void Core::become_candidate(bool transfer) {
     next_slot_ = slots_.chosen().next();
     changed_at_ = recovered_upto_ = Slot{};
     refresh_peers();
-    for (auto& [id, peer] : peers_) ask_promise(id, peer, transfer);
+    for (auto& [id, peer] : peers_) request_promise(id, peer, transfer);
 }
 
 void Core::become_leader() {

@@ -65,8 +65,8 @@ std::vector<Body> some_bodies() {
             Decided{.decided = some_acceptances()},
             Behind{.upto = Height(5), .round = 6},
             Campaign{},
-            ReadRequest{.asker = {7, 1}, .number = 2},
-            ReadReply{.asker = {7, 1}, .number = 2, .granted = true, .height = Height(3)}};
+            ReadRequest{.requester = {7, 1}, .number = 2},
+            ReadReply{.requester = {7, 1}, .number = 2, .granted = true, .height = Height(3)}};
 }
 
 const Header header{.ballot = ballot, .identity = {.incarnation = 77, .rejoined = true}};

@@ -43,14 +43,15 @@ std::vector<std::string> Core::broken_invariants() const {
         expect(hard_state_.ballot.proposer == self_.id, "a proposer has promised itself");
     }
     if (!self_.leads()) {
-        expect(!out_.ask && !transfer_ && !reads_.serves_any(),
+        expect(!out_.payload_request && !transfer_ && !reads_.serves_any(),
                "only a leader keeps a leader's books");
         return broken;
     }
     expect(self_.leader == self_.id, "a leader knows that it leads");
     expect(next_slot_ > slots_.chosen(), "what is chosen is not proposed any more");
     expect(next_slot_ <= slots_.chosen() + config_.alpha + 1, "a leader is at most alpha ahead");
-    expect(!out_.ask || recovered_.empty(), "what was found is proposed before anything new");
+    expect(!out_.payload_request || recovered_.empty(),
+           "what was found is proposed before anything new");
     for (Slot slot = slots_.chosen().next(); slot < next_slot_; ++slot) {
         const Slots::Cell* cell = slots_.find(slot);
         expect(cell != nullptr && cell->ballot == hard_state_.ballot,

@@ -106,9 +106,9 @@ void Judge::on_message(ByteView bytes) {
         acceptor.promise_sent = std::max(acceptor.promise_sent, ballot);
         // P-TR, and P2c's other half: a promise reports everything that was accepted.
         for (const auto& [slot, held] : acceptor.accepted) {
-            const bool asked = slot >= promise->first.value && slot > promise->start.value;
+            const bool requested = slot >= promise->first.value && slot > promise->start.value;
             const bool in_part = !promise->more || slot <= promise->accepted.back().slot.value;
-            if (!asked || !in_part || promise->start >= promise->first) continue;
+            if (!requested || !in_part || promise->start >= promise->first) continue;
             const auto reported =
                 std::ranges::find(promise->accepted, Slot(slot), &Acceptance::slot);
             if (reported == promise->accepted.end() || reported->ballot < held.first)

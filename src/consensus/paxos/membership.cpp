@@ -52,14 +52,14 @@ void Core::drive_membership() {
         !succession().has_live_majority(next.voters)) {
         if (!succession().begin_leaving(transfer_, next.voters)) return;
         HF_SOMETIMES("paxos.leaving_leader_handed_over");
-        return out_.cancel_ask();
+        return out_.cancel_payload_request();
     }
     propose_configuration(next);
 }
 
 void Core::propose_configuration(const Configuration& configuration) {
     // The configuration takes the slot of the requested payload.
-    out_.cancel_ask();
+    out_.cancel_payload_request();
     HF_SOMETIMES("paxos.configuration_proposed");
     propose(own_value(Kind::configuration, make_buffer(encoded(configuration))));
     while (next_slot_ < governed_from() && may_propose())
@@ -85,7 +85,8 @@ void Core::leave_if_removed() {
 
 // Proposes nothing new until the target has caught up, or the transfer has timed out.
 void Core::on_admin(const consensus::Admin& admin) {
-    if (self_.leads() && succession().begin_transfer(transfer_, admin)) out_.cancel_ask();
+    if (self_.leads() && succession().begin_transfer(transfer_, admin))
+        out_.cancel_payload_request();
 }
 
 // Any acceptor may lead, but one that has everything need not request it first.

@@ -12,17 +12,17 @@ using consensus::Role;
 
 /// How a proposer sends to a peer.
 enum class Pace : uint8_t {
-    asking,  ///< phase 1: its promise is not here yet, or not complete
-    stream,  ///< phase 2: a window of messages in flight
-    behind,  ///< what it needs is forgotten here: it must catch up by other means
+    requesting,  ///< phase 1: its promise is not here yet, or not complete
+    stream,      ///< phase 2: a window of messages in flight
+    behind,      ///< what it needs is forgotten here: it must catch up by other means
 };
 
 /// What a proposer knows of one peer. `match` and `beyond` belong to the identity that accepted.
 struct Peer {
     SenderId identity;
     bool has_responded = false;  ///< under this ballot; only then is `identity` known
-    Pace pace = Pace::asking;
-    Slot asked;             ///< where its requested promise starts; 0: not requested yet
+    Pace pace = Pace::requesting;
+    Slot requested;         ///< where its requested promise starts; 0: not requested yet
     Slot match;             ///< it has accepted everything up to here
     std::set<Slot> beyond;  ///< and these: the slots between are lost or late
     Slot next;

@@ -11,7 +11,7 @@ void Core::pump() {
     if (!self_.leads()) return;
     advance_chosen();
     // Earlier accepted values go first: a payload made for their place would come too late.
-    if (!recovered_.empty()) out_.cancel_ask();
+    if (!recovered_.empty()) out_.cancel_payload_request();
     recover();
     drive_membership();
     leave_if_removed();
@@ -20,7 +20,7 @@ void Core::pump() {
     serve_reads();
     for (auto& [id, peer] : peers_) replicate(id, peer);
     send_chosen();
-    ask_payload();
+    request_payload();
 }
 
 Value Core::own_value(Kind kind, Buffer data) const {
@@ -70,8 +70,8 @@ void Core::advance_chosen() {
 // Optimization: pipelining. Slots are independent, so values follow each other without waiting for
 // answers, up to the window. [PMS §3] [PML §4.2]
 void Core::replicate(NodeId id, Peer& peer) {
-    if (peer.pace == Pace::asking) {
-        if (peer.asked == Slot{}) ask_promise(id, peer, false);
+    if (peer.pace == Pace::requesting) {
+        if (peer.requested == Slot{}) request_promise(id, peer, false);
         return;
     }
     while (peer.pace == Pace::stream && peer.next < next_slot_ &&
@@ -142,8 +142,8 @@ void Core::beat() {
         return peer.second.leaving && *peer.second.leaving <= self_.now;
     });
     for (auto& [id, peer] : peers_) {
-        if (peer.pace == Pace::asking) {
-            ask_promise(id, peer, false);
+        if (peer.pace == Pace::requesting) {
+            request_promise(id, peer, false);
         } else if (peer.pace == Pace::behind) {
             send_behind(id);
         } else {
@@ -163,19 +163,19 @@ void Core::send_chosen() {
 
 // Optimization: adaptive batching. The next payload is requested when the last one is on this disk:
 // an idle ledger answers at once, a busy one in batches as large as the disk makes them.
-void Core::ask_payload() {
+void Core::request_payload() {
     const Slots::Cell* newest = slots_.find(next_slot_.previous());
     const bool written = newest == nullptr || newest->token <= out_.durable;
     const bool has_capacity =
         recovered_.empty() && written && may_propose() && delivered_ >= slots_.chosen();
-    if (out_.ask || transfer_ || !has_capacity) return;
+    if (out_.payload_request || transfer_ || !has_capacity) return;
     std::vector<Buffer> ancestors;
     for (Slot slot = delivered_.next(); slot < next_slot_; ++slot) {
         const Slots::Cell* cell = slots_.find(slot);
         if (cell != nullptr && cell->value.kind == Kind::payload)
             ancestors.push_back(cell->value.data);
     }
-    out_.ask_payload(std::move(ancestors), config_.payload_bytes_max);
+    out_.request_payload(std::move(ancestors), config_.payload_bytes_max);
 }
 
 // The peer, if it answers this proposer's ballot; otherwise null.
@@ -205,7 +205,7 @@ Peer* Core::note_response(NodeId from, const Header& header, uint64_t round) {
 void Core::on_accepted(NodeId from, const Header& header, const Accepted& accepted) {
     Peer* peer = note_response(from, header, accepted.round);
     if (peer == nullptr || !self_.leads() || !accepted.granted) return;
-    if (peer->pace == Pace::asking) return;
+    if (peer->pace == Pace::requesting) return;
     const Slot end = next_slot_.previous();
     // Answers may arrive in any order, but what is on the peer's disk never shrinks.
     peer->match = std::max(peer->match, std::min(accepted.durable, end));

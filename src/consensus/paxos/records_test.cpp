@@ -55,10 +55,10 @@ class FullBlocks : public testing::Test {
         for (uint8_t block = 1; block <= blocks; ++block) {
             consensus::Machine& leader = cluster_.machine(NodeId(1));
             ASSERT_TRUE(leader.need);
-            const consensus::AskId ask = leader.need->ask;
+            const consensus::RequestId request_id = leader.need->request_id;
             leader.need.reset();
-            cluster_.feed(NodeId(1),
-                          consensus::PayloadReady{ask, make_buffer(Bytes(payload_bytes, block))});
+            cluster_.feed(NodeId(1), consensus::PayloadReady{
+                                         request_id, make_buffer(Bytes(payload_bytes, block))});
         }
         for (size_t count = cluster_.packets().size(); count > 0; --count)
             cluster_.deliver_packet(0);

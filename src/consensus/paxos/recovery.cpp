@@ -5,10 +5,10 @@
 
 namespace holdfast::paxos {
 
-void Core::ask_promise(NodeId id, Peer& peer, bool insists) {
+void Core::request_promise(NodeId id, Peer& peer, bool insists) {
     // Slots that were chosen in the meantime need no promise.
-    peer.asked = std::max(peer.asked, slots_.chosen().next());
-    send(id, Prepare{.first = peer.asked, .insists = insists || self_.leads()});
+    peer.requested = std::max(peer.requested, slots_.chosen().next());
+    send(id, Prepare{.first = peer.requested, .insists = insists || self_.leads()});
 }
 
 // What this node has accepted itself counts like any other's, once its promise is on disk. It may
@@ -26,7 +26,7 @@ void Core::count_own_promise() {
 void Core::on_promise(NodeId from, const Header& header, const Promise& promise) {
     Peer* peer = note_response(from, header, 0);
     if (peer == nullptr || !promise.granted) return;
-    if (peer->pace != Pace::asking || promise.first != peer->asked) return;
+    if (peer->pace != Pace::requesting || promise.first != peer->requested) return;
     if (promise.start >= promise.first) {
         // It has forgotten slots that are still open here. They are chosen, but its promise does
         // not contain their values. So it does not count until this node has learnt them.
@@ -36,8 +36,8 @@ void Core::on_promise(NodeId from, const Header& header, const Promise& promise)
     }
     for (const Acceptance& acceptance : promise.accepted) adopt(acceptance);
     if (promise.more) {
-        peer->asked = promise.accepted.back().slot.next();
-        return ask_promise(from, *peer, false);
+        peer->requested = promise.accepted.back().slot.next();
+        return request_promise(from, *peer, false);
     }
     promises_.emplace_back(from, peer->identity);
     peer->pace = Pace::stream;

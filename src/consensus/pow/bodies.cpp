@@ -17,7 +17,7 @@ void Core::fetch() {
         const Block* tip = tree_.find(peer.tip);
         const bool has_capacity =
             tip != nullptr && tip->height() < delivered_->height() + config_.headers_max / 4;
-        if (peer.has_more && has_capacity) ask_headers(id, peer, *tip);
+        if (peer.has_more && has_capacity) request_headers(id, peer, *tip);
     }
     if (Block* tip = best_header()) fetch_along(*tip);
 }
@@ -30,7 +30,7 @@ void Core::fetch_along(Block& tip) {
         const bool is_here = one->payload != nullptr || fetches_.contains(one->hash);
         if (!is_here && one->height() <= limit) missing.push_back(one);
     }
-    std::map<NodeId, AskBodies> asks;
+    std::map<NodeId, BodiesRequest> requests;
     for (; !missing.empty() && fetches_.size() < config_.bodies_in_flight_max; missing.pop_back()) {
         Block& block = *missing.back();
         NodeId source;
@@ -38,9 +38,9 @@ void Core::fetch_along(Block& tip) {
         if (found == Source::none) give_up(block);
         if (found != Source::found) break;
         begin_fetch(block.hash, source);
-        asks[source].blocks.push_back(block.hash);
+        requests[source].blocks.push_back(block.hash);
     }
-    for (const auto& [id, ask] : asks) send(id, ask);
+    for (const auto& [id, request] : requests) send(id, request);
 }
 
 bool Core::may_have(const Peer& peer, const Block& block) const {
@@ -56,9 +56,9 @@ Core::Source Core::find_source(const Block& block, NodeId& source) const {
         for (const auto& [id, peer] : peers_) {
             if (peer.muted_until || peer.lacks.contains(block.hash)) continue;
             if (may_have(peer, block) != known) continue;
-            if (peer.bodies_asked >= config_.bodies_in_flight_per_peer_max) {
+            if (peer.bodies_requested >= config_.bodies_in_flight_per_peer_max) {
                 result = Source::busy;
-            } else if (best == nullptr || peer.bodies_asked < best->bodies_asked) {
+            } else if (best == nullptr || peer.bodies_requested < best->bodies_requested) {
                 best = &peer;
                 source = id;
             }
@@ -70,8 +70,8 @@ Core::Source Core::find_source(const Block& block, NodeId& source) const {
 }
 
 // Every body that is here is sent on request: its header is sealed, so its work is done.
-void Core::on_ask_bodies(NodeId from, const AskBodies& ask) {
-    for (const Hash32& hash : ask.blocks) {
+void Core::on_bodies_request(NodeId from, const BodiesRequest& request) {
+    for (const Hash32& hash : request.blocks) {
         const Block* block = tree_.find(hash);
         const bool is_here = block != nullptr && block->payload != nullptr && block->seen != 0;
         if (is_here) {
@@ -116,7 +116,7 @@ void Core::on_no_body(NodeId from, const NoBody& answer) {
 }
 
 void Core::begin_fetch(const Hash32& hash, NodeId source) {
-    ++peers_.at(source).bodies_asked;
+    ++peers_.at(source).bodies_requested;
     fetches_[hash] = {.from = source, .due = now_ + config_.request_timeout};
 }
 
@@ -124,7 +124,7 @@ void Core::end_fetch(const Hash32& hash) {
     const auto fetch = fetches_.find(hash);
     if (fetch == fetches_.end()) return;
     const auto peer = peers_.find(fetch->second.from);
-    if (peer != peers_.end() && peer->second.bodies_asked > 0) --peer->second.bodies_asked;
+    if (peer != peers_.end() && peer->second.bodies_requested > 0) --peer->second.bodies_requested;
     fetches_.erase(fetch);
 }
 
@@ -145,7 +145,7 @@ void Core::fail_fetch(const Hash32& hash, Failure failure) {
     if (found == Source::busy) return;  // its turn comes
     HF_SOMETIMES("pow.next_peer_for_a_body");
     begin_fetch(hash, next);
-    send(next, AskBodies{{hash}});
+    send(next, BodiesRequest{{hash}});
 }
 
 void Core::give_up(Block& block) {

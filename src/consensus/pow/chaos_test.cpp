@@ -168,9 +168,9 @@ class Chaos : public consensus::Storm {
         Instant at;
         for (auto& [id, machine] : cluster_.machines()) {
             if (!machine.engine || !machine.seal) continue;
-            auto& [ask, due] = due_[id];
-            if (ask != machine.seal->ask) {
-                ask = machine.seal->ask;
+            auto& [request_id, due] = due_[id];
+            if (request_id != machine.seal->request_id) {
+                request_id = machine.seal->request_id;
                 due = cluster_.now() + draw(*machine.seal);
             }
             if (!first || due < at) first = id, at = due;
@@ -273,7 +273,7 @@ class Chaos : public consensus::Storm {
     std::shared_ptr<Onlooker> onlooker_;
     uint64_t nodes_ = 3;
     uint64_t payloads_ = 0;
-    std::map<NodeId, std::pair<consensus::AskId, Instant>> due_;
+    std::map<NodeId, std::pair<consensus::RequestId, Instant>> due_;
     std::map<std::pair<NodeId, uint64_t>, uint64_t> seen_;
     size_t catch_ups_ = 0;
     uint64_t reverts_ = 0;

@@ -70,7 +70,7 @@ bool Core::move_towards(Block& goal) {
     if (&fork != delivered_) revert_to(fork);
     Block& next = *ancestor(&goal, fork.height().next());
     if (next.validity != Validity::good) {
-        ask_check(next);
+        request_check(next);
         return false;
     }
     if (checking_) cancel_check();
@@ -80,22 +80,22 @@ bool Core::move_towards(Block& goal) {
 
 // A body is checked only on top of the block delivered last: it names the hash that executing its
 // parent gave.
-void Core::ask_check(Block& block) {
+void Core::request_check(Block& block) {
     if (checking_ && checking_->block == block.hash) return;
     cancel_check();
-    checking_ = Asked{.ask = ++last_ask_, .block = block.hash};
-    out_.asks.emplace_back(
-        consensus::Check{.ask = last_ask_, .parent = nullptr, .payload = block.payload});
+    checking_ = PendingRequest{.request_id = ++last_request_id_, .block = block.hash};
+    out_.requests.emplace_back(consensus::Check{
+        .request_id = last_request_id_, .parent = nullptr, .payload = block.payload});
 }
 
 void Core::cancel_check() {
     if (!checking_) return;
-    out_.asks.emplace_back(consensus::Cancel{checking_->ask});
+    out_.requests.emplace_back(consensus::Cancel{checking_->request_id});
     checking_.reset();
 }
 
 void Core::on_checked(const consensus::Checked& checked) {
-    if (!checking_ || checking_->ask != checked.ask) return;
+    if (!checking_ || checking_->request_id != checked.request_id) return;
     Block* block = tree_.find(checking_->block);
     checking_.reset();
     changed_ = true;

@@ -45,7 +45,7 @@ void Core::step(Instant now, consensus::Input input, consensus::Effects& out) {
                    [&](const consensus::Checked& in) { on_checked(in); },
                    [&](const consensus::Synced& in) { on_synced(in); },
                    [&](const consensus::Read& in) {
-                       out_.asks.emplace_back(consensus::ReadRefused{
+                       out_.requests.emplace_back(consensus::ReadRefused{
                            .id = in.id,
                            .why = "nobody can know that he has heard of all: read what is final"});
                    },
@@ -81,10 +81,10 @@ void Core::on_received(NodeId from, const Buffer& bytes) {
     if (!message) return;
     std::visit(Overload{
                    [&](const Announce& m) { on_announce(from, m); },
-                   [&](const AskHeaders& m) { on_ask_headers(from, m); },
+                   [&](const HeadersRequest& m) { on_headers_request(from, m); },
                    [&](const Headers& m) { on_headers(from, m); },
                    [&](const Gap& m) { on_gap(from, m); },
-                   [&](const AskBodies& m) { on_ask_bodies(from, m); },
+                   [&](const BodiesRequest& m) { on_bodies_request(from, m); },
                    [&](const Body& m) { on_body(from, m); },
                    [&](const NoBody& m) { on_no_body(from, m); },
                },
@@ -123,8 +123,8 @@ void Core::on_synced(const consensus::Synced& synced) {
     writing_.clear();
     out_.blocks.clear();
     fetches_.clear();
-    for (auto& [id, peer] : peers_) peer.bodies_asked = 0;
-    ask_all_peers();
+    for (auto& [id, peer] : peers_) peer.bodies_requested = 0;
+    request_from_all_peers();
 }
 
 void Core::send(NodeId to, const Message& message) {
@@ -137,7 +137,7 @@ void Core::flush(consensus::Effects& out) {
     flush_timer(out);
     for (auto& effect : out_.sends) out.emplace_back(std::move(effect));
     for (auto& effect : out_.orders) out.push_back(std::move(effect));
-    for (auto& effect : out_.asks) out.push_back(std::move(effect));
+    for (auto& effect : out_.requests) out.push_back(std::move(effect));
     flush_records(out);
     if (out_.final_moved) out.emplace_back(consensus::Final{tree_.final().height()});
     if (out_.forget) out.emplace_back(consensus::Forget{*out_.forget});

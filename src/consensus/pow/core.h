@@ -41,7 +41,7 @@ class Core final : public consensus::Engine {
     // choosing.cpp: which chain, delivered how far
     void choose();
     bool move_towards(Block& goal);
-    void ask_check(Block& block);
+    void request_check(Block& block);
     void on_checked(const consensus::Checked& checked);
     void put_off(Block& block, WallMillis time_ms);
     void cancel_check();
@@ -71,11 +71,11 @@ class Core final : public consensus::Engine {
     // syncing.cpp: headers
     void on_neighbours(const consensus::Neighbours& neighbours);
     void on_announce(NodeId from, const Announce& announce);
-    void on_ask_headers(NodeId from, const AskHeaders& ask);
+    void on_headers_request(NodeId from, const HeadersRequest& request);
     void on_headers(NodeId from, const Headers& headers);
     void on_gap(NodeId from, const Gap& gap);
-    void ask_headers(NodeId id, Peer& peer, const Block& from);
-    void ask_all_peers();
+    void request_headers(NodeId id, Peer& peer, const Block& from);
+    void request_from_all_peers();
     void catch_up(Height upto, NodeId source);
     Block* take_header(NodeId from, const Header& header);
     [[nodiscard]] Height first_body() const;
@@ -90,7 +90,7 @@ class Core final : public consensus::Engine {
     // bodies.cpp
     void fetch();
     void fetch_along(Block& tip);
-    void on_ask_bodies(NodeId from, const AskBodies& ask);
+    void on_bodies_request(NodeId from, const BodiesRequest& request);
     void on_body(NodeId from, const Body& body);
     void on_no_body(NodeId from, const NoBody& answer);
     enum class Failure : uint8_t { late, refused };
@@ -104,12 +104,12 @@ class Core final : public consensus::Engine {
     void give_up(Block& block);
     [[nodiscard]] bool may_have(const Peer& peer, const Block& block) const;
 
-    struct Asked {
-        consensus::AskId ask;
+    struct PendingRequest {
+        consensus::RequestId request_id;
         Hash32 block;  ///< the one to check, or the one to build upon
     };
     struct Work {
-        consensus::AskId ask;
+        consensus::RequestId request_id;
         Header header;
         Buffer payload;
     };
@@ -117,7 +117,7 @@ class Core final : public consensus::Engine {
     struct Output {
         std::vector<consensus::Send> sends;
         consensus::Effects orders;  ///< on the ledger: Revert, Deliver
-        consensus::Effects asks;
+        consensus::Effects requests;
         std::vector<Hash32> blocks;  ///< to be written
         bool final_moved = false;
         std::optional<consensus::Token> forget;
@@ -145,14 +145,14 @@ class Core final : public consensus::Engine {
     Instant delivered_at_;
     bool changed_ = true;    ///< since the last choice of a chain
     Height reported_final_;  ///< since the start
-    std::optional<Asked> checking_;
+    std::optional<PendingRequest> checking_;
     std::optional<ClockFloor> clock_;
     std::optional<Instant> due_at_;  ///< when the next block that was put off is due
 
     // mining
-    consensus::AskId last_ask_;
+    consensus::RequestId last_request_id_;
     bool mines_ = false;
-    std::optional<Asked> need_;
+    std::optional<PendingRequest> need_;
     std::optional<Work> work_;
     Hash32 own_;                        ///< the last block sealed here
     Hash32 refused_on_;                 ///< a payload on top of this block was of no use

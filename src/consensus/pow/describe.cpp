@@ -44,14 +44,14 @@ std::string describe_message(ByteView bytes) {
     return std::visit(
         Overload{
             [](const Announce& m) { return "Announce " + describe(m.tip); },
-            [](const AskHeaders& m) { return "AskHeaders after" + names(m.locator); },
+            [](const HeadersRequest& m) { return "AskHeaders after" + names(m.locator); },
             [](const Headers& m) {
                 std::string text = "Headers";
                 for (const Header& header : m.headers) text += " " + name_of(header);
                 return text + (m.headers.empty() ? " none" : "") + (m.more ? " and more" : "");
             },
             [](const Gap& m) { return fmt::format("Gap first={} tip={}", m.first, m.tip); },
-            [](const AskBodies& m) { return "AskBodies" + names(m.blocks); },
+            [](const BodiesRequest& m) { return "AskBodies" + names(m.blocks); },
             [](const Body& m) {
                 return fmt::format("Body {} {}", short_name(m.block), quoted(*m.payload));
             },

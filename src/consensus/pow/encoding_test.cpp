@@ -34,10 +34,10 @@ constexpr auto decode_message = [](ByteView bytes) { return framed(decode(bytes)
 std::vector<Message> some_messages() {
     const Chain chain(3);
     return {Announce{chain.header(1)},
-            AskHeaders{{chain.hash(2), chain.hash(1)}},
+            HeadersRequest{{chain.hash(2), chain.hash(1)}},
             Headers{.headers = {chain.header(1), chain.header(2)}, .more = true},
             Gap{.first = Height(3), .tip = Height(9)},
-            AskBodies{{chain.hash(1)}},
+            BodiesRequest{{chain.hash(1)}},
             Body{.block = chain.hash(1), .payload = make_buffer({1, 2, 3})},
             NoBody{chain.hash(1)}};
 }
@@ -54,10 +54,10 @@ TEST(Encoding, MessagesThatWouldLeadAstrayAreRefused) {
     EXPECT_TRUE(refused(Headers{.headers = {chain.header(1), chain.header(3)}})) << "a gap";
     EXPECT_TRUE(refused(Headers{.headers = {}, .more = true})) << "more, after nothing";
     EXPECT_FALSE(refused(Headers{}));
-    EXPECT_TRUE(refused(AskHeaders{})) << "after nothing, not even genesis";
-    EXPECT_TRUE(refused(AskBodies{})) << "nothing asked for";
-    EXPECT_TRUE(refused(AskBodies{std::vector<Hash32>(bodies_per_request_max + 1)}));
-    EXPECT_TRUE(refused(AskHeaders{std::vector<Hash32>(locator_max + 1)}));
+    EXPECT_TRUE(refused(HeadersRequest{})) << "after nothing, not even genesis";
+    EXPECT_TRUE(refused(BodiesRequest{})) << "nothing asked for";
+    EXPECT_TRUE(refused(BodiesRequest{std::vector<Hash32>(bodies_per_request_max + 1)}));
+    EXPECT_TRUE(refused(HeadersRequest{std::vector<Hash32>(locator_max + 1)}));
     EXPECT_TRUE(refused(Gap{.first = Height(0), .tip = Height(5)})) << "no node lacks genesis";
     EXPECT_TRUE(refused(Gap{.first = Height(7), .tip = Height(5)}));
     Header header = chain.header(1);

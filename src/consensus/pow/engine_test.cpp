@@ -52,8 +52,9 @@ class Node {
     }
     /// Describes what was sent since the last call.
     std::vector<std::string> sent() { return std::exchange(sent_, {}); }
-    [[nodiscard]] bool asked(NodeId to, const Hash32& block) const {
-        return std::ranges::find(bodies_asked_, std::pair(to, block)) != bodies_asked_.end();
+    [[nodiscard]] bool requested(NodeId to, const Hash32& block) const {
+        return std::ranges::find(bodies_requested_, std::pair(to, block)) !=
+               bodies_requested_.end();
     }
     [[nodiscard]] size_t delivered() const { return core().delivered().height().value; }
     [[nodiscard]] uint64_t probe(std::string_view name) const {
@@ -75,8 +76,8 @@ class Node {
             }
             if (const auto* check = std::get_if<Check>(&effect)) {
                 const std::string text(text_of(*check->payload));
-                answers.emplace_back(
-                    Checked{check->ask, Verdict::ok, std::stoull(text.substr(text.find('@') + 1))});
+                answers.emplace_back(Checked{check->request_id, Verdict::ok,
+                                             std::stoull(text.substr(text.find('@') + 1))});
             }
             if (const auto* send = std::get_if<Send>(&effect)) note_sent(*send);
             if (const auto* wish = std::get_if<CatchUp>(&effect)) catch_ups_.push_back(*wish);
@@ -87,8 +88,9 @@ class Node {
     void note_sent(const Send& send) {
         sent_.push_back(fmt::format("{}: {}", send.to, describe_message(*send.bytes)));
         const auto message = decode(*send.bytes);
-        if (const auto* ask = std::get_if<AskBodies>(&*message))
-            for (const Hash32& hash : ask->blocks) bodies_asked_.emplace_back(send.to, hash);
+        if (const auto* request = std::get_if<BodiesRequest>(&*message))
+            for (const Hash32& hash : request->blocks)
+                bodies_requested_.emplace_back(send.to, hash);
     }
 
     Config config_;
@@ -96,7 +98,7 @@ class Node {
     std::unique_ptr<Engine> engine_;
     std::vector<JournalRecord> journal_;
     std::vector<std::string> sent_;
-    std::vector<std::pair<NodeId, Hash32>> bodies_asked_;
+    std::vector<std::pair<NodeId, Hash32>> bodies_requested_;
     std::vector<CatchUp> catch_ups_;
 };
 
@@ -105,11 +107,11 @@ TEST(Engine, AWrongBodySpoilsItsSenderAndNotTheBlock) {
     const Chain chain(1);
     Node node;
     node.receive_headers(first, chain);
-    ASSERT_TRUE(node.asked(first, chain.hash(1)));
+    ASSERT_TRUE(node.requested(first, chain.hash(1)));
     node.receive(first, Body{.block = chain.hash(1), .payload = make_buffer({1, 2, 3})});
     EXPECT_EQ(node.probe("wrong_bodies"), 1U);
     EXPECT_EQ(node.probe("bad_blocks"), 0U);
-    ASSERT_TRUE(node.asked(second, chain.hash(1)));
+    ASSERT_TRUE(node.requested(second, chain.hash(1)));
     node.give(first, chain, 1);
     EXPECT_EQ(node.delivered(), 0U) << "who sent a wrong one is not heard";
     node.give(second, chain, 1);
@@ -189,11 +191,11 @@ TEST(Engine, WithheldBodiesHoldUpNobody) {
     for (int i = 0; i < 3; ++i) {
         for (const NodeId id : {first, second})
             for (size_t height = 1; height <= 5; ++height)
-                if (node.asked(id, withheld.hash(height)))
+                if (node.requested(id, withheld.hash(height)))
                     node.receive(id, NoBody{withheld.hash(height)});
         node.wait(100ms);
     }
-    ASSERT_TRUE(node.asked(second, open.hash(1)));
+    ASSERT_TRUE(node.requested(second, open.hash(1)));
     for (size_t height = 1; height <= 3; ++height) node.give(second, open, height);
     EXPECT_EQ(node.delivered(), 3U);
     EXPECT_EQ(node.catch_ups().size(), 1U) << "a ledger may have them";

@@ -43,9 +43,9 @@ std::vector<std::string> Core::broken_invariants() const {
         for (const auto& [hash, block] : tree_.blocks())
             expect(!block.whole || block.work <= work_to_exceed() || !is_passable(block),
                    "the chain with the most work is the one");
-    size_t bodies_asked = 0;
-    for (const auto& [id, peer] : peers_) bodies_asked += peer.bodies_asked;
-    expect(bodies_asked == fetches_.size(), "every body asked for is accounted for");
+    size_t bodies_requested = 0;
+    for (const auto& [id, peer] : peers_) bodies_requested += peer.bodies_requested;
+    expect(bodies_requested == fetches_.size(), "every body asked for is accounted for");
     expect(fetches_.size() <= config_.bodies_in_flight_max + config_.bodies_in_flight_per_peer_max,
            "no more bodies are asked for than agreed");
     expect(peers_.size() <= config_.neighbours_max, "no more peers than there is room for");

@@ -24,7 +24,7 @@ size_t size_hint(const Message& message) {
 void fields(auto& codec, Like<Announce> auto& it) {
     codec(it.tip);
 }
-void fields(auto& codec, Like<AskHeaders> auto& it) {
+void fields(auto& codec, Like<HeadersRequest> auto& it) {
     hashes(codec, it.locator, locator_max);
 }
 void fields(auto& codec, Like<Headers> auto& it) {
@@ -41,7 +41,7 @@ void fields(auto& codec, Like<Gap> auto& it) {
     consensus::counters(codec, it.first, it.tip);
     codec.expect([&] { return it.first != Height{} && it.tip.next() >= it.first; });
 }
-void fields(auto& codec, Like<AskBodies> auto& it) {
+void fields(auto& codec, Like<BodiesRequest> auto& it) {
     hashes(codec, it.blocks, bodies_per_request_max);
 }
 void fields(auto& codec, Like<Body> auto& it) {

@@ -19,7 +19,7 @@ struct Announce {
     Header tip;
 };
 /// Requests what follows the first of these blocks that is on the receiver's chain.
-struct AskHeaders {
+struct HeadersRequest {
     std::vector<Hash32> locator;
 };
 /// Each follows the one before. Empty if the asker has them all.
@@ -33,7 +33,7 @@ struct Gap {
     Height first;
     Height tip;
 };
-struct AskBodies {
+struct BodiesRequest {
     std::vector<Hash32> blocks;
 };
 struct Body {
@@ -45,7 +45,7 @@ struct NoBody {
     Hash32 block;
 };
 
-using Message = std::variant<Announce, AskHeaders, Headers, Gap, AskBodies, Body, NoBody>;
+using Message = std::variant<Announce, HeadersRequest, Headers, Gap, BodiesRequest, Body, NoBody>;
 
 Buffer encode(const Message& message);
 /// Errors: codec_errc. In decoded Headers each names the one before as its parent.

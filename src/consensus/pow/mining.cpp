@@ -79,7 +79,7 @@ bool Core::may_be_left_behind(WallMillis time_ms) {
     const bool is_over = now_ >= *old_since_ + std::chrono::milliseconds(timeout_ms);
     if (is_behind ? is_level && is_over : is_level || is_over) return false;
     HF_SOMETIMES("pow.asks_before_it_mines");
-    ask_all_peers();
+    request_from_all_peers();
     return true;
 }
 
@@ -92,23 +92,23 @@ void Core::drive_mining() {
     if (!work_ && now_ < refresh_at_ && refused_on_ == delivered_->hash) return;
     // The block that is being checked may be the next one to build upon.
     if (checking_ && !work_) return;
-    need_ = Asked{.ask = ++last_ask_, .block = delivered_->hash};
+    need_ = PendingRequest{.request_id = ++last_request_id_, .block = delivered_->hash};
     // Everything before it is delivered, so there are no ancestors.
-    out_.asks.emplace_back(consensus::NeedPayload{.ask = last_ask_,
-                                                  .ancestors = {},
-                                                  .bytes_max = config_.rules.payload_bytes_max,
-                                                  .time_min_ms = time_min()});
+    out_.requests.emplace_back(consensus::NeedPayload{.request_id = last_request_id_,
+                                                      .ancestors = {},
+                                                      .bytes_max = config_.rules.payload_bytes_max,
+                                                      .time_min_ms = time_min()});
 }
 
 void Core::cancel_mining() {
-    if (need_) out_.asks.emplace_back(consensus::Cancel{need_->ask});
-    if (work_) out_.asks.emplace_back(consensus::Cancel{work_->ask});
+    if (need_) out_.requests.emplace_back(consensus::Cancel{need_->request_id});
+    if (work_) out_.requests.emplace_back(consensus::Cancel{work_->request_id});
     need_.reset();
     work_.reset();
 }
 
 void Core::on_payload(const consensus::PayloadReady& ready) {
-    if (!need_ || need_->ask != ready.ask) return;
+    if (!need_ || need_->request_id != ready.request_id) return;
     need_.reset();
     refresh_at_ = now_ + config_.refresh;
     CHECK(ready.payload->size() <= config_.rules.payload_bytes_max,
@@ -130,19 +130,19 @@ void Core::on_payload(const consensus::PayloadReady& ready) {
                   .time_ms = ready.time_ms,
                   .target = next_target(config_.rules, parent.height.value, parent.time_ms),
                   .nonce = 0};
-    work_ = Work{.ask = {}, .header = header, .payload = ready.payload};
+    work_ = Work{.request_id = {}, .header = header, .payload = ready.payload};
     seal();
 }
 
 void Core::seal() {
-    work_->ask = ++last_ask_;
-    out_.asks.emplace_back(consensus::Seal{.ask = work_->ask,
-                                           .header = encoded(work_->header),
-                                           .target = work_->header.target.to_big_endian()});
+    work_->request_id = ++last_request_id_;
+    out_.requests.emplace_back(consensus::Seal{.request_id = work_->request_id,
+                                               .header = encoded(work_->header),
+                                               .target = work_->header.target.to_big_endian()});
 }
 
 void Core::on_sealed(const consensus::Sealed& sealed) {
-    if (!work_ || work_->ask != sealed.ask) return;
+    if (!work_ || work_->request_id != sealed.request_id) return;
     Header header = work_->header;
     header.nonce = sealed.nonce;
     if (!is_sealed(header)) {

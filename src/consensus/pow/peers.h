@@ -12,14 +12,15 @@ namespace holdfast::pow {
 inline constexpr int introduction_timeouts = 5;
 
 struct Peer {
-    Hash32 tip;          ///< the newest block that it is known to have; null: none
-    bool asked = false;  ///< since the start, it answered a request for headers or let it expire
-    std::optional<Instant> headers_due;  ///< when a pending AskHeaders expires
+    Hash32 tip;  ///< the newest block that it is known to have; null: none
+    bool requested =
+        false;  ///< since the start, it answered a request for headers or let it expire
+    std::optional<Instant> headers_due;  ///< when a pending HeadersRequest expires
     bool has_more = false;               ///< more headers, after its tip
     /// What its last answer showed of its chain. Far ahead: its headers do not connect to ours.
     enum class Standing : uint8_t { unknown, known, far_ahead } standing = Standing::unknown;
     std::optional<Instant> muted_until;
-    size_t bodies_asked = 0;  ///< and not received yet
+    size_t bodies_requested = 0;  ///< and not received yet
     /// It did not send these bodies, so it is not asked again. True: it answered that it has none.
     std::map<Hash32, bool> lacks;
 };

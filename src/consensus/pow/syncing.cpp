@@ -36,7 +36,7 @@ void Core::on_neighbours(const consensus::Neighbours& neighbours) {
     for (const NodeId id : now) {
         if (id == config_.self || id == NodeId{} || peers_.contains(id)) continue;
         if (peers_.size() >= config_.neighbours_max) return;
-        ask_headers(id, peers_[id], *delivered_);
+        request_headers(id, peers_[id], *delivered_);
     }
 }
 
@@ -45,9 +45,9 @@ void Core::on_neighbours(const consensus::Neighbours& neighbours) {
 bool Core::is_introduced() const {
     if (now_ >= began_at_ + introduction_timeouts * config_.request_timeout) return true;
     if (peers_.empty()) return now_ >= began_at_ + config_.request_timeout;
-    const auto asked = std::ranges::count_if(
-        peers_, [](const auto& one) { return one.second.asked || one.second.muted_until; });
-    return static_cast<size_t>(asked) >= std::min(peers_.size(), introductions);
+    const auto requested = std::ranges::count_if(
+        peers_, [](const auto& one) { return one.second.requested || one.second.muted_until; });
+    return static_cast<size_t>(requested) >= std::min(peers_.size(), introductions);
 }
 
 // Once is enough: later neighbours delay nothing.
@@ -56,15 +56,15 @@ bool Core::introduced() {
     return introduced_;
 }
 
-void Core::ask_headers(NodeId id, Peer& peer, const Block& from) {
+void Core::request_headers(NodeId id, Peer& peer, const Block& from) {
     if (peer.headers_due || peer.muted_until) return;
     peer.headers_due = now_ + config_.request_timeout;
     peer.has_more = false;
-    send(id, AskHeaders{tree_.locator(from)});
+    send(id, HeadersRequest{tree_.locator(from)});
 }
 
-void Core::ask_all_peers() {
-    for (auto& [id, peer] : peers_) ask_headers(id, peer, *delivered_);
+void Core::request_from_all_peers() {
+    for (auto& [id, peer] : peers_) request_headers(id, peer, *delivered_);
 }
 
 Block* Core::take_header(NodeId from, const Header& header) {
@@ -96,23 +96,23 @@ void Core::on_announce(NodeId from, const Announce& announce) {
     if (block == nullptr) {
         ++counters_.orphans;
         Block* best = best_header();
-        return ask_headers(from, peer, best == nullptr ? *delivered_ : *best);
+        return request_headers(from, peer, best == nullptr ? *delivered_ : *best);
     }
     peer.tip = block->hash;
     if (block->work < delivered_->work) announce_to(from, peer);
 }
 
 // Answers only from the chain that this node is on: its ledger has not checked the others.
-void Core::on_ask_headers(NodeId from, const AskHeaders& ask) {
+void Core::on_headers_request(NodeId from, const HeadersRequest& request) {
     Peer& peer = peers_.at(from);
     const Block* common = nullptr;
-    for (const Hash32& hash : ask.locator) {
+    for (const Hash32& hash : request.locator) {
         const Block* block = tree_.find(hash);
         if (block == nullptr || !is_in_past(*block, *delivered_)) continue;
         common = block;
         break;
     }
-    if (tree_.find(ask.locator.front()) == nullptr) ask_headers(from, peer, *delivered_);
+    if (tree_.find(request.locator.front()) == nullptr) request_headers(from, peer, *delivered_);
     const Height first = first_body();
     if (common == nullptr || common->height().next() < first) {
         send(from, Gap{.first = first, .tip = delivered_->height()});
@@ -139,7 +139,7 @@ void Core::on_headers(NodeId from, const Headers& headers) {
     Peer& peer = peers_.at(from);
     if (!peer.headers_due) return;  // not requested
     peer.headers_due.reset();
-    peer.asked = changed_ = true;
+    peer.requested = changed_ = true;
     for (const Header& header : headers.headers) {
         Block* block = take_header(from, header);
         if (block == nullptr) return;
@@ -155,7 +155,7 @@ void Core::on_gap(NodeId from, const Gap& gap) {
     Peer& peer = peers_.at(from);
     if (!peer.headers_due) return;
     peer.headers_due.reset();
-    peer.asked = changed_ = true;
+    peer.requested = changed_ = true;
     // The peer has every block since our final one, but none of ours. Below that, the ledger
     // fetches blocks, and checks how much work is in the peer's chain.
     const bool has_parted = gap.first <= tree_.final().height() + 1;
@@ -169,7 +169,7 @@ void Core::catch_up(Height upto, NodeId source) {
     if (catch_up_again_at_) return;
     HF_SOMETIMES("pow.catch_up");
     catch_up_again_at_ = now_ + catch_up_timeouts * config_.request_timeout;
-    out_.asks.emplace_back(
+    out_.requests.emplace_back(
         consensus::CatchUp{.from = tree_.final().height().next(), .upto = upto, .source = source});
 }
 
@@ -197,7 +197,7 @@ void Core::expire_requests() {
     for (auto& [id, peer] : peers_) {
         if (peer.headers_due && now_ >= *peer.headers_due) {
             peer.headers_due.reset();
-            peer.asked = true;
+            peer.requested = true;
             peer.standing = Peer::Standing::unknown;
         }
         if (peer.muted_until && now_ >= *peer.muted_until) peer.muted_until.reset();
@@ -208,7 +208,7 @@ void Core::expire_requests() {
     for (const Hash32& hash : late) fail_fetch(hash, Failure::late);
     if (!catch_up_again_at_ || now_ < *catch_up_again_at_) return;
     catch_up_again_at_.reset();
-    ask_all_peers();
+    request_from_all_peers();
 }
 
 }  // namespace holdfast::pow

@@ -54,7 +54,7 @@ class Core final : public consensus::Engine {
     void become_poller();
     void become_candidate(bool transfer);
     void become_leader();
-    void ask_for_votes(Ballot ballot, bool transfer);
+    void request_votes(Ballot ballot, bool transfer);
     void count_own_vote();
     void count_vote(NodeId voter, const SenderId& identity, bool granted);
     void conclude_election();
@@ -76,7 +76,7 @@ class Core final : public consensus::Engine {
     void beat();
     void send_commit();
     void advance_commit();
-    void ask_payload();
+    void request_payload();
     void on_append_reply(NodeId from, const Header& header, const AppendReply& reply);
     void on_refusal(Peer& peer, const AppendReply& reply);
     // replication.cpp, the follower's side
@@ -151,7 +151,7 @@ class Core final : public consensus::Engine {
     consensus::ReadQueue reads_{
         self_,
         {.answers = out_.deliveries,
-         .ask = [this](NodeId to, const ReadRequest& request) { send(to, request); },
+         .send_request = [this](NodeId to, const ReadRequest& request) { send(to, request); },
          .reply = [this](NodeId to, const ReadReply& reply) { send(to, reply); }}};
 };
 

@@ -21,7 +21,7 @@ void Core::become_follower(Term term, NodeId leader) {
     // Leave the role before entering the term: a leader must never create an entry of a term in
     // which it was not elected.
     if (self_.leads()) {
-        out_.cancel_ask();
+        out_.cancel_payload_request();
         reads_.refuse_all("leadership was lost");
         peers_.clear();
         transfer_.reset();
@@ -39,7 +39,7 @@ void Core::become_follower(Term term, NodeId leader) {
 
 void Core::become_poller() {
     self_.campaign(Role::poller);
-    ask_for_votes(Ballot::poll, false);
+    request_votes(Ballot::poll, false);
     // An answer to a poll promises nothing, so it need not be on disk.
     count_vote(self_.id, self_.identity, true);
     conclude_election();
@@ -50,7 +50,7 @@ void Core::become_candidate(bool transfer) {
     ++hard_state_.term;
     hard_state_.vote = self_.id;
     out_.hard_state_changed = true;
-    ask_for_votes(Ballot::vote, transfer);
+    request_votes(Ballot::vote, transfer);
 }
 
 void Core::become_leader() {
@@ -67,7 +67,7 @@ void Core::become_leader() {
 }
 
 // One request for each seat. It names the seat, so that the receiver knows whether it is meant.
-void Core::ask_for_votes(Ballot ballot, bool transfer) {
+void Core::request_votes(Ballot ballot, bool transfer) {
     const Configuration& configuration = log_.configuration();
     tally_incoming_ = consensus::VoteTally(configuration.voters.size());
     tally_outgoing_ = consensus::VoteTally(configuration.outgoing.size());
@@ -156,8 +156,8 @@ void Core::on_vote_request(NodeId from, const Header& header, const VoteRequest&
 }
 
 void Core::on_vote_reply(NodeId from, const Header& header, const VoteReply& reply) {
-    const Role asked_as = reply.ballot == Ballot::vote ? Role::candidate : Role::poller;
-    if (self_.role != asked_as) return;
+    const Role requested_as = reply.ballot == Ballot::vote ? Role::candidate : Role::poller;
+    if (self_.role != requested_as) return;
     count_vote(from, header.identity, reply.granted);
     conclude_election();
 }

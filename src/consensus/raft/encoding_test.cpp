@@ -45,8 +45,8 @@ std::vector<Body> some_bodies() {
         AppendReply{.accepted = true, .index = Index(3), .hint = {Term(1), Index(2)}, .round = 4},
         Behind{.upto = Height(5), .round = 6},
         TimeoutNow{},
-        ReadRequest{.asker = {7, 1}, .number = 2},
-        ReadReply{.asker = {7, 1}, .number = 2, .granted = true, .height = Height(3)},
+        ReadRequest{.requester = {7, 1}, .number = 2},
+        ReadReply{.requester = {7, 1}, .number = 2, .granted = true, .height = Height(3)},
         Ahead{.upto = Height(9)}};
 }
 

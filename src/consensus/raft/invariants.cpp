@@ -48,7 +48,7 @@ std::vector<std::string> Core::broken_invariants() const {
     if (self_.role == Role::candidate)
         expect(hard_state_.vote == self_.id, "a candidate votes for itself");
     if (!self_.leads()) {
-        expect(peers_.empty() && !out_.ask && !transfer_ && !reads_.serves_any(),
+        expect(peers_.empty() && !out_.payload_request && !transfer_ && !reads_.serves_any(),
                "only a leader keeps a leader's books");
         return broken;
     }

@@ -38,7 +38,7 @@ void Core::drive_membership() {
         if (!succession().has_live_majority(next.voters)) {
             if (!succession().begin_leaving(transfer_, next.voters)) return;
             HF_SOMETIMES("raft.leaving_leader_handed_over");
-            return out_.cancel_ask();
+            return out_.cancel_payload_request();
         }
         next.outgoing = now.voters;
     }
@@ -75,7 +75,8 @@ void Core::leave_if_removed() {
 
 // Proposes nothing new until the target has caught up, or the transfer has timed out.
 void Core::on_admin(const consensus::Admin& admin) {
-    if (self_.leads() && succession().begin_transfer(transfer_, admin)) out_.cancel_ask();
+    if (self_.leads() && succession().begin_transfer(transfer_, admin))
+        out_.cancel_payload_request();
 }
 
 // The target needs the whole log, or it would lose the election that it is told to start.

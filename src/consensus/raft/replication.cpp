@@ -18,7 +18,7 @@ void Core::pump() {
     serve_reads();
     for (auto& [id, peer] : peers_) replicate(id, peer);
     send_commit();
-    ask_payload();
+    request_payload();
 }
 
 void Core::append_own(EntryKind kind, Buffer data, Duration notice_delay) {
@@ -153,14 +153,14 @@ void Core::advance_commit() {
 
 // Optimization: adaptive batching. The next payload is requested when the last one is on this disk:
 // an idle ledger answers at once, a busy one in batches as large as the disk makes them.
-void Core::ask_payload() {
+void Core::request_payload() {
     const bool has_capacity = log_.last_index() - commit_ < config_.entries_in_flight_max &&
                               log_.durable_index() == log_.last_index() && delivered_ >= commit_;
-    if (out_.ask || transfer_ || !has_capacity) return;
+    if (out_.payload_request || transfer_ || !has_capacity) return;
     std::vector<Buffer> ancestors;
     for (Index i = delivered_.next(); i <= log_.last_index(); ++i)
         if (log_.at(i).kind == EntryKind::payload) ancestors.push_back(log_.at(i).data);
-    out_.ask_payload(std::move(ancestors), config_.payload_bytes_max);
+    out_.request_payload(std::move(ancestors), config_.payload_bytes_max);
 }
 
 void Core::on_append_reply(NodeId from, const Header& header, const AppendReply& reply) {

@@ -46,14 +46,14 @@ PayloadReady Cluster::payload_for(const NeedPayload& need, std::string text) con
         const size_t end = std::min(text.find('~'), text.size());
         int64_t delay_ms = 0;
         if (end < text.size()) std::from_chars(&text[end + 1], text.data() + text.size(), delay_ms);
-        return {.ask = need.ask,
+        return {.request_id = need.request_id,
                 .payload = make_buffer(to_bytes(std::string_view(text).substr(0, end))),
                 .notice_delay = std::chrono::milliseconds(delay_ms)};
     }
     if (text.find('@') == std::string::npos)
         text += fmt::format("@{}", std::max(wall_ms(), need.time_min_ms));
     const Buffer payload = make_buffer(to_bytes(std::string_view(text)));
-    return {need.ask, payload, time_of(*payload).value_or(0)};
+    return {need.request_id, payload, time_of(*payload).value_or(0)};
 }
 
 // The text of a payload determines the host's verdict.
@@ -177,8 +177,8 @@ void Cluster::carry_out(NodeId id, Machine& machine, const Effect& effect) {
                     fmt::format("{}: need payload{}{}", id, after.empty() ? "" : " after", after));
             },
             [&](const Cancel& e) {
-                if (machine.need && machine.need->ask == e.ask) machine.need.reset();
-                if (machine.seal && machine.seal->ask == e.ask) machine.seal.reset();
+                if (machine.need && machine.need->request_id == e.request_id) machine.need.reset();
+                if (machine.seal && machine.seal->request_id == e.request_id) machine.seal.reset();
                 print(fmt::format("{}: cancel the ask", id));
             },
             [&](const Seal& e) {
@@ -187,12 +187,14 @@ void Cluster::carry_out(NodeId id, Machine& machine, const Effect& effect) {
             },
             [&](const Check& e) {
                 machine.answers.emplace_back(
-                    Checked{e.ask, verdict_of(e.payload), time_of(*e.payload).value_or(0)});
+                    Checked{e.request_id, verdict_of(e.payload), time_of(*e.payload).value_or(0)});
             },
-            [&](const Verify& e) { machine.answers.emplace_back(Verified{e.ask, verdicts_of(e)}); },
+            [&](const Verify& e) {
+                machine.answers.emplace_back(Verified{e.request_id, verdicts_of(e)});
+            },
             [&](const Sign& e) {
                 print(fmt::format("{}: sign", id));
-                machine.answers.emplace_back(Signed{e.ask, family_.sign(id, e.message)});
+                machine.answers.emplace_back(Signed{e.request_id, family_.sign(id, e.message)});
             },
             [&](const Accuse& e) {
                 print(fmt::format("{}: accuse {}", id, family_.describe_evidence(e.evidence)));
@@ -439,7 +441,7 @@ void Cluster::seal(NodeId id, bool rightly) {
     } else {
         while (find_nonce(work.header, work.target, nonce, 1)) ++nonce;
     }
-    feed(id, Sealed{work.ask, nonce});
+    feed(id, Sealed{work.request_id, nonce});
 }
 
 void Cluster::change_members(NodeId id, const Members& members) {

@@ -42,7 +42,7 @@ class Storm {
     void lose_power();
     /// Cuts some or all of the node's links, one way or both.
     void cut_off(NodeId id);
-    void read(NodeId id) { cluster_.read(id, ReadId(++reads_asked_)); }
+    void read(NodeId id) { cluster_.read(id, ReadId(++reads_requested_)); }
     /// The node with the longest ledger.
     [[nodiscard]] NodeId longest();
     /// All nodes are up, disks and workers are fast, and no link is cut.
@@ -61,7 +61,7 @@ class Storm {
     void deliver(size_t at);
 
     uint64_t payloads_ = 0;
-    uint64_t reads_asked_ = 0;
+    uint64_t reads_requested_ = 0;
     size_t losses_ = 0;
 };
 

@@ -33,12 +33,12 @@ std::string history_panel(const Context& context, Names& names, const Address& a
                            address);
     if (past.end == End::genesis && items.empty())
         footnote =
-            names.translate(context.asked.from ? "explorer.end.no_more" : "explorer.end.none");
+            names.translate(context.page_query.from ? "explorer.end.no_more" : "explorer.end.none");
     if (past.end == End::exhausted)
         footnote = names.translate("explorer.end.searched", {grouped(past.next.value + 1)});
     if (past.end == End::archive) footnote = names.translate("explorer.end.archive");
     if (past.end == End::deleted) footnote = names.translate("explorer.end.deleted");
-    if (context.asked.from)
+    if (context.page_query.from)
         links += names.link(account_path(address), names.translate("explorer.page.newest"));
     if (past.end != End::genesis && past.end != End::deleted)
         links +=
@@ -107,10 +107,10 @@ Page account_page(const Context& context, const Address& address) {
     const auto delegate = delegate_in(code);
     const bool is_contract = !code.empty() && !delegate;
     const History past =
-        history(context, {.from = Height(context.asked.from.value_or(head.value)),
-                          .index = context.asked.index,
+        history(context, {.from = Height(context.page_query.from.value_or(head.value)),
+                          .index = context.page_query.index,
                           .account = address,
-                          .ranges_max = context.asked.from ? ArchiveBudget::ranges_max : 0});
+                          .ranges_max = context.page_query.from ? ArchiveBudget::ranges_max : 0});
     std::string narrow = is_contract ? contract_panel(names, address, code.size()) : "";
     if (delegate)
         narrow += names.panel(

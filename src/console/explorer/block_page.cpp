@@ -18,7 +18,7 @@ std::string transactions_panel(const Context& context, Names& names, const chain
         return names.panel("explorer.transactions",
                            paragraph(names.translate(height == Height{} ? "explorer.block.genesis"
                                                                         : "explorer.block.empty")));
-    const size_t first = std::min<size_t>(context.asked.from.value_or(0), count - 1);
+    const size_t first = std::min<size_t>(context.page_query.from.value_or(0), count - 1);
     const size_t end = std::min(first + transactions_shown, count);
     std::string items, links;
     for (size_t i = first; i < end; ++i)

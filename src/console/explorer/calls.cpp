@@ -133,7 +133,7 @@ std::optional<Replayed> replayed(const Context& context, Names& names,
     (*replay)->next(&calls);
     Replayed result;
     if (!receipt.success) result.reason = reason_of(names, calls);
-    if (!context.asked.shows_calls) return result;
+    if (!context.page_query.shows_calls) return result;
     for (const SeenCall& call : calls.seen) result.calls += item_of(names, call);
     result.calls = fmt::format(R"(<ol class="calls">{}</ol>)", result.calls);
     if (calls.count > calls_max)

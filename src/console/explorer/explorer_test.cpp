@@ -70,7 +70,7 @@ class Explorer : public ::testing::Test {
                                     .genesis = chain.genesis(),
                                     .texts = Texts::in("en"),
                                     .links = links,
-                                    .asked = asked_in(query),
+                                    .page_query = parse_page_query(query),
                                     .here_from = reader.lowest_block()});
     }
     Page find(std::string_view typed, std::string_view query = "") {
@@ -144,7 +144,7 @@ TEST_F(Explorer, FindsWhatPeoplePaste) {
     for (const std::string& typed : {address, address.substr(0, 22), short_name(bob)})
         EXPECT_EQ(find(typed).frame.title, "Account " + short_name(bob)) << typed;
     EXPECT_TRUE(shows_text(find("0x00000000000000"), "Validators contract"));
-    EXPECT_EQ(asked_in("lang=zh&q=1%2C029+%zz%").typed, "1,029 %zz%");
+    EXPECT_EQ(parse_page_query("lang=zh&q=1%2C029+%zz%").typed, "1,029 %zz%");
 }
 
 TEST_F(Explorer, RefusesNonsenseInWords) {

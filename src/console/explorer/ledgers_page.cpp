@@ -41,7 +41,7 @@ std::optional<chain::Bundle> bundle_of(const Context& context, const ledger::Ope
 std::string bundles_panel(const Context& context, const Names& names) {
     const uint64_t count = ledger::links_slots(context.reader)(ledger::open_count_slot()).low64();
     if (count == 0) return {};
-    const uint64_t first = std::min(context.asked.from.value_or(0), count - 1);
+    const uint64_t first = std::min(context.page_query.from.value_or(0), count - 1);
     std::string lines, links;
     for (const ledger::OpenBundle& open :
          ledger::open_bundles(context.reader, first, bundles_shown, ledger::BundleDetail::names)) {

@@ -24,7 +24,7 @@ struct Answered {
     uint64_t gas_used = 0;
 };
 
-Answered ask(const Context& context, const Address& contract, Bytes data, uint64_t gas) {
+Answered call_view(const Context& context, const Address& contract, Bytes data, uint64_t gas) {
     ledger::Call call;
     call.to = contract;
     call.data = std::move(data);
@@ -83,7 +83,7 @@ const Token& Names::token(const Address& address, uint64_t gas) {
     bool is_given_up = false;
     const auto answer_to = [&](std::string_view signature) -> std::optional<Bytes> {
         if (is_given_up || gas_left_ < gas) return std::nullopt;
-        Answered answered = ask(context_, address, call_of(signature), gas);
+        Answered answered = call_view(context_, address, call_of(signature), gas);
         gas_left_ -= answered.gas_used;
         is_given_up = answered.gas_used == gas;
         return std::move(answered.output);
@@ -98,7 +98,7 @@ const Token& Names::token(const Address& address, uint64_t gas) {
 std::optional<U256> Names::balance_in(const Address& token, const Address& owner) {
     Bytes data = call_of("balanceOf(address)");
     append(data, ledger::abi::word_of(owner).view());
-    return number_answered(ask(context_, token, std::move(data), call_gas_max).output);
+    return number_answered(call_view(context_, token, std::move(data), call_gas_max).output);
 }
 
 const solidity::Verified* Names::verified(const Address& address) {

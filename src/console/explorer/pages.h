@@ -12,13 +12,13 @@
 namespace holdfast::console::explorer {
 
 /// The query of the page's address.
-struct Asked {
+struct PageQuery {
     std::string typed;              ///< "q": what was searched
     std::optional<uint64_t> from;   ///< where a list continues
     std::optional<uint64_t> index;  ///< in an account's list: before this transaction of the block
     bool shows_calls = false;
 };
-Asked asked_in(std::string_view query);
+PageQuery parse_page_query(std::string_view query);
 /// Of a query or a path. The result is limited, and longer than anything that can be found.
 std::string url_decoded(std::string_view text);
 
@@ -34,7 +34,7 @@ struct Context {
     const chain::Genesis& genesis;
     const Texts& texts;
     const Links& links;
-    Asked asked = {};
+    PageQuery page_query = {};
     Height here_from = {};  ///< reading an earlier block means waiting for the archive
     /// False for `holdfast dev` and imported chains: their blocks are never certified or final.
     bool is_node = true;

@@ -176,18 +176,18 @@ std::string url_decoded(std::string_view text) {
     return decoded;
 }
 
-Asked asked_in(std::string_view query) {
-    Asked asked;
+PageQuery parse_page_query(std::string_view query) {
+    PageQuery page_query;
     while (!query.empty()) {
         const std::string_view pair = query.substr(0, query.find('&'));
         query.remove_prefix(std::min(pair.size() + 1, query.size()));
         const std::string_view value = pair.substr(pair.find('=') + 1);
-        if (pair.starts_with("q=")) asked.typed = url_decoded(value);
-        if (pair.starts_with("from=")) asked.from = number_in(value);
-        if (pair.starts_with("index=")) asked.index = number_in(value);
-        if (pair == "show=calls") asked.shows_calls = true;
+        if (pair.starts_with("q=")) page_query.typed = url_decoded(value);
+        if (pair.starts_with("from=")) page_query.from = number_in(value);
+        if (pair.starts_with("index=")) page_query.index = number_in(value);
+        if (pair == "show=calls") page_query.shows_calls = true;
     }
-    return asked;
+    return page_query;
 }
 
 std::optional<Hash32> hash_in(std::string_view typed) {

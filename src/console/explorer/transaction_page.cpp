@@ -186,7 +186,7 @@ Page executed_page(const Context& context, const chain::Block& block,
     const chain::Transaction& it = recovered.transaction;
     const chain::Receipt& receipt = receipts[index];
     const std::string summary_text = sentence(names, recovered, &receipt);
-    const auto again = !receipt.success || context.asked.shows_calls
+    const auto again = !receipt.success || context.page_query.shows_calls
                            ? replayed(context, names, {height, index}, receipt)
                            : std::nullopt;
     std::string did =
@@ -205,7 +205,7 @@ Page executed_page(const Context& context, const chain::Block& block,
             names.translate("explorer.fee.gas", {grouped(gas), amount_text(price, gwei_decimals)}));
     std::string wide = names.panel(receipt.success ? "explorer.did" : "explorer.asked", rows(did)) +
                        sealed_panel(names, recovered, receipt) + events_panel(names, receipt);
-    if (context.asked.shows_calls)
+    if (context.page_query.shows_calls)
         wide +=
             names.panel("explorer.calls",
                         again ? again->calls : paragraph(names.translate("explorer.replay.gone")));

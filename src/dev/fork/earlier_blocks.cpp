@@ -169,7 +169,7 @@ void get_logs(Service& service, const Call& call, const RemotePtr& remote) {
     if (filter->block_hash) {
         const auto height = reader.height_of(*filter->block_hash);
         if (height && *height > first) return run_own(own, service, call);
-        return call.reply(rpc_answer(remote->ask("eth_getLogs", std::move(params))));
+        return call.reply(rpc_answer(remote->query("eth_getLogs", std::move(params))));
     }
     const auto height_of = [&](const std::optional<BlockRef>& bound) {
         if (!bound) return reader.head();
@@ -183,7 +183,7 @@ void get_logs(Service& service, const Call& call, const RemotePtr& remote) {
     json::object& wish = params[0].as_object();
     wish["fromBlock"] = hex_number(from.value);
     wish["toBlock"] = hex_number(std::min(to, first).value);
-    auto logs = rpc_answer(remote->ask("eth_getLogs", std::move(params)));
+    auto logs = rpc_answer(remote->query("eth_getLogs", std::move(params)));
     if (!logs || to <= first) return call.reply(std::move(logs));
     service.read(
         [&service, call, first, to, filter = *filter, before = *logs](const ledger::Reader& now) {
@@ -216,7 +216,7 @@ void add_earlier_blocks(api::OwnMethods& methods, const ForkedStore& store) {
             auto params = to_pass_on(row, service, call, first);
             if (auto failure = take_failure()) return call.reply(api::rpc_fail(*failure));
             if (!params) return run_own(own, service, call);
-            const RemoteAnswer answer = remote->ask(row.method, std::move(*params));
+            const RemoteAnswer answer = remote->query(row.method, std::move(*params));
             call.reply(answer && is_later(*answer, first) ? "null" : rpc_answer(answer));
         };
         methods.by_name.insert_or_assign(row.method, replaced(row.method, start));

@@ -21,12 +21,12 @@ const Hash32 slot_1{U256(1).to_big_endian()}, slot_2{U256(2).to_big_endian()};
 /// Answers as a node would, from a few accounts.
 class FakeState {
   public:
-    std::string answer(const json::value& asked) {
-        const std::string method(asked.at("method").as_string());
-        const json::array& params = asked.at("params").as_array();
+    std::string answer(const json::value& requested) {
+        const std::string method(requested.at("method").as_string());
+        const json::array& params = requested.at("params").as_array();
         const auto text = [&](size_t index) { return std::string(params.at(index).as_string()); };
         ++counts[method];
-        json::object reply{{"id", asked.at("id")}};
+        json::object reply{{"id", requested.at("id")}};
         const bool is_contract =
             text(0) == to_hex0x(contract.view()) || text(0) == to_hex0x(funded.view());
         if (is_gone)
@@ -48,10 +48,10 @@ class FakeState {
         return [this](const std::string& body) -> Result<HttpReply> {
             ++requests;
             if (is_away) return fail(errc::unreachable, "connection refused");
-            const json::value asked = json::parse(body);
-            if (asked.is_object()) return HttpReply{.status = 200, .body = answer(asked)};
+            const json::value requested = json::parse(body);
+            if (requested.is_object()) return HttpReply{.status = 200, .body = answer(requested)};
             std::string all;
-            for (const json::value& one : asked.get_array())
+            for (const json::value& one : requested.get_array())
                 all += (all.empty() ? "" : ",") + answer(one);
             return HttpReply{.status = 200, .body = "[" + all + "]"};
         };

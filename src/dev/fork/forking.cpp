@@ -67,7 +67,7 @@ Result<RemotePtr> connect(const Options& options, const chain::Genesis& genesis)
         std::make_shared<RemoteNode>(options.http.url, options.retry, http_post(options.http),
                                      real_wait(options.http.is_stopping));
     const std::string tag = options.block ? hex_number(*options.block) : "latest";
-    const auto found = node->ask({{"eth_chainId", {}}, {"eth_getBlockByNumber", {tag, false}}});
+    const auto found = node->query({{"eth_chainId", {}}, {"eth_getBlockByNumber", {tag, false}}});
     if (!found) return std::unexpected(found.error());
     const RemoteAnswer& block = found->back();
     if (block && block->is_null())

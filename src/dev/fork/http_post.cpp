@@ -19,7 +19,8 @@ Post http_post(HttpOptions options) {
                               .is_stopping = options.is_stopping});
     options.headers.insert(options.headers.begin(), "Content-Type: application/json");
     return [client, options](const std::string& body) -> Result<HttpReply> {
-        const auto answer = client->ask("POST", options.url, options.headers, view_of(body));
+        const auto answer =
+            client->send_request("POST", options.url, options.headers, view_of(body));
         if (!answer)
             return fail(answer.error().code == storage::errc::http_no_answer ? errc::unreachable
                                                                              : errc::cannot_connect,

@@ -38,12 +38,12 @@ bool is_refusal(const rpc_client::Response& response) {
 RemoteNode::RemoteNode(const std::string& url, const RetryRules& rules, Post post, Wait wait)
     : url_(url), rules_(rules), post_(std::move(post)), wait_(std::move(wait)) {}
 
-Result<RemoteNode::Answers> RemoteNode::ask(const std::vector<RemoteCall>& calls) {
+Result<RemoteNode::Answers> RemoteNode::query(const std::vector<RemoteCall>& calls) {
     const MutexLock lock(mutex_);
     Answers answers;
     while (answers.size() < calls.size()) {
         const Calls rest = Calls(calls).subspan(answers.size());
-        auto some = ask_some(rest.first(std::min(rest.size(), batch_max_)));
+        auto some = query_batch(rest.first(std::min(rest.size(), batch_max_)));
         if (!some) return std::unexpected(some.error());
         if (some->empty()) batch_max_ = std::min(rest.size(), batch_max_) / 2;
         std::ranges::move(*some, std::back_inserter(answers));
@@ -51,8 +51,8 @@ Result<RemoteNode::Answers> RemoteNode::ask(const std::vector<RemoteCall>& calls
     return answers;
 }
 
-RemoteAnswer RemoteNode::ask(std::string method, json::array params) {
-    auto answers = ask({{std::move(method), std::move(params)}});
+RemoteAnswer RemoteNode::query(std::string method, json::array params) {
+    auto answers = query({{std::move(method), std::move(params)}});
     if (!answers) return std::unexpected(RemoteError{answers.error(), {}});
     return std::move(answers->front());
 }
@@ -62,7 +62,7 @@ RemoteError RemoteNode::refusal(const std::string& message, const json::value& r
             url_.clean(json::serialize(response.at("error")))};
 }
 
-Result<RemoteNode::Answers> RemoteNode::ask_some(Calls calls) {
+Result<RemoteNode::Answers> RemoteNode::query_batch(Calls calls) {
     Retry waits({.first = rules_.backoff, .cap = std::max(rules_.backoff, wait_max)}, 0);
     for (uint64_t retries = 0;; ++retries) {
         Trial trial = try_once(calls);

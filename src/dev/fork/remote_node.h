@@ -64,8 +64,8 @@ class RemoteNode {
     using Answers = std::vector<RemoteAnswer>;
     /// Asks in as few requests as the node allows. Errors: errc::unreachable, errc::refused,
     /// errc::malformed. All name the node.
-    Result<Answers> ask(const std::vector<RemoteCall>& calls);
-    RemoteAnswer ask(std::string method, boost::json::array params);
+    Result<Answers> query(const std::vector<RemoteCall>& calls);
+    RemoteAnswer query(std::string method, boost::json::array params);
     [[nodiscard]] const std::string& name() const { return url_.text(); }
 
   private:
@@ -85,7 +85,7 @@ class RemoteNode {
                                       const boost::json::value& response) const;
     [[nodiscard]] Trial read_batch(Calls calls, const boost::json::array& items) const;
     /// No answers: the node refuses a batch of this size.
-    Result<Answers> ask_some(Calls calls);
+    Result<Answers> query_batch(Calls calls);
 
     PublicUrl url_;
     RetryRules rules_;

@@ -19,20 +19,21 @@ class FakeServer {
   public:
     Post post() {
         return [this](const std::string& body) -> Result<HttpReply> {
-            const json::value asked = json::parse(body);
-            sizes.push_back(asked.is_array() ? asked.get_array().size() : 1);
+            const json::value requested = json::parse(body);
+            sizes.push_back(requested.is_array() ? requested.get_array().size() : 1);
             if (!prepared.empty()) {
                 auto reply = std::move(prepared.front());
                 prepared.pop_front();
                 return reply;
             }
-            if (asked.is_object()) return HttpReply{.status = 200, .body = answer_to(asked)};
+            if (requested.is_object())
+                return HttpReply{.status = 200, .body = answer_to(requested)};
             if (sizes.back() > batch_max)
                 return HttpReply{
                     .status = 200,
                     .body = R"({"error":{"code":-32600,"message":"batch too large"}})"};
             std::string all;  // in any order
-            for (const json::value& one : asked.get_array())
+            for (const json::value& one : requested.get_array())
                 all = answer_to(one) + (all.empty() ? "" : ",") + all;
             return HttpReply{.status = 200, .body = "[" + all + "]"};
         };
@@ -54,9 +55,9 @@ class FakeServer {
     std::vector<std::string> reasons;
 
   private:
-    static std::string answer_to(const json::value& asked) {
+    static std::string answer_to(const json::value& requested) {
         return json::serialize(
-            json::object{{"id", asked.at("id")}, {"result", asked.at("params").at(0)}});
+            json::object{{"id", requested.at("id")}, {"result", requested.at("params").at(0)}});
     }
 };
 
@@ -70,7 +71,7 @@ TEST(RemoteNode, WaitsLongerEachTimeAndAsLongAsTheServerWishes) {
     FakeServer server;
     server.prepared = {HttpReply{.status = 429, .retry_after = 20s}, HttpReply{.status = 503},
                        fail(errc::unreachable, "timeout")};
-    EXPECT_EQ(server.node().ask("test", {7}).value(), json::value(7));
+    EXPECT_EQ(server.node().query("test", {7}).value(), json::value(7));
     ASSERT_EQ(server.waits.size(), 3U);
     EXPECT_EQ(server.waits[0], 20s);
     EXPECT_GE(server.waits[1], 1s);
@@ -81,7 +82,7 @@ TEST(RemoteNode, WaitsLongerEachTimeAndAsLongAsTheServerWishes) {
 TEST(RemoteNode, GivesUpAndNamesTheNodeWithoutItsKeys) {
     FakeServer server;
     server.prepared = {3, fail(errc::unreachable, "no route to 0123456789abcdef")};
-    const auto answer = server.node(2).ask("test", {7});
+    const auto answer = server.node(2).query("test", {7});
     ASSERT_FALSE(answer);
     EXPECT_EQ(answer.error().error.code, errc::unreachable);
     EXPECT_EQ(answer.error().error.detail,
@@ -92,7 +93,7 @@ TEST(RemoteNode, RetriesAnswersThatSayItIsBusy) {
     FakeServer server;
     server.prepared = {HttpReply{
         .status = 200, .body = R"({"id":0,"error":{"code":-32005,"message":"slow down"}})"}};
-    EXPECT_TRUE(server.node().ask("test", {7}));
+    EXPECT_TRUE(server.node().query("test", {7}));
     EXPECT_EQ(server.waits.size(), 1U);
 }
 
@@ -103,11 +104,11 @@ TEST(RemoteNode, ReturnsOtherErrorsAtOnce) {
         HttpReply{.status = 401, .body = "no key"}, HttpReply{.status = 200, .body = "<html>"},
         fail(errc::cannot_connect, "Unsupported protocol")};
     RemoteNode node = server.node();
-    EXPECT_EQ(node.ask("test", {7}).error().json, R"({"code":3,"message":"reverted"})");
-    EXPECT_EQ(node.ask("test", {7}).error().error.detail,
+    EXPECT_EQ(node.query("test", {7}).error().json, R"({"code":3,"message":"reverted"})");
+    EXPECT_EQ(node.query("test", {7}).error().error.detail,
               "https://node.example:8443/...: HTTP 401: no key");
-    EXPECT_EQ(node.ask("test", {7}).error().error.code, errc::malformed);
-    EXPECT_EQ(node.ask("test", {7}).error().error.code, errc::cannot_connect);
+    EXPECT_EQ(node.query("test", {7}).error().error.code, errc::malformed);
+    EXPECT_EQ(node.query("test", {7}).error().error.code, errc::cannot_connect);
     EXPECT_TRUE(server.waits.empty());
 }
 
@@ -115,14 +116,14 @@ TEST(RemoteNode, DividesBatchesThatTheNodeRefuses) {
     FakeServer server;
     server.batch_max = 3;
     RemoteNode node = server.node();
-    const auto answers = node.ask(calls(10));
+    const auto answers = node.query(calls(10));
     ASSERT_TRUE(answers);
     ASSERT_EQ(answers->size(), 10U);
     for (int i = 0; i < 10; ++i)
         EXPECT_EQ((*answers)[static_cast<size_t>(i)].value(), json::value(i));
     EXPECT_EQ(server.sizes, (std::vector<size_t>{10, 5, 2, 2, 2, 2, 2}));
     server.sizes.clear();
-    EXPECT_TRUE(node.ask(calls(4)));
+    EXPECT_TRUE(node.query(calls(4)));
     EXPECT_EQ(server.sizes, (std::vector<size_t>{2, 2}));
 }
 
@@ -137,15 +138,15 @@ TEST(RemoteNode, KnowsTheLimitsOfGethAndBesu) {
         HttpReply{.status = 200,
                   .body = R"([{"id":0,"error":{"code":-32600,"message":"batch too large"}}])"},
         limited("Number of requests exceeds max batch size"), limited("no"), limited("no")};
-    EXPECT_EQ(server.node().ask(calls(16)).value().back().value(), json::value(15));
+    EXPECT_EQ(server.node().query(calls(16)).value().back().value(), json::value(15));
     server.sizes.resize(5);
     EXPECT_EQ(server.sizes, (std::vector<size_t>{16, 8, 4, 4, 2}));
     EXPECT_EQ(server.waits.size(), 1U);
 
     server.prepared = {limited("Requested range exceeds maximum RPC range limit"),
                        limited("project ID request rate exceeded")};
-    EXPECT_TRUE(server.node().ask("eth_getLogs", {7}).error().json.contains("range exceeds"));
-    EXPECT_TRUE(server.node().ask("eth_getLogs", {7}));
+    EXPECT_TRUE(server.node().query("eth_getLogs", {7}).error().json.contains("range exceeds"));
+    EXPECT_TRUE(server.node().query("eth_getLogs", {7}));
     EXPECT_EQ(server.waits.size(), 2U);
 }
 

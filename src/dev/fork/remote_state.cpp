@@ -122,7 +122,7 @@ Status RemoteState::fetch_accounts(const std::vector<Address>& accounts) {
     for (const Address& address : accounts)
         for (const char* method : {"eth_getBalance", "eth_getTransactionCount", "eth_getCode"})
             calls.push_back({method, {hex(address.view()), block_tag()}});
-    const auto answers_found = node_->ask(calls);
+    const auto answers_found = node_->query(calls);
     if (!answers_found) return std::unexpected(answers_found.error());
     for (size_t i = 0; i < accounts.size(); ++i) {
         const auto values = std::span(*answers_found).subspan(3 * i, 3);
@@ -171,7 +171,7 @@ Status RemoteState::fetch_slots(const Address& account, const std::vector<Hash32
     std::vector<RemoteCall> calls;
     for (const Hash32& slot : slots)
         calls.push_back({"eth_getStorageAt", {hex(account.view()), hex(slot.view()), block_tag()}});
-    const auto values = node_->ask(calls);
+    const auto values = node_->query(calls);
     if (!values) return std::unexpected(values.error());
     for (size_t i = 0; i < slots.size(); ++i) {
         const auto value = number_in((*values)[i]);
@@ -201,7 +201,7 @@ Status RemoteState::fetch_kept_hash(const Hash32& slot, bool has_contract) {
 }
 
 Status RemoteState::fetch_block_hash(uint64_t number, const Hash32& slot) {
-    const auto block = node_->ask("eth_getBlockByNumber", {hex_number(number), false});
+    const auto block = node_->query("eth_getBlockByNumber", {hex_number(number), false});
     const auto hash = number_in(member_of(*block, "hash"));
     if (!hash) return std::unexpected(hash.error());
     keep(slot_key(ledger::block_hashes_address(), slot), ledger::stored_form(*hash));
@@ -210,11 +210,11 @@ Status RemoteState::fetch_block_hash(uint64_t number, const Hash32& slot) {
 
 // --------------------------------------------------------------------------------------- answers
 
-RemoteAnswer RemoteState::ask(std::string_view method, json::array params) {
+RemoteAnswer RemoteState::query(std::string_view method, json::array params) {
     const std::string question = std::string(method) + json::serialize(params);
     std::string key = key_of(answers, crypto::sha256(view_of(question)).view());
     if (const auto known = find(key); known && *known) return json::parse(text_of(**known));
-    auto answer = node_->ask(std::string(method), std::move(params));
+    auto answer = node_->query(std::string(method), std::move(params));
     if (!answer) {
         answer.error().error = explained(std::move(answer.error().error));
         return answer;

@@ -35,7 +35,7 @@ class BuiltBlocks : public PublicChain {
         return {hex(header.parent_hash.view()), attributes, transactions, hex(header.extra_data)};
     }
     json::object build(const json::array& wish) {
-        return ask(
+        return send_request(
             {{"jsonrpc", "2.0"}, {"id", 1}, {"method", "testing_buildBlockV1"}, {"params", wish}});
     }
     std::string refusal(const json::array& wish) {

@@ -59,7 +59,7 @@ TEST_F(PublicChain, IsAnsweredAsByOthers) {
     ASSERT_NO_FATAL_FAILURE(begin(*folder));
     size_t held = 0;
     for (const Exchange& exchange : api::testing::read_suite(*folder)) {
-        const std::string problem = problem_of(ask(exchange.request), exchange);
+        const std::string problem = problem_of(send_request(exchange.request), exchange);
         if (exchange.request.at("method") == "eth_sendRawTransaction") {
             EXPECT_TRUE(problem.starts_with("is refused")) << "no block comes: " << exchange.name;
         } else {
@@ -124,13 +124,14 @@ TEST_F(PublicChain, ShowsSimulatedBlocksInTheFormOfTheirFork) {
         EXPECT_FALSE(block.contains(later)) << later;
 
     const std::string sender = "0x" + std::string(40, 'c');
-    json::object asked{{"calls", json::array{json::object{{"from", sender}}}}};
-    asked["stateOverrides"] = json::object{{sender, json::object{{"nonce", "0xffffffffffffffff"}}}};
-    const json::object wish{{"validation", true}, {"blockStateCalls", json::array{asked}}};
-    const json::object refused = ask({{"jsonrpc", "2.0"},
-                                      {"id", 1},
-                                      {"method", "eth_simulateV1"},
-                                      {"params", json::array{wish}}});
+    json::object requested{{"calls", json::array{json::object{{"from", sender}}}}};
+    requested["stateOverrides"] =
+        json::object{{sender, json::object{{"nonce", "0xffffffffffffffff"}}}};
+    const json::object wish{{"validation", true}, {"blockStateCalls", json::array{requested}}};
+    const json::object refused = send_request({{"jsonrpc", "2.0"},
+                                               {"id", 1},
+                                               {"method", "eth_simulateV1"},
+                                               {"params", json::array{wish}}});
     EXPECT_EQ(refused.at("error").at("code"), -32603) << refused;
 }
 

@@ -80,7 +80,7 @@ Reason Links::hold(Case& it) {
     for (const chain::Move& move : it.bundle.moves)
         if (move.from_ledger == here_ && !has_nonces_for_move(store_, rules_, move))
             return "this account has moved too often";
-    it.record.is_late = rules_.set.asks_each_source();
+    it.record.is_late = rules_.set.verifies_each_source();
     return accounts_.hold(it.bundle, it.record.is_late);
 }
 
@@ -103,7 +103,7 @@ void Links::log_moves(const Case& it) {
 
 // About accounts that move between other ledgers, only parts are believed: they trust each other.
 bool Links::proves_new_home(const Bundle& bundle, const chain::Move& move) {
-    if (!rules_.set.asks_each_source() || move.from_ledger == here_) return true;
+    if (!rules_.set.verifies_each_source() || move.from_ledger == here_) return true;
     return is_part([this](const Hash32& key) { return store_.storage().read(key); },
                    bundle.coordinator());
 }
@@ -124,7 +124,7 @@ void Links::decide(Case& it, BundleStatus status) {
                 proves_new_home(it.bundle, move))
                 record_move(store_, rules_, move);
     const StatusRecord next{.status = status,
-                            .awaited = rules_.set.asks_each_source()
+                            .awaited = rules_.set.verifies_each_source()
                                            ? sources_of(it.bundle, here_, is_committed, counting)
                                            : 0};
     notify_consenting(it, next.visible_state());
@@ -139,12 +139,12 @@ void Links::notify_consenting(const Case& it, BundleStatus status) {
         if (consent > Consent::given) continue;  // has its answer already, for another move
         // Accounts that gave money need no answer: the money is gone, or returned. But a contract
         // may keep something else locked until it learns that the bundle has failed.
-        const bool asks = std::ranges::any_of(it.bundle.moves, [&](const chain::Move& one) {
+        const bool queries_code = std::ranges::any_of(it.bundle.moves, [&](const chain::Move& one) {
             return one.from_ledger == here_ && one.from == move.from && one.amount.is_zero();
         });
         const bool waits = rules_.set.ends_consents() && has_failed(status) &&
                            is_own_code(store_.host().code(move.from));
-        const bool is_notified = (asks || waits) && consent == Consent::given;
+        const bool is_notified = (queries_code || waits) && consent == Consent::given;
         if (is_notified && status == BundleStatus::held)
             continue;  // another ledger has not paid yet
         store_.put_consent(it.name, move.from,
@@ -261,7 +261,7 @@ Reason Links::on_begin(abi::Decoder& in) {
 }
 
 bool Links::knows_sources(const Bundle& bundle) {
-    if (!rules_.set.asks_each_source()) return true;
+    if (!rules_.set.verifies_each_source()) return true;
     const auto all = bundle.participants();
     const uint64_t sources = sources_of(bundle, here_, true);
     for (size_t i = 0; i < all.size(); ++i)
@@ -310,7 +310,7 @@ Reason Links::on_vote(abi::Decoder& in) {
     }
     // If it has committed, this ledger had decided so, in blocks that are lost.
     const bool has_committed =
-        peer.status == BundleStatus::committed && rules_.set.asks_each_source();
+        peer.status == BundleStatus::committed && rules_.set.verifies_each_source();
     if (peer.status != BundleStatus::held && !has_committed)
         return "that ledger has not prepared it";
     // That decision can be older than a vote for rules 8. Then the participant has not counted.
@@ -395,11 +395,11 @@ Reason Links::on_acknowledge(abi::Decoder& in) {
     ByteView proof;
     Hash32 participant;
     if (const Reason why = read_case(in, it, proof, &participant)) return why;
-    if (!is_coordinator(it) && !rules_.set.asks_each_source()) return not_here;
+    if (!is_coordinator(it) && !rules_.set.verifies_each_source()) return not_here;
     const bool is_over = is_settled(it.record.status) || it.record.status == BundleStatus::refused;
     // This ledger is the coordinator, but does not know the bundle: it has forgotten it, or lost
     // it.
-    const bool is_lost = rules_.set.asks_each_source() && is_coordinator(it) &&
+    const bool is_lost = rules_.set.verifies_each_source() && is_coordinator(it) &&
                          it.record.status == BundleStatus::unknown && now() >= it.bundle.deadline;
     if (is_lost && may_be_over(it.bundle.deadline)) return std::nullopt;
     if (!is_over && !is_lost) return "it is not decided";
@@ -429,7 +429,7 @@ Reason Links::record_statement(Case& it, const Hash32& participant, uint64_t bit
     if (decides) next.reporters |= bit;
     next.awaited &= ~bit;
     const bool is_paid_out = decides && is_committed && (it.record.counting & bit) == 0;
-    if (is_new && !is_paid_out && rules_.set.asks_each_source()) {
+    if (is_new && !is_paid_out && rules_.set.verifies_each_source()) {
         if (const Reason why = receive_money(it, participant, peer)) return why;
         if (decides && is_committed && has_failed(peer.status))
             if (const Reason why = accounts_.take_back(it.bundle, participant)) return why;
@@ -475,7 +475,7 @@ Reason Links::on_forget(abi::Decoder& in) {
     // A coordinator that did not wait for this payer can lose its decision, adopt rules 8, and
     // wait.
     const uint64_t counting = rules_.set.credits_only_commits() ? everybody : 0;
-    const bool has_paid = rules_.set.asks_each_source() &&
+    const bool has_paid = rules_.set.verifies_each_source() &&
                           it.record.status == BundleStatus::committed &&
                           is_source(it.bundle, here_, counting);
     // After its restart, the coordinator can still commit with the old proof of `held`. Then it

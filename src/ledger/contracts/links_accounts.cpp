@@ -19,7 +19,7 @@ bool is_reserved_early(const chain::Bundle& bundle, const chain::Move& move, boo
 }  // namespace
 
 LinkAccounts::LinkAccounts(LinksStore& store, const Rules& rules)
-    : store_(store), here_(rules.ledger), asks_each_source_(rules.set.asks_each_source()) {
+    : store_(store), here_(rules.ledger), verifies_each_source_(rules.set.verifies_each_source()) {
     const U256 family = store.storage().read(family_slot());
     money_ = family.is_zero() ? here_ : Hash32{family.to_big_endian()};
 }
@@ -150,7 +150,7 @@ void LinkAccounts::settle(const chain::Bundle& bundle, uint64_t counting) {
 
 bool LinkAccounts::has_own_source(const chain::Bundle& bundle, const chain::Move& move,
                                   uint64_t counting) const {
-    return asks_each_source_ && ledger::has_own_source(bundle, move, here_, counting);
+    return verifies_each_source_ && ledger::has_own_source(bundle, move, here_, counting);
 }
 
 Reason LinkAccounts::receive(const chain::Bundle& bundle, const Hash32& source, bool is_reserved,

@@ -80,7 +80,7 @@ class LinkAccounts {
     LinksStore& store_;
     Hash32 here_;
     Hash32 money_;
-    bool asks_each_source_;
+    bool verifies_each_source_;
 };
 
 }  // namespace holdfast::ledger

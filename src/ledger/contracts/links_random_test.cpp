@@ -62,8 +62,9 @@ class World {
             EXPECT_EQ(sum, ether * U256(8000));
             for (LinkedLedger& other : all_) {
                 if (&other == &home || is_left_out(home, other)) continue;
-                EXPECT_LE(in_hands(other, home.id),
-                          home.ask(encode_money_with(other.id, home.id)) + held_for(home, other));
+                EXPECT_LE(
+                    in_hands(other, home.id),
+                    home.call_view(encode_money_with(other.id, home.id)) + held_for(home, other));
             }
         }
     }
@@ -97,11 +98,11 @@ class World {
                     EXPECT_TRUE(left.is_zero() || decode_status(left).is_kept);
                 }
                 if (&other == &home) continue;
-                const U256 with = home.ask(encode_money_with(other.id, home.id));
+                const U256 with = home.call_view(encode_money_with(other.id, home.id));
                 away += with;
                 if (is_left_out(home, other)) continue;
                 EXPECT_EQ(with, in_hands(other, home.id));
-                EXPECT_EQ(with, other.ask(encode_supply_of(home.id)));
+                EXPECT_EQ(with, other.call_view(encode_supply_of(home.id)));
             }
             EXPECT_EQ(home.balance(links_address()), away);
             EXPECT_EQ(home.slot(open_count_slot()), U256{});
@@ -163,7 +164,7 @@ class World {
     static U256 in_hands(LinkedLedger& ledger, const Hash32& asset) {
         U256 sum;
         for (uint64_t who = 0; who < holders; ++who)
-            sum += ledger.ask(encode_balance_of(asset, account_address(who)));
+            sum += ledger.call_view(encode_balance_of(asset, account_address(who)));
         return sum;
     }
 

@@ -30,12 +30,13 @@ bool has_own_source(const Bundle& bundle, const Move& move, const Hash32& here, 
 
 uint64_t sources_of(const Bundle& bundle, const Hash32& here, bool is_committed,
                     uint64_t counting) {
-    const bool is_asked = is_committed && std::ranges::any_of(bundle.moves, [&](const Move& move) {
-                              return move.from_ledger == here && move.amount.is_zero();
-                          });
+    const bool is_required =
+        is_committed && std::ranges::any_of(bundle.moves, [&](const Move& move) {
+            return move.from_ledger == here && move.amount.is_zero();
+        });
     uint64_t sources = 0;
     for (const Move& move : bundle.moves) {
-        const bool counts = is_asked && !move.amount.is_zero() && move.from_ledger != here &&
+        const bool counts = is_required && !move.amount.is_zero() && move.from_ledger != here &&
                             move.from_ledger != bundle.coordinator();
         if (counts || has_own_source(bundle, move, here, counting))
             sources |= participant_bit(bundle, move.from_ledger);

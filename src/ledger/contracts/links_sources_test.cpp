@@ -101,10 +101,10 @@ struct Three {
     void pass(uint64_t seconds) {
         for (LinkedLedger* one : all()) one->pass(seconds);
     }
-    U256 at_shop() { return shop.ask(encode_balance_of(bank.id, account_address(ben))); }
-    U256 left_with_shop() { return bank.ask(encode_money_with(shop.id, bank.id)); }
+    U256 at_shop() { return shop.call_view(encode_balance_of(bank.id, account_address(ben))); }
+    U256 left_with_shop() { return bank.call_view(encode_money_with(shop.id, bank.id)); }
     void expect_all_backed() {
-        EXPECT_EQ(shop.ask(encode_supply_of(bank.id)), at_shop());
+        EXPECT_EQ(shop.call_view(encode_supply_of(bank.id)), at_shop());
         EXPECT_EQ(left_with_shop(), at_shop());
         EXPECT_EQ(bank.balance(links_address()), at_shop());
     }
@@ -147,7 +147,7 @@ TEST(LinkSources, BothMayPayEachOther) {
     three.expect_all_backed();
     EXPECT_EQ(three.at_shop(), ether);
     EXPECT_EQ(three.shop.balance(account_address(ben)), before - ether * U256(2));
-    EXPECT_EQ(three.bank.ask(encode_balance_of(three.shop.id, account_address(ann))),
+    EXPECT_EQ(three.bank.call_view(encode_balance_of(three.shop.id, account_address(ann))),
               ether * U256(2));
 }
 
@@ -252,7 +252,7 @@ TEST(LinkSources, AConsentIsForWhatWasReallyPaid) {
         const auto status_of = [&] {
             abi::Encoder question;
             question.raw(abi::selector("fateOf(bytes32)"));
-            return three.shop.ask(question.hash(bundle.name()).take());
+            return three.shop.call_view(question.hash(bundle.name()).take());
         };
         const auto claim = [&] {
             const auto answer = simulate(three.shop.chain.reader(), three.shop.chain.genesis(),
@@ -309,7 +309,7 @@ TEST(LinkSources, AConsentWhereItIsDecidedWaitsForThePayer) {
         const auto status_of = [&] {
             abi::Encoder question;
             question.raw(abi::selector("fateOf(bytes32)"));
-            return three.judge.ask(question.hash(bundle.name()).take());
+            return three.judge.call_view(question.hash(bundle.name()).take());
         };
         three.hold(bundle);
         const auto backup = env::copy_of(*three.bank.chain.store);
@@ -356,12 +356,14 @@ TEST(LinkSources, AJudgeThatHasLostItsDecisionIsPaidAllTheSame) {
         }
         if (remembers == Backup::older) three.pass(time_to_agree);
         three.relay_bundle(bundle);
-        EXPECT_EQ(three.judge.ask(encode_balance_of(three.bank.id, account_address(ben))), ether);
-        EXPECT_EQ(three.bank.ask(encode_money_with(three.judge.id, three.bank.id)), ether);
+        EXPECT_EQ(three.judge.call_view(encode_balance_of(three.bank.id, account_address(ben))),
+                  ether);
+        EXPECT_EQ(three.bank.call_view(encode_money_with(three.judge.id, three.bank.id)), ether);
         three.pass(time_to_agree + loss_is_certain_after);
         three.relay_bundle(bundle);
         for (LinkedLedger* one : three.all()) EXPECT_EQ(one->slot(open_count_slot()), U256{});
-        EXPECT_EQ(three.judge.ask(encode_balance_of(three.bank.id, account_address(ben))), ether);
+        EXPECT_EQ(three.judge.call_view(encode_balance_of(three.bank.id, account_address(ben))),
+                  ether);
     }
 }
 

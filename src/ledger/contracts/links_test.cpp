@@ -75,7 +75,7 @@ class LinksTest : public ::testing::Test {
         EXPECT_EQ(first.admit(dishonest_ledger), "");
         return dishonest_ledger;
     }
-    U256 of_bob() { return second.ask(encode_balance_of(first.id, account_address(bob))); }
+    U256 of_bob() { return second.call_view(encode_balance_of(first.id, account_address(bob))); }
 
     LinkedLedger first{make_side(1001, chain::EngineKind::raft)};
     LinkedLedger second{make_side(1002, chain::EngineKind::bft)};
@@ -92,7 +92,7 @@ TEST_F(LinksTest, MoneyArrivesAsATokenAndComesBack) {
     EXPECT_EQ(second.status(there.name()), BundleStatus::committed);
     EXPECT_EQ(first.balance(account_address(alice)), before - ether * U256(5));
     EXPECT_EQ(of_bob(), ether * U256(5));
-    EXPECT_EQ(first.ask(encode_money_with(second.id, first.id)), ether * U256(5));
+    EXPECT_EQ(first.call_view(encode_money_with(second.id, first.id)), ether * U256(5));
 
     ASSERT_EQ(second.call(bob, encode_send(first.id, account_address(relayer), ether)), "");
     Bundle back{.deadline = deadline(), .salt = 1, .moves = {there.moves}};
@@ -107,7 +107,7 @@ TEST_F(LinksTest, MoneyArrivesAsATokenAndComesBack) {
     ASSERT_EQ(second.call(relayer, encode_vote(first.id, back, first.proof(name))), "");
     ASSERT_EQ(first.call(relayer, encode_finish(back, second.proof(name))), "");
     EXPECT_EQ(first.balance(account_address(alice)), before - ether);
-    EXPECT_EQ(second.ask(encode_supply_of(first.id)), ether);
+    EXPECT_EQ(second.call_view(encode_supply_of(first.id)), ether);
 }
 
 TEST_F(LinksTest, WhoeverGoesBackGetsEverything) {
@@ -124,7 +124,7 @@ TEST_F(LinksTest, WhoeverGoesBackGetsEverything) {
     EXPECT_EQ(first.status(name), BundleStatus::aborted) << "the first decision stays";
     ASSERT_EQ(second.call(relayer, encode_finish(bundle, first.proof(name))), "");
     EXPECT_EQ(second.status(name), BundleStatus::aborted);
-    EXPECT_EQ(second.ask(encode_supply_of(first.id)), U256{});
+    EXPECT_EQ(second.call_view(encode_supply_of(first.id)), U256{});
 }
 
 TEST_F(LinksTest, WhatWasDoneIsDoneOnce) {
@@ -254,7 +254,7 @@ TEST_F(LinksTest, WhatNobodyPaysIsInNobodysWay) {
     EXPECT_EQ(of_bob(), ether);
     second.pass(200 * soon);
     ASSERT_EQ(second.call(relayer, encode_cancel(announced)), "");
-    EXPECT_EQ(second.ask(encode_supply_of(first.id)), ether);
+    EXPECT_EQ(second.call_view(encode_supply_of(first.id)), ether);
 }
 
 // Members of the lying ledger claim to have taken money that never went there.
@@ -282,7 +282,7 @@ TEST_F(LinksTest, WhatCannotBePaidOutIsUndone) {
         "");
     EXPECT_EQ(first.status(name), BundleStatus::aborted);
     EXPECT_EQ(first.balance(account_address(alice)), before);
-    EXPECT_EQ(first.ask(encode_money_with(second.id, first.id)), ether);
+    EXPECT_EQ(first.call_view(encode_money_with(second.id, first.id)), ether);
 }
 
 TEST_F(LinksTest, BothForgetWhatIsOver) {

@@ -55,7 +55,7 @@ struct Side {
     [[nodiscard]] U256 balance(const Address& account) const {
         return now().account_at_head(account).balance;
     }
-    [[nodiscard]] U256 ask(Bytes question) const {
+    [[nodiscard]] U256 call_view(Bytes question) const {
         const auto answer = simulate(now(), chain->genesis(), now().head(),
                                      {.to = links_address(), .data = std::move(question)});
         return U256::from_big_endian(ByteView(answer->output).first(abi::word_bytes)).value();
@@ -99,9 +99,9 @@ class MinedWorld {
             EXPECT_EQ(sum, ether * U256(8000));
             for (const Side& other : sides_)
                 if (other.id != home.id) {
-                    EXPECT_LE(
-                        in_hands(other, home.id),
-                        home.ask(encode_money_with(other.id, home.id)) + held_for(home, other));
+                    EXPECT_LE(in_hands(other, home.id),
+                              home.call_view(encode_money_with(other.id, home.id)) +
+                                  held_for(home, other));
                 }
         }
         for (const chain::Bundle& bundle : begun_) {
@@ -125,7 +125,7 @@ class MinedWorld {
             EXPECT_EQ(home.slot(open_count_slot()), U256{});
             for (const Side& other : sides_)
                 if (other.id != home.id) {
-                    EXPECT_EQ(home.ask(encode_money_with(other.id, home.id)),
+                    EXPECT_EQ(home.call_view(encode_money_with(other.id, home.id)),
                               in_hands(other, home.id));
                 }
         }
@@ -137,7 +137,7 @@ class MinedWorld {
     static U256 in_hands(const Side& side, const Hash32& asset) {
         U256 sum;
         for (uint64_t who = 0; who < holders_count; ++who)
-            sum += side.ask(encode_balance_of(asset, account_address(who)));
+            sum += side.call_view(encode_balance_of(asset, account_address(who)));
         return sum;
     }
     U256 held_for(const Side& home, const Side& other) {

@@ -84,7 +84,7 @@ TEST(Rights, TheLastAdministratorStaysAndOperatorsAppointAnother) {
     EXPECT_EQ(one.call(other, go), "");
     EXPECT_EQ(one.call(administrator, encode_demand(0)), no_sender);
     EXPECT_EQ(one.appoint(2, administrator, {2, 3}), "");
-    EXPECT_EQ(one.ask(encode_rules_call()),
+    EXPECT_EQ(one.call_view(encode_rules_call()),
               (std::vector<uint64_t>{sender_role | deployer_role, 0, 0, 0, 2, 2, 2}));
 }
 
@@ -93,14 +93,14 @@ TEST(Rights, TheContractTellsWhoHasWhich) {
     ASSERT_EQ(one.call(administrator, encode_grant(account_address(other), reader_role)), "");
     ASSERT_EQ(one.call(administrator, encode_allow(account_address(stranger), 7)), "");
     ASSERT_EQ(one.call(administrator, encode_revoke(account_address(other), reader_role)), "");
-    const std::vector<uint64_t> all = one.ask(encode_holders(0, 99));
+    const std::vector<uint64_t> all = one.call_view(encode_holders(0, 99));
     ASSERT_EQ(all.size(), 2 + 3 * 3U);
     EXPECT_EQ(all[3], administrator_role);
     EXPECT_EQ(all[6], 0U);
     EXPECT_EQ(all[10], 7U);
-    EXPECT_EQ(one.ask(encode_holders(2, 1)).size(), 5U);
-    EXPECT_EQ(one.ask(encode_holders(UINT64_MAX, UINT64_MAX)).size(), 2U);
-    EXPECT_EQ(one.ask(encode_rights_of(account_address(stranger))),
+    EXPECT_EQ(one.call_view(encode_holders(2, 1)).size(), 5U);
+    EXPECT_EQ(one.call_view(encode_holders(UINT64_MAX, UINT64_MAX)).size(), 2U);
+    EXPECT_EQ(one.call_view(encode_rights_of(account_address(stranger))),
               (std::vector<uint64_t>{0, 7, UINT64_MAX}));
 }
 
@@ -124,10 +124,10 @@ TEST_F(QuotaTest, HoldsBackOneAccountAndNoOther) {
     EXPECT_EQ(one.pay(stranger), "");
     EXPECT_TRUE(is_used_up(one.pay(stranger)));
     EXPECT_EQ(one.pay(other), "");
-    EXPECT_EQ(one.ask(encode_rights_of(account_address(stranger)))[2], 1U);
+    EXPECT_EQ(one.call_view(encode_rights_of(account_address(stranger)))[2], 1U);
     one.later_s = hour;
     EXPECT_EQ(one.pay(stranger), "");
-    EXPECT_EQ(one.ask(encode_rights_of(account_address(stranger)))[2], payment + 1);
+    EXPECT_EQ(one.call_view(encode_rights_of(account_address(stranger)))[2], payment + 1);
     ASSERT_EQ(one.call(administrator, encode_allow(account_address(stranger), 4 * payment)), "")
         << "an administrator can always change it";
     for (int i = 0; i < 3; ++i) EXPECT_EQ(one.pay(stranger), "");
@@ -140,7 +140,7 @@ TEST_F(QuotaTest, CountsWhatWasUsedAndNotWhatWasOffered) {
     ASSERT_EQ(one.call(administrator, encode_allow(account_address(stranger), 100'000)), "");
     EXPECT_TRUE(is_used_up(one.run(one.make(stranger, plain_address(1), {}, 100'001))));
     EXPECT_EQ(one.run(one.make(stranger, plain_address(1), {}, 100'000)), "");
-    EXPECT_EQ(one.ask(encode_rights_of(account_address(stranger)))[2], 100'000 - payment);
+    EXPECT_EQ(one.call_view(encode_rights_of(account_address(stranger)))[2], 100'000 - payment);
 }
 
 TEST_F(QuotaTest, AStampGetsOneTransactionThrough) {

@@ -75,15 +75,15 @@ TEST_F(StakingTest, NoSimulationTakesItsMoneyAway) {
               .to = staking_address(),
               .data = encode_withdraw(NodeId(1)),
               .overrides = {}};
-    const auto ask = [&] {
+    const auto call_view = [&] {
         return simulate(chain.chain.reader(), chain.chain.genesis(), chain.chain.ledger().head(),
                         call);
     };
-    EXPECT_TRUE(ask().value().success);
+    EXPECT_TRUE(call_view().value().success);
     call.overrides.push_back({.address = staking_address(), .balance = U256(0)});
-    EXPECT_EQ(ask().error().code, errc::override_native);
+    EXPECT_EQ(call_view().error().code, errc::override_native);
     call = {.from = staking_address(), .to = account_address(1), .value = ether, .data = {}};
-    EXPECT_EQ(ask().error().code, errc::override_native);
+    EXPECT_EQ(call_view().error().code, errc::override_native);
 }
 
 TEST_F(StakingTest, RefusesWithAReason) {

@@ -93,7 +93,7 @@ Result<std::vector<StepAt>> member_steps(const Reader& reader, Height after) {
 
 Result<std::vector<StepAt>> member_steps_from(const Reader& reader, Height height,
                                               const Hash32& members) {
-    auto steps = TRY(member_steps(reader, ask_steps_after(height)));
+    auto steps = TRY(member_steps(reader, steps_query_start(height)));
     const auto next = std::ranges::find(steps, members,
                                         [](const StepAt& one) { return one.step.members.hash(); });
     steps.erase(steps.begin(), next);
@@ -102,7 +102,7 @@ Result<std::vector<StepAt>> member_steps_from(const Reader& reader, Height heigh
 
 std::optional<Link> reopened_link(const Link& known, const Reader& reader) {
     std::vector<chain::MemberStep> steps;
-    if (auto found = member_steps(reader, ask_steps_after(known.height)))
+    if (auto found = member_steps(reader, steps_query_start(known.height)))
         for (StepAt& one : *found) steps.push_back(std::move(one.step));
     return reopened_link(known, recoveries(reader.view()), steps);
 }

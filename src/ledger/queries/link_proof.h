@@ -23,7 +23,7 @@ Result<std::vector<StepAt>> member_steps(const Reader& reader, Height after);
 
 /// Where to start asking if a ledger follows up to `height`. That is one block earlier, because a
 /// block can change the members and also be the last one before a recovery.
-inline Height ask_steps_after(Height height) {
+inline Height steps_query_start(Height height) {
     return height == Height{} ? height : height.previous();
 }
 /// The steps from the members with this hash, which are in force after `height`.

@@ -82,7 +82,7 @@ class Simulation {
         if (base.number < reader.head()) fees_ = terms_at(reader, genesis, base.number.next()).fees;
     }
 
-    Result<SimulatedBlock> next(const BlockToSimulate& asked);
+    Result<SimulatedBlock> next(const BlockToSimulate& requested);
 
   private:
     [[nodiscard]] chain::Header begin_header(const BlockOverride& wish) const;
@@ -93,7 +93,7 @@ class Simulation {
     Machine machine(evm::Tracer* tracer = nullptr) {
         return {codes_, tracer, forks_ ? &past_blocks_ : nullptr, &moved_};
     }
-    Status run(const SimulatedTransaction& asked, SimulatedBlock& into,
+    Status run(const SimulatedTransaction& requested, SimulatedBlock& into,
                std::vector<chain::Receipt>& receipts);
     /// The price of blob gas. Free for a transaction without such a price, unless fees are checked.
     [[nodiscard]] U256 blob_price(const chain::Transaction& shape) const {
@@ -102,7 +102,7 @@ class Simulation {
     }
     [[nodiscard]] uint64_t nonce_of(JournaledState& state, const Address& account) const;
     /// Returns the price that the sender pays.
-    Result<U256> check(JournaledState& state, const SimulatedTransaction& asked,
+    Result<U256> check(JournaledState& state, const SimulatedTransaction& requested,
                        const chain::Transaction& shape) const;
     void seal(SimulatedBlock& block, const std::vector<chain::Receipt>& receipts);
 
@@ -179,23 +179,23 @@ void Simulation::end_ethereum(chain::Header& header, const std::vector<chain::Re
     header.state_root = root_with(reader_.view(), past_blocks_.newest, reader_.head(), state_);
 }
 
-Result<SimulatedBlock> Simulation::next(const BlockToSimulate& asked) {
-    if (auto ok = check_accounts(asked.accounts); !ok) return std::unexpected(ok.error());
-    if (auto ok = money_.add(asked.accounts); !ok) return std::unexpected(ok.error());
+Result<SimulatedBlock> Simulation::next(const BlockToSimulate& requested) {
+    if (auto ok = check_accounts(requested.accounts); !ok) return std::unexpected(ok.error());
+    if (auto ok = money_.add(requested.accounts); !ok) return std::unexpected(ok.error());
     SimulatedBlock block;
-    chain::Header& header = block.block.header = begin_header(asked.block);
+    chain::Header& header = block.block.header = begin_header(requested.block);
     if (forks_) rules_ = rules_of(*forks_, header);
-    auto moved = move_precompiles(asked.accounts, rules_);
+    auto moved = move_precompiles(requested.accounts, rules_);
     if (!moved) return std::unexpected(moved.error());
     moved_ = std::move(*moved);
     context_ = forks_ ? context_of(*forks_, header) : context_of(genesis_, header);
-    context_.blob_base_fee = asked.block.blob_base_fee.value_or(context_.blob_base_fee);
+    context_.blob_base_fee = requested.block.blob_base_fee.value_or(context_.blob_base_fee);
     next_log_ = 0;
     roots_.clear();
-    state_.lay(asked.accounts);
+    state_.lay(requested.accounts);
     begin(header);
     std::vector<chain::Receipt> receipts;
-    for (const SimulatedTransaction& transaction : asked.transactions)
+    for (const SimulatedTransaction& transaction : requested.transactions)
         if (auto ok = run(transaction, block, receipts); !ok) return std::unexpected(ok.error());
     if (forks_) end_ethereum(header, receipts);
     seal(block, receipts);
@@ -207,14 +207,14 @@ uint64_t Simulation::nonce_of(JournaledState& state, const Address& account) con
     return next_nonce(links, account, state.account(account), genesis_.parameters);
 }
 
-Result<U256> Simulation::check(JournaledState& state, const SimulatedTransaction& asked,
+Result<U256> Simulation::check(JournaledState& state, const SimulatedTransaction& requested,
                                const chain::Transaction& shape) const {
-    const std::string who = "address " + crypto::with_checksum(asked.from);
+    const std::string who = "address " + crypto::with_checksum(requested.from);
     const auto refuse = [&](Errc code, const std::string& why) {
         return fail(code, fmt::format("{} (supplied gas {})", why, shape.gas_limit));
     };
-    const chain::Account sender = state.account(asked.from);
-    const uint64_t nonce = nonce_of(state, asked.from);
+    const chain::Account sender = state.account(requested.from);
+    const uint64_t nonce = nonce_of(state, requested.from);
     if (how_.validates && shape.nonce != nonce)
         return refuse(shape.nonce < nonce ? errc::nonce_too_low : errc::nonce_too_high,
                       fmt::format("{}, tx: {} state: {}", who, shape.nonce, nonce));
@@ -242,7 +242,7 @@ Result<U256> Simulation::check(JournaledState& state, const SimulatedTransaction
                       fmt::format("{} have {} want {}", who, sender.balance.to_decimal(),
                                   cost ? cost->to_decimal() : "more than any account can hold"));
     if (!forks_)
-        if (auto ok = check_payer(asked.from, *cost, rules_); !ok)
+        if (auto ok = check_payer(requested.from, *cost, rules_); !ok)
             return std::unexpected(ok.error());
     const uint64_t least = std::max(chain::intrinsic_gas(shape, rules_.revision),
                                     chain::floor_gas(shape, rules_.revision));
@@ -259,14 +259,14 @@ Result<U256> Simulation::check(JournaledState& state, const SimulatedTransaction
     return *price;
 }
 
-Status Simulation::run(const SimulatedTransaction& asked, SimulatedBlock& into,
+Status Simulation::run(const SimulatedTransaction& requested, SimulatedBlock& into,
                        std::vector<chain::Receipt>& receipts) {
     chain::Header& header = into.block.header;
     const uint64_t gas_available = header.gas_limit - header.gas_used;
     chain::RecoveredTransaction shown{
-        .transaction = asked.transaction, .sender = asked.from, .hash = {}, .raw = {}};
+        .transaction = requested.transaction, .sender = requested.from, .hash = {}, .raw = {}};
     chain::Transaction& shape = shown.transaction;
-    if (!asked.names_gas) shape.gas_limit = gas_available;
+    if (!requested.names_gas) shape.gas_limit = gas_available;
     if (shape.gas_limit > gas_available)
         return fail(errc::block_gas_exceeded,
                     fmt::format("block gas limit reached: remaining: {}, required: {}",
@@ -277,9 +277,9 @@ Status Simulation::run(const SimulatedTransaction& asked, SimulatedBlock& into,
     if (!how_.validates && shape.max_fee_per_gas.is_zero()) context.base_fee = {};
     if (!shape.blob_hashes.empty()) context.blob_base_fee = blob_price(shape);
     JournaledState state(state_, context);
-    const uint64_t nonce = nonce_of(state, asked.from);
-    if (!asked.names_nonce) shape.nonce = nonce;
-    const auto price = check(state, asked, shape);
+    const uint64_t nonce = nonce_of(state, requested.from);
+    if (!requested.names_nonce) shape.nonce = nonce;
+    const auto price = check(state, requested, shape);
     if (!price) return std::unexpected(price.error());
     shown.raw = chain::encode_transaction(shape);
     shown.hash = crypto::keccak256(shown.raw);

@@ -77,7 +77,7 @@ class LinkedLedger {
     }
     [[nodiscard]] U256 balance(const Address& address) { return chain.account(address).balance; }
     /// The first word that a view function returns.
-    [[nodiscard]] U256 ask(Bytes question) {
+    [[nodiscard]] U256 call_view(Bytes question) {
         const auto answer = simulate(chain.reader(), chain.genesis(), chain.ledger().head(),
                                      {.to = links_address(), .data = std::move(question)});
         CHECK(answer && answer->success, "a view function answers");

@@ -78,7 +78,7 @@ struct RightsChain {
                                             : done;
     }
     /// The words that a view function returns.
-    [[nodiscard]] std::vector<uint64_t> ask(const Bytes& data) const {
+    [[nodiscard]] std::vector<uint64_t> call_view(const Bytes& data) const {
         const auto answer = simulate(chain.reader(), chain.genesis(), chain.reader().head(),
                                      {.to = rights_address(), .data = data});
         CHECK(answer && answer->success, "a view answers");

@@ -22,7 +22,7 @@ static_assert(bytes_max >= std::max(chunk_bytes, ledger::block_records_bytes_max
 
 void EarlierBlocks::start() {
     is_lacking_ = context_.config.blocks_kept == 0 && context_.traits.members_vote;
-    asked_.reset();
+    requested_.reset();
     next_ = context_.now();
 }
 
@@ -32,7 +32,7 @@ std::optional<Instant> EarlierBlocks::deadline() const {
 
 void EarlierBlocks::on_tick() {
     if (!is_lacking_ || is_busy_ || context_.now() < next_) return;
-    if (asked_) pass_over();
+    if (requested_) pass_over();
     look();
 }
 
@@ -52,16 +52,16 @@ void EarlierBlocks::look() {
         context_.log().info("archive", "blocks {} to {} are fetched from peers", archived().next(),
                             lowest.previous());
     source_ = source;
-    asked_ = lowest.previous();
+    requested_ = lowest.previous();
     bytes_.clear();
     began_ = context_.now();
-    ask();
+    send_request();
 }
 
-void EarlierBlocks::ask() {
+void EarlierBlocks::send_request() {
     next_ = context_.now() + request_timeout;
     context_.send(source_, env::Priority::bulk,
-                  EarlierRequest{.upto = *asked_, .offset = bytes_.size()});
+                  EarlierRequest{.upto = *requested_, .offset = bytes_.size()});
 }
 
 // In turn, so that no peer has all the work.
@@ -78,25 +78,25 @@ NodeId EarlierBlocks::next_source() {
 
 void EarlierBlocks::pass_over() {
     passed_over_[source_] = context_.now() + passed_over_for;
-    asked_.reset();
+    requested_.reset();
 }
 
 void EarlierBlocks::on_reply(NodeId from, EarlierReply& reply) {
-    if (is_busy_ || from != source_ || reply.upto != asked_ || reply.offset != bytes_.size())
+    if (is_busy_ || from != source_ || reply.upto != requested_ || reply.offset != bytes_.size())
         return;
     if (reply.bytes.empty() || reply.total > bytes_max) {
         pass_over();
         return look();
     }
     append(bytes_, reply.bytes);
-    if (bytes_.size() < reply.total) return ask();
+    if (bytes_.size() < reply.total) return send_request();
     check();
 }
 
 void EarlierBlocks::check() {
     is_busy_ = true;
     auto fetched = std::make_shared<Fetched>(
-        Fetched{.from = archived().next(), .upto = *asked_, .bytes = std::move(bytes_)});
+        Fetched{.from = archived().next(), .upto = *requested_, .bytes = std::move(bytes_)});
     bytes_.clear();
     context_.ports.lanes.run(
         env::Lane::bulk,
@@ -123,7 +123,7 @@ void EarlierBlocks::on_checked(const std::shared_ptr<Fetched>& fetched) {
     if (!fetched->good) {
         is_busy_ = false;
         next_ = context_.now();
-        if (fetched->is_outdated) return asked_.reset();
+        if (fetched->is_outdated) return requested_.reset();
         HF_SOMETIMES("node.bad_earlier_blocks_refused");
         context_.log().warn("archive", "node {} sent something else than old blocks: {}", source_,
                             fetched->error);
@@ -137,7 +137,7 @@ void EarlierBlocks::on_checked(const std::shared_ptr<Fetched>& fetched) {
         [this, fetched] {
             HF_SOMETIMES("node.earlier_blocks_fetched");
             is_busy_ = false;
-            asked_.reset();
+            requested_.reset();
             next_ = context_.now() + rest_after(fetched->bytes.size(), context_.now() - began_);
         });
 }

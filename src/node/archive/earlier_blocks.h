@@ -35,7 +35,7 @@ class EarlierBlocks {
         std::string error;
     };
     void look();
-    void ask();
+    void send_request();
     void pass_over();
     void check();
     void on_checked(const std::shared_ptr<Fetched>& fetched);
@@ -47,11 +47,11 @@ class EarlierBlocks {
     const Context& context_;
     const ArchiveMap& map_;
     IsFetching is_fetching_;
-    bool is_lacking_ = false;      ///< as far as is known
-    bool is_logged_ = false;       ///< it was logged
-    bool is_busy_ = false;         ///< a lane checks the answer
-    std::optional<Height> asked_;  ///< for blocks up to there...
-    NodeId source_;                ///< ...this one, who has sent `bytes_` of them
+    bool is_lacking_ = false;          ///< as far as is known
+    bool is_logged_ = false;           ///< it was logged
+    bool is_busy_ = false;             ///< a lane checks the answer
+    std::optional<Height> requested_;  ///< for blocks up to there...
+    NodeId source_;                    ///< ...this one, who has sent `bytes_` of them
     Bytes bytes_;
     Instant began_, next_;
     std::map<NodeId, Instant> passed_over_;  ///< until then

@@ -41,22 +41,22 @@ void PieceFetch::begin(PieceId id, const Hash32& name, std::vector<NodeId> from,
     place->second.name = name;
     place->second.sources.assign(from.begin(), from.end());
     place->second.due = context_.now();  // without sources, the next tick reports that
-    if (!from.empty()) ask(id, place->second);
+    if (!from.empty()) send_request(id, place->second);
 }
 
-void PieceFetch::ask(const PieceId& id, Fetch& fetch) {
+void PieceFetch::send_request(const PieceId& id, Fetch& fetch) {
     fetch.due = context_.now() + piece_timeout;
     context_.send(fetch.sources.front(), env::Priority::bulk,
                   PieceRequest{.id = id, .offset = fetch.bytes.size()});
 }
 
-void PieceFetch::ask_next(const PieceId& id) {
+void PieceFetch::request_from_next(const PieceId& id) {
     Fetch& fetch = fetches_.at(id);
     fetch.bytes.clear();
     fetch.is_checked = false;
     if (!fetch.sources.empty()) fetch.sources.pop_front();
     if (fetch.sources.empty()) return finish(id, nullptr);
-    ask(id, fetch);
+    send_request(id, fetch);
 }
 
 void PieceFetch::on_reply(NodeId from, PieceReply& reply) {
@@ -66,9 +66,9 @@ void PieceFetch::on_reply(NodeId from, PieceReply& reply) {
     if (fetch.is_checked || fetch.sources.empty() || fetch.sources.front() != from ||
         reply.offset != fetch.bytes.size())
         return;
-    if (reply.bytes.empty() || reply.total > piece_bytes_max) return ask_next(reply.id);
+    if (reply.bytes.empty() || reply.total > piece_bytes_max) return request_from_next(reply.id);
     append(fetch.bytes, reply.bytes);
-    if (fetch.bytes.size() < reply.total) return ask(reply.id, fetch);
+    if (fetch.bytes.size() < reply.total) return send_request(reply.id, fetch);
     check(reply.id, fetch);
 }
 
@@ -85,7 +85,7 @@ void PieceFetch::check(const PieceId& id, Fetch& fetch) {
             HF_SOMETIMES("node.bad_piece_refused");
             context_.log().warn("archive", "node {} sent something else than piece {} of range {}",
                                 fetches_.at(id).sources.front(), id.piece, id.range);
-            ask_next(id);
+            request_from_next(id);
         });
 }
 
@@ -100,7 +100,7 @@ void PieceFetch::on_tick() {
     for (const auto& [id, fetch] : fetches_)
         if (!fetch.is_checked && fetch.due <= context_.now()) late.push_back(id);
     for (const PieceId& id : late)
-        if (fetches_.contains(id)) ask_next(id);
+        if (fetches_.contains(id)) request_from_next(id);
 }
 
 std::optional<Instant> PieceFetch::deadline() const {

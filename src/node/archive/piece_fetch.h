@@ -47,8 +47,8 @@ class PieceFetch {
         std::vector<Done> done;
         bool is_checked = false;  ///< the piece is complete, and a lane hashes it
     };
-    void ask(const PieceId& id, Fetch& fetch);
-    void ask_next(const PieceId& id);
+    void send_request(const PieceId& id, Fetch& fetch);
+    void request_from_next(const PieceId& id);
     void check(const PieceId& id, Fetch& fetch);
     void finish(const PieceId& id, const Buffer& piece);
 

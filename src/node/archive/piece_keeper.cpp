@@ -41,7 +41,7 @@ void PieceKeeper::on_look() {
     let_go();
     forget_blocks();
     look_at_files();
-    questions_.ask_one();
+    questions_.challenge_one();
     count_losses();
 }
 

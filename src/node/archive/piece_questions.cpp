@@ -78,7 +78,8 @@ void PieceQuestions::prepare(uint64_t range, const std::vector<NodeId>& keepers,
     context_.ports.store.write({{env::Column::meta, keys::questions_at(range), encode(all)}});
 }
 
-std::optional<PieceQuestions::Asked> PieceQuestions::next_question(uint64_t range, NodeId keeper) {
+std::optional<PieceQuestions::OpenChallenge> PieceQuestions::next_question(uint64_t range,
+                                                                           NodeId keeper) {
     const auto record = context_.ports.store.get(env::Column::meta, keys::questions_at(range));
     auto all = record ? decode(*record) : std::vector<Prepared>{};
     const auto& keepers = map_.ranges()[range].keepers;
@@ -91,20 +92,20 @@ std::optional<PieceQuestions::Asked> PieceQuestions::next_question(uint64_t rang
             keepers[piece] != one.keeper)
             continue;
         const PieceId id{.range = range, .piece = static_cast<uint8_t>(piece)};
-        const Asked asked{.id = id,
-                          .keeper = one.keeper,
-                          .nonce = nonce(id, one.keeper, one.used),
-                          .right = one.right.at(one.used - one.from),
-                          .due = context_.now() + answer_within};
+        const OpenChallenge issued{.id = id,
+                                   .keeper = one.keeper,
+                                   .nonce = nonce(id, one.keeper, one.used),
+                                   .right = one.right.at(one.used - one.from),
+                                   .due = context_.now() + answer_within};
         ++one.used;
         context_.ports.store.write({{env::Column::meta, keys::questions_at(range), encode(all)}});
-        return asked;
+        return issued;
     }
     return std::nullopt;
 }
 
-void PieceQuestions::ask_one() {
-    if (asked_ || context_.now() < next_ || map_.ranges().empty()) return;
+void PieceQuestions::challenge_one() {
+    if (issued_ || context_.now() < next_ || map_.ranges().empty()) return;
     std::erase_if(suspected_, [this](const auto& suspect) {
         const auto& keepers = map_.ranges()[suspect.first].keepers;
         return std::ranges::find(keepers, suspect.second) == keepers.end();
@@ -115,10 +116,10 @@ void PieceQuestions::ask_one() {
                                      ? std::pair(turn_ % map_.ranges().size(), NodeId{})
                                      : *suspected_.begin();
     next_ = context_.now() + (suspected_.empty() ? between_questions : Duration(1s));
-    asked_ = next_question(range, keeper);
-    if (asked_)
-        context_.send(asked_->keeper, env::Priority::bulk,
-                      PieceQuestion{.id = asked_->id, .nonce = asked_->nonce});
+    issued_ = next_question(range, keeper);
+    if (issued_)
+        context_.send(issued_->keeper, env::Priority::bulk,
+                      PieceQuestion{.id = issued_->id, .nonce = issued_->nonce});
     else if (!suspected_.empty())
         renew(range);
 }
@@ -143,28 +144,28 @@ void PieceQuestions::renew(uint64_t range) {
 }
 
 void PieceQuestions::on_answer(NodeId from, const PieceAnswer& answer) {
-    if (asked_ && asked_->keeper == from && asked_->id == answer.id)
-        judge(answer.hash == asked_->right);
+    if (issued_ && issued_->keeper == from && issued_->id == answer.id)
+        judge(answer.hash == issued_->right);
 }
 
 void PieceQuestions::judge(bool is_right) {
-    const std::pair suspect(asked_->id.range, asked_->keeper);
+    const std::pair suspect(issued_->id.range, issued_->keeper);
     if (is_right) {
         suspected_.erase(suspect);
     } else if (suspected_.insert(suspect).second) {
         HF_SOMETIMES("node.keeper_doubted");
         context_.log().warn("archive", "node {} could not show that it has piece {} of range {}",
-                            asked_->keeper, asked_->id.piece, asked_->id.range);
+                            issued_->keeper, issued_->id.piece, issued_->id.range);
     }
-    asked_.reset();
+    issued_.reset();
 }
 
 void PieceQuestions::on_tick() {
-    if (asked_ && context_.now() >= asked_->due) judge(false);
+    if (issued_ && context_.now() >= issued_->due) judge(false);
 }
 
 std::optional<Instant> PieceQuestions::deadline() const {
-    return asked_ ? std::optional(asked_->due) : std::nullopt;
+    return issued_ ? std::optional(issued_->due) : std::nullopt;
 }
 
 }  // namespace holdfast::node

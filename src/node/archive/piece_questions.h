@@ -19,7 +19,7 @@ class PieceQuestions {
                  const std::vector<Bytes>& pieces) const;
 
     /// Call it once in each look.
-    void ask_one();
+    void challenge_one();
     void on_answer(NodeId from, const PieceAnswer& answer);
     void on_tick();
     [[nodiscard]] std::optional<Instant> deadline() const;
@@ -32,7 +32,7 @@ class PieceQuestions {
     static Hash32 answer_to(const Hash32& nonce, NodeId self, ByteView piece);
 
   private:
-    struct Asked {
+    struct OpenChallenge {
         PieceId id;
         NodeId keeper;
         Hash32 nonce, right;
@@ -40,7 +40,7 @@ class PieceQuestions {
     };
     [[nodiscard]] Hash32 nonce(const PieceId& id, NodeId keeper, uint64_t number) const;
     /// For this keeper; null id: for any one.
-    [[nodiscard]] std::optional<Asked> next_question(uint64_t range, NodeId keeper);
+    [[nodiscard]] std::optional<OpenChallenge> next_question(uint64_t range, NodeId keeper);
     void judge(bool is_right);
     /// Prepares new questions, with pieces from other members.
     void renew(uint64_t range);
@@ -49,7 +49,7 @@ class PieceQuestions {
     const ArchiveMap& map_;
     RangeGather& gather_;
     bool is_renewing_ = false;
-    std::optional<Asked> asked_;
+    std::optional<OpenChallenge> issued_;
     std::set<std::pair<uint64_t, NodeId>> suspected_;
     uint64_t turn_ = 0;
     Instant next_;

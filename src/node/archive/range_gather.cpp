@@ -42,34 +42,34 @@ void RangeGather::begin(uint64_t range, Done done) {
         },
         [this, job, range] {
             if (job->whole != nullptr || job->pieces.empty()) return finish(range, job->whole);
-            ask_for_more(range);
+            request_more(range);
         });
 }
 
-void RangeGather::ask_for_more(uint64_t range) {
+void RangeGather::request_more(uint64_t range) {
     const auto job = jobs_.at(range);
     const size_t needed = job->manifest.needed;
-    for (; job->there + job->asked < needed && job->next < job->pieces.size(); ++job->next) {
+    for (; job->there + job->requested < needed && job->next < job->pieces.size(); ++job->next) {
         if (job->pieces[job->next]) continue;
-        ++job->asked;
+        ++job->requested;
         const PieceId id{.range = range, .piece = static_cast<uint8_t>(job->next)};
         fetch_.begin(id, job->manifest.pieces[id.piece], sources(id),
                      [this, id](const Buffer& piece) { on_piece(id, piece); });
     }
     if (job->there >= needed) return join(range);
-    if (job->asked == 0) finish(range, nullptr);
+    if (job->requested == 0) finish(range, nullptr);
 }
 
 void RangeGather::on_piece(const PieceId& id, const Buffer& piece) {
     const auto place = jobs_.find(id.range);
     if (place == jobs_.end()) return;
     Job& job = *place->second;
-    --job.asked;
+    --job.requested;
     if (piece != nullptr) {
         job.pieces[id.piece] = *piece;
         ++job.there;
     }
-    ask_for_more(id.range);
+    request_more(id.range);
 }
 
 void RangeGather::join(uint64_t range) {

@@ -25,11 +25,11 @@ class RangeGather {
     struct Job {
         archive::Manifest manifest;
         std::vector<std::optional<Bytes>> pieces;
-        size_t there = 0, asked = 0, next = 0;
+        size_t there = 0, requested = 0, next = 0;
         Buffer whole;
         std::vector<Done> done;
     };
-    void ask_for_more(uint64_t range);
+    void request_more(uint64_t range);
     void on_piece(const PieceId& id, const Buffer& piece);
     void join(uint64_t range);
     void finish(uint64_t range, const Buffer& whole);

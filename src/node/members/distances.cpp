@@ -33,12 +33,12 @@ void Distances::on_tick() {
         const auto [at, is_new] = peers_.try_emplace(member.id);
         if (!is_new && now <= at->second.sent_at + round_trip_max) continue;
         at->second.samples.clear();
-        ask(member.id, at->second);
+        send_request(member.id, at->second);
     }
     follow();
 }
 
-void Distances::ask(NodeId to, Peer& peer) {
+void Distances::send_request(NodeId to, Peer& peer) {
     peer.awaited = ++echoes_;
     peer.sent_at = context_.now();
     send(to, Echo{.number = peer.awaited, .is_answer = false});
@@ -60,7 +60,7 @@ void Distances::on_echo(NodeId from, const Echo& echo) {
     const Duration took = context_.now() - peer.sent_at;
     if (took > round_trip_max) return;
     peer.samples.push_back(took);
-    if (peer.samples.size() < samples_each) return ask(from, peer);
+    if (peer.samples.size() < samples_each) return send_request(from, peer);
     peer.round_trip = std::ranges::min(peer.samples);
     follow();
 }

@@ -31,7 +31,7 @@ class Distances {
         std::vector<Duration> samples;  ///< of the measurement in progress
         Duration round_trip{};          ///< by the last complete one; 0 until then
     };
-    void ask(NodeId to, Peer& peer);
+    void send_request(NodeId to, Peer& peer);
     void send(NodeId to, const Echo& echo) const;
     [[nodiscard]] std::optional<Duration> to_a_quorum() const;
     void follow();

@@ -22,7 +22,7 @@ class Signing {
     void sign(const crypto::VotingKey& key, Bytes message, Then then);
     /// For the engine, whose statements go first.
     void sign(const crypto::VotingKey& key, const consensus::Sign& statement, Then then);
-    void cancel(consensus::AskId statement);
+    void cancel(consensus::RequestId statement);
 
     void on_tick();
     [[nodiscard]] std::optional<Instant> deadline() const;
@@ -34,10 +34,10 @@ class Signing {
         crypto::VotingKey key;
         Bytes message;
         Then then;
-        consensus::AskId ask;  ///< null: not of the engine
+        consensus::RequestId request_id;  ///< null: not of the engine
         bool is_needed = true;
     };
-    void ask_device();
+    void call_device();
     void on_answer(const Result<crypto::NodeSignature>& answer);
     [[nodiscard]] bool is_late() const;
 
@@ -46,9 +46,9 @@ class Signing {
     Logger logger_;
     std::deque<Request> waiting_;     ///< those of the engine first
     std::optional<Request> current_;  ///< the device has it
-    Instant asked_at_;
+    Instant requested_at_;
     std::optional<Error> refusal_;  ///< the last answer
-    Instant ask_again_at_;          ///< after a refusal
+    Instant retry_at_;              ///< after a refusal
     bool is_reported_ = false;      ///< the log has the present problem
 };
 

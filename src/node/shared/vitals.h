@@ -14,7 +14,7 @@ namespace holdfast::node {
 /// Why a node no longer takes part.
 enum class Leaving : uint8_t {
     no,
-    asked,  ///< by its operator
+    requested,  ///< by its operator
     disk_full,
     failed,  ///< for any other reason
 };

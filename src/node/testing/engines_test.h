@@ -31,7 +31,7 @@ class DictatorEngine final : public consensus::Engine {
     DictatorEngine(NodeId self, std::vector<NodeId> others, Height applied)
         : self_(self), others_(std::move(others)), next_(applied.next()) {}
 
-    void start(consensus::Effects& out) { ask(out); }
+    void start(consensus::Effects& out) { request_payload(out); }
     void step(Instant /*now*/, consensus::Input input, consensus::Effects& out) override {
         if (auto* ready = std::get_if<consensus::PayloadReady>(&input)) propose(*ready, out);
         if (auto* received = std::get_if<consensus::Received>(&input)) follow(*received, out);
@@ -42,7 +42,8 @@ class DictatorEngine final : public consensus::Engine {
         if (auto* synced = std::get_if<consensus::Synced>(&input))
             if (synced->position >= next_) next_ = synced->position.next();
         if (auto* reported = std::get_if<consensus::Silent>(&input)) silent = reported->members;
-        if (std::holds_alternative<consensus::Durable>(input) && self_.value == 1) ask(out);
+        if (std::holds_alternative<consensus::Durable>(input) && self_.value == 1)
+            request_payload(out);
     }
     [[nodiscard]] consensus::EngineStatus status() const override { return {.role = "dictator"}; }
     [[nodiscard]] consensus::Probe probe() const override { return {}; }
@@ -63,10 +64,11 @@ class DictatorEngine final : public consensus::Engine {
     std::vector<NodeId> silent;  ///< as it was told last
 
   private:
-    void ask(consensus::Effects& out) {
+    void request_payload(consensus::Effects& out) {
         if (self_.value != 1) return;
-        out.emplace_back(consensus::NeedPayload{
-            .ask = ++last_ask_, .ancestors = {}, .bytes_max = chain::payload_bytes_max});
+        out.emplace_back(consensus::NeedPayload{.request_id = ++last_request_id_,
+                                                .ancestors = {},
+                                                .bytes_max = chain::payload_bytes_max});
     }
     void propose(const consensus::PayloadReady& ready, consensus::Effects& out) {
         Writer message;
@@ -97,7 +99,7 @@ class DictatorEngine final : public consensus::Engine {
     NodeId self_;
     std::vector<NodeId> others_;
     Height next_;
-    consensus::AskId last_ask_;
+    consensus::RequestId last_request_id_;
     consensus::Token last_token_;
     std::optional<consensus::MembersChanged> members_changed_;
 };

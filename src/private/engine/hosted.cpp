@@ -12,9 +12,9 @@
 namespace holdfast::private_engine {
 namespace {
 
-using consensus::AskId;
 using consensus::Effects;
 using consensus::ReadId;
+using consensus::RequestId;
 
 /// Messages to the shared ledger's side may get lost where the node is overloaded.
 constexpr Duration repeat_after = 5s;
@@ -46,7 +46,7 @@ class Engine final : public consensus::Engine {
 
     void start(Instant now, Effects& out) {
         follow(now, out);
-        ask_for_payload(out);
+        request_payload(out);
         arm(out);
     }
 
@@ -111,21 +111,23 @@ class Engine final : public consensus::Engine {
         send_to_shared(Follow{.height = at_, .checkpoint = checkpoint_}, out);
     }
 
-    void ask_for_payload(Effects& out, size_t bytes_max = payload_bytes_max) {
-        ask_ = ask_.next();
-        out.emplace_back(consensus::NeedPayload{
-            .ask = ask_, .ancestors = {}, .bytes_max = bytes_max, .time_min_ms = 0});
+    void request_payload(Effects& out, size_t bytes_max = payload_bytes_max) {
+        payload_request_ = payload_request_.next();
+        out.emplace_back(consensus::NeedPayload{.request_id = payload_request_,
+                                                .ancestors = {},
+                                                .bytes_max = bytes_max,
+                                                .time_min_ms = 0});
     }
 
     // ----------------------------------------------------------------- to the shared ledger
 
     void on_payload(Instant now, consensus::PayloadReady& it, Effects& out) {
-        if (it.ask != ask_) return;
+        if (it.request_id != payload_request_) return;
         if (it.payload->size() > empty_payload_bytes) return post(now, std::move(it.payload), out);
         // Not yet: transactions may come, and one empty payload is enough for all members.
         if (const auto due = turn_of_an_empty_one())
             empty_ = Empty{.payload = std::move(it.payload), .due = *due};
-        ask_for_payload(out);
+        request_payload(out);
     }
 
     void post(Instant now, Buffer payload, Effects& out) {
@@ -159,7 +161,7 @@ class Engine final : public consensus::Engine {
             return;
         }
         reads_.emplace(id, now);
-        send_to_shared(Ask{id}, out);
+        send_to_shared(ReadBarrier{id}, out);
     }
 
     // --------------------------------------------------------------- from the shared ledger
@@ -176,7 +178,8 @@ class Engine final : public consensus::Engine {
                            condition_ = std::move(one);
                            if (condition_.checkpoint != checkpoint_) return follow_again(now, out);
                            for (const auto& [id, since] : reads_)
-                               if (now >= since + follow_pause) send_to_shared(Ask{id}, out);
+                               if (now >= since + follow_pause)
+                                   send_to_shared(ReadBarrier{id}, out);
                        },
                    },
                    *message);
@@ -194,7 +197,7 @@ class Engine final : public consensus::Engine {
     void on_too_large(const TooLarge& one, Effects& out) {
         if (!posted_ || posted_->number != one.number) return;
         posted_.reset();
-        ask_for_payload(
+        request_payload(
             out, std::clamp<size_t>(one.bytes_max, empty_payload_bytes + 1, payload_bytes_max));
     }
 
@@ -214,7 +217,7 @@ class Engine final : public consensus::Engine {
         out.emplace_back(consensus::Final{at_});
         if (!is_posted) return;
         posted_.reset();
-        ask_for_payload(out);
+        request_payload(out);
     }
 
     // What is on its way now does not fit either, so ask once.
@@ -232,7 +235,7 @@ class Engine final : public consensus::Engine {
             send_to_shared(Post{.number = posted_->number, .payload = posted_->payload}, out);
         }
         if (empty_ && !posted_ && !condition_.wants_no_empty && now >= empty_->due) {
-            out.emplace_back(consensus::Cancel{ask_});
+            out.emplace_back(consensus::Cancel{payload_request_});
             post(now, std::move(empty_->payload), out);
         }
         std::erase_if(reads_, [&](const auto& read) {
@@ -264,7 +267,7 @@ class Engine final : public consensus::Engine {
     Condition condition_{.state = Condition::State::behind,
                          .checkpoint = {},
                          .note = "the shared ledger has not said yet how far it is"};
-    AskId ask_;
+    RequestId payload_request_;
     uint64_t posts_ = 0;
     std::optional<Posted> posted_;
     std::optional<Empty> empty_;

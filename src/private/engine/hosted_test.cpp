@@ -40,7 +40,9 @@ class Member {
 
   private:
     void answer(Buffer payload) {
-        if (ask_) step(consensus::PayloadReady{.ask = *ask_, .payload = std::move(payload)});
+        if (payload_request_)
+            step(consensus::PayloadReady{.request_id = *payload_request_,
+                                         .payload = std::move(payload)});
     }
     void step(consensus::Input input) {
         consensus::Effects effects;
@@ -49,8 +51,9 @@ class Member {
     }
     void carry_out(const consensus::Effects& effects) {
         for (const consensus::Effect& effect : effects) {
-            if (const auto* it = std::get_if<consensus::NeedPayload>(&effect)) ask_ = it->ask;
-            if (std::holds_alternative<consensus::Cancel>(effect)) ask_.reset();
+            if (const auto* it = std::get_if<consensus::NeedPayload>(&effect))
+                payload_request_ = it->request_id;
+            if (std::holds_alternative<consensus::Cancel>(effect)) payload_request_.reset();
             if (std::holds_alternative<consensus::Deliver>(effect)) ++blocks_;
             const auto* sent = std::get_if<consensus::Send>(&effect);
             if (sent == nullptr) continue;
@@ -70,7 +73,7 @@ class Member {
     Instant now_{1'000s};
     Bytes checkpoint_;
     size_t blocks_ = 0;
-    std::optional<consensus::AskId> ask_;
+    std::optional<consensus::RequestId> payload_request_;
     std::unique_ptr<consensus::Engine> engine_;
 };
 

@@ -37,7 +37,7 @@ void fields(auto& codec, Like<Post> auto& it) {
     codec(it.number);
     codec.bytes(it.payload, payload_bytes_max);
 }
-void fields(auto& codec, Like<Ask> auto& it) {
+void fields(auto& codec, Like<ReadBarrier> auto& it) {
     codec(it.read);
 }
 void fields(auto& codec, Like<Ordered> auto& it) {

@@ -25,10 +25,10 @@ struct Post {
     Buffer payload;
 };
 /// Answer when everything that the shared ledger has ordered by now was reported.
-struct Ask {
+struct ReadBarrier {
     consensus::ReadId read;
 };
-using ToShared = std::variant<Follow, Post, Ask>;
+using ToShared = std::variant<Follow, Post, ReadBarrier>;
 
 /// From the shared ledger: the next payload in order.
 struct Ordered {

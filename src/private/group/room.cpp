@@ -42,7 +42,7 @@ void GroupClient::on_engine(private_engine::ToShared message) {
                                            .content = *it.payload,
                                            .number = it.number});
                    },
-                   [&](const private_engine::Ask& it) {
+                   [&](const private_engine::ReadBarrier& it) {
                        if (std::ranges::find(reads_, it.read) == reads_.end())
                            reads_.push_back(it.read);
                    },

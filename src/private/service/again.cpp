@@ -98,7 +98,7 @@ Status keep_inbox(Config config, const Address& inbox) {
 }
 
 /// A node that is behind would make blocks seem lost. With proof of work, no node can be sure.
-Result<group::SharedBlock> ask_whole_ledger(SharedNode& shared, const chain::Genesis& genesis) {
+Result<group::SharedBlock> fetch_whole_ledger(SharedNode& shared, const chain::Genesis& genesis) {
     const auto first = TRY(shared.block(0));
     if (!first || first->hash != genesis.hosted.ledger)
         return fail(group::errc::other_ledger, without_password(shared.address()));
@@ -114,7 +114,7 @@ Result<BeganAgain> begin_again(const Config& config, const AgainOptions& options
     const auto payer = TRY(read_account_key(config.key_source(config.shared.key)));
     const Address inbox = inbox_of(config, genesis);
     SharedNode shared(config.shared.nodes, inbox, payer);
-    TRY(ask_whole_ledger(shared, genesis));
+    TRY(fetch_whole_ledger(shared, genesis));
     const auto recoveries = TRY(shared.recoveries());
     const fs::path data = config.path(config.data);
     TRY(check_links(data));

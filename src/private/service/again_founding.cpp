@@ -143,10 +143,10 @@ Result<Address> Refounding::usable_inbox() {
     const Address inbox = setup_.options.inbox.value_or(present_inbox());
     if (inbox != setup_.genesis.hosted.inbox) TRY(check_may_move());
     if (!setup_.options.wants_new_inbox) {
-        if (!TRY(ask_code_at(calls_of(shared_), inbox)).empty()) return inbox;
+        if (!TRY(fetch_code_at(calls_of(shared_), inbox)).empty()) return inbox;
         const Address account = account_of(setup_.payer);
-        const uint64_t next = TRY(
-            ask_number(shared_, "eth_getTransactionCount", {to_hex0x(account.view()), "pending"}));
+        const uint64_t next = TRY(fetch_number(shared_, "eth_getTransactionCount",
+                                               {to_hex0x(account.view()), "pending"}));
         const auto nonce = setup_.options.inbox ? std::nullopt : nonce_for(inbox, account, next);
         if (!nonce)
             return fail(errc::private_no_inbox,
@@ -186,7 +186,7 @@ Result<bool> Refounding::has_first_key_post(const Address& inbox) {
     for (const crypto::NodeSeed& seed : setup_.keys.other_transport) own.sealing.emplace_back(seed);
     const bool is_founder = setup_.genesis.members.find(self_) != nullptr;
     SharedNode node({setup_.shared_node}, inbox, setup_.payer);
-    const uint64_t newest = TRY(ask_final_block(shared_));
+    const uint64_t newest = TRY(fetch_final_block(shared_));
     const auto posts = TRY(node.key_posts({}, newest));
     return std::ranges::any_of(posts, [&](const group::Post& one) {
         const auto layout = sealing::read_key_post(one.data);

@@ -59,11 +59,11 @@ Status send_as_stranger(RpcClient& node, const Address& to, Bytes data) {
 Status approve_restart(const Config& config, const std::string& key_source, RpcClient& node,
                        const std::function<bool(const chain::Recoveries&)>& is_done) {
     const auto key = TRY(read_account_key(key_source));
-    if (TRY(ask_number(node, "eth_blockNumber")) == 0)
+    if (TRY(fetch_number(node, "eth_blockNumber")) == 0)
         TRY(send_as_stranger(node, account_of(key), {}));  // a restart needs a block before it
     Hash32 approved;
     for (int i = 0; i < again_tries; ++i, std::this_thread::sleep_for(again_pause)) {
-        const auto restarts = ask_recoveries(calls_of(node));  // fails while the node restarts
+        const auto restarts = fetch_recoveries(calls_of(node));  // fails while the node restarts
         if (restarts && is_done(*restarts)) return wait_until_ready(node);
         const auto plan = read_restart_plan(config);
         if (!restarts || !plan) continue;
@@ -169,8 +169,9 @@ Status wait_for_signing_time(RpcClient& node, const chain::RecoveredTransaction&
 /// It is in the pool and can be executed next, but its post waits: for a quota, perhaps.
 Result<bool> waits_for_its_post(RpcClient& node, const chain::RecoveredTransaction& one) {
     const std::string sender = to_hex0x(one.sender.view());
-    const uint64_t pooled = TRY(ask_number(node, "eth_getTransactionCount", {sender, "pending"}));
-    const uint64_t executed = TRY(ask_number(node, "eth_getTransactionCount", {sender, "latest"}));
+    const uint64_t pooled = TRY(fetch_number(node, "eth_getTransactionCount", {sender, "pending"}));
+    const uint64_t executed =
+        TRY(fetch_number(node, "eth_getTransactionCount", {sender, "latest"}));
     return executed <= one.transaction.nonce && one.transaction.nonce < pooled;
 }
 
@@ -190,7 +191,7 @@ Result<std::string> send_transactions(const fs::path& file, const chain::Genesis
                             "others stay in {}: repeat the command later",
                             sent.executed, file.string()));
         // Another member may have sent it.
-        if (const auto receipt = done ? std::nullopt : TRY(ask_receipt(node, one.hash)))
+        if (const auto receipt = done ? std::nullopt : TRY(fetch_receipt(node, one.hash)))
             done = *receipt;
         const std::string hash = to_hex0x(one.hash.view());
         if (!done) {
@@ -224,7 +225,7 @@ Result<SentAgain> send_again(const SendOptions& options) {
     const auto node = TRY(connect_to(OperatorConnection{.config = options.config.string()}));
     TRY(wait_until_ready(*node));
     const auto loss = TRY(read_loss(config));
-    const auto before = TRY(ask_recoveries(calls_of(*node)));
+    const auto before = TRY(fetch_recoveries(calls_of(*node)));
     // A member that has lost nothing approves if another one asks for it.
     const auto is_done = [&](const chain::Recoveries& all) {
         return loss ? loss->is_settled_by(all) : all.size() > before.size();

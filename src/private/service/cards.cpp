@@ -31,7 +31,7 @@ Result<std::vector<chain::Member>> signers_in(const json::value& answer) {
 
 // Headers stay when blocks are deleted. But older releases lack their method, and only blocks are
 // fetched from the archive.
-Result<Hash32> ask_block_hash(RpcClient& shared, uint64_t number) {
+Result<Hash32> fetch_block_hash(RpcClient& shared, uint64_t number) {
     const std::string name = U256(number).to_hex_quantity();
     auto answer = shared.call("eth_getHeaderByNumber", {name});
     if (answer ? answer->is_null() : answer.error().code == errc::rpc_refused)
@@ -43,8 +43,8 @@ Result<Hash32> ask_block_hash(RpcClient& shared, uint64_t number) {
     return *hash;
 }
 
-Result<Hash32> ask_first_block(RpcClient& shared) {
-    const Hash32 hash = TRY(ask_block_hash(shared, 0));
+Result<Hash32> fetch_first_block(RpcClient& shared) {
+    const Hash32 hash = TRY(fetch_block_hash(shared, 0));
     if (hash.is_zero()) return fail(errc::rpc_malformed, "the answer is no block");
     return hash;
 }
@@ -54,7 +54,7 @@ Result<std::optional<chain::Member>> Cards::member_in(NodeId member,
     if (!members_.contains(block)) {
         const std::string after =
             block ? U256(std::max<uint64_t>(*block, 1) - 1).to_hex_quantity() : "latest";
-        const auto answer = TRY(setup_.ask("holdfast_members", {after}));
+        const auto answer = TRY(setup_.call_node("holdfast_members", {after}));
         auto members = TRY(signers_in(answer));
         members_.emplace(block, std::move(members));
     }

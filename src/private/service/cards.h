@@ -15,9 +15,9 @@
 namespace holdfast::app {
 
 /// Zeros: the ledger has no such block.
-Result<Hash32> ask_block_hash(RpcClient& shared, uint64_t number);
+Result<Hash32> fetch_block_hash(RpcClient& shared, uint64_t number);
 /// The hash of block 0, which names the shared ledger in cards and in the genesis of private ones.
-Result<Hash32> ask_first_block(RpcClient& shared);
+Result<Hash32> fetch_first_block(RpcClient& shared);
 
 struct PlacedCard {
     sealing::Card card;
@@ -30,8 +30,8 @@ struct PlacedCard {
 class Cards {
   public:
     struct Setup {
-        AskNode ask;    ///< the member's own node, for the members of each block
-        Hash32 ledger;  ///< the hash of block 0
+        CallNode call_node;  ///< the member's own node, for the members of each block
+        Hash32 ledger;       ///< the hash of block 0
         FoundPosts posts;
         /// Programs that knew no approvals have run this ledger, so their cards must still count.
         bool has_old_cards = false;

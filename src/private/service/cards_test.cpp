@@ -45,10 +45,11 @@ class CardsTest : public ::testing::Test {
         return boost::json::object{{"members", members}};
     }
     Cards cards() {
-        const auto ask = [this](std::string_view, const boost::json::array& params) {
+        const auto call_node = [this](std::string_view, const boost::json::array& params) {
             return Result<boost::json::value>(members_after(params.at(0).as_string()));
         };
-        return Cards({.ask = ask, .ledger = ledger, .posts = posts, .has_old_cards = is_old});
+        return Cards(
+            {.call_node = call_node, .ledger = ledger, .posts = posts, .has_old_cards = is_old});
     }
     /// The keys of the card in force; 0: none.
     int keys_now() {
@@ -135,10 +136,10 @@ TEST_F(CardsTest, InDeletedBlocksAreReplacedByTheOperator) {
 TEST(CardsOfAStrangeNode, AreNotTakenForMissing) {
     const sealing::Card card{.member = NodeId(2)};
     const FoundPosts posts{.all = {{.post = {.data = sealing::card_post(card, {})}, .to = {}}}};
-    const auto ask = [](std::string_view, const boost::json::array&) {
+    const auto call_node = [](std::string_view, const boost::json::array&) {
         return Result<boost::json::value>(boost::json::parse(R"({"members":[{"id":2}]})"));
     };
-    Cards cards({.ask = ask, .ledger = {}, .posts = posts});
+    Cards cards({.call_node = call_node, .ledger = {}, .posts = posts});
     EXPECT_EQ(cards.in_force(card.member).error().code, errc::rpc_malformed);
 }
 

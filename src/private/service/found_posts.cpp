@@ -29,14 +29,14 @@ Result<std::optional<FoundPost>> post_in(const json::value& transaction, sealing
 
 }  // namespace
 
-Result<uint64_t> ask_final_block(RpcClient& shared) {
+Result<uint64_t> fetch_final_block(RpcClient& shared) {
     return quantity_at(TRY(shared.call("eth_getBlockByNumber", {"finalized", false})), "/number");
 }
 
 // A bisection, because the node's oldest block does not tell: its archive may end before its store
 // begins.
-Result<KeptLogs> find_kept_logs(const AskNode& ask, sealing::PostKind kind, uint64_t upto) {
-    PostLogs search(ask, std::nullopt);
+Result<KeptLogs> find_kept_logs(const CallNode& call_node, sealing::PostKind kind, uint64_t upto) {
+    PostLogs search(call_node, std::nullopt);
     KeptLogs kept{.all = {}, .from = upto + 1};
     for (uint64_t low = 0, start = 0; low < kept.from; start = low + (kept.from - low) / 2) {
         const auto logs = search.find_all(start, kept.from - 1, kind);
@@ -53,7 +53,7 @@ Result<KeptLogs> find_kept_logs(const AskNode& ask, sealing::PostKind kind, uint
 }
 
 Result<FoundPosts> find_posts(RpcClient& shared, sealing::PostKind kind, uint64_t upto) {
-    const uint64_t newest = TRY(ask_final_block(shared));
+    const uint64_t newest = TRY(fetch_final_block(shared));
     const auto logs = TRY(find_kept_logs(calls_of(shared), kind, std::min(upto, newest)));
     // A node that keeps few blocks may know no hashes of old transactions.
     std::vector<json::array> places;

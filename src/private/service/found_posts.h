@@ -30,9 +30,9 @@ struct KeptLogs {
     uint64_t from = 0;  ///< as in FoundPosts
 };
 /// The logs of these posts. Errors: rpc.*.
-Result<KeptLogs> find_kept_logs(const AskNode& ask, sealing::PostKind kind, uint64_t upto);
+Result<KeptLogs> find_kept_logs(const CallNode& call_node, sealing::PostKind kind, uint64_t upto);
 
 /// The number of the newest final block.
-Result<uint64_t> ask_final_block(RpcClient& shared);
+Result<uint64_t> fetch_final_block(RpcClient& shared);
 
 }  // namespace holdfast::app

@@ -11,7 +11,7 @@ namespace holdfast::app {
 namespace {
 
 /// The log of each block is its number. The blocks from `gap` up to before `kept` are deleted.
-AskNode node_without(uint64_t gap, uint64_t kept) {
+CallNode node_without(uint64_t gap, uint64_t kept) {
     return [=](std::string_view, const boost::json::array& params) -> Result<boost::json::value> {
         const auto block = [&](const char* name) {
             return U256::parse(text_at(params.at(0), name)).value().low64();

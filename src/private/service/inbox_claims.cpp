@@ -47,8 +47,8 @@ std::optional<InboxClaim> claim_in(const FoundPost& found, const chain::Genesis&
 }
 
 /// The highest number if the shared ledger had no recovery.
-Result<uint64_t> last_block_before_recovery(const AskNode& ask) {
-    const auto recoveries = TRY(ask_recoveries(ask));
+Result<uint64_t> last_block_before_recovery(const CallNode& call_node) {
+    const auto recoveries = TRY(fetch_recoveries(call_node));
     return recoveries.empty() ? UINT64_MAX : recoveries.front().height.value;
 }
 
@@ -70,7 +70,7 @@ Bytes move_post(const Hash32& ledger, NodeId signer, const crypto::NodeSignature
     return out.take();
 }
 
-Result<std::vector<InboxClaim>> find_claims(const AskNode& ask,
+Result<std::vector<InboxClaim>> find_claims(const CallNode& call_node,
                                             std::span<const FoundPost> key_posts,
                                             const chain::Genesis& genesis) {
     const Hash32 ledger = chain::genesis_hash(genesis);
@@ -78,7 +78,7 @@ Result<std::vector<InboxClaim>> find_claims(const AskNode& ask,
     for (const FoundPost& found : key_posts)
         if (const auto claim = claim_in(found, genesis, ledger)) claims.push_back(*claim);
     if (std::ranges::none_of(claims, &InboxClaim::is_move)) return claims;
-    const uint64_t unbroken = TRY(last_block_before_recovery(ask));
+    const uint64_t unbroken = TRY(last_block_before_recovery(call_node));
     std::erase_if(
         claims, [unbroken](const InboxClaim& one) { return one.is_move && one.block <= unbroken; });
     return claims;
@@ -90,21 +90,23 @@ bool has_moved_to(std::span<const InboxClaim> claims, NodeId founder, const Addr
     });
 }
 
-Result<std::optional<Address>> choose_inbox(const AskNode& ask, std::span<const InboxClaim> claims,
+Result<std::optional<Address>> choose_inbox(const CallNode& call_node,
+                                            std::span<const InboxClaim> claims,
                                             const chain::Genesis& genesis,
                                             const std::optional<Address>& wanted) {
     for (const InboxClaim& claim : claims) {
         if (claim.inbox == wanted) return wanted;
         const std::string inbox = crypto::with_checksum(claim.inbox);
         // After a recovery, the creator can have put any contract at the address in genesis.
-        const bool is_original = claim.inbox == genesis.hosted.inbox &&
-                                 (!wanted || claim.block <= TRY(last_block_before_recovery(ask)));
-        if (is_original || TRY(ask_code_at(ask, claim.inbox)) == inbox_code()) {
+        const bool is_original =
+            claim.inbox == genesis.hosted.inbox &&
+            (!wanted || claim.block <= TRY(last_block_before_recovery(call_node)));
+        if (is_original || TRY(fetch_code_at(call_node, claim.inbox)) == inbox_code()) {
             if (!wanted) return claim.inbox;
             return fail(errc::private_no_inbox,
                         fmt::format("the ledger is in the inbox {}: leave out --inbox", inbox));
         }
-        if (!wanted || TRY(ask_code_at(ask, *wanted)) != inbox_code())
+        if (!wanted || TRY(fetch_code_at(call_node, *wanted)) != inbox_code())
             return fail(errc::private_no_inbox,
                         fmt::format("member {0} has moved the ledger to {1}, a contract that may "
                                     "refuse posts. If the members agree on it, add --inbox {1}",
@@ -113,17 +115,17 @@ Result<std::optional<Address>> choose_inbox(const AskNode& ask, std::span<const 
     return std::nullopt;
 }
 
-Result<bool> stays_in(const AskNode& ask, std::span<const InboxClaim> claims,
+Result<bool> stays_in(const CallNode& call_node, std::span<const InboxClaim> claims,
                       const chain::Genesis& genesis, const Address& present) {
     if (claims.empty()) return false;
     if (present == genesis.hosted.inbox) return claims.front().inbox == present;
-    const auto chosen = choose_inbox(ask, claims, genesis, present);
+    const auto chosen = choose_inbox(call_node, claims, genesis, present);
     if (!chosen && chosen.error().code == errc::private_no_inbox) return false;
     return TRY(chosen) == present;
 }
 
-Result<Bytes> ask_code_at(const AskNode& ask, const Address& address) {
-    const auto answer = TRY(ask("eth_getCode", {to_hex0x(address.view()), "latest"}));
+Result<Bytes> fetch_code_at(const CallNode& call_node, const Address& address) {
+    const auto answer = TRY(call_node("eth_getCode", {to_hex0x(address.view()), "latest"}));
     auto code = from_hex(text_at(answer, ""));
     if (!code) return fail(errc::rpc_malformed, "the answer is no code");
     return std::move(*code);

@@ -37,7 +37,7 @@ struct InboxClaim {
 };
 /// In the order of the shared ledger. Moves count only after its first recovery: before it, no
 /// inbox can be lost. Errors: rpc.*.
-Result<std::vector<InboxClaim>> find_claims(const AskNode& ask,
+Result<std::vector<InboxClaim>> find_claims(const CallNode& call_node,
                                             std::span<const FoundPost> key_posts,
                                             const chain::Genesis& genesis);
 bool has_moved_to(std::span<const InboxClaim> claims, NodeId founder, const Address& inbox);
@@ -45,16 +45,17 @@ bool has_moved_to(std::span<const InboxClaim> claims, NodeId founder, const Addr
 /// That of the first claim; null: there is none. A contract with other code than a plain inbox can
 /// refuse members, so one founder cannot impose it: the operator must name it as `wanted`, or name
 /// a plain inbox to pass over it. Errors: errc::private_no_inbox, rpc.*.
-Result<std::optional<Address>> choose_inbox(const AskNode& ask, std::span<const InboxClaim> claims,
+Result<std::optional<Address>> choose_inbox(const CallNode& call_node,
+                                            std::span<const InboxClaim> claims,
                                             const chain::Genesis& genesis,
                                             const std::optional<Address>& wanted);
 
 /// Whether a node that uses `present` keeps it. If it has moved there, the claims that the members
 /// passed over then do not count now either. Errors: rpc.*.
-Result<bool> stays_in(const AskNode& ask, std::span<const InboxClaim> claims,
+Result<bool> stays_in(const CallNode& call_node, std::span<const InboxClaim> claims,
                       const chain::Genesis& genesis, const Address& present);
 
 /// Empty: there is no contract, or an empty one. Errors: rpc.*.
-Result<Bytes> ask_code_at(const AskNode& ask, const Address& address);
+Result<Bytes> fetch_code_at(const CallNode& call_node, const Address& address);
 
 }  // namespace holdfast::app

@@ -54,8 +54,9 @@ class InboxClaimsTest : public ::testing::Test {
         posts.push_back(
             {.post = {.block = {.number = block}, .data = std::move(data)}, .to = at(inbox)});
     }
-    const AskNode ask = [this](std::string_view method,
-                               const boost::json::array& params) -> Result<boost::json::value> {
+    const CallNode call_node = [this](
+                                   std::string_view method,
+                                   const boost::json::array& params) -> Result<boost::json::value> {
         if (method == "holdfast_genesis") {
             boost::json::object answer;
             if (!recoveries.empty())
@@ -68,12 +69,13 @@ class InboxClaimsTest : public ::testing::Test {
         return boost::json::value(to_hex0x(is_plain ? inbox_code() : Bytes{1}));
     };
     bool stays(uint8_t present) {
-        return stays_in(ask, find_claims(ask, posts, genesis).value(), genesis, at(present))
+        return stays_in(call_node, find_claims(call_node, posts, genesis).value(), genesis,
+                        at(present))
             .value();
     }
     int chosen(std::optional<Address> wanted = {}) {
-        const auto claims = find_claims(ask, posts, genesis).value();
-        const auto inbox = choose_inbox(ask, claims, genesis, wanted);
+        const auto claims = find_claims(call_node, posts, genesis).value();
+        const auto inbox = choose_inbox(call_node, claims, genesis, wanted);
         if (inbox) return *inbox ? (*inbox)->bytes[0] : none;
         EXPECT_EQ(inbox.error().code, errc::private_no_inbox);
         return refused;

@@ -112,17 +112,17 @@ Result<PrivateMember> PrivateMember::find(const fs::path& config, const std::str
     PrivateMember member(TRY(read_config(config)));
     member.history_address_ = history;
     if (!history.empty()) member.history_ = std::make_unique<RpcClient>(history);
-    auto members = ask_members(*member.shared_);
+    auto members = fetch_members(*member.shared_);
     // The account that pays must be a reader anyway, for the nodes of private ledgers.
-    if (!members && asks_for_pass(members.error())) {
+    if (!members && requires_pass(members.error())) {
         const auto reader = TRY(read_account_key(member.payer()));
         member.shared_->read_as(reader);
         if (member.history_) member.history_->read_as(reader);
-        members = ask_members(*member.shared_);
+        members = fetch_members(*member.shared_);
     }
     member.members_ = TRY(std::move(members));
-    member.ledger_ = TRY(ask_first_block(*member.shared_));
-    if (member.history_ && TRY(ask_first_block(*member.history_)) != member.ledger_)
+    member.ledger_ = TRY(fetch_first_block(*member.shared_));
+    if (member.history_ && TRY(fetch_first_block(*member.history_)) != member.ledger_)
         return fail(group::errc::other_ledger, "--rpc " + member.history_->url());
     const auto genesis = TRY(read_genesis(member.config_.path(member.config_.genesis)));
     member.is_dev_ = genesis.dev;
@@ -148,7 +148,7 @@ Result<chain::Member> PrivateMember::self() const {
 // Not beyond the blocks of the own node, which has to know their members.
 Result<FoundPosts> PrivateMember::posts(sealing::PostKind kind) {
     if (!history_) return find_posts(*shared_, kind);
-    const uint64_t upto = TRY(ask_final_block(*shared_));
+    const uint64_t upto = TRY(fetch_final_block(*shared_));
     return find_posts(*history_, kind, upto);
 }
 
@@ -336,7 +336,7 @@ Result<PrivateMember::Approval> PrivateMember::invite(std::string_view name, Nod
     const auto operator_key = TRY(keys_.operator_key());
     RpcClient node(config->listen.api);
     node.read_as(operator_key);
-    const auto changes = TRY(ask_changes(node));
+    const auto changes = TRY(fetch_changes(node));
     // All operators try the same ids in the same order, so they approve the same proposal.
     for (uint64_t returns = 0;; ++returns, member.id.value += return_id_step) {
         // A vote cannot be given or taken later, because no id is used twice.
@@ -356,7 +356,7 @@ Result<PrivateMember::Approval> PrivateMember::invite(std::string_view name, Nod
         if (done.error().detail != ledger::id_used_before || returns == returns_max)
             return std::unexpected(done.error());
         // The last approval may have arrived since the members were read.
-        if (TRY(ask_members(node)).find(member.id) != nullptr)
+        if (TRY(fetch_members(node)).find(member.id) != nullptr)
             return fail(errc::private_joined,
                         fmt::format("member {} is in \"{}\", with the id {}", id, name, member.id));
     }

@@ -11,7 +11,7 @@ namespace holdfast::app {
 Result<Cards*> PrivateMember::cards() {
     if (!cards_) {
         auto found = TRY(posts(sealing::PostKind::card));
-        cards_.emplace(Cards::Setup{.ask = calls_of(*shared_),
+        cards_.emplace(Cards::Setup{.call_node = calls_of(*shared_),
                                     .ledger = ledger_,
                                     .posts = std::move(found),
                                     .has_old_cards = has_old_cards_});

@@ -19,7 +19,7 @@ CallResult<std::vector<json::value>> PostLogs::find(uint64_t from, uint64_t& upt
     while (true) {
         const uint64_t blocks = std::min(upto - from + 1, range_);
         filter["toBlock"] = U256(from + blocks - 1).to_hex_quantity();
-        auto answer = ask_("eth_getLogs", {filter});
+        auto answer = call_node_("eth_getLogs", {filter});
         if (!answer && answer.error().is(RpcFailure::range_too_large) && blocks > 1) {
             range_ = blocks / 2;
             continue;

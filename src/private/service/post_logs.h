@@ -15,7 +15,8 @@ namespace holdfast::app {
 class PostLogs {
   public:
     /// Null `inbox`: of all.
-    PostLogs(AskNode ask, std::optional<Address> inbox) : ask_(std::move(ask)), inbox_(inbox) {}
+    PostLogs(CallNode call_node, std::optional<Address> inbox)
+        : call_node_(std::move(call_node)), inbox_(inbox) {}
 
     /// The logs from block `from` on, up to block `upto`, which is moved back if that is too much
     /// for one answer. Null `kind`: all.
@@ -25,7 +26,7 @@ class PostLogs {
                                                          std::optional<sealing::PostKind> kind);
 
   private:
-    AskNode ask_;
+    CallNode call_node_;
     std::optional<Address> inbox_;
     uint64_t range_ = UINT64_MAX;  ///< blocks in one request
 };

@@ -31,7 +31,7 @@ Result<std::optional<crypto::AccountKey>> find_operator_key(const Config& node,
 Status publish_card(RpcClient& shared, ByteView post, const crypto::AccountKey& operator_key) {
     shared.read_as(operator_key);
     const auto card = TRY(sealing::read_card(post));
-    const auto members = TRY(ask_members(shared));
+    const auto members = TRY(fetch_members(shared));
     const chain::Member* member = members.find(card.member);
     if (member == nullptr)
         return fail(errc::not_a_member, fmt::format("the ledger has no member {}", card.member));
@@ -40,7 +40,7 @@ Status publish_card(RpcClient& shared, ByteView post, const crypto::AccountKey& 
                     fmt::format("the key is that of {}, but {} operates member {}",
                                 crypto::with_checksum(account_of(operator_key)),
                                 crypto::with_checksum(member->operator_account), member->id));
-    const Hash32 ledger = TRY(ask_first_block(shared));
+    const Hash32 ledger = TRY(fetch_first_block(shared));
     TRY(sealing::verify_card(post, ledger, member->voting_key));
     TRY(create_contract(shared, operator_key, card_creation(post)));
     return {};

@@ -63,8 +63,8 @@ RpcResponse SharedNode::call(std::string_view method, const json::array& params)
         if (result || result.error().code != errc::rpc_unreachable) return result;
         last.detail = result.error().detail;
         client_.reset();
-        asks_for_headers_ = true;  // the node may come back with a newer program
-        ask_older_node_at_ = {};
+        requests_headers_ = true;  // the node may come back with a newer program
+        retry_older_node_at_ = {};
         used_ = (used_ + 1) % nodes_.size();
     }
     return std::unexpected(last);
@@ -73,10 +73,10 @@ RpcResponse SharedNode::call(std::string_view method, const json::array& params)
 // A block comes with the hashes of all its transactions, which cost both nodes more than the posts.
 // But older releases lack the method for headers, and only blocks are fetched from the archive.
 RpcResponse SharedNode::header(std::string_view block) {
-    if (asks_for_headers_) {
+    if (requests_headers_) {
         auto answer = call("eth_getHeaderByNumber", {block});
         if (answer ? !answer->is_null() : answer.error().code != errc::rpc_refused) return answer;
-        asks_for_headers_ = answer || !answer.error().is(RpcFailure::unknown_method);
+        requests_headers_ = answer || !answer.error().is(RpcFailure::unknown_method);
     }
     return call("eth_getBlockByNumber", {block, false});
 }
@@ -95,9 +95,9 @@ Result<group::SharedBlock> SharedNode::newest(bool surely) {
 // An older node sends its whole genesis. So it is asked seldom, and whenever it comes back.
 Result<std::vector<group::SharedRecovery>> SharedNode::recoveries() {
     constexpr std::chrono::seconds interval(10);
-    if (std::chrono::steady_clock::now() < ask_older_node_at_) return recoveries_;
-    const auto names = TRY(ask_recovery_names(calls_of(*this)));
-    if (names.is_of_older_node) ask_older_node_at_ = std::chrono::steady_clock::now() + interval;
+    if (std::chrono::steady_clock::now() < retry_older_node_at_) return recoveries_;
+    const auto names = TRY(fetch_recovery_names(calls_of(*this)));
+    if (names.is_of_older_node) retry_older_node_at_ = std::chrono::steady_clock::now() + interval;
     recoveries_.clear();
     for (const auto& [name, height, is_restart] : names.all)
         recoveries_.push_back({.name = name, .height = height, .is_restart = is_restart});
@@ -207,13 +207,13 @@ Result<uint64_t> SharedNode::latest_time_s() {
     return quantity_at(block, "/timestamp");
 }
 
-Result<U256> SharedNode::ask(std::string_view method, const json::array& params) {
+Result<U256> SharedNode::query_quantity(std::string_view method, const json::array& params) {
     return quantity_of(TRY(call(method, params)));
 }
 
 Result<uint64_t> SharedNode::count_of_transactions(std::string_view block) {
-    const U256 count =
-        TRY(ask("eth_getTransactionCount", {to_hex0x(account_.view()), std::string(block)}));
+    const U256 count = TRY(
+        query_quantity("eth_getTransactionCount", {to_hex0x(account_.view()), std::string(block)}));
     return count.low64();
 }
 
@@ -229,8 +229,8 @@ Result<uint64_t> SharedNode::final_nonce() {
 }
 
 Status SharedNode::look_at_prices() {
-    const U256 chain_id = TRY(ask("eth_chainId"));
-    price_ = TRY(ask("eth_gasPrice"));
+    const U256 chain_id = TRY(query_quantity("eth_chainId"));
+    price_ = TRY(query_quantity("eth_gasPrice"));
     chain_id_ = chain_id.low64();
     return {};
 }
@@ -282,9 +282,9 @@ Status SharedNode::send(uint64_t nonce, const Bytes& data) {
 // A ledger without the rights contract answers with no bytes, which are read as zeros.
 Result<size_t> SharedNode::post_bytes_max() {
     const auto second_word = [this](const Bytes& question) -> Result<uint64_t> {
-        const json::object asked{{"to", to_hex0x(ledger::rights_address().view())},
-                                 {"data", to_hex0x(question)}};
-        const auto answer = TRY(call("eth_call", {asked, "latest"}));
+        const json::object requested{{"to", to_hex0x(ledger::rights_address().view())},
+                                     {"data", to_hex0x(question)}};
+        const auto answer = TRY(call("eth_call", {requested, "latest"}));
         const Bytes words = from_hex(text_at(answer, "")).value_or(Bytes{});
         ledger::abi::Decoder in(words);
         in.number64();

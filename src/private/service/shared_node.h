@@ -58,16 +58,16 @@ class SharedNode final : public group::Host {
     static Result<std::vector<Log>> read_logs(std::span<const boost::json::value> logs);
     Result<std::vector<group::Post>> read(std::span<const Log> logs);
     [[nodiscard]] bool is_own(const Log& log) const;
-    Result<U256> ask(std::string_view method, const boost::json::array& params = {});
+    Result<U256> query_quantity(std::string_view method, const boost::json::array& params = {});
     Result<uint64_t> count_of_transactions(std::string_view block);
     Status look_at_prices();
 
     std::vector<std::string> nodes_;
     size_t used_ = 0;
     std::unique_ptr<RpcClient> client_;
-    bool asks_for_headers_ = true;
-    std::vector<group::SharedRecovery> recoveries_;            ///< as an older node named them...
-    std::chrono::steady_clock::time_point ask_older_node_at_;  ///< ...until then
+    bool requests_headers_ = true;
+    std::vector<group::SharedRecovery> recoveries_;              ///< as an older node named them...
+    std::chrono::steady_clock::time_point retry_older_node_at_;  ///< ...until then
     Address inbox_;
     crypto::AccountKey key_;
     Address account_;

@@ -56,7 +56,7 @@ void GroupClientThread::wake(Duration after) {
 void GroupClientThread::begin() {
     next_.reset();
     for (private_engine::ToShared& message : std::exchange(from_engine_, {})) {
-        has_reads_ = has_reads_ || std::holds_alternative<private_engine::Ask>(message);
+        has_reads_ = has_reads_ || std::holds_alternative<private_engine::ReadBarrier>(message);
         client_.on_engine(std::move(message));
     }
     for (Buffer& message : std::exchange(outgoing_, {}))

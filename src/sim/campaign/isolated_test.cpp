@@ -149,14 +149,14 @@ TEST(Isolated, ManyAtOnceEachWithItsNumber) {
 
 TEST(Isolated, StopsWhenNothingMoreIsWanted) {
     Pool pool({.run = misbehave, .jobs = 2});
-    uint64_t asked = 0;
+    uint64_t requested = 0;
     pool.run(
         [&]() -> std::optional<Request> {
-            ++asked;
-            return request(asked == 1 ? 103 : asked);  // the first would never end
+            ++requested;
+            return request(requested == 1 ? 103 : requested);  // the first would never end
         },
         [](size_t, const Finished&) { return false; });
-    EXPECT_EQ(asked, 2U);
+    EXPECT_EQ(requested, 2U);
     EXPECT_EQ(pool.run_one(request(5)).outcome.seed, 5U);
 }
 

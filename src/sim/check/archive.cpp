@@ -11,7 +11,7 @@ namespace holdfast::sim {
 namespace {
 
 /// Nodes are not asked after every event.
-constexpr Duration ask_interval = 200ms;
+constexpr Duration request_interval = 200ms;
 /// This tries every choice of machines, so it runs even less often.
 constexpr Duration promise_interval = 5s;
 
@@ -21,8 +21,8 @@ class ArchiveKept final : public Checker {
     [[nodiscard]] std::string_view name() const override { return "archive"; }
 
     [[nodiscard]] std::string waits_for() const override {
-        if (stage_.now() >= ask_at_) {
-            ask_at_ = stage_.now() + ask_interval;
+        if (stage_.now() >= next_request_at_) {
+            next_request_at_ = stage_.now() + request_interval;
             waits_for_ = look();
         }
         return waits_for_;
@@ -81,7 +81,7 @@ class ArchiveKept final : public Checker {
     }
 
     const Stage& stage_;
-    mutable Duration ask_at_{}, promise_at_{};
+    mutable Duration next_request_at_{}, promise_at_{};
     mutable std::string waits_for_, wrong_promise_;
 };
 

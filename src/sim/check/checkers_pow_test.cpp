@@ -178,7 +178,7 @@ TEST_F(PowCheckers, SeeTwoFinalBlocksAtAHeight) {
 TEST_F(PowCheckers, SeeSomebodyWorkOnLessThanHeHad) {
     const pow::Checkpoint first = mine(nullptr, 10), second = mine(&first, 10),
                           other = mine(nullptr, 11);
-    const consensus::NeedPayload need{.ask = consensus::AskId(1), .ancestors = {}};
+    const consensus::NeedPayload need{.request_id = consensus::RequestId(1), .ancestors = {}};
     effects({deliver(first), deliver(second), need});
     effects({consensus::Revert{Height(1)}});
     holds();

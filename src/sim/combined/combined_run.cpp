@@ -110,7 +110,7 @@ void CombinedRun::start_relayers(uint64_t seed) {
     std::vector<RelayedLedger> relayed;
     for (Party& party : parties_) {
         Site& site = party.site;
-        const auto connect = [&site]() -> AskNode {
+        const auto connect = [&site]() -> ReadNode {
             return [&site, node = site.any_server()]() -> std::optional<ledger::Reader> {
                 if (node == nullptr || !node->up() || !site.serves(node->id())) return std::nullopt;
                 return ledger::Reader(node->store_disk().snapshot());

@@ -51,7 +51,7 @@ void fill_blocks(Site& site, Script& script) {
 }
 
 // It would keep all later transactions of its sender waiting.
-void ask_for_too_much_gas(Site& site, Script& script) {
+void request_too_much_gas(Site& site, Script& script) {
     Machine* via = site.any_server();
     if (via == nullptr) return;
     const auto call = site.sign(greedy_user, via->node()->pool().next_nonce(account(greedy_user)),
@@ -92,7 +92,7 @@ void go_to_extremes(Site& site, Governors& governors, Script& script) {
     if (!script.wait(8s, is_in_force)) return;
     script.note(site.name() + " gets the largest blocks");
     script.count("largest blocks");
-    ask_for_too_much_gas(site, script);
+    request_too_much_gas(site, script);
     send_together(site, {.to = gas_burner(), .gas = chain::block_gas_max}, 2);
     script.wait(1s);
     if (script.random().chance(1, 2)) return fill_blocks(site, script);

@@ -34,7 +34,7 @@ void Governors::send_as(NodeId member, const ContractCall& call) {
     site_.send(operator_number(member), call);
 }
 
-void Governors::ask_for_a_block() {
+void Governors::request_block() {
     const std::vector<NodeId> members = site_.members();
     if (members.empty()) return;
     send_as(members.back(), {.to = ledger::links_address(), .data = ledger::encode_claim({})});
@@ -231,7 +231,7 @@ bool Governors::undo_votes() {
     const auto voted = chain::values_of(newest, engine);
     if (wanted == voted && head >= last) return true;
     if (wanted == voted || script_.now() < undo_again_) {
-        if (wanted == voted) ask_for_a_block();
+        if (wanted == voted) request_block();
         return false;
     }
     undo_again_ = script_.now() + 2s;

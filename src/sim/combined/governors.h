@@ -27,7 +27,7 @@ class Governors {
     /// A step back to the parameters of genesis. True: they apply.
     bool undo_votes();
     /// Sends a call without an effect.
-    void ask_for_a_block();
+    void request_block();
     /// Those that the ledger shows now, or has shown.
     [[nodiscard]] Aspects features_in_effect() const;
 

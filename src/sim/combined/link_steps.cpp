@@ -31,16 +31,16 @@ chain::Bundle bundle_at(const Site& coordinator, uint64_t within_s, uint64_t sal
     return {.deadline = now_s + within_s, .salt = salt, .moves = std::move(moves)};
 }
 
-bool choose_home(Site& asked, const Site& home, uint64_t account) {
+bool choose_home(Site& queried, const Site& home, uint64_t account) {
     constexpr uint64_t within_s = 10;
-    const ledger::Reader reader = asked.newest();
+    const ledger::Reader reader = queried.newest();
     const Address owner = sim::account(account);
-    const ledger::Home now = ledger::home_of(ledger::links_slots(reader), asked.id(), asked.rules(),
-                                             owner, reader.account_at_head(owner));
+    const ledger::Home now = ledger::home_of(ledger::links_slots(reader), queried.id(),
+                                             queried.rules(), owner, reader.account_at_head(owner));
     if (now.ledger.is_zero() || (now.is_chosen && now.ledger == home.id())) return true;
-    asked.call_links(account, ledger::encode_begin(
-                                  bundle_at(asked, within_s, reader.head().value,
-                                            {own_move(asked, home, account, home.money(), {})})));
+    queried.call_links(account, ledger::encode_begin(bundle_at(
+                                    queried, within_s, reader.head().value,
+                                    {own_move(queried, home, account, home.money(), {})})));
     return false;
 }
 

@@ -16,8 +16,9 @@ chain::Move own_move(const Site& from, const Site& to, uint64_t account, const H
 chain::Bundle bundle_at(const Site& coordinator, uint64_t within_s, uint64_t salt,
                         std::vector<chain::Move> moves);
 
-/// Makes `home` the account's part, with a call at `asked`. True: it is already, as `asked` has it.
-bool choose_home(Site& asked, const Site& home, uint64_t account);
+/// Makes `home` the account's part, with a call at `queried`. True: it is already, as `queried` has
+/// it.
+bool choose_home(Site& queried, const Site& home, uint64_t account);
 /// True: `at` cannot follow `other`, so its operators have to reopen the link.
 bool reopen_link(Site& at, const Site& other, Machine* via = nullptr);
 

@@ -134,8 +134,9 @@ void Member::take(const Fact& fact, Visible& out) {
 }
 
 void Member::propose(std::string_view payload, Visible& out) {
-    const consensus::AskId ask = *std::exchange(needs_payload_, std::nullopt);
-    step(consensus::PayloadReady{ask, make_buffer(Bytes(payload.begin(), payload.end()))}, out);
+    const consensus::RequestId request_id = *std::exchange(needs_payload_, std::nullopt);
+    step(consensus::PayloadReady{request_id, make_buffer(Bytes(payload.begin(), payload.end()))},
+         out);
 }
 
 // The first records of a run are written at once: a crash before that changes nothing.
@@ -247,18 +248,18 @@ void Member::carry_out(consensus::Effect& effect, Visible& out) {
                        if (!bounds_->is_safety_only) out.messages.push_back(std::move(message));
                    },
                    [&](consensus::Deliver& block) { deliver(block, out); },
-                   [&](const consensus::NeedPayload& need) { needs_payload_ = need.ask; },
+                   [&](const consensus::NeedPayload& need) { needs_payload_ = need.request_id; },
                    [&](const consensus::Cancel& cancel) {
-                       if (needs_payload_ == cancel.ask) needs_payload_.reset();
+                       if (needs_payload_ == cancel.request_id) needs_payload_.reset();
                    },
                    [&](const consensus::CatchUp&) { wants_blocks_ = bounds_->has_stores; },
                    // No payload is invalid, and no signature is forged.
                    [&](const consensus::Check& check) {
-                       answers_.emplace_back(consensus::Checked{.ask = check.ask});
+                       answers_.emplace_back(consensus::Checked{.request_id = check.request_id});
                    },
                    [&](const consensus::Verify& verify) {
                        answers_.emplace_back(consensus::Verified{
-                           verify.ask, std::vector<bool>(verify.items.size(), true)});
+                           verify.request_id, std::vector<bool>(verify.items.size(), true)});
                    },
                    [](const auto&) {},
                },

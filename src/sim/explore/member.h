@@ -95,7 +95,7 @@ class Member {
     std::shared_ptr<const Disk> disk_;
     std::vector<Write> writing_;
     std::vector<consensus::Input> answers_;  ///< empty between steps
-    std::optional<consensus::AskId> needs_payload_;
+    std::optional<consensus::RequestId> needs_payload_;
     bool wants_blocks_ = false, leads_ = false;
     uint64_t view_ = 0, decided_ = 0;
     uint8_t proposals_ = 0;  ///< in this view

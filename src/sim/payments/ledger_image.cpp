@@ -127,7 +127,7 @@ U256 LedgerImage::sum_of_balances() const {
     return sum;
 }
 
-U256 LedgerImage::ask(const Bytes& question) const {
+U256 LedgerImage::call_view(const Bytes& question) const {
     const ledger::Reader now = reader();
     const auto answer = ledger::simulate(now, *genesis_, now.head(),
                                          {.to = ledger::links_address(), .data = question});

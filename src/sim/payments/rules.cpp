@@ -177,7 +177,7 @@ Finding PaymentRules::check_statuses(std::span<const Seen> all) const {
                               fmt::format("{} has committed bundle {}, and it has failed on {}",
                                           letter_of(at), first_of(split), letter_of(other)));
             const unsigned unpaid = here.released & pays_[other] & ~there.ever_committed;
-            if (unpaid != 0 && setting_.rules.asks_each_source())
+            if (unpaid != 0 && setting_.rules.verifies_each_source())
                 return unsafe(escrow_rule,
                               fmt::format("{} reports bundle {} as committed, but {} has not paid",
                                           letter_of(at), first_of(unpaid), letter_of(other)));
@@ -251,12 +251,13 @@ Finding PaymentRules::check_books(std::span<const Seen> all) const {
         for (size_t at = 0; at < all.size(); ++at) {
             if (at == home) continue;
             const U256 real = holdings(*all[at].state, at, home);
-            const U256 sent = image.ask(ledger::encode_money_with(setting_.ledgers[at], money));
+            const U256 sent =
+                image.call_view(ledger::encode_money_with(setting_.ledgers[at], money));
             if ((sent < real && !may_exceed) || (sent > real && !may_lack))
                 return differ(home, fmt::format("moneyWith({})", letter_of(at)), sent, real);
             abroad += sent;
             if (setting_.money_on(at) == home) continue;
-            const U256 supply = all[at].state->image.ask(ledger::encode_supply_of(money));
+            const U256 supply = all[at].state->image.call_view(ledger::encode_supply_of(money));
             if (supply != real)
                 return differ(at, fmt::format("supplyOf({})", letter_of(home)), supply, real);
         }

@@ -9,14 +9,14 @@ namespace {
 
 /// Some clients wait for a node to restart, and ask it before it has recovered.
 void draw_reads_after_restarts(Plan& plan) {
-    constexpr uint64_t asked = 12;
+    constexpr uint64_t requested = 12;
     for (size_t i = 0; i < plan.faults.size(); ++i) {
         const Fault& fault = plan.faults[i];
         Random random = draw(plan.seed, "greeting", i);
         const bool is_one = fault.node != NodeId{} && fault.node != current_leader;
         const bool greeted = ends_the_process(fault) && is_one && random.chance(1, 2);
         Duration at = fault.at + fault.duration;
-        for (uint64_t n = 0; greeted && n < asked; ++n) {
+        for (uint64_t n = 0; greeted && n < requested; ++n) {
             at += Duration(static_cast<int64_t>(random.between(1'000, 100'000)));
             if (at >= plan.duration) break;
             plan.operations.push_back({.at = at,

@@ -68,7 +68,7 @@ void Clients::begin_at_one_node(const Operation& planned) {
     const uint64_t nonce = next_nonce_[planned.account]++;
     send({.call = {.account = planned.account},
           .transaction = made(planned.account, nonce, 0),
-          .asks_one_node = true},
+          .uses_one_node = true},
          honest(planned.node));
 }
 
@@ -220,7 +220,7 @@ void Clients::send(Waiting waiting, NodeId first) {
     context_.watch.made(hash);
     if (waiting.is_ours) context_.watch.call(waiting.call);
     waiting_[hash] = std::move(waiting);
-    ask(hash, first);
+    send_request(hash, first);
 }
 
 // Sends the same transfer with a higher fee. The earlier one stays valid, so either may be
@@ -249,39 +249,40 @@ void Clients::bid_more(const Hash32& hash) {
 
 // One attempt: the request travels to the node, which handles it. Without a result after a while,
 // there is another attempt at another node.
-void Clients::ask(const Hash32& hash, NodeId node) {
+void Clients::send_request(const Hash32& hash, NodeId node) {
     Random rng = random("attempt");
     const Duration now = context_.schedule.now();
     const auto on_the_way = static_cast<int64_t>(1 + exponential(rng, client_delay_us));
     context_.schedule.at(now + Duration(on_the_way), rng.next(), [this, hash, node] {
         const auto at = waiting_.find(hash);
         if (at == waiting_.end()) return;
-        at->second.asked = node;
+        at->second.queried = node;
         machines_.at(node)->handle([this, hash, node] {
             const auto still = waiting_.find(hash);
-            if (still != waiting_.end()) ask_at(node, still->second);
+            if (still != waiting_.end()) send_request_at(node, still->second);
         });
     });
     context_.schedule.at(now + retry_timeout(), rng.next(), [this, hash] {
         const auto at = waiting_.find(hash);
         if (at == waiting_.end()) return;
-        if (at->second.asks_one_node && is_seated_(at->second.call.node))
-            return ask(hash, at->second.call.node);
+        if (at->second.uses_one_node && is_seated_(at->second.call.node))
+            return send_request(hash, at->second.call.node);
         Waiting& waiting = at->second;
-        waiting.asks_one_node = false;
+        waiting.uses_one_node = false;
         if (waiting.avoids_resend) {
-            const Machine& asked = *machines_.at(waiting.asked);
-            if (asked.up() && asked.boots() == waiting.admitted_in) return ask(hash, waiting.asked);
+            const Machine& queried = *machines_.at(waiting.queried);
+            if (queried.up() && queried.boots() == waiting.admitted_in)
+                return send_request(hash, waiting.queried);
             waiting.admitted_in = 0;
         } else {
             bid_more(hash);
         }
         Random other = random("again");
-        ask(hash, someone(other));
+        send_request(hash, someone(other));
     });
 }
 
-void Clients::ask_at(NodeId node, Waiting& waiting) {
+void Clients::send_request_at(NodeId node, Waiting& waiting) {
     Machine& machine = *machines_.at(node);
     const ledger::TransactionPtr transaction = waiting.transaction;
     const Hash32& hash = transaction->hash;
@@ -294,7 +295,7 @@ void Clients::ask_at(NodeId node, Waiting& waiting) {
     }
     // A node loses what it admitted only when its process ends, or when its pool is full.
     const bool relies =
-        (waiting.asks_one_node || waiting.avoids_resend) && context_.plan.pool_transactions == 0;
+        (waiting.uses_one_node || waiting.avoids_resend) && context_.plan.pool_transactions == 0;
     if (relies && waiting.admitted_in == machine.boots()) {
         const uint64_t nonce = reader.account_at_head(transaction->sender).nonce;
         if (nonce > transaction->transaction.nonce) waiting_.erase(hash);  // and was pruned
@@ -320,7 +321,7 @@ void Clients::on_executed(NodeId node, const ledger::Executed& executed) {
     if (context_.plan.is_pow()) return;  // clients ask again until it is final
     for (const auto& transaction : executed.block.transactions) {
         const auto at = waiting_.find(transaction->hash);
-        if (at != waiting_.end() && at->second.asked == node)
+        if (at != waiting_.end() && at->second.queried == node)
             acknowledge(transaction->hash, node, executed.block.header.number);
     }
 }

@@ -59,11 +59,11 @@ class Clients {
     struct Waiting {
         Call call;
         ledger::TransactionPtr transaction;
-        NodeId asked;
+        NodeId queried;
         bool is_ours = true;  ///< else an operator's: not part of the clients' history
         uint64_t variant = 0, bid = 0;
         bool outbid = false;
-        bool asks_one_node = false;
+        bool uses_one_node = false;
         bool avoids_resend = false;  ///< it asks another node only if this one may have lost it
         uint64_t admitted_in = 0;    ///< in this boot of the only node that it asks
         std::set<Hash32> rivals;     ///< others with this nonce: only one is executed
@@ -86,8 +86,8 @@ class Clients {
     [[nodiscard]] Bytes slander_of(NodeId candidate);
     [[nodiscard]] ledger::TransactionPtr made(uint64_t account, uint64_t nonce, uint64_t variant,
                                               uint64_t bid = 0) const;
-    void ask(const Hash32& hash, NodeId node);
-    void ask_at(NodeId node, Waiting& waiting);
+    void send_request(const Hash32& hash, NodeId node);
+    void send_request_at(NodeId node, Waiting& waiting);
     void read(uint64_t account, NodeId node);
     void answer_read(const Call& call, const Machine& machine, Height height);
     [[nodiscard]] Duration retry_timeout() const;

@@ -29,7 +29,7 @@ class Cluster final : public Stage {
     /// Genesis or the newest recovery, which members' signatures are bound to.
     [[nodiscard]] Hash32 instance() const;
     /// The state of one running node; null if the node that was asked is down.
-    [[nodiscard]] std::optional<ledger::Reader> ask() { return connect()(); }
+    [[nodiscard]] std::optional<ledger::Reader> any_reader() { return connect()(); }
     /// The same of one node, whenever it is called.
     [[nodiscard]] std::function<std::optional<ledger::Reader>()> connect();
 

@@ -158,7 +158,7 @@ chain::Move Disasters::drawn_move(size_t from, size_t to) {
 void Disasters::begin_bundle() {
     constexpr uint64_t deadline_max_s = 12, moves_max = 3;
     const size_t decides = any();
-    const auto reader = ledgers_[decides]->ask();
+    const auto reader = ledgers_[decides]->any_reader();
     const auto head = reader ? reader->header(reader->head()) : std::nullopt;
     if (!head) return;
     chain::Bundle bundle{.deadline = head->timestamp + random_.between(3, deadline_max_s),
@@ -184,7 +184,7 @@ void Disasters::begin_bundle() {
 // The dishonest ledger claims payments to an honest one: from itself, or from an unaware third.
 void Disasters::lie() {
     const size_t deceived = any(), other = any();
-    const auto reader = ledgers_[deceived]->ask();
+    const auto reader = ledgers_[deceived]->any_reader();
     const auto head = reader ? reader->header(reader->head()) : std::nullopt;
     if (deceived == victim_ || !head) return;
     constexpr uint64_t within_s = 5, riches = 1'000'000'000;
@@ -298,7 +298,7 @@ std::string Disasters::picture() {
     constexpr size_t most = 5;
     std::string text;
     for (const auto& ledger : ledgers_) {
-        const auto reader = ledger->ask();
+        const auto reader = ledger->any_reader();
         text +=
             fmt::format("{}, block {}:", ledger->plan().engine, reader ? reader->head() : Height{});
         if (reader)
@@ -325,7 +325,7 @@ Outcome Disasters::outcome() {
         sum.trace = mix(sum.trace, watch.trace());
         sum.engine_steps += watch.engine_steps;
         sum.elections += watch.views_led();
-        if (const auto reader = ledger->ask()) sum.blocks += reader->head().value;
+        if (const auto reader = ledger->any_reader()) sum.blocks += reader->head().value;
     }
     if (!sum.violations.empty())
         sum.verdict =

@@ -298,8 +298,8 @@ void Drill::lose_a_quorum() {
     const std::vector<NodeId> lost(order.begin() + static_cast<ptrdiff_t>(left), order.end());
     const bool is_sudden = random_.chance(1, 2);
     // Some remaining members may be away, and are not consulted.
-    size_t asked = random_.chance(1, 2) ? left : random_.between(1, left);
-    for (size_t i = asked; i < left; ++i) {
+    size_t queried = random_.chance(1, 2) ? left : random_.between(1, left);
+    for (size_t i = queried; i < left; ++i) {
         if (!is_sudden) play(std::chrono::milliseconds(random_.below(1000)));
         machine(remaining[i]).die(Death::killed);
     }
@@ -307,20 +307,20 @@ void Drill::lose_a_quorum() {
         if (!is_sudden && random_.chance(1, 2)) play(std::chrono::milliseconds(random_.below(150)));
         machine(id).die(random_.chance(1, 2) ? Death::killed : Death::power_lost);
     }
-    log_step("of {} members {} are gone, {} away", order.size(), lost.size(), left - asked);
+    log_step("of {} members {} are gone, {} away", order.size(), lost.size(), left - queried);
     play(std::chrono::milliseconds(random_.between(1, 4000)));
 
     std::vector<NodeId> consulted(remaining.begin(),
-                                  remaining.begin() + static_cast<ptrdiff_t>(asked));
+                                  remaining.begin() + static_cast<ptrdiff_t>(queried));
     for (const NodeId id : consulted)
         machine(id).die(random_.chance(3, 4) ? Death::killed : Death::power_lost);
     for (const auto& [id, store] : std::exchange(stores_before_, {}))
         if (std::ranges::count(consulted, id) != 0) machine(id).store_disk().restore(store);
     note_what_is_left(consulted);
-    auto recovery = plan_way_back(consulted, lost, asked == left);
-    if (!recovery && asked < left) {  // then the others must be found
+    auto recovery = plan_way_back(consulted, lost, queried == left);
+    if (!recovery && queried < left) {  // then the others must be found
         consulted = remaining;
-        asked = left;
+        queried = left;
         note_what_is_left(consulted);
         recovery = plan_way_back(consulted, lost, true);
     }
@@ -339,7 +339,7 @@ void Drill::lose_a_quorum() {
     }
     // If too many lost their journals, nothing could be decided again.
     size_t whole = left;
-    for (size_t i = asked; i < left; ++i) {
+    for (size_t i = queried; i < left; ++i) {
         if (whole > quorum_of(left) && random_.chance(1, 4)) {
             --whole;
             restore_old_backup(remaining[i]);

@@ -75,7 +75,7 @@ bool LinkTraffic::are_all_well() const {
     return std::ranges::all_of(runs_, &Run::is_outlasting);
 }
 
-AskNode LinkTraffic::connect(size_t at) {
+ReadNode LinkTraffic::connect(size_t at) {
     const auto& machines = runs_[at]->machines();
     if (machines.empty()) return [] { return std::optional<ledger::Reader>(); };  // not set up yet
     const auto chosen =
@@ -108,7 +108,7 @@ void LinkTraffic::begin_bundles(size_t at) {
 
 void LinkTraffic::begin(size_t at) {
     constexpr uint64_t deadline_max_s = 8, moves_max = 4, unit = 1'000;
-    const auto reader = ask(at);
+    const auto reader = any_reader(at);
     if (!reader) return;
     const auto head = reader->header(reader->head());
     if (!head) return;
@@ -169,7 +169,7 @@ void LinkTraffic::bring(uint64_t relayer, const Begun& one) {
     View view;
     std::map<Hash32, ledger::BundlePart> parts;
     for (size_t at = 0; at < runs_.size(); ++at) {
-        const auto reader = ask(at);
+        const auto reader = any_reader(at);
         if (!reader) continue;
         auto report = links::report_on(*reader, one.name);
         if (!report || report->statement.account_proof.empty()) continue;

@@ -110,7 +110,7 @@ void PartClients::decide() {
 void PartClients::submit_decision() {
     if (decided_.number == 0) return;
     for (Cluster* part : parts_) {
-        const auto reader = part->ask();
+        const auto reader = part->any_reader();
         const auto members = reader ? reader->members(reader->head()) : std::nullopt;
         if (!members || ledger::read_spread(ledger::links_slots(*reader)).number >= decided_.number)
             continue;
@@ -154,7 +154,7 @@ void PartClients::choose_home() {
     const uint64_t who = random_.below(clients);
     Cluster& from = *parts_[home_[who]];
     const Cluster& to = *parts_[random_.below(parts_.size())];
-    const auto reader = from.ask();
+    const auto reader = from.any_reader();
     const auto head = reader ? reader->header(reader->head()) : std::nullopt;
     if (!head || &from == &to) return;
     from.call_links(who, ledger::encode_begin({.deadline = head->timestamp + within_s,
@@ -167,12 +167,12 @@ void PartClients::choose_home() {
                                                           .amount = {}}}}));
 }
 
-void PartClients::learn_home(uint64_t account, size_t asked) {
-    const auto reader = parts_[asked]->ask();
+void PartClients::learn_home(uint64_t account, size_t queried) {
+    const auto reader = parts_[queried]->any_reader();
     if (!reader) return;
     const Address address = sim::account(account);
     const auto home =
-        ledger::home_of(ledger::links_slots(*reader), parts_[asked]->id(), chain::newest_rules,
+        ledger::home_of(ledger::links_slots(*reader), parts_[queried]->id(), chain::newest_rules,
                         address, reader->account_at_head(address));
     if (!home.ledger.is_zero()) home_[account] = place_of(home.ledger);
 }
@@ -186,7 +186,7 @@ void PartClients::pay_again() {
 
 std::optional<size_t> PartClients::part_with_code(const Address& contract) {
     for (size_t at = 0; at < parts_.size(); ++at)
-        if (const auto reader = parts_[at]->ask();
+        if (const auto reader = parts_[at]->any_reader();
             reader && has_code(reader->account_at_head(contract)))
             return at;
     return std::nullopt;
@@ -209,7 +209,7 @@ void PartClients::bring_home() {
 // find all that this finds.
 void PartClients::bring_home_from(size_t at) {
     constexpr uint64_t within_s = 300;
-    const auto reader = parts_[at]->ask();
+    const auto reader = parts_[at]->any_reader();
     const auto head = reader ? reader->header(reader->head()) : std::nullopt;
     is_anything_away_ |= !head;
     if (!head) return;
@@ -231,9 +231,9 @@ void PartClients::bring_home_from(size_t at) {
                                      .to = who,
                                      .asset = parts_.front()->id(),
                                      .amount = here.balance}}};
-        const bool asks = with_code && home != ledger::belongs_to(slots, who);
-        if (asks) way.moves.insert(way.moves.begin(), ledger::code_question(home, who));
-        parts_[asks ? *with_code : at]->call_links(ledger::encode_begin(way));
+        const bool queries_code = with_code && home != ledger::belongs_to(slots, who);
+        if (queries_code) way.moves.insert(way.moves.begin(), ledger::code_question(home, who));
+        parts_[queries_code ? *with_code : at]->call_links(ledger::encode_begin(way));
     }
 }
 

@@ -35,7 +35,7 @@ class PartClients {
     void choose_home();
     void bring_home();
     void bring_home_from(size_t at);
-    void learn_home(uint64_t account, size_t asked);
+    void learn_home(uint64_t account, size_t queried);
     [[nodiscard]] std::optional<size_t> part_with_code(const Address& contract);
     [[nodiscard]] size_t place_of(const Hash32& ledger) const;
 

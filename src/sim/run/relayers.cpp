@@ -41,8 +41,8 @@ void Relayers::stop_faults() {
     if (!std::exchange(is_healed_, true) && mishaps_.chance(2, 3)) all_.resize(1);
 }
 
-AskNode Relayers::through_proxy(size_t at) {
-    return [this, at, node = AskNode(), until = Duration{}]() mutable {
+ReadNode Relayers::through_proxy(size_t at) {
+    return [this, at, node = ReadNode(), until = Duration{}]() mutable {
         if (!node || schedule_.now() >= until) {
             node = ledgers_[at].connect();
             until = schedule_.now() + same_node_for;

@@ -12,13 +12,13 @@
 
 namespace holdfast::sim {
 
-using AskNode = std::function<std::optional<ledger::Reader>()>;
+using ReadNode = std::function<std::optional<ledger::Reader>()>;
 
 /// A ledger as relayers reach it.
 struct RelayedLedger {
     const chain::Genesis& genesis;
     /// What one of its nodes holds; null while that node is down. Each call chooses another node.
-    std::function<AskNode()> connect;
+    std::function<ReadNode()> connect;
     /// Sends a call of the links contract.
     std::function<void(Bytes call)> call;
 };
@@ -60,7 +60,7 @@ class Relayers {
     }
     [[nodiscard]] std::vector<links::Ledgers::Place> places();
     /// Like a proxy that soon chooses another node: one may be stopped, and return old blocks.
-    [[nodiscard]] AskNode through_proxy(size_t at);
+    [[nodiscard]] ReadNode through_proxy(size_t at);
     void relay();
     /// As operators do with `holdfast link add`.
     void introduce();

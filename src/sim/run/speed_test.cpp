@@ -68,7 +68,7 @@ class Stopwatch final : public Checker {
 };
 
 /// A constant delay on every link, disks that take no time, and steady load on the first nodes.
-Plan steady(uint64_t nodes, uint64_t delay_us, uint64_t calls_per_second, uint64_t asked) {
+Plan steady(uint64_t nodes, uint64_t delay_us, uint64_t calls_per_second, uint64_t queried) {
     Plan plan{.engine = "bft", .nodes = nodes, .duration = run_duration, .streams = false};
     plan.delay_us = delay_us;
     plan.jitter_percent = 0;
@@ -79,7 +79,7 @@ Plan steady(uint64_t nodes, uint64_t delay_us, uint64_t calls_per_second, uint64
         plan.operations.push_back({.at = us(i * second_us / calls_per_second),
                                    .kind = OperationKind::transfer,
                                    .account = i % plan.accounts,
-                                   .node = NodeId(1 + i % asked)});
+                                   .node = NodeId(1 + i % queried)});
     return plan;
 }
 

@@ -32,7 +32,7 @@ ledger::BundlePart part_in(const chain::StorageProof& statement, const Hash32& b
 
 std::optional<chain::StorageProof> forged_statement(Cluster& ledger, const Hash32& bundle,
                                                     chain::BundleStatus status) {
-    const auto reader = ledger.ask();
+    const auto reader = ledger.any_reader();
     const auto head = reader ? reader->header(reader->head()) : std::nullopt;
     const auto members = reader ? reader->members(reader->head()) : std::nullopt;
     if (!head || !members || head->number == Height{}) return std::nullopt;

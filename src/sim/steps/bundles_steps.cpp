@@ -61,7 +61,7 @@ class BundlesObserver final : public Checker {
     void take(const BundleEvent& event);
     void find_forgotten(const ledger::Reader& reader);
     void audit(const ledger::Reader& reader);
-    [[nodiscard]] U256 ask(const ledger::Reader& reader, Bytes call) const;
+    [[nodiscard]] U256 call_view(const ledger::Reader& reader, Bytes call) const;
 
     const Stage& stage_;
     LinkedSteps& all_;
@@ -138,7 +138,7 @@ void BundlesObserver::find_forgotten(const ledger::Reader& reader) {
     });
 }
 
-U256 BundlesObserver::ask(const ledger::Reader& reader, Bytes call) const {
+U256 BundlesObserver::call_view(const ledger::Reader& reader, Bytes call) const {
     const auto answer = ledger::simulate(reader, stage_.genesis(), height_,
                                          {.to = ledger::links_address(), .data = std::move(call)});
     if (!answer || !answer->success) return {};
@@ -155,15 +155,16 @@ void BundlesObserver::audit(const ledger::Reader& reader) {
         const size_t number = all_.ledger_numbers.of(asset);
         U256 tokens;
         for (const auto& [owned, owner] : owners_)
-            if (owned == asset) tokens += ask(reader, ledger::encode_balance_of(asset, owner));
+            if (owned == asset)
+                tokens += call_view(reader, ledger::encode_balance_of(asset, owner));
         purse.push_back(fmt::format("{} -> {}", number,
                                     asset == id_
                                         ? difference_text(all_.issued[here_ - 1], contract->balance)
                                         : tokens.to_decimal()));
         for (const Hash32& other : all_.ledgers) {
-            const U256 outflow = ask(reader, ledger::encode_money_with(other, asset));
+            const U256 outflow = call_view(reader, ledger::encode_money_with(other, asset));
             const U256 inflow =
-                other == asset ? ask(reader, ledger::encode_supply_of(asset)) : U256{};
+                other == asset ? call_view(reader, ledger::encode_supply_of(asset)) : U256{};
             sent.push_back(fmt::format("({}, {}) -> {}", all_.ledger_numbers.of(other), number,
                                        difference_text(outflow, inflow)));
         }

@@ -49,18 +49,18 @@ void mix_one(Mixer& to, const consensus::Durable& input) {
     to.number(input.token.value);
 }
 void mix_one(Mixer& to, const consensus::PayloadReady& input) {
-    to.number(input.ask.value);
+    to.number(input.request_id.value);
     to.buffer(input.payload);
     to.number(input.time_ms);
     to.number(static_cast<uint64_t>(input.notice_delay.count()));
 }
 void mix_one(Mixer& to, const consensus::Checked& input) {
-    to.number(input.ask.value);
+    to.number(input.request_id.value);
     to.number(static_cast<uint64_t>(input.verdict));
     to.number(input.time_ms);
 }
 void mix_one(Mixer& to, const consensus::Verified& input) {
-    to.number(input.ask.value);
+    to.number(input.request_id.value);
     for (const bool valid : input.valid) to.number(valid ? 1 : 0);
 }
 void mix_one(Mixer& to, const consensus::Synced& input) {
@@ -95,7 +95,7 @@ void mix_one(Mixer& to, const consensus::Tuned& input) {
 }
 
 void mix_one(Mixer& to, const consensus::Signed& input) {
-    to.number(input.ask.value);
+    to.number(input.request_id.value);
     to.bytes(input.signature.view());
 }
 
@@ -111,24 +111,24 @@ void mix_one(Mixer& to, const consensus::SetTimer& effect) {
     to.number(static_cast<uint64_t>(effect.at.time_since_epoch().count()));
 }
 void mix_one(Mixer& to, const consensus::NeedPayload& effect) {
-    to.number(effect.ask.value);
+    to.number(effect.request_id.value);
     to.number(effect.ancestors.size());
     to.number(effect.time_min_ms);
 }
 void mix_one(Mixer& to, const consensus::Check& effect) {
-    to.number(effect.ask.value);
+    to.number(effect.request_id.value);
     to.buffer(effect.payload);
 }
 void mix_one(Mixer& to, const consensus::Verify& effect) {
-    to.number(effect.ask.value);
+    to.number(effect.request_id.value);
     for (const consensus::VerifyItem& item : effect.items) to.bytes(item.signature.view());
 }
 void mix_one(Mixer& to, const consensus::Sign& effect) {
-    to.number(effect.ask.value);
+    to.number(effect.request_id.value);
     to.bytes(effect.message);
 }
 void mix_one(Mixer& to, const consensus::Cancel& effect) {
-    to.number(effect.ask.value);
+    to.number(effect.request_id.value);
 }
 void mix_one(Mixer& to, const consensus::Deliver& effect) {
     to.number(effect.position.value);

@@ -67,7 +67,7 @@ class ReadAccess : public PopulatedLedger {
         placeholders["subscription"] = json::parse(id).at("result").as_string().c_str();
     }
     /// Calls a method over both connections, each time with the present values of $placeholders.
-    std::string ask(Visitor& visitor, std::string_view name, std::string_view what) {
+    std::string send_request(Visitor& visitor, std::string_view name, std::string_view what) {
         const size_t blank = name.find(' ');
         if (blank == std::string_view::npos) {
             const std::string answer = visitor.over_http("POST", "/", question(name, fill(what)));
@@ -88,10 +88,10 @@ class ReadAccess : public PopulatedLedger {
 
 TEST_F(ReadAccess, TellReadersOnly) {
     for (const GuardedCall& entry : guarded_calls) {
-        const std::string to_reader = ask(*reader, entry.name, entry.ask);
+        const std::string to_reader = send_request(*reader, entry.name, entry.params);
         EXPECT_TRUE(reveals(to_reader, fill(entry.reader_marker)))
             << entry.name << ": " << to_reader.substr(0, 2000);
-        const std::string to_stranger = ask(*stranger, entry.name, entry.ask);
+        const std::string to_stranger = send_request(*stranger, entry.name, entry.params);
         EXPECT_FALSE(reveals(to_stranger, fill(entry.reader_marker)))
             << entry.name << ": " << to_stranger;
         expect_nothing_in(to_stranger, entry.name);
@@ -101,10 +101,10 @@ TEST_F(ReadAccess, TellReadersOnly) {
 TEST_F(ReadAccess, ThatAreOpenTellNothing) {
     for (const OpenCall& entry : open_calls) {
         EXPECT_FALSE(entry.why.empty()) << entry.name;
-        const std::string to_reader = ask(*reader, entry.name, entry.ask);
+        const std::string to_reader = send_request(*reader, entry.name, entry.params);
         EXPECT_TRUE(entry.name.contains(' ') || to_reader.contains(R"("result":)")) << to_reader;
         expect_nothing_in(to_reader, entry.name);
-        expect_nothing_in(ask(*stranger, entry.name, entry.ask), entry.name);
+        expect_nothing_in(send_request(*stranger, entry.name, entry.params), entry.name);
     }
 }
 
@@ -113,7 +113,7 @@ TEST_F(ReadAccess, OfOperatorsAreShutToAllOthers) {
     const auto expect_shut = [&](std::string_view name, std::string_view what) {
         ++found;
         for (Visitor* visitor : {&*reader, &*stranger}) {
-            const std::string answer = ask(*visitor, name, what);
+            const std::string answer = send_request(*visitor, name, what);
             EXPECT_TRUE(answer.contains("api.operator_only")) << name << ": " << answer;
             EXPECT_FALSE(answer.contains(R"("result")")) << name << ": " << answer;
         }
@@ -131,8 +131,9 @@ TEST_F(ReadAccess, OfOperatorsAreShutToAllOthers) {
 TEST_F(ReadAccess, SendNoticesToReadersOnly) {
     // When its receipt arrives, all notifications about it have been sent.
     const auto received_by = [&](Visitor& visitor, const GuardedCall& entry) {
-        visitor.over_websocket(question("eth_subscribe", fill(entry.ask)));
-        const std::string receipt = ask(*reader, "eth_sendRawTransactionSync", R"(["$signed"])");
+        visitor.over_websocket(question("eth_subscribe", fill(entry.params)));
+        const std::string receipt =
+            send_request(*reader, "eth_sendRawTransactionSync", R"(["$signed"])");
         EXPECT_TRUE(reveals(receipt, fill("$kept"))) << receipt;
         return visitor.over_websocket(question("eth_chainId", "[]")).notices;
     };
@@ -187,7 +188,7 @@ TEST(ReadAccessWithPow, TellReadersOnly) {
         sign_pass(backend.genesis_hash(), UINT32_MAX, led::secret_key(led::administrator));
     Visitor reader((*server)->port(), to_token(*pass)), stranger((*server)->port(), "");
     for (const GuardedCall& entry : mined_calls) {
-        const std::string body = question(entry.name, entry.ask);
+        const std::string body = question(entry.name, entry.params);
         const std::string to_reader = reader.over_http("POST", "/", body);
         EXPECT_TRUE(reveals(to_reader, std::string(entry.reader_marker)))
             << entry.name << ": " << to_reader;

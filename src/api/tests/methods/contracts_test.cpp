@@ -137,10 +137,10 @@ TEST_F(Contracts, ShowWhoCalledWhom) {
     const auto whole = result("debug_traceBlockByNumber", R"(["latest",{"tracer":"callTracer"}])");
     EXPECT_EQ(whole.at(0).at("txHash"), json::value(hex(sent->hash)));
     EXPECT_EQ(whole.at(0).at("result").at("gasUsed"), trace.at("gasUsed"));
-    const auto asked = result("debug_traceCall", fmt::format(R"([{{"to":"{}"}},"latest",)"
-                                                             R"({{"tracer":"callTracer"}}])",
-                                                             inner));
-    EXPECT_EQ(asked.at("error"), "execution reverted");
+    const auto returned = result("debug_traceCall", fmt::format(R"([{{"to":"{}"}},"latest",)"
+                                                                R"({{"tracer":"callTracer"}}])",
+                                                                inner));
+    EXPECT_EQ(returned.at("error"), "execution reverted");
 }
 
 TEST_F(Contracts, RunByRulesThatAreTold) {

@@ -43,7 +43,7 @@ class DecidedHomes : public led::HomesTest {
         [[nodiscard]] ledger::Reader reader() const override { return part.reader(); }
         led::TestChain& part;
     };
-    json::value asked_of_first_part(uint64_t account) {
+    json::value request_to_first_part(uint64_t account) {
         PartBackend backend(parts[0]->chain);
         ServerConfig config;
         config.listen = config.operator_listen = "127.0.0.1:0";
@@ -59,12 +59,12 @@ TEST_F(DecidedHomes, AnAccountIsHereUntilItHasMoved) {
     ASSERT_EQ(pay(*parts[0], 1, led::plain_address(1), {}), "");
     spread_all({0, 128, 0});
     const json::value here(to_hex0x(parts[0]->id.view())), there(to_hex0x(parts[1]->id.view()));
-    const json::value before = asked_of_first_part(1);
+    const json::value before = request_to_first_part(1);
     EXPECT_EQ(before.at("isHere"), true);
     EXPECT_EQ(before.at("home"), here);
     EXPECT_EQ(before.at("belongs"), there);
     bring_all_home();
-    const json::value after = asked_of_first_part(1);
+    const json::value after = request_to_first_part(1);
     EXPECT_EQ(after.at("isHere"), false);
     EXPECT_EQ(after.at("home"), there);
 }

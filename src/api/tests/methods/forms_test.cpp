@@ -154,7 +154,7 @@ TEST_F(FormsOfAnswers, AreThoseOfThePublicSuite) {
     const auto quoted = [](const std::string& text) { return "\"" + text + "\""; };
     const std::string call = fmt::format(R"({{"from":"{}","to":"{}","value":"0x1"}})", account,
                                          hex(led::plain_address(9)));
-    const std::vector<std::pair<std::string, std::string>> asked{
+    const std::vector<std::pair<std::string, std::string>> requested{
         {"debug_getRawBlock", R"(["0x1"])"},
         {"debug_getRawHeader", R"(["0x1"])"},
         {"debug_getRawReceipts", R"(["0x1"])"},
@@ -192,7 +192,7 @@ TEST_F(FormsOfAnswers, AreThoseOfThePublicSuite) {
         {"txpool_status", "[]"},
     };
     size_t compared = 0;
-    for (const auto& [method, params] : asked) {
+    for (const auto& [method, params] : requested) {
         SCOPED_TRACE(method + params);
         compared += methods.contains(method) ? 1U : 0U;
         compare(forms, method, result(method, params));

@@ -23,7 +23,7 @@ class Otterscan : public ServerTest {
         mine(led::send(0, nonce, std::nullopt, led::creation_of(code)));
         return chain::contract_address(led::account_address(0), nonce++);
     }
-    json::value asked(std::string_view method, const auto& hash) {
+    json::value requested(std::string_view method, const auto& hash) {
         return result(method, param(hex(hash)));
     }
     uint64_t nonce = 0;
@@ -36,7 +36,7 @@ TEST_F(Otterscan, TellsWhatHappenedInsideATransaction) {
     const Address outer = deploy(assemble(
         {0, 0, 0, 0, 1, payee, gas, call, 0, 0, 0, 0, 1, inner, gas, call, 0, 0, 0, create}));
     const auto sent = mine(led::send(1, 0, outer, {1, 2, 3}, U256(5)));
-    const json::value inside = asked("ots_getInternalOperations", sent->hash);
+    const json::value inside = requested("ots_getInternalOperations", sent->hash);
     ASSERT_EQ(inside.as_array().size(), 2U) << inside;
     EXPECT_EQ(inside.at(0), json::value({{"type", 0},
                                          {"from", json::string(hex(outer))},
@@ -45,7 +45,7 @@ TEST_F(Otterscan, TellsWhatHappenedInsideATransaction) {
     EXPECT_EQ(inside.at(1).at("type"), 2);
     EXPECT_EQ(inside.at(1).at("to"), json::value(hex(chain::contract_address(outer, 1))));
 
-    const json::value trace = asked("ots_traceTransaction", sent->hash);
+    const json::value trace = requested("ots_traceTransaction", sent->hash);
     ASSERT_EQ(trace.as_array().size(), 4U) << trace;
     EXPECT_EQ(trace.at(0), json::value({{"type", "CALL"},
                                         {"depth", 0},
@@ -56,10 +56,10 @@ TEST_F(Otterscan, TellsWhatHappenedInsideATransaction) {
                                         {"output", "0x"}}));
     EXPECT_EQ(trace.at(2).at("to"), json::value(hex(inner)));
     EXPECT_EQ(trace.at(2).at("depth"), 1);
-    EXPECT_EQ(asked("ots_getTransactionError", sent->hash), "0x");
+    EXPECT_EQ(requested("ots_getTransactionError", sent->hash), "0x");
     // Reverts with the byte 7.
     const Address refusing = deploy(assemble({7, 0, mstore, 1, 31, revert}));
-    EXPECT_EQ(asked("ots_getTransactionError", mine(led::send(1, 1, refusing))->hash), "0x07");
+    EXPECT_EQ(requested("ots_getTransactionError", mine(led::send(1, 1, refusing))->hash), "0x07");
     EXPECT_EQ(error("ots_traceTransaction", param(hex(Hash32{}))), "-32000 transaction not found");
 }
 

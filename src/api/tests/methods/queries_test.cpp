@@ -160,9 +160,9 @@ TEST_F(Queries, StorageIsNamedAsGethNamesIt) {
     const std::vector<std::pair<std::string, std::string>> keys{
         {"0x0", "0x0"},   {"0x", "0x0"},     {"0x00", "0x0"}, {"0x01", "0x1"},
         {"0xaB", "0xab"}, {"0x0ab", "0xab"}, {whole, whole}};
-    for (const auto& [asked, named] : keys) {
+    for (const auto& [requested, named] : keys) {
         const json::value proof =
-            result("eth_getProof", fmt::format(R"(["{}",["{}"]])", contract, asked));
+            result("eth_getProof", fmt::format(R"(["{}",["{}"]])", contract, requested));
         EXPECT_EQ(proof.at("storageProof").at(0).at("key"), json::value(json::string(named)));
     }
     std::string mixed = contract;

@@ -134,13 +134,13 @@ TEST_F(Rpc, what_never_comes_back_is_answered_with_a_timeout) {
 }
 
 TEST_F(Rpc, a_server_has_methods_of_its_own_that_answer_when_they_can) {
-    std::promise<Call> asked;
+    std::promise<Call> requested;
     OwnMethods own;
     own.by_name["eth_chainId"] = {
         .name = "eth_chainId",
-        .run = OwnAsyncMethod([&](Service&, const Call& call) { asked.set_value(call); })};
+        .run = OwnAsyncMethod([&](Service&, const Call& call) { requested.set_value(call); })};
     start({.own_methods = &own});
-    std::thread late([&] { asked.get_future().get().reply(R"("late")"); });
+    std::thread late([&] { requested.get_future().get().reply(R"("late")"); });
     EXPECT_EQ(result("eth_chainId"), "late");
     late.join();
     EXPECT_EQ(result("net_version"), "4242") << "what it has not is as everywhere";
@@ -148,19 +148,20 @@ TEST_F(Rpc, a_server_has_methods_of_its_own_that_answer_when_they_can) {
 }
 
 TEST_F(Rpc, reads_wait_for_their_point_in_the_order_if_asked_to) {
-    const auto ask = [&](std::string_view method, std::string_view wish) {
+    const auto send_request = [&](std::string_view method, std::string_view wish) {
         return http->request("POST", "/",
                              fmt::format(R"({{"jsonrpc":"2.0","id":1,"method":"{}"}})", method),
                              fmt::format("Holdfast-Consistency: {}\r\n", wish));
     };
-    EXPECT_EQ(json::parse(ask("eth_blockNumber", "linearizable").body).at("result"), "0x0");
+    EXPECT_EQ(json::parse(send_request("eth_blockNumber", "linearizable").body).at("result"),
+              "0x0");
     EXPECT_EQ(backend.linearizable_calls, 1);
-    ask("eth_blockNumber", "latest");
-    ask("eth_chainId", "linearizable");
+    send_request("eth_blockNumber", "latest");
+    send_request("eth_chainId", "linearizable");
     EXPECT_EQ(backend.linearizable_calls, 1);
-    EXPECT_EQ(ask("eth_blockNumber", "eventual").status, 400);
+    EXPECT_EQ(send_request("eth_blockNumber", "eventual").status, 400);
     backend.linearizable_error = Error{node::errc::no_leader, "an election is on"};
-    EXPECT_EQ(error_of(json::parse(ask("eth_blockNumber", "linearizable").body)),
+    EXPECT_EQ(error_of(json::parse(send_request("eth_blockNumber", "linearizable").body)),
               "-32000 no leader: an election is on node.no_leader");
 }
 
@@ -194,18 +195,18 @@ TEST_F(Rpc, the_operator_gets_old_blocks_a_part_at_a_time) {
         Server::start({.listen = "127.0.0.1:0", .operator_listen = "127.0.0.1:0"}, archive, {})
             .value();
     Socket operators(own->operator_port());
-    const auto ask = [&](std::string_view params) {
+    const auto send_request = [&](std::string_view params) {
         const std::string body = fmt::format(
             R"({{"jsonrpc":"2.0","id":1,"method":"holdfast_oldBlocks","params":{}}})", params);
         return json::parse(operators.request("POST", "/", body).body);
     };
-    EXPECT_EQ(ask("[5]").at("result"),
+    EXPECT_EQ(send_request("[5]").at("result"),
               json::parse(R"({"from":1,"upto":9,"bytes":3,"records":"0x0102","next":2})"));
-    EXPECT_EQ(ask(R"(["0x5",2])").at("result"),
+    EXPECT_EQ(send_request(R"(["0x5",2])").at("result"),
               json::parse(R"({"from":1,"upto":9,"bytes":3,"records":"0x03","next":null})"));
-    EXPECT_EQ(error_of(ask("[10]")), "-32000 archive.not_there archive.not_there");
-    EXPECT_TRUE(error_of(ask("[]")).starts_with("-32602 "));
-    EXPECT_TRUE(error_of(ask(R"([5,"x"])")).starts_with("-32602 "));
+    EXPECT_EQ(error_of(send_request("[10]")), "-32000 archive.not_there archive.not_there");
+    EXPECT_TRUE(error_of(send_request("[]")).starts_with("-32602 "));
+    EXPECT_TRUE(error_of(send_request(R"([5,"x"])")).starts_with("-32602 "));
     EXPECT_TRUE(error("holdfast_oldBlocks", "[5]").starts_with("-32601 "));
     own->stop();
 }
@@ -228,12 +229,12 @@ TEST_F(Rpc, the_operator_starts_and_stops_mining) {
 TEST_F(Rpc, the_operators_token_is_asked_for) {
     start({.operator_token = "sesame"});
     const std::string body = R"({"jsonrpc":"2.0","id":1,"method":"net_version"})";
-    const auto ask = [&](std::string_view headers) {
+    const auto send_request = [&](std::string_view headers) {
         return Socket(server->operator_port()).request("POST", "/", body, headers);
     };
-    EXPECT_EQ(ask("").status, 401);
-    EXPECT_EQ(ask("Authorization: Bearer sesamE\r\n").status, 401);
-    EXPECT_EQ(ask("Authorization: Bearer sesame\r\n").status, 200);
+    EXPECT_EQ(send_request("").status, 401);
+    EXPECT_EQ(send_request("Authorization: Bearer sesamE\r\n").status, 401);
+    EXPECT_EQ(send_request("Authorization: Bearer sesame\r\n").status, 200);
     EXPECT_EQ(post(body).status, 200);
 }
 

@@ -38,8 +38,8 @@ class SimulatedBlocks : public ServerTest {
         ServerTest::SetUp();
         for (uint64_t i = 0; i < base_height; ++i) backend.mine();
     }
-    json::value simulate(const std::string& asked) {
-        return rpc("eth_simulateV1", fmt::format(R"([{},"latest"])", asked));
+    json::value simulate(const std::string& requested) {
+        return rpc("eth_simulateV1", fmt::format(R"([{},"latest"])", requested));
     }
 };
 
@@ -72,7 +72,7 @@ void expect_like(const json::value& ours, const json::value& wanted, const std::
 }
 
 /// Cases whose contracts return hashes and the beneficiary of that chain's blocks.
-const std::set<std::string> asking_of_blocks{
+const std::set<std::string> block_queries{
     "blockhash-simple",
     "blockhash-complex",
     "get-block-properties",
@@ -108,7 +108,7 @@ TEST_F(SimulatedBlocks, AreThoseOfThePublicSuite) {
         }
         ASSERT_TRUE(answer.as_object().contains("result")) << answer;
         expect_like(answer.at("result"), exchange.answer.at("result"),
-                    asking_of_blocks.contains(name) ? "of a block" : "");
+                    block_queries.contains(name) ? "of a block" : "");
     }
     EXPECT_GE(compared, 50U);
 }
@@ -148,7 +148,9 @@ TEST_F(SimulatedBlocks, HaveBounds) {
         for (size_t i = 0; i < count; ++i) all.append(all.empty() ? "" : ",").append(one);
         return all;
     };
-    const auto refusal = [&](const std::string& asked) { return error_of(simulate(asked)); };
+    const auto refusal = [&](const std::string& requested) {
+        return error_of(simulate(requested));
+    };
     const std::string calls = fmt::format(R"({{"calls":[{}]}})", repeated("{}", 5'000));
     EXPECT_EQ(refusal(R"({"blockStateCalls":[]})"), "-32602 empty input");
     EXPECT_EQ(refusal(fmt::format(R"({{"blockStateCalls":[{}]}})", repeated(calls, 3))),

@@ -26,7 +26,7 @@ size_t executed = 0;
 class UnwantedCalls : public ::testing::Test {
   protected:
     void SetUp() override { executed = 0; }
-    void ask(size_t times, std::function<bool()> has_gone = {}) {
+    void send_request(size_t times, std::function<bool()> has_gone = {}) {
         std::string body;
         for (size_t i = 0; i < times; ++i)
             body += (i == 0 ? "[" : ",") +
@@ -57,7 +57,7 @@ class UnwantedCalls : public ::testing::Test {
 };
 
 TEST_F(UnwantedCalls, AreDoneWhileSomebodyWaits) {
-    ask(1, [] { return false; });
+    send_request(1, [] { return false; });
     pass(5s);
     work();
     EXPECT_EQ(executed, 1U);
@@ -65,7 +65,7 @@ TEST_F(UnwantedCalls, AreDoneWhileSomebodyWaits) {
 }
 
 TEST_F(UnwantedCalls, AreLeftOnceTheirTimeIsUp) {
-    ask(3);
+    send_request(3);
     pass(32s);
     EXPECT_TRUE(answer.contains("no answer within the time allowed")) << answer;
     work();
@@ -73,14 +73,14 @@ TEST_F(UnwantedCalls, AreLeftOnceTheirTimeIsUp) {
 }
 
 TEST_F(UnwantedCalls, AreLeftOnceTheClientHasGone) {
-    ask(3, [] { return true; });
+    send_request(3, [] { return true; });
     pass(5s);
     work();
     EXPECT_EQ(executed, 0U);
 }
 
 TEST_F(UnwantedCalls, AreLeftOnceTheAnswerIsFull) {
-    ask(10);
+    send_request(10);
     work();
     EXPECT_EQ(executed, 2U) << "the second was the one too many";
 }

@@ -147,13 +147,13 @@ TEST_F(Rest, wrong_routes_and_methods_are_said) {
 }
 
 TEST_F(Rest, linearizable_reads_wait_for_their_point) {
-    const auto ask = [&] {
+    const auto send_request = [&] {
         return http->request("GET", "/v1/chain", "", "Holdfast-Consistency: linearizable\r\n");
     };
-    EXPECT_EQ(ask().status, 200);
+    EXPECT_EQ(send_request().status, 200);
     EXPECT_EQ(backend.linearizable_calls, 1);
     backend.linearizable_error = Error{node::errc::no_leader, ""};
-    const HttpAnswer answer = ask();
+    const HttpAnswer answer = send_request();
     EXPECT_EQ(answer.status, 503);
     EXPECT_EQ(code_of(json::parse(answer.body)), "node.no_leader");
 }

@@ -37,7 +37,7 @@ class Disk : public TestBackend {
 class BriefReads : public ::testing::Test {
   protected:
     /// Returns how many reads went to workers.
-    size_t ask(std::string_view method, size_t times = 1) {
+    size_t send_request(std::string_view method, size_t times = 1) {
         const std::string one = fmt::format(
             R"({{"jsonrpc":"2.0","id":1,"method":"{}","params":["0x{:040x}","latest"]}})", method,
             5);
@@ -61,26 +61,28 @@ class BriefReads : public ::testing::Test {
 };
 
 TEST_F(BriefReads, NeedNoWorker) {
-    EXPECT_EQ(ask("eth_getBalance", 100), 0U);
-    EXPECT_EQ(ask("eth_getTransactionCount"), 0U);
-    EXPECT_EQ(ask("eth_getProof"), 1U) << "even to refuse it";
+    EXPECT_EQ(send_request("eth_getBalance", 100), 0U);
+    EXPECT_EQ(send_request("eth_getTransactionCount"), 0U);
+    EXPECT_EQ(send_request("eth_getProof"), 1U) << "even to refuse it";
 }
 
 TEST_F(BriefReads, GoToWorkersOnceTheDiskHasBeenSlow) {
     disk.takes = 2ms;
-    EXPECT_EQ(ask("eth_getBalance", 10), 7U) << "six milliseconds are more than the five there are";
+    EXPECT_EQ(send_request("eth_getBalance", 10), 7U)
+        << "six milliseconds are more than the five there are";
     service->tick();
-    EXPECT_EQ(ask("eth_getBalance", 10), 8U) << "the one too many lacks now";
+    EXPECT_EQ(send_request("eth_getBalance", 10), 8U) << "the one too many lacks now";
     disk.takes = 50ms;
     service->tick();
-    EXPECT_EQ(ask("eth_getBalance"), 0U);
+    EXPECT_EQ(send_request("eth_getBalance"), 0U);
     disk.takes = 1ms;
     for (int tick = 0; tick < 9; ++tick) {
         service->tick();
-        EXPECT_EQ(ask("eth_getBalance"), 1U) << "as long as what that took is not made up for";
+        EXPECT_EQ(send_request("eth_getBalance"), 1U)
+            << "as long as what that took is not made up for";
     }
     service->tick();
-    EXPECT_EQ(ask("eth_getBalance"), 0U);
+    EXPECT_EQ(send_request("eth_getBalance"), 0U);
 }
 
 }  // namespace

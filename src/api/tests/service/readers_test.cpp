@@ -42,7 +42,7 @@ class ReadersOnly : public ServerTest {
         return result == nullptr ? answer.at("error").at("data").at("code").as_string().c_str()
                                  : json::serialize(*result);
     }
-    std::string ask(std::string_view headers, std::string_view target = "/") {
+    std::string send_request(std::string_view headers, std::string_view target = "/") {
         const HttpAnswer answer = http->request("POST", target, balance_call, headers);
         EXPECT_EQ(answer.status, 200) << "clients retry others";
         return result_or_error(json::parse(answer.body));
@@ -58,13 +58,13 @@ class ReadersOnly : public ServerTest {
 };
 
 TEST_F(ReadersOnly, are_known_by_their_pass) {
-    EXPECT_EQ(ask(""), needed);
-    EXPECT_EQ(ask(bearer(token(reader))), R"("0x0")");
-    EXPECT_EQ(ask("", "/?pass=" + token(reader)), R"("0x0")");
-    EXPECT_EQ(ask("", "/?name=x&pass=" + token(reader) + "&more"), R"("0x0")");
-    EXPECT_EQ(ask(bearer(token(led::administrator))), R"("0x0")") << "has all roles";
-    EXPECT_EQ(ask(bearer(token(led::stranger))), lacks);
-    EXPECT_EQ(ask("Authorization: Basic eDp5\r\n"), needed);
+    EXPECT_EQ(send_request(""), needed);
+    EXPECT_EQ(send_request(bearer(token(reader))), R"("0x0")");
+    EXPECT_EQ(send_request("", "/?pass=" + token(reader)), R"("0x0")");
+    EXPECT_EQ(send_request("", "/?name=x&pass=" + token(reader) + "&more"), R"("0x0")");
+    EXPECT_EQ(send_request(bearer(token(led::administrator))), R"("0x0")") << "has all roles";
+    EXPECT_EQ(send_request(bearer(token(led::stranger))), lacks);
+    EXPECT_EQ(send_request("Authorization: Basic eDp5\r\n"), needed);
     const std::string why = error("eth_blockNumber");
     EXPECT_TRUE(why.contains("who show a pass: none was shown; `holdfast pass` makes one")) << why;
     Socket operators(server->operator_port());
@@ -81,27 +81,27 @@ TEST_F(ReadersOnly, show_passes_as_people_paste_them) {
     std::string of_a_device = good;  // devices may write the parity as 0 or 1
     of_a_device.replace(good.size() - 2, 2, good.ends_with("1b") ? "00" : "01");
     for (const std::string& same : {large, with_0x, of_a_device, "  " + good + "\t"})
-        EXPECT_EQ(ask(bearer(same)), R"("0x0")") << same;
-    EXPECT_EQ(ask("", "/?pass=%20" + good + "%20"), R"("0x0")");
+        EXPECT_EQ(send_request(bearer(same)), R"("0x0")") << same;
+    EXPECT_EQ(send_request("", "/?pass=%20" + good + "%20"), R"("0x0")");
     for (const std::string& bad :
          {good.substr(0, good.size() - 1), good.substr(0, good.size() - 2), good + "00",
           good.substr(point), good.substr(point + 1), "-" + good, std::string("x"),
           std::string("."), good.substr(0, point + 1) + std::string(130, '0'),
           "9" + std::string(30, '9') + good, good.substr(0, point + 1) + std::string(130, 'g')})
-        EXPECT_EQ(ask(bearer(bad)), needed) << bad;
+        EXPECT_EQ(send_request(bearer(bad)), needed) << bad;
 }
 
 TEST_F(ReadersOnly, need_a_pass_for_this_ledger_that_has_not_run_out) {
     const auto other = sign_pass(Hash32{}, far_future, led::secret_key(reader));
-    EXPECT_EQ(ask(bearer(to_token(*other))), lacks) << "its account is unknown here";
+    EXPECT_EQ(send_request(bearer(to_token(*other))), lacks) << "its account is unknown here";
     std::string longer = token(reader, far_future);
     longer.replace(0, 1, "5");
-    EXPECT_EQ(ask(bearer(longer)), lacks) << "the signature does not fit";
+    EXPECT_EQ(send_request(bearer(longer)), lacks) << "the signature does not fit";
     const auto time = [&] { return backend.reader().header(backend.reader().head())->timestamp; };
     const std::string brief = token(reader, time() + 1);
-    EXPECT_EQ(ask(bearer(brief)), R"("0x0")");
+    EXPECT_EQ(send_request(bearer(brief)), R"("0x0")");
     for (const uint64_t before = time(); time() == before;) backend.mine();
-    EXPECT_EQ(ask(bearer(brief)), needed);
+    EXPECT_EQ(send_request(bearer(brief)), needed);
 }
 
 TEST_F(ReadersOnly, lose_the_role_in_a_block_that_a_snapshot_skips) {
@@ -119,15 +119,15 @@ TEST_F(ReadersOnly, lose_the_role_in_a_block_that_a_snapshot_skips) {
 
 TEST_F(ReadersOnly, are_readers_for_as_long_as_the_ledger_says_so) {
     const std::string pass = bearer(token(reader));
-    EXPECT_EQ(ask(pass), R"("0x0")");
+    EXPECT_EQ(send_request(pass), R"("0x0")");
     decide(ledger::encode_revoke(led::account_address(reader), ledger::reader_role));
-    EXPECT_EQ(ask(pass), lacks);
+    EXPECT_EQ(send_request(pass), lacks);
     decide(ledger::encode_grant(led::account_address(reader), ledger::reader_role));
-    EXPECT_EQ(ask(pass), R"("0x0")");
+    EXPECT_EQ(send_request(pass), R"("0x0")");
     decide(ledger::encode_demand(ledger::sender_role));
-    EXPECT_EQ(ask(""), R"("0x0")") << "everybody may";
+    EXPECT_EQ(send_request(""), R"("0x0")") << "everybody may";
     decide(ledger::encode_demand(ledger::reader_role));
-    EXPECT_EQ(ask(""), needed);
+    EXPECT_EQ(send_request(""), needed);
 }
 
 TEST_F(ReadersOnly, are_not_asked_for_where_nothing_is_told) {
@@ -211,8 +211,8 @@ TEST_F(ReadersOnly, are_asked_for_within_a_websocket) {
 
 TEST_F(ReadersOnly, may_be_the_process_itself) {
     start({.own_token = "its own"});
-    EXPECT_EQ(ask(bearer("its own")), R"("0x0")");
-    EXPECT_EQ(ask(bearer("its owm")), needed);
+    EXPECT_EQ(send_request(bearer("its own")), R"("0x0")");
+    EXPECT_EQ(send_request(bearer("its owm")), needed);
 }
 
 }  // namespace

@@ -53,7 +53,7 @@ class TestMember {
                 .records = host.records(),
                 .sync_blocks = [this] { ++host.syncs; }},
             host);
-        ask_.reset();
+        payload_request_.reset();
         stopped.reset();
         consensus::Effects effects;
         engine_ = private_engine::restore({.self = NodeId(id_)}, base, now(), effects);
@@ -135,7 +135,7 @@ class TestMember {
             if (const auto* it = std::get_if<consensus::Send>(&effect))
                 client_->on_engine(*private_engine::decode_to_shared(*it->bytes));
             if (const auto* it = std::get_if<consensus::NeedPayload>(&effect)) {
-                ask_ = it->ask;
+                payload_request_ = it->request_id;
                 std::erase_if(waiting_,
                               [&](const auto& one) { return one.size() > it->bytes_max; });
             }
@@ -146,13 +146,13 @@ class TestMember {
         answer();
     }
     void answer() {
-        if (!ask_ || waiting_.empty()) return;
+        if (!payload_request_ || waiting_.empty()) return;
         Writer out;
         out.u64(0);  // its time
         out.raw(Bytes(24, 0));
         out.list(waiting_, SIZE_MAX, [&](const std::string& label) { out.text(label); });
-        const auto ask = *std::exchange(ask_, std::nullopt);
-        step(consensus::PayloadReady{.ask = ask, .payload = make_buffer(out.take())});
+        const auto request_id = *std::exchange(payload_request_, std::nullopt);
+        step(consensus::PayloadReady{.request_id = request_id, .payload = make_buffer(out.take())});
     }
     void execute(const consensus::Deliver& it) {
         ASSERT_EQ(it.position.value, blocks_.size() + 1);
@@ -192,7 +192,7 @@ class TestMember {
     std::vector<Bytes> checkpoints_;
     std::vector<std::string> waiting_;
     std::set<std::string> submitted_;
-    std::optional<consensus::AskId> ask_;
+    std::optional<consensus::RequestId> payload_request_;
     std::unique_ptr<GroupClient> client_;
     std::unique_ptr<consensus::Engine> engine_;
     uint64_t random_ = 0;
