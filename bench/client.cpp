@@ -78,7 +78,7 @@ struct Load::Impl {
     void on_closed(size_t link, const std::string& why);
     void on_message(std::string_view message);
     void on_nonce(Client& client, std::string_view message);
-    void on_answer(Client& client, size_t index, std::string_view message);
+    void on_response(Client& client, size_t index, std::string_view message);
     void send_next(size_t index);
     void send_request(size_t index, RequestKind what);
     void on_tick();
@@ -169,7 +169,7 @@ void Load::Impl::on_message(std::string_view message) {
     const auto index = static_cast<size_t>(*id / sequence_span);
     Client& client = clients[index];
     if (client.requested == RequestKind::nonce) return on_nonce(client, message);
-    if (running && client.sequence == *id % sequence_span) on_answer(client, index, message);
+    if (running && client.sequence == *id % sequence_span) on_response(client, index, message);
 }
 
 void Load::Impl::on_nonce(Client& client, std::string_view message) {
@@ -182,7 +182,7 @@ void Load::Impl::on_nonce(Client& client, std::string_view message) {
         context.stop();
 }
 
-void Load::Impl::on_answer(Client& client, size_t index, std::string_view message) {
+void Load::Impl::on_response(Client& client, size_t index, std::string_view message) {
     const Clock::time_point now = Clock::now();
     if (has(message, "\"status\":\"0x1\"")) {
         if (client.first_sent >= measure_from)

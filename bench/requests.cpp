@@ -29,8 +29,8 @@ struct Tally {
     Clock::time_point measure_from, measure_until;
     std::vector<double> latencies_us;
     size_t next = 0;
-    size_t answered = 0;  ///< while warming up as well
-    size_t answer_bytes = 0;
+    size_t responded = 0;  ///< while warming up as well
+    size_t response_bytes = 0;
 };
 
 double seconds_between(Clock::time_point from, Clock::time_point to) {
@@ -38,7 +38,7 @@ double seconds_between(Clock::time_point from, Clock::time_point to) {
 }
 
 /// The whole answer's size once its headers are there; 0 before.
-size_t answer_size(std::string_view in) {
+size_t response_size(std::string_view in) {
     const size_t headers = in.find("\r\n\r\n");
     if (headers == std::string_view::npos) return 0;
     std::string head(in.substr(0, headers));
@@ -77,18 +77,18 @@ class Client {
                                 [this, held](auto error, size_t size_bytes) {
                                     if (error) throw std::runtime_error(error.message());
                                     in_.resize(held + size_bytes);
-                                    const size_t size = answer_size(in_);
-                                    size == 0 || in_.size() < size ? read_more() : take_answer();
+                                    const size_t size = response_size(in_);
+                                    size == 0 || in_.size() < size ? read_more() : take_response();
                                 });
     }
-    void take_answer() {
+    void take_response() {
         if (in_.find("\"result\":") == std::string::npos ||
             in_.find("\"result\":null") != std::string::npos)
             throw std::runtime_error("refused: " + in_.substr(0, 1000));
-        tally_.answered += 1;
+        tally_.responded += 1;
         if (sent_at_ >= tally_.measure_from) {
             tally_.latencies_us.push_back(seconds_between(sent_at_, Clock::now()) * 1e6);
-            tally_.answer_bytes += in_.size();
+            tally_.response_bytes += in_.size();
         }
         send_request();
     }
@@ -107,8 +107,8 @@ void print(Tally& tally, double seconds) {
     fmt::print(R"({{"acknowledged":{},"per_second":{:.1f},"p50_us":{:.0f},"p99_us":{:.0f},)"
                R"("answer_bytes":{}}})"
                "\n",
-               tally.answered, static_cast<double>(count) / seconds, latencies[count / 2],
-               latencies[count * 99 / 100], tally.answer_bytes / count);
+               tally.responded, static_cast<double>(count) / seconds, latencies[count / 2],
+               latencies[count * 99 / 100], tally.response_bytes / count);
 }
 
 int parse_and_run(int argc, char** argv) {

@@ -19,7 +19,7 @@ class FailingBucket final : public storage::Objects {
         const bool fails = ++requests == failing;
         ++puts;
         const bool is_kept = forgets.empty() || !name.starts_with(forgets);
-        if (is_kept && (!fails || is_answer_lost)) objects[name] = to_bytes(bytes);
+        if (is_kept && (!fails || is_response_lost)) objects[name] = to_bytes(bytes);
         return fails ? Status(fail(storage::errc::bucket_unreachable)) : Status();
     }
     Result<std::optional<Bytes>> get(const std::string& name) override {
@@ -34,7 +34,7 @@ class FailingBucket final : public storage::Objects {
     std::map<std::string, Bytes> objects;
     size_t requests = 0, puts = 0, failing = 0;
     std::string forgets;  ///< it confirms objects whose names start so, and does not store them
-    bool is_answer_lost = false;
+    bool is_response_lost = false;
 };
 
 class InterruptedBackups : public StoppedNodes {
@@ -176,7 +176,7 @@ TEST_F(InterruptedBackups, ABucketStaysUsableWhicheverRequestFails) {
             SCOPED_TRACE(fmt::format("variant {}, request {}", variant, failing));
             const auto bucket = std::make_shared<FailingBucket>();
             bucket->failing = failing;
-            bucket->is_answer_lost = variant % 2 == 1;
+            bucket->is_response_lost = variant % 2 == 1;
             uint64_t promised = 0;
             while (promised < 2 && add(*bucket, promised + 1)) ++promised;
             requests = promised == 2 ? bucket->requests : failing + 1;

@@ -10,17 +10,17 @@ Weight total_weight(const Members& members) {
 }
 
 void VoteTally::record(size_t seat, bool granted) {
-    CHECK(seat < answers_.size(), "a vote for a seat that does not exist");
-    if (answers_[seat] != Answer::none) return;
-    answers_[seat] = granted ? Answer::granted : Answer::refused;
+    CHECK(seat < responses_.size(), "a vote for a seat that does not exist");
+    if (responses_[seat] != Response::none) return;
+    responses_[seat] = granted ? Response::granted : Response::refused;
 }
 
 Outcome VoteTally::outcome() const {
-    const auto granted = static_cast<size_t>(std::ranges::count(answers_, Answer::granted));
-    const auto refused = static_cast<size_t>(std::ranges::count(answers_, Answer::refused));
-    const size_t needed = majority(answers_.size());
+    const auto granted = static_cast<size_t>(std::ranges::count(responses_, Response::granted));
+    const auto refused = static_cast<size_t>(std::ranges::count(responses_, Response::refused));
+    const size_t needed = majority(responses_.size());
     if (granted >= needed) return Outcome::won;
-    if (answers_.size() - refused < needed) return Outcome::lost;
+    if (responses_.size() - refused < needed) return Outcome::lost;
     return Outcome::pending;
 }
 

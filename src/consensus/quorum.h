@@ -70,16 +70,16 @@ enum class Outcome : uint8_t { pending, won, lost };
 /// A vote with equal weights. Only the first answer of each seat counts.
 class VoteTally {
   public:
-    explicit VoteTally(size_t seats = 0) : answers_(seats, Answer::none) {}
+    explicit VoteTally(size_t seats = 0) : responses_(seats, Response::none) {}
 
     void record(size_t seat, bool granted);
     [[nodiscard]] Outcome outcome() const;
 
-    enum class Answer : uint8_t { none, granted, refused };
-    [[nodiscard]] const std::vector<Answer>& answers() const { return answers_; }
+    enum class Response : uint8_t { none, granted, refused };
+    [[nodiscard]] const std::vector<Response>& responses() const { return responses_; }
 
   private:
-    std::vector<Answer> answers_;
+    std::vector<Response> responses_;
 };
 
 /// Both sides must win; one lost side loses. An election without voters is never won.

@@ -162,7 +162,7 @@ Cause cause_of(const node::MissingMember& member, std::span<const Contact> conta
     if (member.is_connected) return Cause::silent;
     if (!is_known || contact->last_error.empty()) return Cause::unknown;
     return contact->last_error.contains("Connection refused") ? Cause::no_program
-                                                              : Cause::no_answer;
+                                                              : Cause::no_response;
 }
 
 bool is_clock_wrong(int64_t ahead_ms) {

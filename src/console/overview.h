@@ -36,9 +36,9 @@ enum class Finding : uint8_t {
 /// Why a member is away, as far as this node can tell.
 enum class Cause : uint8_t {
     unknown,
-    no_program,  ///< its machine answers, but nothing listens there
-    silent,      ///< it is connected, and sends nothing
-    no_answer,   ///< its machine, or the network
+    no_program,   ///< its machine answers, but nothing listens there
+    silent,       ///< it is connected, and sends nothing
+    no_response,  ///< its machine, or the network
     // By its own last report.
     stopped,  ///< by its operator
     disk_full,

@@ -123,7 +123,7 @@ class Advisor {
                 add("diagnose", member.id, theirs.run("doctor"));
             } else {
                 if (member.is_disk_low()) free_space(member.id);
-                add(member.cause == Cause::no_answer ? "reach" : "start", member.id,
+                add(member.cause == Cause::no_response ? "reach" : "start", member.id,
                     theirs.start());
                 if (!unexplained) unexplained = member.id;
             }

@@ -45,7 +45,7 @@ std::string read_wish(const json::object& wish, fork::Options& options) {
 }  // namespace
 
 // Without the URL of a node, the network is a new one, as with Hardhat and anvil.
-Answer reset(const Request& request) {
+RpcResult reset(const Request& request) {
     const json::value* wish = request.params.at(0);
     const json::value* field = wish != nullptr && wish->is_object()
                                    ? api::scalar::field(wish->get_object(), "forking")

@@ -17,28 +17,28 @@ namespace rpc_code = api::rpc_code;
 
 // ------------------------------------------------------------------------------------ accounts
 
-Answer accounts(const Request& request) {
+RpcResult accounts(const Request& request) {
     api::JsonOut out;
     out.array();
     for (const Address& address : request.context.wallet.addresses()) out.data(address);
     return out.end_array().take();
 }
 
-Answer impersonate(const Request& request) {
+RpcResult impersonate(const Request& request) {
     const auto address = request.params.address(0);
     if (!address) return std::unexpected(address.error());
     request.context.wallet.impersonate(*address);
     return request.done();
 }
 
-Answer stop_impersonating(const Request& request) {
+RpcResult stop_impersonating(const Request& request) {
     const auto address = request.params.address(0);
     if (!address) return std::unexpected(address.error());
     const bool did = request.context.wallet.stop_impersonating(*address);
     return did || request.is_anvil_call ? request.done() : "false";
 }
 
-Answer set_impersonate_all(const Request& request) {
+RpcResult set_impersonate_all(const Request& request) {
     const auto on = request.params.boolean(0, true);
     if (!on) return std::unexpected(on.error());
     request.context.wallet.impersonates_all = *on;
@@ -51,7 +51,7 @@ Error dropped() {
     return {Errc{"dev.dropped"}, "a client asked for it"};
 }
 
-Answer drop_transaction(const Request& request) {
+RpcResult drop_transaction(const Request& request) {
     const auto hash = request.params.hash(0);
     if (!hash) return std::unexpected(hash.error());
     if (request.context.network.reader().place_of(*hash))
@@ -69,8 +69,8 @@ Answer drop_transaction(const Request& request) {
 }
 
 /// Drops what `wanted` returns from the pool.
-Answer drop_all(const Request& request,
-                const std::function<std::vector<ledger::TransactionPtr>(Chain& chain)>& wanted) {
+RpcResult drop_all(const Request& request,
+                   const std::function<std::vector<ledger::TransactionPtr>(Chain& chain)>& wanted) {
     request.context.network.with_chain([&](Chain& chain) {
         for (const ledger::TransactionPtr& transaction : wanted(chain))
             chain.pool().drop(transaction->hash, dropped());
@@ -78,11 +78,11 @@ Answer drop_all(const Request& request,
     return request.done();
 }
 
-Answer drop_all_transactions(const Request& request) {
+RpcResult drop_all_transactions(const Request& request) {
     return drop_all(request, [](Chain& chain) { return chain.pool().all(); });
 }
 
-Answer remove_pool_transactions(const Request& request) {
+RpcResult remove_pool_transactions(const Request& request) {
     const auto address = request.params.address(0);
     if (!address) return std::unexpected(address.error());
     return drop_all(request, [&](Chain& chain) { return chain.pool().of(*address).transactions; });
@@ -95,16 +95,16 @@ std::string client_version(const Request& request) {
     return "HardhatNetwork/" + request.service.client_version();
 }
 
-Answer version(const Request& request) {
+RpcResult version(const Request& request) {
     return api::json_text(client_version(request));
 }
 
-Answer coinbase(const Request& request) {
+RpcResult coinbase(const Request& request) {
     return request.context.network.with_chain(
         [](Chain& chain) { return api::json_data(chain.settings().coinbase.view()); });
 }
 
-Answer metadata(const Request& request) {
+RpcResult metadata(const Request& request) {
     return request.context.network.with_chain([&](Chain& chain) {
         api::JsonOut out;
         out.object().key("clientVersion").text(client_version(request));
@@ -117,7 +117,7 @@ Answer metadata(const Request& request) {
     });
 }
 
-Answer node_info(const Request& request) {
+RpcResult node_info(const Request& request) {
     return request.context.network.with_chain([&](Chain& chain) {
         const ledger::BlockOverride next = chain.next_block();
         api::JsonOut out;
@@ -136,7 +136,7 @@ Answer node_info(const Request& request) {
     });
 }
 
-Answer set_logging(const Request& request) {
+RpcResult set_logging(const Request& request) {
     const auto on = request.params.boolean(0, true);
     if (!on) return std::unexpected(on.error());
     request.context.network.report().is_on = *on;
@@ -144,13 +144,13 @@ Answer set_logging(const Request& request) {
 }
 
 /// Returns at once: what is kept of it is only used when something fails.
-Answer add_compilation(const Request& request) {
+RpcResult add_compilation(const Request& request) {
     const auto version = request.params.text(0);
     if (!version) return std::unexpected(version.error());
     const json::value *const input = request.params.at(1), *const output = request.params.at(2);
     if (input == nullptr) return api::bad_param(1, "expected the compiler's input");
     if (output == nullptr) return api::bad_param(2, "expected the compiler's output");
-    return request.answer(request.context.network.report().compilations.add(*input, *output));
+    return request.to_result(request.context.network.report().compilations.add(*input, *output));
 }
 
 // --------------------------------------------------------------------------------------- table
@@ -158,7 +158,7 @@ Answer add_compilation(const Request& request) {
 struct Row {
     std::string_view name;
     size_t params_max;
-    Answer (*run)(const Request& request);
+    RpcResult (*run)(const Request& request);
     std::string_view anvil_name = {};  ///< anvil's name for the same method, if any
 };
 
@@ -262,7 +262,7 @@ api::OwnMethods methods_of(DevContext& context) {
         methods.by_name[method.name] = {
             .name = method.name,
             .params_max = 8,
-            .run = [why = method.why](api::Service&, const api::Call&) -> Answer {
+            .run = [why = method.why](api::Service&, const api::Call&) -> RpcResult {
                 return api::rpc_fail(rpc_code::server_error, std::string(why));
             }};
     const auto add = [&](std::string_view name, const Row& row, bool is_anvil_call) {

@@ -86,12 +86,12 @@ TEST_F(DevMethods, ACallThatHaltsReturnsNothing) {
 
 TEST_F(DevMethods, AFailureNamesItsTransaction) {
     const std::string call = given_code("fe");
-    const auto answer = json::parse(
+    const auto response = json::parse(
         http->request("POST", "/",
                       R"({"jsonrpc":"2.0","id":1,"method":"eth_sendTransaction","params":[)" +
                           call + "]}")
             .body);
-    const json::value& data = answer.at("error").at("data");
+    const json::value& data = response.at("error").at("data");
     EXPECT_EQ(data.at("data").as_string(), "0x");
     const std::string receipt =
         rpc("eth_getTransactionReceipt", json::serialize(data.at("txHash")));

@@ -16,7 +16,7 @@ constexpr uint64_t blocks_shown_max = 1'000;  ///< with all their fields
 
 /// Reads the only parameter of a setter, and applies it.
 template <auto read, class Set>
-Answer set(const Request& request, Set into) {
+RpcResult set(const Request& request, Set into) {
     const auto value = (request.params.*read)(0);
     if (!value) return std::unexpected(value.error());
     request.context.network.with_chain([&](Chain& chain) { into(chain, *value); });
@@ -77,7 +77,7 @@ std::expected<void, api::RpcError> mine_wanted(const Request& request, const Wan
 // -------------------------------------------------------------------------------------- blocks
 
 // With anvil, the interval passes before each block, with Hardhat between them.
-Answer mine(const Request& request) {
+RpcResult mine(const Request& request) {
     Chain::Several several{.begins_later = request.is_anvil_call};
     for (const auto& [index, into] :
          {std::pair{size_t{0}, &several.count}, {size_t{1}, &several.interval_s}}) {
@@ -86,17 +86,17 @@ Answer mine(const Request& request) {
         *into = *value;
     }
     const auto mined = mine_blocks(request, several);
-    return mined ? request.answer(*mined) : std::unexpected(mined.error());
+    return mined ? request.to_result(*mined) : std::unexpected(mined.error());
 }
 
-Answer evm_mine(const Request& request) {
+RpcResult evm_mine(const Request& request) {
     const auto wanted = read_wanted(request.params);
     if (!wanted) return std::unexpected(wanted.error());
     const auto mined = mine_wanted(request, *wanted);
-    return mined ? Answer(api::json_text("0x0")) : std::unexpected(mined.error());
+    return mined ? RpcResult(api::json_text("0x0")) : std::unexpected(mined.error());
 }
 
-Answer mine_detailed(const Request& request) {
+RpcResult mine_detailed(const Request& request) {
     const auto wanted = read_wanted(request.params);
     if (!wanted) return std::unexpected(wanted.error());
     if (wanted->count > blocks_shown_max)
@@ -114,12 +114,12 @@ Answer mine_detailed(const Request& request) {
     return out.end_array().take();
 }
 
-Answer get_automine(const Request& request) {
+RpcResult get_automine(const Request& request) {
     return request.context.network.mines_at_once ? "true" : "false";
 }
 
 // Anvil has one way to make blocks at a time: each of its two setters ends the other way.
-Answer set_automine(const Request& request) {
+RpcResult set_automine(const Request& request) {
     const auto on = request.params.boolean(0, true);
     if (!on) return std::unexpected(on.error());
     request.context.network.mines_at_once = *on;
@@ -128,7 +128,7 @@ Answer set_automine(const Request& request) {
 }
 
 // The unit is milliseconds with Hardhat and seconds with anvil, under the same method name.
-Answer set_interval_mining(const Request& request) {
+RpcResult set_interval_mining(const Request& request) {
     constexpr uint64_t seconds_below = 100;  // no test needs a block each few milliseconds
     const auto interval = request.params.quantity(0);
     if (!interval) return std::unexpected(interval.error());
@@ -140,35 +140,35 @@ Answer set_interval_mining(const Request& request) {
 }
 
 /// In seconds; null: no block comes by the clock.
-Answer get_interval_mining(const Request& request) {
+RpcResult get_interval_mining(const Request& request) {
     const Duration interval = request.context.network.interval();
     if (interval == Duration{}) return "null";
     return std::to_string(std::chrono::ceil<std::chrono::seconds>(interval).count());
 }
 
-Answer set_block_gas_limit(const Request& request) {
+RpcResult set_block_gas_limit(const Request& request) {
     return set<&api::Params::quantity>(
         request, [](Chain& chain, uint64_t gas) { chain.set_gas_limit(gas); });
 }
 
-Answer set_coinbase(const Request& request) {
+RpcResult set_coinbase(const Request& request) {
     return set<&api::Params::address>(
         request, [](Chain& chain, const Address& address) { chain.set_coinbase(address); });
 }
 
-Answer set_next_base_fee(const Request& request) {
+RpcResult set_next_base_fee(const Request& request) {
     return set<&api::Params::amount>(
         request, [](Chain& chain, const U256& fee) { chain.set_next_base_fee(fee); });
 }
 
-Answer set_prev_randao(const Request& request) {
+RpcResult set_prev_randao(const Request& request) {
     return set<&api::Params::hash>(
         request, [](Chain& chain, const Hash32& value) { chain.set_next_prev_randao(value); });
 }
 
 // ---------------------------------------------------------------------------------------- time
 
-Answer increase_time(const Request& request) {
+RpcResult increase_time(const Request& request) {
     const auto seconds = request.params.quantity(0);
     if (!seconds) return std::unexpected(seconds.error());
     const auto ahead = request.context.network.with_chain(
@@ -178,7 +178,7 @@ Answer increase_time(const Request& request) {
 }
 
 /// Returns by how many seconds time was moved ahead.
-Answer set_time(const Request& request) {
+RpcResult set_time(const Request& request) {
     const auto timestamp = request.params.quantity(0);
     if (!timestamp) return std::unexpected(timestamp.error());
     constexpr uint64_t milliseconds_above = 1'000'000'000'000;  // as anvil reads Ganache's unit
@@ -189,23 +189,23 @@ Answer set_time(const Request& request) {
     return std::to_string(std::max<int64_t>(*moved, 0));
 }
 
-Answer set_next_timestamp(const Request& request) {
+RpcResult set_next_timestamp(const Request& request) {
     const auto timestamp = request.params.quantity(0);
     if (!timestamp) return std::unexpected(timestamp.error());
     const Status set = request.context.network.with_chain(
         [&](Chain& chain) { return chain.set_next_timestamp(*timestamp); });
-    if (!set || request.is_anvil_call) return request.answer(set);
+    if (!set || request.is_anvil_call) return request.to_result(set);
     return api::json_text(std::to_string(*timestamp));
 }
 
-Answer set_timestamp_interval(const Request& request) {
+RpcResult set_timestamp_interval(const Request& request) {
     const auto seconds = request.params.quantity(0);
     if (!seconds) return std::unexpected(seconds.error());
-    return request.answer(request.context.network.with_chain(
+    return request.to_result(request.context.network.with_chain(
         [&](Chain& chain) { return chain.set_interval(*seconds); }));
 }
 
-Answer remove_timestamp_interval(const Request& request) {
+RpcResult remove_timestamp_interval(const Request& request) {
     return request.context.network.with_chain([](Chain& chain) {
         const bool had = chain.settings().interval_s.has_value();
         chain.remove_interval();
@@ -213,7 +213,7 @@ Answer remove_timestamp_interval(const Request& request) {
     });
 }
 
-Answer genesis_time(const Request& request) {
+RpcResult genesis_time(const Request& request) {
     return std::to_string(request.context.network.genesis().timestamp);
 }
 

@@ -66,7 +66,7 @@ ledger::Reader with_money(ledger::Reader reader, const api::Call& call, uint64_t
 /// Runs the call again to see what it logs, and why it fails. The parameters were read once, so
 /// they are good.
 void report_call(Network& network, const api::Call& call, const StateRead& read,
-                 const ledger::Reader& reader, const Answer& answer) {
+                 const ledger::Reader& reader, const RpcResult& response) {
     Report& report = network.report();
     auto requested = call.params().call(0, network.genesis().chain_id);
     auto overrides = call.params().overrides(2);
@@ -75,41 +75,41 @@ void report_call(Network& network, const api::Call& call, const StateRead& read,
     for (const ledger::AccountOverride& account : *overrides)
         if (account.code) report.look_at(*account.code);
     // An estimate is usually followed by the transaction, which logs the same.
-    const bool shows_logs = report.expects_logs() && (!answer || read.name == call_name);
-    if (!shows_logs && (answer || !report.shows_failures())) return;
+    const bool shows_logs = report.expects_logs() && (!response || read.name == call_name);
+    if (!shows_logs && (response || !report.shows_failures())) return;
     requested->call.overrides = std::move(*overrides);
     if (const auto block = call.params().block_override(3)) requested->call.block = *block;
     const auto height = api::state_height(call, read.block_at, reader);
-    ConsoleTracer tracer = report.tracer(!answer);
+    ConsoleTracer tracer = report.tracer(!response);
     if (height)
         std::ignore =
             ledger::simulate(reader, network.genesis(), *height, requested->call, &tracer);
-    std::string failure = answer ? "" : failure_text(tracer);
-    if (!answer && failure.empty()) failure = answer.error().message;
+    std::string failure = response ? "" : failure_text(tracer);
+    if (!response && failure.empty()) failure = response.error().message;
     report.call(tracer.logged, failure);
 }
 
 // --------------------------------------------------------------------------- the pending block
 
-Answer null_answer() {
+RpcResult null_result() {
     return "null";
 }
 
-Answer pending_block(const api::Call& call, const ledger::Executed& next) {
+RpcResult pending_block(const api::Call& call, const ledger::Executed& next) {
     const auto whole = call.params().boolean(1, false);
     if (!whole) return std::unexpected(whole.error());
     return api::block_json(next.block,
                            *whole ? api::Transactions::whole : api::Transactions::hashes);
 }
 
-Answer pending_count(const api::Call& /*call*/, const ledger::Executed& next) {
+RpcResult pending_count(const api::Call& /*call*/, const ledger::Executed& next) {
     return api::json_quantity(next.block.transactions.size());
 }
 
-Answer pending_transaction(const api::Call& call, const ledger::Executed& next) {
+RpcResult pending_transaction(const api::Call& call, const ledger::Executed& next) {
     const auto index = call.params().quantity(1);
     if (!index) return std::unexpected(index.error());
-    if (*index >= next.block.transactions.size()) return null_answer();
+    if (*index >= next.block.transactions.size()) return null_result();
     api::JsonOut out;
     api::write_transaction(out, *next.block.transactions[*index], nullptr, 0);
     return out.take();
@@ -117,7 +117,7 @@ Answer pending_transaction(const api::Call& call, const ledger::Executed& next) 
 
 struct BlockRead {
     std::string_view name;
-    Answer (*run)(const api::Call& call, const ledger::Executed& next);
+    RpcResult (*run)(const api::Call& call, const ledger::Executed& next);
 };
 
 constexpr auto block_reads = std::to_array<BlockRead>({
@@ -127,15 +127,15 @@ constexpr auto block_reads = std::to_array<BlockRead>({
 });
 
 /// A method that reads the state of a fork reports a failed fetch.
-Answer checked(Answer answer) {
+RpcResult checked(RpcResult response) {
     if (auto failure = fork::take_failure()) return api::rpc_fail(*failure);
-    return answer;
+    return response;
 }
 
 }  // namespace
 
 // Test suites expect many failures, so only the test that fails asks for its lines.
-Answer failing_lines(const Request& request) {
+RpcResult failing_lines(const Request& request) {
     Network& network = request.context.network;
     const auto requested = request.params.call(0, network.genesis().chain_id);
     if (!requested) return std::unexpected(requested.error());
@@ -163,12 +163,12 @@ void add_reads(api::OwnMethods& methods, DevContext& context) {
             ledger::Reader reader = reader_for(network, call, read);
             if (read.name == estimate_name)
                 reader = with_money(std::move(reader), call, network.genesis().chain_id);
-            Answer answer = run(service, call, reader);
+            RpcResult response = run(service, call, reader);
             // Hardhat's matcher `reverted` wants to see what a failed call has returned.
-            if (!answer && answer.error().halted) answer.error().data_json = R"("0x")";
+            if (!response && response.error().halted) response.error().data_json = R"("0x")";
             if (read.name == call_name || read.name == estimate_name)
-                report_call(network, call, read, reader, answer);
-            return answer;
+                report_call(network, call, read, reader, response);
+            return response;
         });
     for (const BlockRead& read : block_reads)
         add(read.name,
@@ -179,7 +179,7 @@ void add_reads(api::OwnMethods& methods, DevContext& context) {
                     return run(service, call, network.reader());
                 const auto next =
                     network.with_chain([](Chain& chain) { return chain.preview().executed; });
-                return next == nullptr ? null_answer() : pending(call, *next);
+                return next == nullptr ? null_result() : pending(call, *next);
             });
 }
 

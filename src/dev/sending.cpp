@@ -86,7 +86,7 @@ std::optional<RpcError> failure_of(const Request& request, const ledger::Execute
 
 // A failed transaction is in its block all the same. But a client that lets the node sign gets the
 // reason at once, as with Hardhat: its tests look for the reason here.
-Answer send(const Request& request, Wallet& wallet) {
+RpcResult send(const Request& request, Wallet& wallet) {
     const auto transaction = make_transaction(request, wallet);
     if (!transaction) return std::unexpected(transaction.error());
     const Hash32& hash = (*transaction)->hash;
@@ -99,7 +99,7 @@ Answer send(const Request& request, Wallet& wallet) {
     return api::json_data(hash.view());
 }
 
-Answer sign(const Request& request, size_t signer_at, const Hash32& digest) {
+RpcResult sign(const Request& request, size_t signer_at, const Hash32& digest) {
     const auto signer = request.params.address(signer_at);
     if (!signer) return std::unexpected(signer.error());
     const auto signature = request.context.wallet.sign_digest(digest, *signer);
@@ -108,7 +108,7 @@ Answer sign(const Request& request, size_t signer_at, const Hash32& digest) {
 }
 
 /// [EIP-191]
-Answer sign_message_at(const Request& request, size_t signer_at, size_t message_at) {
+RpcResult sign_message_at(const Request& request, size_t signer_at, size_t message_at) {
     const auto message = request.params.data(message_at, message_bytes_max);
     if (!message) return std::unexpected(message.error());
     Bytes framed =
@@ -131,19 +131,19 @@ std::expected<ledger::TransactionPtr, RpcError> make_transaction(const Request& 
     return std::make_shared<const chain::RecoveredTransaction>(std::move(*made));
 }
 
-Answer send_transaction(const Request& request) {
+RpcResult send_transaction(const Request& request) {
     return send(request, request.context.wallet);
 }
 
-Answer send_unsigned_transaction(const Request& request) {
+RpcResult send_unsigned_transaction(const Request& request) {
     Wallet wallet_for_all = request.context.wallet;
     wallet_for_all.impersonates_all = true;
     return send(request, wallet_for_all);
 }
 
 // The receipt needs no second request. [EIP-7966]
-Answer send_transaction_sync(const Request& request) {
-    const Answer sent = send(request, request.context.wallet);
+RpcResult send_transaction_sync(const Request& request) {
+    const RpcResult sent = send(request, request.context.wallet);
     if (!sent) return sent;
     const auto hash = fixed_from_hex<Hash32>(std::string_view(*sent).substr(1, sent->size() - 2));
     const auto placed = request.service.blocks().load_transaction(request.context.network.reader(),
@@ -154,21 +154,21 @@ Answer send_transaction_sync(const Request& request) {
     return api::receipt_json(*placed);
 }
 
-Answer sign_transaction(const Request& request) {
+RpcResult sign_transaction(const Request& request) {
     const auto transaction = make_transaction(request, request.context.wallet);
     if (!transaction) return std::unexpected(transaction.error());
     return api::json_data((*transaction)->raw);
 }
 
-Answer sign_message(const Request& request) {
+RpcResult sign_message(const Request& request) {
     return sign_message_at(request, 0, 1);
 }
 
-Answer personal_sign(const Request& request) {
+RpcResult personal_sign(const Request& request) {
     return sign_message_at(request, 1, 0);
 }
 
-Answer sign_typed_data(const Request& request) {
+RpcResult sign_typed_data(const Request& request) {
     const json::value* data = request.params.at(1);
     if (data == nullptr) return api::bad_param(1, "expected structured data");
     json::value parsed;

@@ -12,10 +12,10 @@ namespace {
 
 namespace json = boost::json;
 
-Answer give(const Request& request, const ledger::AccountOverride& account) {
+RpcResult give(const Request& request, const ledger::AccountOverride& account) {
     const Nonce nonce = request.is_anvil_call ? Nonce::any : Nonce::rises;
     if (account.code) request.context.network.report().look_at(*account.code);
-    return request.answer(request.context.network.with_chain(
+    return request.to_result(request.context.network.with_chain(
         [&](Chain& chain) { return chain.give(account, nonce); }));
 }
 
@@ -31,7 +31,7 @@ auto address_and(const Request& request) {
     return Both(std::pair(*address, *value));
 }
 
-Answer remove_blocks(const Request& request, uint64_t count) {
+RpcResult remove_blocks(const Request& request, uint64_t count) {
     if (!request.context.network.with_chain(
             [&](Chain& chain) { return chain.remove_blocks(count); }))
         return api::bad_param(0, fmt::format("there are fewer than {} blocks", count));
@@ -76,13 +76,13 @@ std::expected<void, api::RpcError> add_transactions(const Request& request, cons
 
 // ------------------------------------------------------------------------------------- accounts
 
-Answer set_balance(const Request& request) {
+RpcResult set_balance(const Request& request) {
     const auto given = address_and<&api::Params::amount>(request);
     if (!given) return std::unexpected(given.error());
     return give(request, {.address = given->first, .balance = given->second});
 }
 
-Answer add_balance(const Request& request) {
+RpcResult add_balance(const Request& request) {
     const auto given = address_and<&api::Params::amount>(request);
     if (!given) return std::unexpected(given.error());
     const auto& [address, more] = *given;
@@ -91,13 +91,13 @@ Answer add_balance(const Request& request) {
                 {.address = address, .balance = checked_add(now, more).value_or(U256{} - U256(1))});
 }
 
-Answer set_nonce(const Request& request) {
+RpcResult set_nonce(const Request& request) {
     const auto given = address_and<&api::Params::quantity>(request);
     if (!given) return std::unexpected(given.error());
     return give(request, {.address = given->first, .nonce = given->second});
 }
 
-Answer set_code(const Request& request) {
+RpcResult set_code(const Request& request) {
     constexpr size_t code_bytes_max = 1 << 20;
     const auto address = request.params.address(0);
     if (!address) return std::unexpected(address.error());
@@ -106,7 +106,7 @@ Answer set_code(const Request& request) {
     return give(request, {.address = *address, .code = *code});
 }
 
-Answer set_storage_at(const Request& request) {
+RpcResult set_storage_at(const Request& request) {
     const auto address = request.params.address(0);
     if (!address) return std::unexpected(address.error());
     const auto slot = request.params.slot_key(1);
@@ -114,20 +114,20 @@ Answer set_storage_at(const Request& request) {
     const auto word = request.params.hash(2);
     if (!word) return std::unexpected(word.error());
     const U256 value = U256::from_big_endian(word->view()).value_or(U256{});
-    const Answer given = give(request, {.address = *address, .slots = {{*slot, value}}});
-    return given ? Answer("true") : given;
+    const RpcResult given = give(request, {.address = *address, .slots = {{*slot, value}}});
+    return given ? RpcResult("true") : given;
 }
 
 // ----------------------------------------------------------------------------------- all of them
 
-Answer dump_state(const Request& request) {
+RpcResult dump_state(const Request& request) {
     return api::json_data(
         request.context.network.with_chain([](Chain& chain) { return dump_state(chain); }));
 }
 
 // The accounts are part of the next block. Block numbers continue, and no nonce gets lower, so that
 // no transaction gets the hash of an earlier one.
-Answer load_state(const Request& request) {
+RpcResult load_state(const Request& request) {
     const auto data = request.params.data(0, dump_bytes_max);
     if (!data) return std::unexpected(data.error());
     const auto dump = read_dump(*data);
@@ -151,12 +151,12 @@ Answer load_state(const Request& request) {
 
 // ------------------------------------------------------------------------------------ going back
 
-Answer take_snapshot(const Request& request) {
+RpcResult take_snapshot(const Request& request) {
     return api::json_quantity(
         request.context.network.with_chain([](Chain& chain) { return chain.take_snapshot(); }));
 }
 
-Answer restore_snapshot(const Request& request) {
+RpcResult restore_snapshot(const Request& request) {
     const auto snapshot = request.params.quantity(0);
     if (!snapshot) return std::unexpected(snapshot.error());
     return request.context.network.with_chain(
@@ -165,14 +165,14 @@ Answer restore_snapshot(const Request& request) {
                : "false";
 }
 
-Answer roll_back(const Request& request) {
+RpcResult roll_back(const Request& request) {
     const auto count = request.params.quantity_or(0, 1);
     if (!count) return std::unexpected(count.error());
     return remove_blocks(request, *count);
 }
 
 // As many blocks come instead, with the transactions listed for each.
-Answer reorganize(const Request& request) {
+RpcResult reorganize(const Request& request) {
     const auto count = request.params.quantity(0);
     if (!count) return std::unexpected(count.error());
     const json::value* list = request.params.at(1);
@@ -181,7 +181,7 @@ Answer reorganize(const Request& request) {
     if (list != nullptr && !std::ranges::all_of(list->get_array(), fits))
         return api::bad_param(
             1, "expected pairs of a transaction and a block's index below the depth");
-    if (Answer removed = remove_blocks(request, *count); !removed) return removed;
+    if (RpcResult removed = remove_blocks(request, *count); !removed) return removed;
     for (uint64_t block = 0; block < *count; ++block) {
         if (list != nullptr)
             if (auto added = add_transactions(request, list->get_array(), block); !added)

@@ -29,7 +29,7 @@ std::optional<ledger::AccountOverride> slot_behind(const ledger::Reader& reader,
 
 /// Changes what the function returns for these accounts. The token and the value are the last two
 /// parameters.
-Answer set_token(const Request& request, size_t accounts, std::string_view function) {
+RpcResult set_token(const Request& request, size_t accounts, std::string_view function) {
     ledger::abi::Encoder data;
     data.raw(ledger::abi::selector(function));
     for (size_t i = 0; i < accounts; ++i) {
@@ -45,16 +45,16 @@ Answer set_token(const Request& request, size_t accounts, std::string_view funct
     const auto slot = slot_behind(network.reader(), network.genesis(),
                                   {.from = {}, .to = *token, .data = data.take()}, *value);
     if (!slot) return api::bad_param(accounts, "this token does not store it in a slot of its own");
-    return request.answer(network.with_chain([&](Chain& chain) { return chain.give(*slot); }));
+    return request.to_result(network.with_chain([&](Chain& chain) { return chain.give(*slot); }));
 }
 
 }  // namespace
 
-Answer set_token_balance(const Request& request) {
+RpcResult set_token_balance(const Request& request) {
     return set_token(request, 1, "balanceOf(address)");
 }
 
-Answer set_token_allowance(const Request& request) {
+RpcResult set_token_allowance(const Request& request) {
     return set_token(request, 2, "allowance(address,address)");
 }
 

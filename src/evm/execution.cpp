@@ -168,13 +168,13 @@ Exit Execution::deposit(Frame& frame) {
 
 void Execution::deliver(Frame& to, const Result& result) {
     to.registers.gas += result.gas_left;
-    U256& answer = *to.registers.top;
+    U256& response = *to.registers.top;
     if (is_creation(to.request.kind)) {
-        answer = result.success() ? to_word(result.created) : U256{};
+        response = result.success() ? to_word(result.created) : U256{};
         to.return_data = result.exit == Exit::revert ? result.output : Bytes{};
         return;
     }
-    answer = result.success() ? 1 : 0;
+    response = result.success() ? 1 : 0;
     std::copy_n(result.output.begin(), std::min(result.output.size(), to.output_size),
                 to.memory.begin() + static_cast<std::ptrdiff_t>(to.output_at));
     to.return_data = result.output;

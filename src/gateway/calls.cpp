@@ -56,7 +56,7 @@ boost::asio::awaitable<std::optional<api::RpcError>> GatewayRouter::refusal(Addr
 }
 
 // If several ledgers have the contract, the one on the caller's home ledger is meant.
-boost::asio::awaitable<api::Answer> GatewayRouter::simulate(RoutedCall routed) {
+boost::asio::awaitable<api::RpcResult> GatewayRouter::simulate(RoutedCall routed) {
     const auto wanted = call_in(routed.call.params());
     if (!wanted) co_return std::unexpected(wanted.error());
     if (block_of(routed) == Block::hashed) co_return co_await by_hash(routed);
@@ -75,7 +75,7 @@ boost::asio::awaitable<api::Answer> GatewayRouter::simulate(RoutedCall routed) {
     co_return co_await forward(routed, place);
 }
 
-boost::asio::awaitable<api::Answer> GatewayRouter::estimate_at_home(RoutedCall routed) {
+boost::asio::awaitable<api::RpcResult> GatewayRouter::estimate_at_home(RoutedCall routed) {
     const auto wanted = call_in(routed.call.params());
     if (!wanted) co_return std::unexpected(wanted.error());
     if (!wanted->has_from) co_return co_await simulate(routed);
@@ -91,16 +91,16 @@ boost::asio::awaitable<api::Answer> GatewayRouter::estimate_at_home(RoutedCall r
 
 // Wallets call this before they let the user sign. If it fails, they show the reason of a revert,
 // and of other errors only that there was one.
-boost::asio::awaitable<api::Answer> GatewayRouter::estimate(RoutedCall routed) {
-    Answer answer = co_await estimate_at_home(routed);
-    if (answer || !answer.error().name.name.starts_with("gateway.")) co_return answer;
-    const std::string& reason = answer.error().message;
+boost::asio::awaitable<api::RpcResult> GatewayRouter::estimate(RoutedCall routed) {
+    RpcResult response = co_await estimate_at_home(routed);
+    if (response || !response.error().name.name.starts_with("gateway.")) co_return response;
+    const std::string& reason = response.error().message;
     co_return std::unexpected(api::reverted(ledger::abi::encode_revert(reason), reason));
 }
 
 // A transaction that was signed for one part is invalid on the others, so its nonce determines the
 // part. If there is no such part, this node's own ledger refuses it with its usual error.
-boost::asio::awaitable<api::Answer> GatewayRouter::send(RoutedCall routed) {
+boost::asio::awaitable<api::RpcResult> GatewayRouter::send(RoutedCall routed) {
     const auto raw = routed.call.params().data(0, api::raw_bytes_max);
     if (!raw) co_return std::unexpected(raw.error());
     const auto transaction = chain::decode_transaction(*raw);

@@ -25,19 +25,19 @@ constexpr auto as_values = asio::as_tuple(asio::use_awaitable);
 /// A node on the same network answers much faster, unless it is down.
 constexpr std::chrono::milliseconds connect_timeout_max{1'000};
 
-api::Answer answer_in(const rpc_client::Response& response) {
+api::RpcResult result_in(const rpc_client::Response& response) {
     if (response) return json::serialize(*response);
     const rpc_client::CallError& error = response.error();
     if (error.code != rpc_client::errc::rpc_refused) return api::rpc_fail(error);
     return api::rpc_fail(error.rpc_code, error.message, error.data_json);
 }
 
-Answers answers_in(std::string_view text, size_t count) {
+RpcResults results_in(std::string_view text, size_t count) {
     boost::system::error_code ignored;
-    Answers answers;
+    RpcResults responses;
     for (const auto& response : rpc_client::decode_batch(json::parse(text, ignored), count))
-        answers.push_back(answer_in(response));
-    return answers;
+        responses.push_back(result_in(response));
+    return responses;
 }
 
 asio::awaitable<bool> dial_into(sockets::Dialer& dialer, const sockets::Endpoint& endpoint,
@@ -83,7 +83,7 @@ api::RpcError Client::silence() const {
 }
 
 void Client::mark_silent() {
-    answers_ = false;
+    is_reachable_ = false;
     idle_.clear();
     dialer_.cancel();
     for (Connection* connection : busy_) connection->stream.cancel();
@@ -151,48 +151,49 @@ asio::awaitable<bool> Client::exchange(Connection& connection, const std::string
     co_return true;
 }
 
-asio::awaitable<Answers> Client::query_on(std::unique_ptr<Connection> connection,
-                                          std::vector<Question> questions, CallOptions how) {
+asio::awaitable<RpcResults> Client::query_on(std::unique_ptr<Connection> connection,
+                                             std::vector<Question> questions, CallOptions how) {
     const std::string body =
         questions.size() == 1 ? encode_request(questions[0], 0) : encode_batch(questions);
     busy_.insert(connection.get());
-    const bool was_answered = co_await exchange(*connection, body, how);
+    const bool got_response = co_await exchange(*connection, body, how);
     busy_.erase(connection.get());
-    if (!was_answered) co_return Answers(questions.size(), std::unexpected(silence()));
+    if (!got_response) co_return RpcResults(questions.size(), std::unexpected(silence()));
     const auto& response = connection->response;
-    Answers answers;
+    RpcResults responses;
     if (response.result() == http::status::ok)
-        answers = answers_in(response.body(), questions.size());
+        responses = results_in(response.body(), questions.size());
     else
-        answers.assign(questions.size(),
-                       api::rpc_fail({rpc_client::errc::rpc_refused,
-                                      fmt::format("ledger {} at {}: HTTP {}", name_,
-                                                  address_.endpoint, response.result_int())}));
+        responses.assign(questions.size(),
+                         api::rpc_fail({rpc_client::errc::rpc_refused,
+                                        fmt::format("ledger {} at {}: HTTP {}", name_,
+                                                    address_.endpoint, response.result_int())}));
     // It may refuse an old certificate of this node: read the newest for the next connection.
     const bool is_refused = response.result() == http::status::forbidden;
     if (is_refused) https_.reset();
-    if (response.keep_alive() && answers_ && !is_refused) {
+    if (response.keep_alive() && is_reachable_ && !is_refused) {
         connection->response = {};
         idle_.push_back(std::move(connection));
     }
-    co_return answers;
+    co_return responses;
 }
 
-asio::awaitable<Answers> Client::query(std::vector<Question> questions, CallOptions how) {
-    if (!answers_) co_return Answers(questions.size(), std::unexpected(silence()));
+asio::awaitable<RpcResults> Client::query(std::vector<Question> questions, CallOptions how) {
+    if (!is_reachable_) co_return RpcResults(questions.size(), std::unexpected(silence()));
     if (busy_.size() >= connections_max)
-        co_return Answers(questions.size(), api::rpc_fail({api::errc::overloaded, name_}));
+        co_return RpcResults(questions.size(), api::rpc_fail({api::errc::overloaded, name_}));
     auto connection = take();
     co_return co_await query_on(std::move(connection), std::move(questions), how);
 }
 
-asio::awaitable<Answers> Client::probe(std::vector<Question> questions, CallOptions how) {
+asio::awaitable<RpcResults> Client::probe(std::vector<Question> questions, CallOptions how) {
     auto connection = take();
-    Answers answers = co_await query_on(std::move(connection), std::move(questions), how);
-    const bool is_silent = !answers.front() && answers.front().error().name == errc::ledger_silent;
-    if (is_silent && answers_) mark_silent();
-    if (!is_silent) answers_ = !is_closed_;
-    co_return answers;
+    RpcResults responses = co_await query_on(std::move(connection), std::move(questions), how);
+    const bool is_silent =
+        !responses.front() && responses.front().error().name == errc::ledger_silent;
+    if (is_silent && is_reachable_) mark_silent();
+    if (!is_silent) is_reachable_ = !is_closed_;
+    co_return responses;
 }
 
 }  // namespace holdfast::gateway

@@ -32,7 +32,7 @@ struct Endpoint {
 };
 
 using Question = rpc_client::Request;
-using Answers = std::vector<api::Answer>;
+using RpcResults = std::vector<api::RpcResult>;
 
 struct CallOptions {
     std::chrono::milliseconds timeout{3'000};  ///< for all: the name, the connection, the answer
@@ -52,21 +52,21 @@ class Client {
 
     /// Sends all questions in one request, and returns an answer for each. Errors of the node are
     /// passed on unchanged; others are errc::ledger_silent, errc::rpc_*, api::errc::overloaded.
-    boost::asio::awaitable<Answers> query(std::vector<Question> questions, CallOptions how);
+    boost::asio::awaitable<RpcResults> query(std::vector<Question> questions, CallOptions how);
     /// The same, even if the node did not answer before: this detects that it is back.
-    boost::asio::awaitable<Answers> probe(std::vector<Question> questions, CallOptions how);
+    boost::asio::awaitable<RpcResults> probe(std::vector<Question> questions, CallOptions how);
 
     /// Cancels pending requests, and refuses new ones.
     void close();
     [[nodiscard]] const std::string& name() const { return name_; }
-    [[nodiscard]] bool answers() const { return answers_; }
+    [[nodiscard]] bool is_reachable() const { return is_reachable_; }
     [[nodiscard]] api::RpcError silence() const;
 
   private:
     struct Connection;
     std::unique_ptr<Connection> take();
-    boost::asio::awaitable<Answers> query_on(std::unique_ptr<Connection> connection,
-                                             std::vector<Question> questions, CallOptions how);
+    boost::asio::awaitable<RpcResults> query_on(std::unique_ptr<Connection> connection,
+                                                std::vector<Question> questions, CallOptions how);
     boost::asio::awaitable<bool> exchange(Connection& connection, const std::string& body,
                                           CallOptions how);
     boost::asio::awaitable<bool> secure(api::TlsStream& stream, const std::string& host);
@@ -80,7 +80,7 @@ class Client {
     std::string tls_problem_;  ///< of the last handshake; empty: it succeeded
     std::vector<std::unique_ptr<Connection>> idle_;
     std::set<Connection*> busy_;
-    bool answers_ = true, is_closed_ = false;
+    bool is_reachable_ = true, is_closed_ = false;
 };
 
 }  // namespace holdfast::gateway

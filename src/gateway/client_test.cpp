@@ -13,12 +13,12 @@ namespace {
 namespace asio = boost::asio;
 
 TEST(GatewayClient, ClosesWhileANameIsLookedUp) {
-    std::promise<void> answer;
-    const auto silent = [answered = answer.get_future().share()](const sockets::Endpoint&) {
-        answered.wait();
+    std::promise<void> response;
+    const auto silent = [responded = response.get_future().share()](const sockets::Endpoint&) {
+        responded.wait();
         return Result<sockets::Addresses>(std::unexpected(sockets::late_lookup()));
     };
-    Answers answers;
+    RpcResults responses;
     {
         asio::io_context io;
         Client client(io, {.name = "bank", .url = "the.first.node.of.another.ledger.example:8545"},
@@ -27,13 +27,13 @@ TEST(GatewayClient, ClosesWhileANameIsLookedUp) {
         questions.push_back({"eth_blockNumber"});
         const CallOptions how{.timeout = std::chrono::hours(1)};
         asio::co_spawn(io, client.query(std::move(questions), how),
-                       [&](std::exception_ptr, Answers got) { answers = std::move(got); });
+                       [&](std::exception_ptr, RpcResults got) { responses = std::move(got); });
         asio::post(io, [&] { client.close(); });
         io.run();
     }
-    ASSERT_EQ(answers.size(), 1U);
-    EXPECT_EQ(answers[0].error().name, errc::ledger_silent);
-    answer.set_value();
+    ASSERT_EQ(responses.size(), 1U);
+    EXPECT_EQ(responses[0].error().name, errc::ledger_silent);
+    response.set_value();
 }
 
 }  // namespace

@@ -35,7 +35,7 @@ class FakePart {
             methods_.by_name[method] = {
                 .name = method,
                 .params_max = 4,
-                .run = [this, method](api::Service&, const api::Call&) { return answer(method); }};
+                .run = [this, method](api::Service&, const api::Call&) { return respond(method); }};
         api::ServerConfig config{.listen = "127.0.0.1:0", .own_methods = &methods_};
         if (server != nullptr)
             config.tls =
@@ -58,7 +58,7 @@ class FakePart {
     }
 
   private:
-    api::Answer answer(const std::string& method) {
+    api::RpcResult respond(const std::string& method) {
         const std::scoped_lock lock(mutex_);
         if (!method.starts_with("holdfast_")) requested_.push_back(method);
         const auto text = texts_.find(method);
@@ -117,14 +117,14 @@ class GatewayToTwo : public ::testing::Test {
     }
     /// The result as JSON text, or "error CODE: MESSAGE".
     std::string query(std::string_view method, std::string_view params = "") {
-        const auto answer = json::parse(
+        const auto response = json::parse(
             http->request("POST", "/",
                           fmt::format(R"({{"jsonrpc":"2.0","id":1,"method":"{}","params":[{}]}})",
                                       method, params))
                 .body);
-        if (const auto* result = answer.as_object().if_contains("result"))
+        if (const auto* result = response.as_object().if_contains("result"))
             return json::serialize(*result);
-        const json::object& error = answer.at("error").as_object();
+        const json::object& error = response.at("error").as_object();
         return fmt::format("error {}: {}", error.at("code").as_int64(),
                            error.at("message").as_string().c_str());
     }
@@ -283,9 +283,9 @@ TEST(GatewayToReaders, WantsAPassOfThemAndHasOneForItsNode) {
         const std::string body = fmt::format(
             R"({{"jsonrpc":"2.0","id":1,"method":"eth_sendRawTransactionSync","params":["{}"]}})",
             to_hex0x(sent->raw));
-        const std::string answer = http.request("POST", target, body).body;
-        EXPECT_TRUE(answer.contains("result")) << answer;
-        return boost::json::parse(answer).at("result").as_object().size();
+        const std::string response = http.request("POST", target, body).body;
+        EXPECT_TRUE(response.contains("result")) << response;
+        return boost::json::parse(response).at("result").as_object().size();
     };
     EXPECT_EQ(receipt_field_count("/"), 4U);
     EXPECT_GT(receipt_field_count(with_pass), 4U);

@@ -28,9 +28,9 @@ uint64_t part_number(const json::value& part) {
 }
 
 /// Null: there is no answer.
-json::value value_in(const api::Answer& answer) {
+json::value value_in(const api::RpcResult& response) {
     boost::system::error_code error;
-    return answer ? json::parse(*answer, error) : json::value();
+    return response ? json::parse(*response, error) : json::value();
 }
 
 }  // namespace
@@ -66,14 +66,14 @@ asio::awaitable<void> GatewayLedgers::known() {
         co_await known_.async_wait(asio::as_tuple(asio::use_awaitable));
 }
 
-asio::awaitable<api::Answer> GatewayLedgers::fetch_parts(Watched& watched) {
+asio::awaitable<api::RpcResult> GatewayLedgers::fetch_parts(Watched& watched) {
     std::vector<Question> questions;
     questions.push_back({.method = "holdfast_parts"});
     questions.push_back({.method = "holdfast_home", .params = zero_address_json});
     const CallOptions how;
-    Answers answers = co_await watched.client.probe(std::move(questions), how);
-    update_watched(watched, answers);
-    co_return std::move(answers.front());
+    RpcResults responses = co_await watched.client.probe(std::move(questions), how);
+    update_watched(watched, responses);
+    co_return std::move(responses.front());
 }
 
 asio::awaitable<void> GatewayLedgers::watch(Watched& watched) {
@@ -82,18 +82,19 @@ asio::awaitable<void> GatewayLedgers::watch(Watched& watched) {
         watched.was_queried = true;
         known_.cancel();
         if (is_closed_) break;
-        watched.pause.expires_after(watched.client.answers() ? watch_interval
-                                                             : silent_retry_interval);
+        watched.pause.expires_after(watched.client.is_reachable() ? watch_interval
+                                                                  : silent_retry_interval);
         co_await watched.pause.async_wait(asio::as_tuple(asio::use_awaitable));
     }
 }
 
 // A node names its ledger even before that is a part. What a silent node reported stays valid.
-void GatewayLedgers::update_watched(Watched& watched, const Answers& answers) {
-    if (const json::value home = value_in(answers.back()); home.is_object()) {
+void GatewayLedgers::update_watched(Watched& watched, const RpcResults& responses) {
+    if (const json::value home = value_in(responses.back()); home.is_object()) {
         watched.ledger = fixed_from_hex<Hash32>(rpc_client::string_at(home, "/ledger"));
     }
-    if (&watched == all_.front().get() && answers.front()) take_parts(value_in(answers.front()));
+    if (&watched == all_.front().get() && responses.front())
+        take_parts(value_in(responses.front()));
 }
 
 void GatewayLedgers::take_parts(const json::value& returned) {
@@ -112,7 +113,7 @@ void GatewayLedgers::take_parts(const json::value& returned) {
 GatewayLedgers::Watched* GatewayLedgers::node_of(const Hash32& ledger) const {
     Watched* found = nullptr;
     for (const auto& watched : all_)
-        if (watched->ledger == ledger && (found == nullptr || !found->client.answers()))
+        if (watched->ledger == ledger && (found == nullptr || !found->client.is_reachable()))
             found = watched.get();
     return found;
 }
@@ -131,10 +132,10 @@ api::RpcError GatewayLedgers::silence_of(const Hash32& ledger) const {
                                           to_hex0x(ledger.view()))});
 }
 
-asio::awaitable<Answers> GatewayLedgers::query(Hash32 ledger, std::vector<Question> questions,
-                                               CallOptions how) {
+asio::awaitable<RpcResults> GatewayLedgers::query(Hash32 ledger, std::vector<Question> questions,
+                                                  CallOptions how) {
     Watched* way = node_of(ledger);
-    if (way == nullptr) co_return Answers(questions.size(), std::unexpected(silence_of(ledger)));
+    if (way == nullptr) co_return RpcResults(questions.size(), std::unexpected(silence_of(ledger)));
     co_return co_await way->client.query(std::move(questions), how);
 }
 

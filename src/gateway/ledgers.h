@@ -32,13 +32,13 @@ class GatewayLedgers {
     /// Only this node's own ledger, unless accounts are spread.
     [[nodiscard]] const std::vector<Part>& parts() const { return parts_; }
     /// Asks this node's own ledger now, and uses the answer from then on.
-    boost::asio::awaitable<api::Answer> fetch_parts() { return fetch_parts(*all_.front()); }
+    boost::asio::awaitable<api::RpcResult> fetch_parts() { return fetch_parts(*all_.front()); }
     [[nodiscard]] std::string name_of(const Hash32& ledger) const;
     /// The error for a ledger that does not answer.
     [[nodiscard]] api::RpcError silence_of(const Hash32& ledger) const;
 
-    boost::asio::awaitable<Answers> query(Hash32 ledger, std::vector<Question> questions,
-                                          CallOptions how);
+    boost::asio::awaitable<RpcResults> query(Hash32 ledger, std::vector<Question> questions,
+                                             CallOptions how);
 
   private:
     struct Watched {
@@ -50,8 +50,8 @@ class GatewayLedgers {
         bool was_queried = false;
     };
     boost::asio::awaitable<void> watch(Watched& watched);
-    boost::asio::awaitable<api::Answer> fetch_parts(Watched& watched);
-    void update_watched(Watched& watched, const Answers& answers);
+    boost::asio::awaitable<api::RpcResult> fetch_parts(Watched& watched);
+    void update_watched(Watched& watched, const RpcResults& responses);
     void take_parts(const boost::json::value& returned);
     [[nodiscard]] Watched* node_of(const Hash32& ledger) const;
 

@@ -28,20 +28,20 @@ json::array logs_in(const std::string& text) {
 
 }  // namespace
 
-boost::asio::awaitable<api::Answer> GatewayRouter::logs_at(RoutedCall routed, Hash32 ledger) {
+boost::asio::awaitable<api::RpcResult> GatewayRouter::logs_at(RoutedCall routed, Hash32 ledger) {
     const json::value* filter = routed.call.params().at(0);
     if (filter == nullptr) co_return co_await forward(routed, ledger);
     std::vector<Question> first;
     first.push_back({"eth_blockNumber"});
     const CallOptions how{.timeout = timeout_, .is_linearizable = is_linearizable(routed)};
-    const Answers numbers = co_await ledgers_.query(ledger, std::move(first), how);
+    const RpcResults numbers = co_await ledgers_.query(ledger, std::move(first), how);
     if (!numbers.front()) co_return numbers.front();
     const auto head = quantity_in(*numbers.front());
     const auto fitting = log_filter_at(filter->get_object(), head.value_or(0));
     if (!fitting) co_return "[]";
     std::vector<Question> second;
     second.push_back({"eth_getLogs", "[" + json::serialize(*fitting) + "]"});
-    const Answers found = co_await ledgers_.query(ledger, std::move(second), how);
+    const RpcResults found = co_await ledgers_.query(ledger, std::move(second), how);
     co_return found.front();
 }
 
@@ -61,7 +61,7 @@ GatewayRouter::ledgers_with_logs(std::vector<Address> addresses, bool is_lineari
     co_return std::vector<Hash32>(wanted.begin(), wanted.end());
 }
 
-boost::asio::awaitable<api::Answer> GatewayRouter::logs(RoutedCall routed) {
+boost::asio::awaitable<api::RpcResult> GatewayRouter::logs(RoutedCall routed) {
     const auto filter = routed.call.params().log_filter(0);
     if (!filter) co_return std::unexpected(filter.error());
     if (filter->block_hash) {
@@ -70,27 +70,27 @@ boost::asio::awaitable<api::Answer> GatewayRouter::logs(RoutedCall routed) {
     }
     const auto ledgers = co_await ledgers_with_logs(filter->addresses, is_linearizable(routed));
     if (!ledgers) co_return std::unexpected(ledgers.error());
-    std::vector<Awaitable<Answer>> steps;
+    std::vector<Awaitable<RpcResult>> steps;
     for (const Hash32& ledger : *ledgers) steps.push_back(logs_at(routed, ledger));
-    const auto answers = co_await together<Answer>(io_, std::move(steps));
+    const auto responses = co_await together<RpcResult>(io_, std::move(steps));
     std::vector<json::array> logs;
-    for (const std::optional<Answer>& answer : answers) {
-        if (!answer->has_value()) co_return *answer;
-        logs.push_back(logs_in(**answer));
+    for (const std::optional<RpcResult>& response : responses) {
+        if (!response->has_value()) co_return *response;
+        logs.push_back(logs_in(**response));
     }
     co_return json::serialize(merge_logs(std::move(logs)));
 }
 
 // ----------------------------------------------------------------------------------- filters
 
-boost::asio::awaitable<api::Answer> GatewayRouter::new_filter(RoutedCall routed) {
+boost::asio::awaitable<api::RpcResult> GatewayRouter::new_filter(RoutedCall routed) {
     const auto filter = routed.call.params().log_filter(0);
     if (!filter) co_return std::unexpected(filter.error());
     const auto ledgers = co_await ledgers_with_logs(filter->addresses, is_linearizable(routed));
     if (!ledgers) co_return std::unexpected(ledgers.error());
-    std::vector<Awaitable<Answer>> steps;
+    std::vector<Awaitable<RpcResult>> steps;
     for (const Hash32& ledger : *ledgers) steps.push_back(forward(routed, ledger));
-    const auto ids = co_await together<Answer>(io_, std::move(steps));
+    const auto ids = co_await together<RpcResult>(io_, std::move(steps));
     std::vector<FilterAt> made;
     for (size_t i = 0; i < ids.size(); ++i) {
         if (!ids[i]->has_value()) co_return *ids[i];
@@ -104,42 +104,43 @@ boost::asio::awaitable<api::Answer> GatewayRouter::new_filter(RoutedCall routed)
     co_return api::json_text(name);
 }
 
-boost::asio::awaitable<std::expected<std::vector<api::Answer>, api::RpcError>>
+boost::asio::awaitable<std::expected<std::vector<api::RpcResult>, api::RpcError>>
 GatewayRouter::query_filter(RoutedCall routed) {
     const auto* known = filters_.find(std::string(*routed.call.params().text(0)));
     if (known == nullptr) co_return api::rpc_fail(api::rpc_code::server_error, "filter not found");
-    std::vector<Awaitable<Answers>> steps;
+    std::vector<Awaitable<RpcResults>> steps;
     const CallOptions how{.timeout = timeout_, .is_linearizable = is_linearizable(routed)};
     for (const FilterAt& filter : *known) {
         std::vector<Question> questions;
         questions.push_back({std::string(routed.row->method), "[" + filter.id + "]"});
         steps.push_back(ledgers_.query(filter.ledger, std::move(questions), how));
     }
-    const auto all = co_await together<Answers>(io_, std::move(steps));
-    std::vector<Answer> answers;
-    for (const std::optional<Answers>& one : all) answers.push_back(one->front());
-    co_return answers;
+    const auto all = co_await together<RpcResults>(io_, std::move(steps));
+    std::vector<RpcResult> responses;
+    for (const std::optional<RpcResults>& one : all) responses.push_back(one->front());
+    co_return responses;
 }
 
 // If a ledger does not answer now, its logs come later, unless its node has forgotten the filter.
-boost::asio::awaitable<api::Answer> GatewayRouter::filter_changes(RoutedCall routed) {
-    const auto answers = co_await query_filter(routed);
-    if (!answers) co_return std::unexpected(answers.error());
+boost::asio::awaitable<api::RpcResult> GatewayRouter::filter_changes(RoutedCall routed) {
+    const auto responses = co_await query_filter(routed);
+    if (!responses) co_return std::unexpected(responses.error());
     std::vector<json::array> logs;
-    for (const Answer& answer : *answers) {
-        if (answer)
-            logs.push_back(logs_in(*answer));
-        else if (answer.error().name != errc::ledger_silent || answers->size() == 1)
-            co_return answer;
+    for (const RpcResult& response : *responses) {
+        if (response)
+            logs.push_back(logs_in(*response));
+        else if (response.error().name != errc::ledger_silent || responses->size() == 1)
+            co_return response;
     }
     co_return json::serialize(merge_logs(std::move(logs)));
 }
 
-boost::asio::awaitable<api::Answer> GatewayRouter::uninstall_filter(RoutedCall routed) {
-    const auto answers = co_await query_filter(routed);
-    const bool was_there = answers && std::ranges::any_of(*answers, [](const Answer& answer) {
-                               return answer && *answer == "true";
-                           });
+boost::asio::awaitable<api::RpcResult> GatewayRouter::uninstall_filter(RoutedCall routed) {
+    const auto responses = co_await query_filter(routed);
+    const bool was_there =
+        responses && std::ranges::any_of(*responses, [](const RpcResult& response) {
+            return response && *response == "true";
+        });
     co_return was_there ? "true" : "false";
 }
 

@@ -25,13 +25,13 @@ constexpr std::chrono::seconds settling_pause{60};
 constexpr std::chrono::milliseconds settling_poll{100};
 
 /// A ledger that does not know something returns null, or "unknown" as a transaction's status.
-bool is_known(const Answers& answers) {
-    const api::Answer& answer = answers.front();
-    return answer && *answer != "null" && *answer != R"({"status":"unknown"})";
+bool is_known(const RpcResults& responses) {
+    const api::RpcResult& response = responses.front();
+    return response && *response != "null" && *response != R"({"status":"unknown"})";
 }
 
-std::optional<Sight> sight_in(const Hash32& ledger, const Answers& answers) {
-    const api::Answer &home = answers[0], &code = answers[1];
+std::optional<Sight> sight_in(const Hash32& ledger, const RpcResults& responses) {
+    const api::RpcResult &home = responses[0], &code = responses[1];
     if (!home || !code) return std::nullopt;
     boost::system::error_code error;
     const json::value returned = json::parse(*home, error);
@@ -143,20 +143,21 @@ void GatewayRouter::start(api::Service& service, const api::Call& call, const Ro
         return call.reply(
             api::rpc_fail({api::errc::overloaded, "too many requests to other ledgers"}));
     }
-    boost::asio::co_spawn(io_, answer({call, &row}),
-                          [this, call](const std::exception_ptr& broken, const Answer& answer) {
-                              --questions_;
-                              // The process is a member's too: no request may end it.
-                              if (broken)
-                                  call.reply(api::rpc_fail({errc::ledger_silent, "no answer"}));
-                              else
-                                  call.reply(answer);
-                          });
+    boost::asio::co_spawn(
+        io_, respond({call, &row}),
+        [this, call](const std::exception_ptr& broken, const RpcResult& response) {
+            --questions_;
+            // The process is a member's too: no request may end it.
+            if (broken)
+                call.reply(api::rpc_fail({errc::ledger_silent, "no answer"}));
+            else
+                call.reply(response);
+        });
 }
 
-boost::asio::awaitable<api::Answer> GatewayRouter::answer(RoutedCall routed) {
+boost::asio::awaitable<api::RpcResult> GatewayRouter::respond(RoutedCall routed) {
     co_await ledgers_.known();
-    Answer returned;
+    RpcResult returned;
     if (ledgers_.parts().size() == 1 && !routed.row->is_always_here)
         returned = co_await forward(routed, ledgers_.own());
     else
@@ -169,7 +170,8 @@ boost::asio::awaitable<api::Answer> GatewayRouter::answer(RoutedCall routed) {
 // ------------------------------------------------------------------------------- how it asks
 
 bool GatewayRouter::LedgerResult::is_silent() const {
-    return answers && !answers->front() && answers->front().error().name == errc::ledger_silent;
+    return responses && !responses->front() &&
+           responses->front().error().name == errc::ledger_silent;
 }
 
 bool GatewayRouter::is_linearizable(const RoutedCall& routed) {
@@ -204,25 +206,25 @@ Question GatewayRouter::question_of(const RoutedCall& routed) const {
     return {.method = std::string(routed.row->method), .params = out.end_array().take()};
 }
 
-boost::asio::awaitable<api::Answer> GatewayRouter::forward(RoutedCall routed, Hash32 ledger) {
+boost::asio::awaitable<api::RpcResult> GatewayRouter::forward(RoutedCall routed, Hash32 ledger) {
     std::vector<Question> questions;
     questions.push_back(question_of(routed));
     const CallOptions how{.timeout = timeout_, .is_linearizable = is_linearizable(routed)};
-    Answers answers = co_await ledgers_.query(ledger, std::move(questions), how);
-    co_return std::move(answers.front());
+    RpcResults responses = co_await ledgers_.query(ledger, std::move(questions), how);
+    co_return std::move(responses.front());
 }
 
 boost::asio::awaitable<std::vector<GatewayRouter::LedgerResult>> GatewayRouter::query_all(
     std::vector<Question> questions, CallOptions how, Enough is_enough) {
     std::vector<LedgerResult> ledger_results;
-    std::vector<Awaitable<Answers>> steps;
+    std::vector<Awaitable<RpcResults>> steps;
     for (const GatewayLedgers::Part& part : ledgers_.parts()) {
-        ledger_results.push_back({.ledger = part.ledger, .answers = std::nullopt});
+        ledger_results.push_back({.ledger = part.ledger, .responses = std::nullopt});
         steps.push_back(ledgers_.query(part.ledger, questions, how));
     }
-    auto answers = co_await together<Answers>(io_, std::move(steps), std::move(is_enough));
+    auto responses = co_await together<RpcResults>(io_, std::move(steps), std::move(is_enough));
     for (size_t i = 0; i < ledger_results.size(); ++i)
-        ledger_results[i].answers = std::move(answers[i]);
+        ledger_results[i].responses = std::move(responses[i]);
     co_return ledger_results;
 }
 
@@ -230,8 +232,8 @@ Question GatewayRouter::question_about_block(const Hash32& hash) {
     return {"eth_getBlockTransactionCountByHash", fmt::format(R"(["{}"])", to_hex0x(hash.view()))};
 }
 
-boost::asio::awaitable<api::Answer> GatewayRouter::forward_to_holder(RoutedCall routed,
-                                                                     Question question) {
+boost::asio::awaitable<api::RpcResult> GatewayRouter::forward_to_holder(RoutedCall routed,
+                                                                        Question question) {
     std::vector<Question> questions;
     questions.push_back(std::move(question));
     const CallOptions how{.is_linearizable = is_linearizable(routed)};
@@ -240,7 +242,7 @@ boost::asio::awaitable<api::Answer> GatewayRouter::forward_to_holder(RoutedCall 
         co_await query_all(std::move(questions), how, std::move(is_enough));
     std::optional<Hash32> silent;
     for (const LedgerResult& ledger_result : all) {
-        if (ledger_result.answers && is_known(*ledger_result.answers))
+        if (ledger_result.responses && is_known(*ledger_result.responses))
             co_return co_await forward(routed, ledger_result.ledger);
         if (ledger_result.is_silent()) silent = ledger_result.ledger;
     }
@@ -259,8 +261,8 @@ boost::asio::awaitable<GatewayRouter::View> GatewayRouter::look(Address address,
     View view;
     const std::vector<LedgerResult> all = co_await query_all(std::move(questions), how);
     for (const LedgerResult& ledger_result : all) {
-        const auto sight = ledger_result.answers
-                               ? sight_in(ledger_result.ledger, *ledger_result.answers)
+        const auto sight = ledger_result.responses
+                               ? sight_in(ledger_result.ledger, *ledger_result.responses)
                                : std::nullopt;
         if (sight)
             view.seen.push_back(*sight);
@@ -310,15 +312,15 @@ boost::asio::awaitable<std::expected<Hash32, api::RpcError>> GatewayRouter::sett
 
 // --------------------------------------------------------------------------- what it answers
 
-boost::asio::awaitable<api::Answer> GatewayRouter::block_number(RoutedCall routed) {
+boost::asio::awaitable<api::RpcResult> GatewayRouter::block_number(RoutedCall routed) {
     std::vector<Question> questions;
     questions.push_back({"eth_blockNumber"});
     const CallOptions how{.is_linearizable = is_linearizable(routed)};
     std::vector<uint64_t> numbers;
     const std::vector<LedgerResult> all = co_await query_all(std::move(questions), how);
     for (const LedgerResult& ledger_result : all) {
-        if (!ledger_result.answers || !ledger_result.answers->front()) continue;
-        const auto number = quantity_in(*ledger_result.answers->front());
+        if (!ledger_result.responses || !ledger_result.responses->front()) continue;
+        const auto number = quantity_in(*ledger_result.responses->front());
         if (number) numbers.push_back(*number);
     }
     if (numbers.empty()) co_return std::unexpected(ledgers_.silence_of(ledgers_.own()));
@@ -327,7 +329,7 @@ boost::asio::awaitable<api::Answer> GatewayRouter::block_number(RoutedCall route
 
 // If a ledger does not answer, only money in flight from there is missing. But if it is the
 // account's home, the request fails.
-boost::asio::awaitable<api::Answer> GatewayRouter::balance(RoutedCall routed) {
+boost::asio::awaitable<api::RpcResult> GatewayRouter::balance(RoutedCall routed) {
     const auto address = routed.call.params().address(0);
     if (!address) co_return std::unexpected(address.error());
     const Block block = block_of(routed);
@@ -341,14 +343,14 @@ boost::asio::awaitable<api::Answer> GatewayRouter::balance(RoutedCall routed) {
     const std::vector<LedgerResult> all = co_await query_all(std::move(questions), how);
     U256 sum;
     for (const LedgerResult& ledger_result : all) {
-        const Answer& answer = ledger_result.answers->front();
-        if (ledger_result.ledger == *home && !answer) co_return answer;
-        if (answer) sum = sum + U256::parse(text_in(*answer)).value_or(U256{});
+        const RpcResult& response = ledger_result.responses->front();
+        if (ledger_result.ledger == *home && !response) co_return response;
+        if (response) sum = sum + U256::parse(text_in(*response)).value_or(U256{});
     }
     co_return api::json_quantity(sum);
 }
 
-boost::asio::awaitable<api::Answer> GatewayRouter::at_home(RoutedCall routed) {
+boost::asio::awaitable<api::RpcResult> GatewayRouter::at_home(RoutedCall routed) {
     const auto address = routed.call.params().address(0);
     if (!address) co_return std::unexpected(address.error());
     if (block_of(routed) == Block::hashed) co_return co_await by_hash(routed);
@@ -357,7 +359,7 @@ boost::asio::awaitable<api::Answer> GatewayRouter::at_home(RoutedCall routed) {
     co_return co_await forward(routed, *home);
 }
 
-boost::asio::awaitable<api::Answer> GatewayRouter::home(RoutedCall routed) {
+boost::asio::awaitable<api::RpcResult> GatewayRouter::home(RoutedCall routed) {
     const auto address = routed.call.params().address(0);
     if (!address) co_return std::unexpected(address.error());
     const View view = co_await look(*address, is_linearizable(routed));
@@ -372,14 +374,14 @@ boost::asio::awaitable<api::Answer> GatewayRouter::home(RoutedCall routed) {
     co_return out.end_object().take();
 }
 
-boost::asio::awaitable<api::Answer> GatewayRouter::by_hash(RoutedCall routed) {
+boost::asio::awaitable<api::RpcResult> GatewayRouter::by_hash(RoutedCall routed) {
     const auto block = routed.call.params().block(routed.row->place);
     if (!block) co_return std::unexpected(block.error());
     Question question = question_about_block(block->hash);
     co_return co_await forward_to_holder(routed, std::move(question));
 }
 
-boost::asio::awaitable<api::Answer> GatewayRouter::transaction_by_hash(RoutedCall routed) {
+boost::asio::awaitable<api::RpcResult> GatewayRouter::transaction_by_hash(RoutedCall routed) {
     const auto hash = routed.call.params().hash(0);
     if (!hash) co_return std::unexpected(hash.error());
     if (const Hash32* ledger = sent_to_.find(*hash)) co_return co_await forward(routed, *ledger);
@@ -388,12 +390,12 @@ boost::asio::awaitable<api::Answer> GatewayRouter::transaction_by_hash(RoutedCal
     co_return co_await forward_to_holder(routed, std::move(question));
 }
 
-boost::asio::awaitable<api::Answer> GatewayRouter::by_block(RoutedCall routed) {
+boost::asio::awaitable<api::RpcResult> GatewayRouter::by_block(RoutedCall routed) {
     if (block_of(routed) == Block::hashed) co_return co_await by_hash(routed);
     co_return co_await forward(routed, ledgers_.own());
 }
 
-boost::asio::awaitable<api::Answer> GatewayRouter::at_code(RoutedCall routed) {
+boost::asio::awaitable<api::RpcResult> GatewayRouter::at_code(RoutedCall routed) {
     const auto address = routed.call.params().address(0);
     if (!address) co_return std::unexpected(address.error());
     if (block_of(routed) == Block::hashed) co_return co_await by_hash(routed);

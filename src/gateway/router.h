@@ -35,13 +35,13 @@ class GatewayRouter {
   private:
     template <class T>
     using Awaitable = boost::asio::awaitable<T>;
-    using Answer = api::Answer;
+    using RpcResult = api::RpcResult;
     struct Row;
     struct RoutedCall {
         api::Call call;
         const Row* row;
     };
-    using Route = Awaitable<Answer> (GatewayRouter::*)(RoutedCall routed);
+    using Route = Awaitable<RpcResult> (GatewayRouter::*)(RoutedCall routed);
     struct Row {
         std::string_view method;
         Route route;
@@ -51,34 +51,35 @@ class GatewayRouter {
     };
     static std::span<const Row> rows();
     void start(api::Service& service, const api::Call& call, const Row& row);
-    Awaitable<Answer> answer(RoutedCall routed);
+    Awaitable<RpcResult> respond(RoutedCall routed);
 
     // router.cpp
-    Awaitable<Answer> block_number(RoutedCall routed);
-    Awaitable<Answer> balance(RoutedCall routed);
-    Awaitable<Answer> at_home(RoutedCall routed);
-    Awaitable<Answer> home(RoutedCall routed);
+    Awaitable<RpcResult> block_number(RoutedCall routed);
+    Awaitable<RpcResult> balance(RoutedCall routed);
+    Awaitable<RpcResult> at_home(RoutedCall routed);
+    Awaitable<RpcResult> home(RoutedCall routed);
     // NOLINTNEXTLINE(performance-unnecessary-value-param): all of these have one type
-    Awaitable<Answer> parts(RoutedCall) { return ledgers_.fetch_parts(); }
-    Awaitable<Answer> by_hash(RoutedCall routed);
-    Awaitable<Answer> transaction_by_hash(RoutedCall routed);
-    Awaitable<Answer> by_block(RoutedCall routed);  ///< routed only if the block is named by hash
-    Awaitable<Answer> at_code(RoutedCall routed);
+    Awaitable<RpcResult> parts(RoutedCall) { return ledgers_.fetch_parts(); }
+    Awaitable<RpcResult> by_hash(RoutedCall routed);
+    Awaitable<RpcResult> transaction_by_hash(RoutedCall routed);
+    Awaitable<RpcResult> by_block(
+        RoutedCall routed);  ///< routed only if the block is named by hash
+    Awaitable<RpcResult> at_code(RoutedCall routed);
     // calls.cpp
-    Awaitable<Answer> simulate(RoutedCall routed);
-    Awaitable<Answer> estimate(RoutedCall routed);
-    Awaitable<Answer> estimate_at_home(RoutedCall routed);
-    Awaitable<Answer> send(RoutedCall routed);
+    Awaitable<RpcResult> simulate(RoutedCall routed);
+    Awaitable<RpcResult> estimate(RoutedCall routed);
+    Awaitable<RpcResult> estimate_at_home(RoutedCall routed);
+    Awaitable<RpcResult> send(RoutedCall routed);
     // logs.cpp
-    Awaitable<Answer> logs(RoutedCall routed);
-    Awaitable<Answer> logs_at(RoutedCall routed, Hash32 ledger);
+    Awaitable<RpcResult> logs(RoutedCall routed);
+    Awaitable<RpcResult> logs_at(RoutedCall routed, Hash32 ledger);
     Awaitable<std::expected<std::vector<Hash32>, api::RpcError>> ledgers_with_logs(
         std::vector<Address> addresses, bool is_linearizable);
-    Awaitable<Answer> new_filter(RoutedCall routed);
+    Awaitable<RpcResult> new_filter(RoutedCall routed);
     /// One answer from each ledger that has a part of the filter.
-    Awaitable<std::expected<std::vector<Answer>, api::RpcError>> query_filter(RoutedCall routed);
-    Awaitable<Answer> filter_changes(RoutedCall routed);  ///< also for eth_getFilterLogs
-    Awaitable<Answer> uninstall_filter(RoutedCall routed);
+    Awaitable<std::expected<std::vector<RpcResult>, api::RpcError>> query_filter(RoutedCall routed);
+    Awaitable<RpcResult> filter_changes(RoutedCall routed);  ///< also for eth_getFilterLogs
+    Awaitable<RpcResult> uninstall_filter(RoutedCall routed);
     /// Whether the filter is one of this listener's own, and not from `new_filter`.
     static bool is_own_filter(const api::Call& call, const Row& row);
 
@@ -99,10 +100,10 @@ class GatewayRouter {
 
     struct LedgerResult {
         Hash32 ledger;
-        std::optional<Answers> answers;  ///< null: other answers were enough
+        std::optional<RpcResults> responses;  ///< null: other answers were enough
         [[nodiscard]] bool is_silent() const;
     };
-    using Enough = std::function<bool(const Answers&)>;
+    using Enough = std::function<bool(const RpcResults&)>;
     /// Asks all parts the same at once. The answers are in the order of the parts.
     Awaitable<std::vector<LedgerResult>> query_all(std::vector<Question> questions, CallOptions how,
                                                    Enough is_enough);
@@ -112,10 +113,10 @@ class GatewayRouter {
     }
     /// Forwards the call to the ledger that has an answer to `question`, or to this node's own if
     /// none has.
-    Awaitable<Answer> forward_to_holder(RoutedCall routed, Question question);
+    Awaitable<RpcResult> forward_to_holder(RoutedCall routed, Question question);
     static Question question_about_block(const Hash32& hash);
     /// Sends the same call to that ledger, and returns its answer unchanged.
-    Awaitable<Answer> forward(RoutedCall routed, Hash32 ledger);
+    Awaitable<RpcResult> forward(RoutedCall routed, Hash32 ledger);
     [[nodiscard]] Question question_of(const RoutedCall& routed) const;
     [[nodiscard]] static bool is_linearizable(const RoutedCall& routed);
     /// How the call names its block.

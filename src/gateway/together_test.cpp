@@ -26,11 +26,11 @@ std::string sum_of(std::vector<asio::awaitable<int>> steps) {
     std::string returned;
     asio::co_spawn(io, together<int>(io, std::move(steps)),
                    [&returned](const std::exception_ptr& broken,
-                               const std::vector<std::optional<int>>& answers) {
+                               const std::vector<std::optional<int>>& responses) {
                        try {
                            if (broken) std::rethrow_exception(broken);
                            int sum = 0;
-                           for (const auto& one : answers) sum += one.value_or(0);
+                           for (const auto& one : responses) sum += one.value_or(0);
                            returned = std::to_string(sum);
                        } catch (const std::exception& error) {
                            returned = error.what();

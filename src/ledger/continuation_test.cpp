@@ -64,10 +64,11 @@ TEST_F(RecoveryTest, GoesOnFromItsNewestBlock) {
     EXPECT_EQ(survivor_.reader().certified(), Height(6));
     grow(survivor_, 8);
     certify(survivor_, 7, 8);
-    const auto answer = simulate(survivor_.reader(), survivor_.genesis(), Height(8),
-                                 {.to = validators_address(), .data = encode_members_call()});
-    ASSERT_TRUE(answer && answer->success);
-    EXPECT_EQ(U256::from_big_endian(ByteView(answer->output).first(32)), U256(next.members.epoch));
+    const auto response = simulate(survivor_.reader(), survivor_.genesis(), Height(8),
+                                   {.to = validators_address(), .data = encode_members_call()});
+    ASSERT_TRUE(response && response->success);
+    EXPECT_EQ(U256::from_big_endian(ByteView(response->output).first(32)),
+              U256(next.members.epoch));
     survivor_.expect_sound();
 }
 

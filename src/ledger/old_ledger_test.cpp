@@ -268,9 +268,9 @@ TEST(OldLedger, ContractsSeeTheRightBlockHashesAfterTheirRingIsFull) {
         while (chain.ledger().head().value < head) chain.execute({});
         const Reader reader = chain.reader();
         const auto call_view = [&](const Address& to, uint64_t number) {
-            const auto answer = simulate(reader, genesis, reader.head(),
-                                         {.to = to, .data = to_bytes(key_of(number).view())});
-            return Hash32::from(answer.value().output).value_or(Hash32{});
+            const auto response = simulate(reader, genesis, reader.head(),
+                                           {.to = to, .data = to_bytes(key_of(number).view())});
+            return Hash32::from(response.value().output).value_or(Hash32{});
         };
         for (const uint64_t back : {1U, 2U, 100U, 255U, 258U, 299U, 8190U, 8193U}) {
             if (back > head) continue;

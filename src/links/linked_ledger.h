@@ -19,8 +19,8 @@ inline constexpr Errc no_link{"links.no_link"};        ///< a ledger was not tol
 inline constexpr Errc other_work{"links.other_work"};  ///< it takes another chain for final
 /// Another transaction has used the nonce, so the call was not taken: it can be sent again.
 inline constexpr Errc outrun{"links.outrun"};
-inline constexpr Errc refused{"links.refused"};      ///< the contract's reason is the detail
-inline constexpr Errc no_answer{"links.no_answer"};  ///< no node of the ledger can be asked now
+inline constexpr Errc refused{"links.refused"};        ///< the contract's reason is the detail
+inline constexpr Errc no_response{"links.no_answer"};  ///< no node of the ledger can be asked now
 }  // namespace errc
 
 /// What a ledger reports of a bundle.

@@ -73,7 +73,7 @@ LocalLedger::LocalLedger(std::string name, const chain::Genesis& genesis, Access
 
 Result<ledger::Reader> LocalLedger::read() const {
     auto reader = access_.read();
-    if (!reader) return fail(errc::no_answer);
+    if (!reader) return fail(errc::no_response);
     return std::move(*reader);
 }
 
@@ -127,7 +127,7 @@ Result<std::map<Hash32, Followed>> LocalLedger::followed() {
 Result<chain::MemberSet> LocalLedger::members() {
     const auto reader = TRY(read());
     auto members = reader.members(reader.head());
-    if (!members) return fail(errc::no_answer);
+    if (!members) return fail(errc::no_response);
     return std::move(*members);
 }
 
@@ -155,7 +155,7 @@ Result<WorkOnTop> LocalLedger::work_on_top(Height height, uint64_t headers_max) 
 Result<uint64_t> LocalLedger::time() {
     const auto reader = TRY(read());
     const auto header = reader.header(reader.head());
-    if (!header) return fail(errc::no_answer);
+    if (!header) return fail(errc::no_response);
     return header->timestamp;
 }
 

@@ -58,7 +58,7 @@ class LocalLedger : public LinkedLedger {
     Result<std::vector<Status>> send(const std::vector<Bytes>& calls) override;
 
   private:
-    /// Errors: errc::no_answer.
+    /// Errors: errc::no_response.
     [[nodiscard]] Result<ledger::Reader> read() const;
 
     std::string name_;

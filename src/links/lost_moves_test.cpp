@@ -110,7 +110,7 @@ TEST(LostMoves, AccountsReachTheirLedgerWhicheverCallGoesWrong) {
 
 TEST(LostMoves, MoneyReachesItsContractWhicheverCallGoesWrong) {
     testing::with_each_call_going_wrong<MoneyForAContract>(
-        std::array{Mishap::lost, Mishap::refused, Mishap::unanswered});
+        std::array{Mishap::lost, Mishap::refused, Mishap::response_lost});
 }
 
 TEST(LostMoves, AccountsReachTheirLedgerWhicheverQuestionGetsNoAnswer) {
@@ -118,7 +118,7 @@ TEST(LostMoves, AccountsReachTheirLedgerWhicheverQuestionGetsNoAnswer) {
         SCOPED_TRACE(fmt::format("question {}", question));
         Parts story;
         story.world.mishap_of = [](size_t one) { return one == 0 ? Mishap::lost : Mishap::none; };
-        story.world.is_unanswered = [&](size_t one) { return one == question; };
+        story.world.loses_response = [&](size_t one) { return one == question; };
         story.decide({1, 1});
         story.expect_all_at_home();
         return story.world.questions;

@@ -179,7 +179,7 @@ TEST(LostSteps, APaymentArrivesOnceWhicheverQuestionGetsNoAnswer) {
         SCOPED_TRACE(question);
         Circle story;
         story.timeout_s *= at_once;
-        story.world.is_unanswered = [&](size_t one) {
+        story.world.loses_response = [&](size_t one) {
             return one < plain.world.questions && one % part == question;
         };
         story.play();

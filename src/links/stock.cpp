@@ -25,7 +25,7 @@ Result<U256> paid_out_at(LinkedLedger& at, const Hash32& asset) {
     if (TRY(at.money()) != asset) return at.slot(ledger::supply_slot(asset));
     const U256 first = TRY(at.first_reserve());
     const auto contract = TRY(at.accounts({ledger::links_address()}));
-    if (contract.empty()) return fail(errc::no_answer);
+    if (contract.empty()) return fail(errc::no_response);
     return first - contract.front().balance + TRY(at.slot(ledger::owed_slot()));
 }
 

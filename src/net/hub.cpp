@@ -28,10 +28,10 @@ Hub::Hub(NetworkConfig config, Callbacks callbacks, Logger logger)
     : shared_(std::move(config), std::move(callbacks), std::move(logger)),
       listener_(shared_, [this](const auto& connection) { admit(connection); }),
       work_(boost::asio::make_work_guard(shared_.io)) {
-    shared_.own_key_answered = [this](Connection& connection, const Peer& called) {
+    shared_.own_key_responded = [this](Connection& connection, const Peer& called) {
         own_key_seen(connection, &called);
     };
-    shared_.stranger_answered = [this](const auto& connection) { admit(connection); };
+    shared_.stranger_responded = [this](const auto& connection) { admit(connection); };
     shared_.is_connected = [this](const auto& key) {
         const auto id = keys_.find(key);
         return id != keys_.end() && links_.at(id->second)->has_connection();
@@ -277,20 +277,20 @@ std::vector<PeerInfo> Hub::peers() const {
     if (std::this_thread::get_id() == thread_.get_id()) return collect();
     // Shared: this function may return before `set_value` has returned.
     const auto promise = std::make_shared<std::promise<std::vector<PeerInfo>>>();
-    auto answer = promise->get_future();
+    auto response = promise->get_future();
     {
         // Tasks posted before the last task of `stop` always run. Later ones may not.
         UniqueLock lock(stop_mutex_);
         if (stopped_) {
             lock.unlock();  // or `stop` could not return to a second caller
-            return last_answer_.get();
+            return last_result_.get();
         }
         boost::asio::post(shared_.io, [this, promise] {
             const auto turn = shared_.take_turn();
             promise->set_value(collect());
         });
     }
-    return answer.get();
+    return response.get();
 }
 
 }  // namespace holdfast::net

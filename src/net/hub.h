@@ -87,7 +87,7 @@ class Hub final : public Network {
     bool stopped_ GUARDED_BY(stop_mutex_) = false;
     /// The result of `peers` once `stop` has begun; set by `close_all`.
     std::promise<std::vector<PeerInfo>> last_infos_;
-    std::shared_future<std::vector<PeerInfo>> last_answer_{last_infos_.get_future()};
+    std::shared_future<std::vector<PeerInfo>> last_result_{last_infos_.get_future()};
 };
 
 }  // namespace holdfast::net

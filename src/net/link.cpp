@@ -139,7 +139,7 @@ void Link::dial() {
         dialing_.reset();
     }
     if (stopped_ || current_ || dialing_ || peer_.endpoint.empty()) return;
-    if (!answered_.is_zero() && shared_.is_connected(answered_))
+    if (!responder_key_.is_zero() && shared_.is_connected(responder_key_))
         return dial_after(address_dial_interval);
     auto endpoint = sockets::parse_endpoint(peer_.endpoint);
     if (const auto detour = shared_.detours.find(peer_.id); detour != shared_.detours.end())
@@ -206,20 +206,20 @@ void Link::on_established(Connection& connection) {
     const auto self = connection.shared_from_this();
     const auto key = connection.key();
     if (shared_.is_own(peer_)) {
-        if (key == shared_.own_key) shared_.own_key_answered(connection, peer_);
+        if (key == shared_.own_key) shared_.own_key_responded(connection, peer_);
         // Closed only at the next dial, or this node's own listener would log a failed handshake.
         return dial_after(own_dial_interval);
     }
     if (Shared::is_address(peer_)) {
         dialing_.reset();
         backoff_.reset();
-        answered_ = key.value_or(crypto::NodePublicKey{});
+        responder_key_ = key.value_or(crypto::NodePublicKey{});
         dial_after(address_dial_interval);
-        return shared_.stranger_answered(self);
+        return shared_.stranger_responded(self);
     }
     if (key != peer_.transport_key) {
         dialing_.reset();
-        if (key == shared_.own_key) shared_.own_key_answered(connection, peer_);
+        if (key == shared_.own_key) shared_.own_key_responded(connection, peer_);
         connection.close();
         return dial_failed(key == shared_.own_key ? "the endpoint answers with this node's own key"
                                                   : "the endpoint answers with another peer's key");

@@ -37,13 +37,13 @@ struct Shared {
     std::unique_ptr<Tls> tls;
     Detours detours;
     /// A dialed endpoint has this node's own key: it is a copy of this node, or this process.
-    std::function<void(Connection&, const Peer& called)> own_key_answered;
+    std::function<void(Connection&, const Peer& called)> own_key_responded;
     /// A new link to a peer remembers nothing of the last one, but the peer may still have its half
     /// of that session. The new incarnation tells the peer that the old session is over.
     [[nodiscard]] session::Identity fresh_identity();
     uint64_t links_made = 0;
     /// A node answered at an address that no known peer has.
-    std::function<void(const std::shared_ptr<Connection>&)> stranger_answered;
+    std::function<void(const std::shared_ptr<Connection>&)> stranger_responded;
     std::function<bool(const crypto::NodePublicKey&)> is_connected;
     /// A link that only dials an address, whatever node answers there.
     [[nodiscard]] static bool is_address(const Peer& peer) { return peer.id == NodeId{}; }
@@ -121,7 +121,7 @@ class Link final : public Connection::Handler, public std::enable_shared_from_th
     boost::asio::steady_timer dial_timer_, session_timer_;
     std::optional<Instant> armed_for_;
     std::string last_error_;
-    crypto::NodePublicKey answered_;  ///< key of the node that last answered at an address
+    crypto::NodePublicKey responder_key_;  ///< key of the node that last answered at an address
     bool up_ = false, logged_up_ = false, stopped_ = false;
     bool is_failure_logged_ = true;  ///< the last failure was logged, or equals the one before
     LogGate log_gate_, failure_gate_;

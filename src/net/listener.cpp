@@ -66,8 +66,8 @@ void Listener::start_handshake(tcp::socket socket) {
     if (!within_rate(remote.address()))
         return log_refusal(remote_of(socket), "too many connections in a second");
     make_space(remote.address());
-    auto connection = std::make_shared<Connection>(std::move(socket), *shared_.tls,
-                                                   shared_.tls->answer(), Side::accepted, *this);
+    auto connection = std::make_shared<Connection>(
+        std::move(socket), *shared_.tls, shared_.tls->server_session(), Side::accepted, *this);
     pending_.push_back({.connection = connection, .address = remote.address()});
     connection->start_handshake(shared_.config.handshake_timeout);
 }

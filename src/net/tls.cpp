@@ -159,7 +159,7 @@ int Tls::on_greeting(SSL* ssl, void* tls) {
     return 1;
 }
 
-TlsSession Tls::answer() {
+TlsSession Tls::server_session() {
     TlsSession session = begin();
     SSL_set_accept_state(session.get());
     return session;

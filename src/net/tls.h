@@ -61,7 +61,7 @@ class Tls {
                                                KeyLimits key_limits = {}, OtherSeeds others = {});
 
     [[nodiscard]] boost::asio::ssl::context& context() { return context_; }
-    [[nodiscard]] TlsSession answer();
+    [[nodiscard]] TlsSession server_session();
     /// `refusals`: how often in a row the peer with the key `to` has refused this node.
     [[nodiscard]] TlsSession call(const crypto::NodePublicKey& to, uint64_t refusals,
                                   Channel channel);

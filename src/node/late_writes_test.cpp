@@ -18,7 +18,7 @@ class HostUnderLoad final : public EngineClient {
     explicit HostUnderLoad(uint64_t seed) : random_(seed) {
         EXPECT_TRUE(journal::Journal::create(device_, identity_, journal::Birth::newborn, 7));
         EXPECT_TRUE(journal_.open(identity_, 8));
-        const auto script = [this](const auto& input, auto& out) { answer(input, out); };
+        const auto script = [this](const auto& input, auto& out) { respond(input, out); };
         host_.start(std::make_unique<ScriptedEngine>(script), {}, Height(0));
     }
 
@@ -71,7 +71,7 @@ class HostUnderLoad final : public EngineClient {
         if (std::exchange(is_paused_, false)) host_.resume({.position = Height(0)});
     }
 
-    void answer(const consensus::Input& input, consensus::Effects& out) {
+    void respond(const consensus::Input& input, consensus::Effects& out) {
         EXPECT_FALSE(is_paused_);
         if (const auto* read = std::get_if<consensus::Read>(&input)) {
             EXPECT_EQ(read->id, ++reads_completed_);
@@ -123,7 +123,7 @@ TEST(LateWrites, TheHostReleasesEachEffectOnceAndNeverBeforeItsRecord) {
 }
 
 /// Node 3 is behind, and each message to or from it may be lost, repeated or late.
-class LateAnswers : public NodeTest {
+class LateResponses : public NodeTest {
   protected:
     /// `code_mb`: of contracts in the state. A piece of a snapshot has one megabyte.
     void begin(uint64_t blocks_kept, uint8_t code_mb) {
@@ -221,7 +221,7 @@ class LateAnswers : public NodeTest {
 };
 
 // Late answers of one snapshot also arrive during the next.
-TEST_F(LateAnswers, ANodeTakesOneSnapshotOfSeveralPiecesAfterAnother) {
+TEST_F(LateResponses, ANodeTakesOneSnapshotOfSeveralPiecesAfterAnother) {
     begin(16, 3);
     for (int times = 0; times < 4 && !HasFailure(); ++times) {
         SCOPED_TRACE(times);
@@ -233,7 +233,7 @@ TEST_F(LateAnswers, ANodeTakesOneSnapshotOfSeveralPiecesAfterAnother) {
 }
 
 // More than an answer has, than the pipeline holds, and than are repeated without a certificate.
-TEST_F(LateAnswers, ANodeFetchesManyAnswersOfBlocksTwice) {
+TEST_F(LateResponses, ANodeFetchesManyAnswersOfBlocksTwice) {
     begin(0, 0);
     for (int times = 0; times < 2 && !HasFailure(); ++times) {
         leave_behind(600);

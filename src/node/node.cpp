@@ -219,7 +219,7 @@ void Node::dispatch(NodeId from, Message& message) {
                    [&](PieceRequest& it) { archive_.on_request(from, it); },
                    [&](PieceReply& it) { archive_.on_reply(from, it); },
                    [&](PieceQuestion& it) { archive_.on_question(from, it); },
-                   [&](PieceAnswer& it) { archive_.on_answer(from, it); },
+                   [&](ChallengeReply& it) { archive_.on_response(from, it); },
                    [&](EarlierRequest& it) { sync_server_.on_earlier_request(from, it); },
                    [&](EarlierReply& it) { archive_.on_earlier(from, it); },
                    [&](auto&) { finality_->on_message(from, message); },
@@ -272,26 +272,26 @@ void Node::check(const consensus::Check& question) {
     const bool names_parent = context_.traits.payload_names_parent;
     const auto find = [this](const Hash32& hash) { return intake_.pool().find(hash); };
     const auto payload = payloads_.know(question.payload, find);
-    const auto answer = [this, request_id = question.request_id,
-                         time_ms =
-                             names_parent ? payload->time_ms : 0](consensus::Verdict verdict) {
+    const auto respond = [this, request_id = question.request_id,
+                          time_ms =
+                              names_parent ? payload->time_ms : 0](consensus::Verdict verdict) {
         host_.step(
             consensus::Checked{.request_id = request_id, .verdict = verdict, .time_ms = time_ms});
     };
     const WallMillis latest =
         context_.common_time() + context_.genesis.parameters.clock_ahead_max_ms;
-    if (!payload->well_formed) return answer(consensus::Verdict::bad);
+    if (!payload->well_formed) return respond(consensus::Verdict::bad);
     if (names_parent && payload->parent != context_.head_hash)
-        return answer(consensus::Verdict::bad);
-    if (payload->time_ms > latest) return answer(consensus::Verdict::later);
+        return respond(consensus::Verdict::bad);
+    if (payload->time_ms > latest) return respond(consensus::Verdict::later);
     // The payload keeps this function while it waits, so the function must not own the payload.
     const auto is_signed = [known = payload.get()] {
         return std::ranges::all_of(known->transactions,
                                    [](const TransactionPtr& one) { return one != nullptr; });
     };
-    const auto recover = [this, payload, find, answer, is_signed] {
-        Payloads::recover(context_, payload, find, env::Lane::verify, [answer, is_signed] {
-            answer(is_signed() ? consensus::Verdict::ok : consensus::Verdict::bad);
+    const auto recover = [this, payload, find, respond, is_signed] {
+        Payloads::recover(context_, payload, find, env::Lane::verify, [respond, is_signed] {
+            respond(is_signed() ? consensus::Verdict::ok : consensus::Verdict::bad);
         });
     };
     // Most unknown transactions arrived just before the payload, and would be recovered twice.
@@ -304,7 +304,7 @@ void Node::check(const consensus::Check& question) {
 void Node::verify(const consensus::Verify& question) {
     constexpr size_t at_once_max = 4;
     const auto valid = std::make_shared<std::vector<bool>>();
-    const auto answer = [this, valid, request_id = question.request_id] {
+    const auto respond = [this, valid, request_id = question.request_id] {
         context_.counters.signatures_verified += valid->size();
         host_.step(consensus::Verified{.request_id = request_id, .valid = *valid});
     };
@@ -313,7 +313,7 @@ void Node::verify(const consensus::Verify& question) {
     };
     if (question.items.size() <= at_once_max && std::ranges::all_of(question.items, is_confirmed)) {
         valid->assign(question.items.size(), true);
-        return answer();
+        return respond();
     }
     context_.ports.lanes.run(
         env::Lane::verify,
@@ -321,7 +321,7 @@ void Node::verify(const consensus::Verify& question) {
             for (const auto& item : items)
                 valid->push_back(keys->verify(item.key, item.message, item.signature));
         },
-        answer);
+        respond);
 }
 
 // ------------------------------------------------------------------------------------- outside

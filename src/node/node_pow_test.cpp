@@ -341,9 +341,9 @@ TEST_F(OpenNodeTest, WhereNobodyMinesNobodyIsReady) {
 TEST_F(NodeTest, NobodyMinesForAnEngineThatCountsVoices) {
     make(1);
     start_all();
-    const auto answer = machine(1).node->set_mining(true);
-    ASSERT_FALSE(answer);
-    EXPECT_EQ(answer.error().code, errc::no_work);
+    const auto response = machine(1).node->set_mining(true);
+    ASSERT_FALSE(response);
+    EXPECT_EQ(response.error().code, errc::no_work);
 }
 
 }  // namespace

@@ -154,13 +154,13 @@ TEST_F(NodeTest, ALinearizableReadWaitsForExecution) {
     start_all();
     EXPECT_TRUE(machine(1).node->submit(make_transaction(1, 0, account(9), 1)));
     machine(1).lanes.run_one(env::Lane::journal);  // agreed upon, not executed
-    std::optional<Result<Height>> answer;
-    machine(1).node->read([&](Result<Height> result) { answer = std::move(result); });
-    EXPECT_FALSE(answer);
+    std::optional<Result<Height>> response;
+    machine(1).node->read([&](Result<Height> result) { response = std::move(result); });
+    EXPECT_FALSE(response);
     settle();
-    ASSERT_TRUE(answer);
-    ASSERT_TRUE(answer->has_value());
-    EXPECT_GE(**answer, Height(1));
+    ASSERT_TRUE(response);
+    ASSERT_TRUE(response->has_value());
+    EXPECT_GE(**response, Height(1));
 }
 
 TEST_F(NodeTest, ACrashedNodeTakesUpWhereItsDiskStands) {
@@ -270,20 +270,20 @@ TEST_F(NodeTest, AnEngineGetsAVerdictForEachSignature) {
         {item(1, true), item(2, true)},
         {item(1, true), item(2, false), item(2, true)},
         {item(7, true), item(7, false)}};
-    std::vector<std::vector<bool>> answers;
+    std::vector<std::vector<bool>> responses;
     machine(1).restore = [&](const RestoreArguments& arguments) {
         for (const auto& items : questions)
             arguments.effects.emplace_back(consensus::Verify{.items = items});
         return std::make_unique<ScriptedEngine>([&](const auto& input, consensus::Effects&) {
             if (const auto* verified = std::get_if<consensus::Verified>(&input))
-                answers.push_back(verified->valid);
+                responses.push_back(verified->valid);
         });
     };
     machine(1).start();
-    EXPECT_EQ(answers.size(), 2U);
+    EXPECT_EQ(responses.size(), 2U);
     run_and_deliver();
-    EXPECT_EQ(answers, (std::vector<std::vector<bool>>{
-                           {true}, {true, true}, {true, false, true}, {true, false}}));
+    EXPECT_EQ(responses, (std::vector<std::vector<bool>>{
+                             {true}, {true, true}, {true, false, true}, {true, false}}));
 }
 
 }  // namespace

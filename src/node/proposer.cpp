@@ -122,7 +122,7 @@ void Proposer::poke() {
     excluded.reserve(under_way);
     for (const auto& payload : payloads)
         excluded.insert(payload->hashes.begin(), payload->hashes.end());
-    if (is_due || intake_.pool().has_ready(excluded)) answer(excluded);
+    if (is_due || intake_.pool().has_ready(excluded)) respond(excluded);
 }
 
 std::optional<Instant> Proposer::deadline() const {
@@ -146,7 +146,7 @@ Duration Proposer::notice_delay(const KnownPayload& payload) const {
     return may_wait ? brisk : Duration{};
 }
 
-void Proposer::answer(const std::unordered_set<Hash32>& excluded) {
+void Proposer::respond(const std::unordered_set<Hash32>& excluded) {
     const size_t bytes_max =
         std::min<size_t>({payload_request_->bytes_max,
                           context_.genesis.parameters.payload_bytes_max, chain::payload_bytes_max});

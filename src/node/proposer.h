@@ -43,7 +43,7 @@ class Proposer {
     [[nodiscard]] bool is_worth_it(size_t under_way) const;
     [[nodiscard]] Instant gathering_end(size_t under_way) const;
     [[nodiscard]] Duration notice_delay(const KnownPayload& payload) const;
-    void answer(const std::unordered_set<Hash32>& excluded);
+    void respond(const std::unordered_set<Hash32>& excluded);
 
     const Context& context_;
     Payloads& payloads_;

@@ -19,7 +19,7 @@ std::optional<consensus::ReadId> Reads::begin(Done done) {
     return last_;
 }
 
-void Reads::answer(std::map<consensus::ReadId, Waiting>::iterator place, Result<Height> result) {
+void Reads::respond(std::map<consensus::ReadId, Waiting>::iterator place, Result<Height> result) {
     const Done done = std::move(place->second.done);
     waiting_.erase(place);
     done(std::move(result));
@@ -29,31 +29,31 @@ void Reads::on_read_at(const consensus::ReadAt& effect) {
     const auto place = waiting_.find(effect.id);
     if (place == waiting_.end()) return;
     if (effect.height <= context_.head.number)
-        answer(place, context_.head.number);
+        respond(place, context_.head.number);
     else
         place->second.at = effect.height;
 }
 
 void Reads::on_refused(const consensus::ReadRefused& effect) {
     const auto place = waiting_.find(effect.id);
-    if (place != waiting_.end()) answer(place, fail(errc::no_leader, effect.why));
+    if (place != waiting_.end()) respond(place, fail(errc::no_leader, effect.why));
 }
 
 void Reads::on_executed(Height head) {
     for (auto place = waiting_.begin(); place != waiting_.end();) {
         const auto here = place++;
-        if (here->second.at && *here->second.at <= head) answer(here, head);
+        if (here->second.at && *here->second.at <= head) respond(here, head);
     }
 }
 
 void Reads::on_tick() {
     while (!waiting_.empty() && waiting_.begin()->second.expires <= context_.now())
-        answer(waiting_.begin(),
-               fail(errc::read_timeout, "no quorum confirmed the read; is a majority reachable?"));
+        respond(waiting_.begin(),
+                fail(errc::read_timeout, "no quorum confirmed the read; is a majority reachable?"));
 }
 
 void Reads::fail_all(const Error& error) {
-    while (!waiting_.empty()) answer(waiting_.begin(), std::unexpected(error));
+    while (!waiting_.empty()) respond(waiting_.begin(), std::unexpected(error));
 }
 
 std::optional<Instant> Reads::deadline() const {

@@ -31,7 +31,7 @@ class Reads {
         Instant expires;
         std::optional<Height> at;
     };
-    void answer(std::map<consensus::ReadId, Waiting>::iterator place, Result<Height> result);
+    void respond(std::map<consensus::ReadId, Waiting>::iterator place, Result<Height> result);
 
     static constexpr size_t waiting_max = 8192;
     static constexpr Duration timeout = 5s;

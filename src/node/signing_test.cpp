@@ -40,7 +40,7 @@ class SigningTest : public ::testing::Test {
             signed_.push_back(text);
         };
     }
-    void answer() { ASSERT_TRUE(lanes_.run_one(env::Lane::sign)); }
+    void respond() { ASSERT_TRUE(lanes_.run_one(env::Lane::sign)); }
 
     std::shared_ptr<TestDevice> device_ = std::make_shared<TestDevice>();
     crypto::VotingKey key_{device_};
@@ -64,7 +64,7 @@ TEST_F(SigningTest, VotesGoFirstAndOnlyIfNeeded) {
     vote(1, "vote 1");
     vote(2, "vote 2");
     signing_.cancel(consensus::RequestId(1));
-    for (int i = 0; i < 3; ++i) answer();
+    for (int i = 0; i < 3; ++i) respond();
     EXPECT_EQ(signed_, (std::vector<std::string>{"a", "vote 2", "b"}));
     EXPECT_EQ(lanes_.waiting(env::Lane::sign), 0U);
 }
@@ -72,7 +72,7 @@ TEST_F(SigningTest, VotesGoFirstAndOnlyIfNeeded) {
 TEST_F(SigningTest, RefusalIsReportedAndTriedAgain) {
     device_->is_there = false;
     vote(1, "vote");
-    answer();
+    respond();
     EXPECT_TRUE(signed_.empty());
     EXPECT_NE(signing_.problem().find("test.unplugged"), std::string::npos);
     signing_.on_tick();
@@ -80,7 +80,7 @@ TEST_F(SigningTest, RefusalIsReportedAndTriedAgain) {
     clock_.advance(*signing_.deadline() - clock_.now());
     device_->is_there = true;
     signing_.on_tick();
-    answer();
+    respond();
     EXPECT_EQ(signed_.size(), 1U);
     EXPECT_EQ(signing_.problem(), "");
     EXPECT_FALSE(signing_.deadline());
@@ -90,7 +90,7 @@ TEST_F(SigningTest, RefusalOfWhatIsNoLongerNeededIsNotRepeated) {
     device_->is_there = false;
     vote(1, "vote");
     signing_.cancel(consensus::RequestId(1));
-    answer();
+    respond();
     clock_.advance(10s);
     signing_.on_tick();
     EXPECT_EQ(lanes_.waiting(env::Lane::sign), 0U);
@@ -103,7 +103,7 @@ TEST_F(SigningTest, SilenceIsReported) {
     signing_.on_tick();
     EXPECT_NE(signing_.problem(), "");
     EXPECT_FALSE(signing_.deadline()) << "nothing to do but wait";
-    answer();
+    respond();
     EXPECT_EQ(signing_.problem(), "");
 }
 

@@ -190,7 +190,7 @@ void SnapshotFetch::on_chunk(NodeId from, ChunkReply& reply) {
         reply.cursor != cursor_)
         return;
     source_.stop_waiting();
-    source_.on_useful_answer();
+    source_.on_useful_reply();
     retries_ = 0;
     const bool last = reply.next.empty();
     struct Job {

@@ -35,7 +35,7 @@ void Sync::explore() {
 
 void Sync::on_blocks(NodeId from, BlocksReply& reply) {
     if (!source_.expects_blocks(from)) return snapshot_.on_blocks(from, reply);
-    source_.on_useful_answer();
+    source_.on_useful_reply();
     if (source_.wanted() == Wanted::news && !learn_news(from, reply)) return;
     is_by_choice_ = reply.lowest <= pipeline_.next_height();
     if (is_by_choice_ && !prefers_snapshot(from, reply.head)) return blocks_.on_blocks(reply);

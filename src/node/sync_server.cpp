@@ -121,7 +121,7 @@ SnapshotOffer make_offer(const ledger::Reader& reader, const chain::Genesis& gen
 
 }  // namespace
 
-void SyncServer::answer(NodeId from, std::function<Buffer()> read) {
+void SyncServer::respond(NodeId from, std::function<Buffer()> read) {
     if (jobs_ >= jobs_max) return;
     ++jobs_;
     auto reply = std::make_shared<Buffer>();
@@ -134,7 +134,7 @@ void SyncServer::answer(NodeId from, std::function<Buffer()> read) {
 }
 
 void SyncServer::on_blocks_request(NodeId from, const BlocksRequest& request) {
-    answer(from, [this, from_height = request.from] {
+    respond(from, [this, from_height = request.from] {
         const ledger::Reader reader(context_.ports.store.snapshot());
         return encode_message(read_blocks(reader, from_height));
     });
@@ -180,7 +180,7 @@ void SyncServer::on_snapshot_request(NodeId from) {
 
 // If changes are missing here, the peer asks another node.
 void SyncServer::on_history_request(NodeId from, const HistoryRequest& request) {
-    answer(from, [this, request] {
+    respond(from, [this, request] {
         const ledger::Reader reader(context_.ports.store.snapshot());
         auto changes = ledger::member_changes_after(reader, request.after,
                                                     std::min(request.upto, reader.certified()));
@@ -224,7 +224,7 @@ void SyncServer::on_chunk_request(NodeId from, const ChunkRequest& request) {
 
 // The same blocks each time, so that the peer can request the rest of a large one.
 void SyncServer::on_earlier_request(NodeId from, const EarlierRequest& request) {
-    answer(from, [this, request] {
+    respond(from, [this, request] {
         const size_t most = portion(chunk_bytes, 8 * chunk_bytes_least);
         const Bytes all = archive::read_backwards(context_.reader(), request.upto, most);
         const size_t offset = std::min<size_t>(request.offset, all.size());

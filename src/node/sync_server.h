@@ -31,7 +31,7 @@ class SyncServer {
     [[nodiscard]] bool still_of_use(const Held& held) const;
     /// Sends the result of `read`, which runs on the bulk lane. If too much waits there, the peer
     /// gets no answer.
-    void answer(NodeId from, std::function<Buffer()> read);
+    void respond(NodeId from, std::function<Buffer()> read);
     static constexpr Duration held_for = 30s;
     static constexpr size_t jobs_max = 64;
 

@@ -48,7 +48,7 @@ class SyncSource {
     [[nodiscard]] bool is_waiting() const { return next_request_at_.has_value(); }
     [[nodiscard]] std::optional<Instant> deadline() const { return next_request_at_; }
 
-    void on_useful_answer() { retry_.reset(); }
+    void on_useful_reply() { retry_.reset(); }
     void on_block() { rounds_ = 0; }
 
   private:

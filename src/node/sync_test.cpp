@@ -55,17 +55,17 @@ TEST_F(SyncTest, ASnapshotBringsParametersThatApplyFromTheNextBlock) {
 TEST_F(SyncTest, ASnapshotArrivesThoughEachChunkIsLostTwice) {
     leave_behind_the_pruned();
     portion_factor = 1;
-    std::map<Bytes, int> answers;  // by cursor
+    std::map<Bytes, int> responses;  // by cursor
     tamper_ = [&](Wire::Item& item) {
         const Message message = decode_message(*item.bytes).value();
         const auto* reply = std::get_if<ChunkReply>(&message);
-        if (reply != nullptr && ++answers[reply->cursor] < 3) item.to = NodeId(99);
+        if (reply != nullptr && ++responses[reply->cursor] < 3) item.to = NodeId(99);
     };
     cut_ = {1};  // so that one snapshot is enough
     pass(90s);
     EXPECT_EQ(machine(3).status().head, machine(2).status().head);
-    ASSERT_GE(answers.size(), 2U);
-    EXPECT_EQ(answers[{}], 3) << "it never began again";
+    ASSERT_GE(responses.size(), 2U);
+    EXPECT_EQ(responses[{}], 3) << "it never began again";
 }
 
 // Of two peers, the other one is asked.

@@ -19,11 +19,11 @@ constexpr std::chrono::seconds listen_lookup_timeout{30};
 
 Result<Addresses> look_up(const Resolve& resolve, const Endpoint& endpoint) {
     const auto promise = std::make_shared<std::promise<Result<Addresses>>>();
-    auto answer = promise->get_future();
+    auto response = promise->get_future();
     start_lookup(resolve, endpoint, [promise](auto found) { promise->set_value(found); });
-    if (answer.wait_for(listen_lookup_timeout) != std::future_status::ready)
+    if (response.wait_for(listen_lookup_timeout) != std::future_status::ready)
         return std::unexpected(late_lookup());
-    return answer.get();
+    return response.get();
 }
 
 std::string system_name() {

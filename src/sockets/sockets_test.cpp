@@ -29,13 +29,13 @@ Resolve known(const std::vector<std::string>& addresses) {
 struct SilentNames {
     struct Shared {
         std::atomic<int> calls = 0;
-        std::promise<void> answer;
-        std::shared_future<void> answered = answer.get_future();
+        std::promise<void> response;
+        std::shared_future<void> responded = response.get_future();
     };
     std::shared_ptr<Shared> all = std::make_shared<Shared>();
     Resolve resolve = [shared = all](const Endpoint& endpoint) {
         ++shared->calls;
-        shared->answered.wait();
+        shared->responded.wait();
         return known({"127.0.0.1"})(endpoint);
     };
 };
@@ -100,7 +100,7 @@ TEST_F(Dialers, ShareALookupAndUseItsLateAnswer) {
     for (int i = 0; i < 2; ++i) start(dialer, "bank.example", {Duration{}, never});
     run();
     EXPECT_EQ(results, std::vector<std::string>(2, "name lookup: no answer in time"));
-    names.all->answer.set_value();
+    names.all->response.set_value();
     start(dialer, "bank.example", {never, never});
     run();
     EXPECT_EQ(results.back(), "127.0.0.1");
@@ -117,7 +117,7 @@ TEST_F(Dialers, DoNotWaitForTheLookupOfAnotherName) {
     slow.cancel();
     run();
     EXPECT_EQ(results, (std::vector<std::string>{"127.0.0.1", "127.0.0.1", "cancelled"}));
-    names.all->answer.set_value();
+    names.all->response.set_value();
 }
 
 std::string listened(const std::string& host, const std::vector<std::string>& addresses,

@@ -41,20 +41,20 @@ std::optional<std::string> content_md5(ByteView body) {
 }
 
 /// Some services write only the code, without XML.
-bool has_code(const HttpAnswer& answer, std::string_view code) {
-    const std::string_view text = text_of(answer.body);
+bool has_code(const FetchedResponse& response, std::string_view code) {
+    const std::string_view text = text_of(response.body);
     return text.contains(fmt::format("<Code>{}</Code>", code)) || text == code;
 }
 
-bool is_passing(const HttpAnswer& answer) {
+bool is_passing(const FetchedResponse& response) {
     constexpr long request_timeout = 408, too_many = 429, not_implemented = 501;
-    return (answer.status >= 500 && answer.status != not_implemented) ||
-           answer.status == too_many || answer.status == request_timeout ||
-           (answer.status == 400 && has_code(answer, "RequestTimeout"));
+    return (response.status >= 500 && response.status != not_implemented) ||
+           response.status == too_many || response.status == request_timeout ||
+           (response.status == 400 && has_code(response, "RequestTimeout"));
 }
 
 /// What only the operator can do about this answer; empty: nothing is known.
-std::string remedy_for(const HttpAnswer& answer) {
+std::string remedy_for(const FetchedResponse& response) {
     constexpr std::string_view by_host =
         "this service wants the bucket in the host name: set HOLDFAST_S3_ADDRESSING=virtual";
     constexpr std::pair<std::string_view, std::string_view> by_code[] = {
@@ -66,11 +66,11 @@ std::string remedy_for(const HttpAnswer& answer) {
         {"VirtualHostDomainRequired", by_host},
         {"PermanentRedirect", "set AWS_REGION to the bucket's region"}};
     for (const auto& [code, remedy] : by_code)
-        if (has_code(answer, code)) return std::string(remedy);
-    if (answer.location.empty()) return {};
+        if (has_code(response, code)) return std::string(remedy);
+    if (response.location.empty()) return {};
     return fmt::format(
         "the bucket is at another server, {}: wait if it is new, or set AWS_ENDPOINT_URL",
-        answer.location.substr(0, answer.location.find('/', answer.location.find("//") + 2)));
+        response.location.substr(0, response.location.find('/', response.location.find("//") + 2)));
 }
 
 class BucketObjects final : public Objects {
@@ -80,16 +80,16 @@ class BucketObjects final : public Objects {
         : url_(std::move(url)), token_(variable("AWS_SESSION_TOKEN")), http_(std::move(settings)) {}
 
     Status put(const std::string& name, ByteView bytes) override {
-        const auto answer = TRY(send_request("PUT", name, bytes));
-        return answer.status < 300 ? Status() : refused(name, answer);
+        const auto response = TRY(send_request("PUT", name, bytes));
+        return response.status < 300 ? Status() : refused(name, response);
     }
     Result<std::optional<Bytes>> get(const std::string& name) override {
-        auto answer = TRY(send_request("GET", name, {}));
+        auto response = TRY(send_request("GET", name, {}));
         // A bucket that does not exist is also a 404, with another code.
-        if (answer.status == 404 && text_of(answer.body).contains("NoSuchKey"))
+        if (response.status == 404 && text_of(response.body).contains("NoSuchKey"))
             return std::optional<Bytes>();
-        if (answer.status >= 300) return refused(name, answer);
-        return std::optional(std::move(answer.body));
+        if (response.status >= 300) return refused(name, response);
+        return std::optional(std::move(response.body));
     }
     Result<std::optional<std::vector<std::string>>> names_in(const std::string&) override {
         return std::nullopt;
@@ -97,7 +97,8 @@ class BucketObjects final : public Objects {
 
   private:
     /// Repeats the request if the server is busy or cannot be reached.
-    Result<HttpAnswer> send_request(const char* method, const std::string& name, ByteView body) {
+    Result<FetchedResponse> send_request(const char* method, const std::string& name,
+                                         ByteView body) {
         constexpr int attempts = 5;
         // The signature covers this hash, so the content cannot be changed in transit.
         std::vector<std::string> headers{
@@ -107,25 +108,25 @@ class BucketObjects final : public Objects {
         if (std::string_view(method) == "PUT")
             if (auto md5 = content_md5(body)) headers.push_back(std::move(*md5));
         for (int attempt = 1;; ++attempt) {
-            auto answer = http_.send_request(method, url_ + encoded_path(name), headers, body);
-            if (answer && !is_passing(*answer)) return answer;
-            const Errc cause = answer ? errc::http_no_answer : answer.error().code;
-            if (cause != errc::http_no_answer || attempt == attempts)
+            auto response = http_.send_request(method, url_ + encoded_path(name), headers, body);
+            if (response && !is_passing(*response)) return response;
+            const Errc cause = response ? errc::http_no_response : response.error().code;
+            if (cause != errc::http_no_response || attempt == attempts)
                 return fail(
                     cause == errc::http_too_large ? errc::cannot_read : errc::bucket_unreachable,
-                    fmt::format(
-                        "{}{}: {}", url_, name,
-                        answer ? fmt::format("HTTP {}", answer->status) : answer.error().detail));
+                    fmt::format("{}{}: {}", url_, name,
+                                response ? fmt::format("HTTP {}", response->status)
+                                         : response.error().detail));
             std::this_thread::sleep_for(std::chrono::seconds(1 << (attempt - 1)));
         }
     }
     [[nodiscard]] std::unexpected<Error> refused(const std::string& name,
-                                                 const HttpAnswer& answer) const {
+                                                 const FetchedResponse& response) const {
         constexpr size_t shown_max = 300;
-        const std::string remedy = remedy_for(answer);
+        const std::string remedy = remedy_for(response);
         return fail(errc::bucket_refused,
-                    fmt::format("{}{}: HTTP {}: {}{}{}", url_, name, answer.status,
-                                text_of(answer.body).substr(0, shown_max),
+                    fmt::format("{}{}: HTTP {}: {}{}{}", url_, name, response.status,
+                                text_of(response.body).substr(0, shown_max),
                                 remedy.empty() ? "" : "; ", remedy));
     }
 
@@ -160,7 +161,7 @@ Result<std::string> bucket_url(std::string_view place, const std::string& region
 Result<std::unique_ptr<Objects>> open_bucket(std::string_view place) {
     const std::string region = variable("AWS_REGION", variable("AWS_DEFAULT_REGION", "us-east-1"));
     std::string url = TRY(bucket_url(place, region));
-    HttpSettings settings{.answer_bytes_max = object_bytes_max,
+    HttpSettings settings{.response_bytes_max = object_bytes_max,
                           .ca_variables = {"AWS_CA_BUNDLE"},
                           .aws_scope = fmt::format("aws:amz:{}:s3", region),
                           .aws_key = variable("AWS_ACCESS_KEY_ID"),

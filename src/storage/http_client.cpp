@@ -41,7 +41,7 @@ Error error_of(CURLcode code, size_t bytes_max) {
         return {errc::http_unusable, why + "; if a private CA issued it, name that with --ca"};
     constexpr CURLcode lasting[] = {CURLE_UNSUPPORTED_PROTOCOL, CURLE_URL_MALFORMAT,
                                     CURLE_SSL_CERTPROBLEM, CURLE_SSL_CACERT_BADFILE};
-    return {std::ranges::count(lasting, code) != 0 ? errc::http_unusable : errc::http_no_answer,
+    return {std::ranges::count(lasting, code) != 0 ? errc::http_unusable : errc::http_no_response,
             why};
 }
 
@@ -88,9 +88,9 @@ Status HttpClient::set_up_tls() {
     return {};
 }
 
-Result<HttpAnswer> HttpClient::send_request(const char* method, const std::string& url,
-                                            const std::vector<std::string>& headers,
-                                            ByteView body) {
+Result<FetchedResponse> HttpClient::send_request(const char* method, const std::string& url,
+                                                 const std::vector<std::string>& headers,
+                                                 ByteView body) {
     CURL* curl = curl_.get();
     curl_easy_reset(curl);  // keeps the connection
     if (!url.starts_with("http://")) TRY(set_up_tls());
@@ -121,8 +121,8 @@ Result<HttpAnswer> HttpClient::send_request(const char* method, const std::strin
         curl_easy_setopt(curl, CURLOPT_LOW_SPEED_LIMIT, 100L);  // bytes a second
         curl_easy_setopt(curl, CURLOPT_LOW_SPEED_TIME, 60L);
     }
-    HttpAnswer answer;
-    Receiving receiving{.body = answer.body, .bytes_max = settings_.answer_bytes_max};
+    FetchedResponse response;
+    Receiving receiving{.body = response.body, .bytes_max = settings_.response_bytes_max};
     curl_easy_setopt(curl, CURLOPT_MAXFILESIZE_LARGE, static_cast<curl_off_t>(receiving.bytes_max));
     curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, Receiving::take);
     curl_easy_setopt(curl, CURLOPT_WRITEDATA, &receiving);
@@ -133,12 +133,13 @@ Result<HttpAnswer> HttpClient::send_request(const char* method, const std::strin
         return std::unexpected(error_of(code, receiving.bytes_max));
     curl_off_t retry_after_s = 0;
     const char* location = nullptr;
-    curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &answer.status);
+    curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &response.status);
     curl_easy_getinfo(curl, CURLINFO_RETRY_AFTER, &retry_after_s);
     curl_easy_getinfo(curl, CURLINFO_REDIRECT_URL, &location);
-    answer.retry_after = std::chrono::seconds(std::clamp<curl_off_t>(retry_after_s, 0, INT32_MAX));
-    if (location != nullptr) answer.location = location;
-    return answer;
+    response.retry_after =
+        std::chrono::seconds(std::clamp<curl_off_t>(retry_after_s, 0, INT32_MAX));
+    if (location != nullptr) response.location = location;
+    return response;
 }
 
 }  // namespace holdfast::storage

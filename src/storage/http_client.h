@@ -15,14 +15,14 @@ namespace holdfast::storage {
 
 // Their details name the cause, but not the URL, which can have keys.
 namespace errc {
-inline constexpr Errc http_no_answer{"http.no_answer"};  ///< a later try may succeed
+inline constexpr Errc http_no_response{"http.no_answer"};  ///< a later try may succeed
 /// A later try would fail too: the URL is wrong, the server is not trusted, or the caller stops.
 inline constexpr Errc http_unusable{"http.unusable"};
 inline constexpr Errc http_too_large{"http.too_large"};
 }  // namespace errc
 
 struct HttpSettings {
-    size_t answer_bytes_max = 0;
+    size_t response_bytes_max = 0;
     /// For a whole request. Zero: it ends only if the connection stalls for a minute.
     Duration timeout = {};
     /// Variables that name files with authorities to trust, in addition to the system's, and to
@@ -36,7 +36,7 @@ struct HttpSettings {
     std::function<bool()> is_stopping = {};
 };
 
-struct HttpAnswer {
+struct FetchedResponse {
     long status = 0;
     Bytes body;
     Duration retry_after{};  ///< the server's wish; zero: none
@@ -49,8 +49,8 @@ class HttpClient {
     explicit HttpClient(HttpSettings settings);
 
     /// `headers`: "Name: value". Any method but GET sends `body`, also an empty one.
-    Result<HttpAnswer> send_request(const char* method, const std::string& url,
-                                    const std::vector<std::string>& headers, ByteView body);
+    Result<FetchedResponse> send_request(const char* method, const std::string& url,
+                                         const std::vector<std::string>& headers, ByteView body);
 
   private:
     Status set_up_tls();

@@ -46,8 +46,9 @@ class Variable {
 /// A server on this machine that gives one answer to all requests.
 class FakeBucket {
   public:
-    explicit FakeBucket(std::string answer)
-        : answer_(std::move(answer)), listener_(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
+    explicit FakeBucket(std::string response)
+        : response_(std::move(response)),
+          listener_(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
         sockaddr_in here{};
         here.sin_family = AF_INET;
         here.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
@@ -97,11 +98,11 @@ class FakeBucket {
                 const std::scoped_lock lock(mutex_);
                 requested_ = request.substr(0, request.find("\r\n"));
             }
-            ::send(client.fd(), answer_.data(), answer_.size(), MSG_NOSIGNAL);
+            ::send(client.fd(), response_.data(), response_.size(), MSG_NOSIGNAL);
         }
     }
 
-    std::string answer_;
+    std::string response_;
     FileHandle listener_;
     uint16_t port_ = 0;
     std::atomic<int> requests_ = 0;
@@ -154,8 +155,8 @@ TEST(BucketObjects, AreRefusedWithTheRemedy) {
         {http("403 Forbidden", "<Code>RequestTimeTooSkewed</Code>"), "set the clock"},
         {http("403 Forbidden", "<Code>SecondLevelDomainForbidden</Code>"), "ADDRESSING=virtual"},
         {http("307 Elsewhere\r\nLocation: http://127.0.0.1:1/a", ""), "http://127.0.0.1:1: wait"}};
-    for (const auto& [answer, remedy] : cases) {
-        const FakeBucket bucket(answer);
+    for (const auto& [response, remedy] : cases) {
+        const FakeBucket bucket(response);
         const std::string detail = bucket.get("latest").error().detail;
         EXPECT_TRUE(detail.contains(remedy)) << detail;
         EXPECT_EQ(bucket.requests(), 1);

@@ -88,20 +88,20 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     const api::Caller caller{.trust = api::Trust::operators,
                              .consistency = api::Consistency::linearizable,
                              .subscriber = sink};
-    int answers = 0;
-    std::string answer;
+    int responses = 0;
+    std::string response;
     api::serve_rpc(*service, text_of({data, size}), caller, [&](std::string text) {
-        ++answers;
-        answer = std::move(text);
+        ++responses;
+        response = std::move(text);
     });
     loop->drain();
     // Synchronous sends wait for a block that never comes.
     loop->time += std::chrono::seconds(10);
     service->tick();
     loop->drain();
-    if (answers != 1 || !service->live().empty()) std::abort();
+    if (responses != 1 || !service->live().empty()) std::abort();
     boost::system::error_code error;
-    if (!answer.empty()) boost::json::parse(answer, error);
+    if (!response.empty()) boost::json::parse(response, error);
     if (error) std::abort();
     service->hub().drop(*sink);
     service->abandon();

@@ -85,7 +85,7 @@ Buffer LyingEngine::without_lies(Buffer message) const {
     const auto strip = [this](std::optional<bft::Certificate>& it) {
         if (it && betrays(*it)) it.reset();
     };
-    if (auto* answer = std::get_if<bft::Answer>(&*body)) strip(answer->certificate);
+    if (auto* response = std::get_if<bft::InquiryReply>(&*body)) strip(response->certificate);
     if (auto* fetched = std::get_if<bft::Fetched>(&*body)) strip(fetched->certificate);
     return bft::encode(*body);
 }

@@ -57,9 +57,9 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
     void route();
     void route_rest(Consistency consistency);
     void upgrade();
-    void answer_options();
-    void answer_rpc(std::string text);
-    void answer_rest(RestResponse response);
+    void serve_options();
+    void dispatch_rpc(std::string text);
+    void dispatch_rest(RestResponse response);
     HttpResponse make_response(unsigned status, std::string_view content_type, std::string body);
     std::string_view date();
     void send(HttpResponse response);
@@ -86,7 +86,7 @@ class HttpSession : public std::enable_shared_from_this<HttpSession> {
     ClientProof proof_;  ///< the client's certificate
     bool is_refused_;
     bool is_late_ = false;  ///< the client took too long for its request
-    bool answered_ = false;
+    bool responded_ = false;
     bool close_ = false;
     bool handed_over_ = false;
 };
@@ -110,7 +110,7 @@ void HttpSession::greet() {
     stream_.expires_after(is_refused_ ? refused_connection_timeout : handshake_timeout);
     // A handshake costs as much as many requests, so these have their turns in between.
     stream_.handshake(
-        service_->config().tls->certificate()->answer(),
+        service_->config().tls->certificate()->server_session(),
         [service = service_](TlsStream::Step step) { service->take_turn(std::move(step)); },
         [self = shared_from_this()](beast::error_code e, size_t) { self->on_handshake(e); });
 }
@@ -125,7 +125,7 @@ void HttpSession::on_handshake(beast::error_code error) {
 
 void HttpSession::read() {
     ++sequence_;
-    answered_ = false;
+    responded_ = false;
     is_late_ = false;
     // Not the stream's own timer, which closes the socket: half a request should get a response.
     stream_.expires_never();
@@ -208,7 +208,7 @@ void HttpSession::refuse_head(RestResponse refusal) {
     close_ = true;
     request_ = parser_->release();
     request_.body().clear();
-    answer_rest(std::move(refusal));
+    dispatch_rest(std::move(refusal));
 }
 
 // Responds to an invalid request with the error, if the client may still read it.
@@ -222,7 +222,7 @@ void HttpSession::refuse_read(beast::error_code error) {
         close_ = true;
         request_ = parser_->release();
         request_.body().clear();
-        return answer_rpc(rpc_error_body(rpc_code::invalid_request, why));
+        return dispatch_rpc(rpc_error_body(rpc_code::invalid_request, why));
     }
     if (error == http::error::header_limit)
         return refuse_head(rest_error(431, "api.header_too_large", "headers of more than 16 KiB"));
@@ -244,16 +244,16 @@ void HttpSession::on_body(beast::error_code error) {
     request_ = parser_->release();
     ++service_->metrics().http_requests;
     close_ = is_refused_ || !request_.keep_alive();
-    if (auto refusal = rules().refuse_caller(request_)) return answer_rest(std::move(*refusal));
+    if (auto refusal = rules().refuse_caller(request_)) return dispatch_rest(std::move(*refusal));
     route();
 }
 
 void HttpSession::route() {
-    if (request_.method() == http::verb::options) return answer_options();
+    if (request_.method() == http::verb::options) return serve_options();
     const auto consistency = consistency_of(request_);
     if (!consistency)
-        return answer_rest(rest_error(400, "api.bad_consistency",
-                                      "Holdfast-Consistency is latest or linearizable"));
+        return dispatch_rest(rest_error(400, "api.bad_consistency",
+                                        "Holdfast-Consistency is latest or linearizable"));
     if (beast::websocket::is_upgrade(request_)) return upgrade();
     if (request_.method() != http::verb::post || target_of(request_).path != "/")
         return route_rest(*consistency);
@@ -267,8 +267,9 @@ void HttpSession::route() {
                             return self == nullptr || self->stream_.has_ended();
                         }};
     // The response comes on the loop's thread, perhaps long after the client has disconnected.
-    serve_rpc(*service_, request_.body(), caller,
-              [self = shared_from_this()](std::string text) { self->answer_rpc(std::move(text)); });
+    serve_rpc(*service_, request_.body(), caller, [self = shared_from_this()](std::string text) {
+        self->dispatch_rpc(std::move(text));
+    });
 }
 
 void HttpSession::route_rest(Consistency consistency) {
@@ -295,7 +296,7 @@ void HttpSession::route_rest(Consistency consistency) {
             service->dispatch([weak, sequence, response = std::move(response)]() mutable {
                 const auto self = weak.lock();
                 if (self != nullptr && sequence == self->sequence_)
-                    self->answer_rest(std::move(response));
+                    self->dispatch_rest(std::move(response));
             });
         });
 }
@@ -305,14 +306,15 @@ void HttpSession::await_rest_deadline() {
                          expiry_grace);
     timer_.async_wait([self = shared_from_this(), sequence = sequence_](beast::error_code error) {
         if (error || sequence != self->sequence_) return;
-        self->answer_rest(rest_error(503, errc::timeout.name, "no answer within the time allowed"));
+        self->dispatch_rest(
+            rest_error(503, errc::timeout.name, "no answer within the time allowed"));
     });
 }
 
 void HttpSession::upgrade() {
     const std::string_view path = target_of(request_).path;
     if (path != "/" && path != "/ws")
-        return answer_rest(rest_error(404, "api.no_such_route", "WebSocket is at / and at /ws"));
+        return dispatch_rest(rest_error(404, "api.no_such_route", "WebSocket is at / and at /ws"));
     handed_over_ = true;
     const Consistency consistency = consistency_of(request_).value_or(Consistency::latest);
     start_websocket_session(service_, std::move(stream_), std::move(request_), trust_,
@@ -321,7 +323,7 @@ void HttpSession::upgrade() {
 
 // A browser's preflight request, or any client's question for the methods. The origin is allowed,
 // or the request would have failed earlier. [Fetch standard §3.2.2]
-void HttpSession::answer_options() {
+void HttpSession::serve_options() {
     HttpResponse response = make_response(204, "", {});
     response.set("Access-Control-Allow-Methods", "GET, POST, OPTIONS");
     // All headers are allowed: tracers and libraries add their own, and none can do harm here.
@@ -345,25 +347,25 @@ void HttpSession::answer_options() {
 }
 
 // JSON-RPC errors have status 200: clients retry after other statuses.
-void HttpSession::answer_rpc(std::string text) {
+void HttpSession::dispatch_rpc(std::string text) {
     if (text.empty()) return send(make_response(204, "", {}));
     send(make_response(200, "application/json", std::move(text)));
 }
 
-void HttpSession::answer_rest(RestResponse answer) {
-    HttpResponse response =
-        make_response(answer.status, answer.content_type, std::move(answer.body));
-    if (!answer.allow.empty())
-        response.set("Allow", allow_header(target_of(request_).path, answer.allow));
-    if (!answer.policy.empty()) {
-        response.set("Content-Security-Policy", answer.policy);
+void HttpSession::dispatch_rest(RestResponse rest_response) {
+    HttpResponse response = make_response(rest_response.status, rest_response.content_type,
+                                          std::move(rest_response.body));
+    if (!rest_response.allow.empty())
+        response.set("Allow", allow_header(target_of(request_).path, rest_response.allow));
+    if (!rest_response.policy.empty()) {
+        response.set("Content-Security-Policy", rest_response.policy);
         response.set("X-Content-Type-Options", "nosniff");
         response.set("Referrer-Policy", "no-referrer");
         response.set("Cache-Control",
-                     answer.content_type.starts_with("text/html") ? "no-store" : "no-cache");
+                     rest_response.content_type.starts_with("text/html") ? "no-store" : "no-cache");
     }
-    if (answer.status == 401) response.set("WWW-Authenticate", "Bearer");
-    if (answer.status == 503) response.set("Retry-After", "1");
+    if (rest_response.status == 401) response.set("WWW-Authenticate", "Bearer");
+    if (rest_response.status == 503) response.set("Retry-After", "1");
     send(std::move(response));
 }
 
@@ -398,8 +400,8 @@ std::string_view HttpSession::date() {
 }
 
 void HttpSession::send(HttpResponse response) {
-    if (answered_) return;
-    answered_ = true;
+    if (responded_) return;
+    responded_ = true;
     stop_waiting();
     response_.emplace(std::move(response));
     stream_.expires_after(send_timeout);

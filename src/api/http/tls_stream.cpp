@@ -52,7 +52,7 @@ class TlsPipe : public std::enable_shared_from_this<TlsPipe> {
   private:
     /// Most requests are shorter. Each connection needs this memory all the time.
     static constexpr size_t received_bytes_max = size_t{8} * 1024;
-    static constexpr size_t answers_max = 64;
+    static constexpr size_t responses_max = 64;
     struct Write {
         std::string bytes;
         size_t plain_bytes;
@@ -166,7 +166,7 @@ void TlsPipe::send(size_t plain_bytes, Done on_sent) {
     static_cast<void>(BIO_reset(out));
     if (const auto writes = writes_.lock()) {
         // The other side asks again and again for new keys, and does not read the answers.
-        if (!write.on_sent && writes->size() >= answers_max) return tcp.close();
+        if (!write.on_sent && writes->size() >= responses_max) return tcp.close();
         return writes->push_back(std::move(write));
     }
     const auto writes = std::make_shared<Writes>();

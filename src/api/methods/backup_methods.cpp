@@ -52,7 +52,7 @@ void backup(Service& service, const Call& call) {
         cursor = std::move(*place);
     }
     service.backend().copy_store(copy, cursor, [call](const Result<StorePiece>& piece) {
-        call.reply(piece ? Answer(piece_json(*piece)) : rpc_fail(piece.error()));
+        call.reply(piece ? RpcResult(piece_json(*piece)) : rpc_fail(piece.error()));
     });
 }
 
@@ -64,7 +64,7 @@ void old_blocks(Service& service, const Call& call) {
     if (!from) return call.reply(std::unexpected(from.error()));
     service.backend().old_blocks(
         Height(*height), *from, [call, at = *from](const Result<RangePart>& range) {
-            call.reply(range ? Answer(part_json(*range, at)) : rpc_fail(range.error()));
+            call.reply(range ? RpcResult(part_json(*range, at)) : rpc_fail(range.error()));
         });
 }
 

@@ -24,12 +24,12 @@ constexpr std::string_view null_json = "null";
 
 }  // namespace
 
-Answer block_number(Service& service, const Call&) {
+RpcResult block_number(Service& service, const Call&) {
     // A block's notification may come shortly after the store has it, never before.
     return json_quantity(service.backend().reader().head().value);
 }
 
-Answer get_block(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_block(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto whole = call.params().boolean(1, false);
     if (!whole) return std::unexpected(whole.error());
     const auto block = named_block(service, call, reader);
@@ -38,7 +38,7 @@ Answer get_block(Service& service, const Call& call, const ledger::Reader& reade
     return block_json((*block)->block, *whole ? Transactions::whole : Transactions::hashes);
 }
 
-Answer get_header(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult get_header(Service&, const Call& call, const ledger::Reader& reader) {
     if (call.params().absent(0))
         return rpc_fail(rpc_code::invalid_params, "missing value for required argument 0");
     const auto block = call.params().block(0);
@@ -51,22 +51,22 @@ Answer get_header(Service&, const Call& call, const ledger::Reader& reader) {
     return out.end_object().take();
 }
 
-Answer get_block_transaction_count(Service& service, const Call& call,
-                                   const ledger::Reader& reader) {
+RpcResult get_block_transaction_count(Service& service, const Call& call,
+                                      const ledger::Reader& reader) {
     const auto block = named_block(service, call, reader);
     if (!block) return std::unexpected(block.error());
     if (*block == nullptr) return std::string(null_json);
     return json_quantity((*block)->block.transactions.size());
 }
 
-Answer get_uncle_count(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_uncle_count(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto block = named_block(service, call, reader);
     if (!block) return std::unexpected(block.error());
     if (*block == nullptr) return std::string(null_json);
     return json_quantity(uint64_t{0});
 }
 
-Answer get_uncle(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_uncle(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto block = named_block(service, call, reader);
     if (!block) return std::unexpected(block.error());
     const auto index = call.params().quantity(1);
@@ -74,7 +74,7 @@ Answer get_uncle(Service& service, const Call& call, const ledger::Reader& reade
     return std::string(null_json);
 }
 
-Answer get_block_receipts(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_block_receipts(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto block = named_block(service, call, reader);
     if (!block) return std::unexpected(block.error());
     if (*block == nullptr) return std::string(null_json);
@@ -97,14 +97,15 @@ std::expected<PlacedTransaction, RpcError> transaction_at(Service& service, cons
 
 }  // namespace
 
-Answer get_transaction_in_block(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_transaction_in_block(Service& service, const Call& call,
+                                   const ledger::Reader& reader) {
     const auto placed = transaction_at(service, call, reader);
     if (!placed) return std::unexpected(placed.error());
     return placed->block == nullptr ? std::string(null_json) : transaction_json(*placed);
 }
 
-Answer get_raw_transaction_in_block(Service& service, const Call& call,
-                                    const ledger::Reader& reader) {
+RpcResult get_raw_transaction_in_block(Service& service, const Call& call,
+                                       const ledger::Reader& reader) {
     const auto placed = transaction_at(service, call, reader);
     if (!placed) return std::unexpected(placed.error());
     if (placed->block == nullptr) return std::string(null_json);
@@ -112,7 +113,7 @@ Answer get_raw_transaction_in_block(Service& service, const Call& call,
 }
 
 // For routers between clients and nodes: which blocks and states this node has.
-Answer capabilities(Service&, const Call&, const ledger::Reader& reader) {
+RpcResult capabilities(Service&, const Call&, const ledger::Reader& reader) {
     const Height head = reader.head();
     JsonOut out;
     out.object().key("head").object().key("number").quantity(head);
@@ -134,7 +135,7 @@ Answer capabilities(Service&, const Call&, const ledger::Reader& reader) {
     return out.end_object().take();
 }
 
-Answer get_raw_header(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult get_raw_header(Service&, const Call& call, const ledger::Reader& reader) {
     const auto height = state_height(call, 0, reader);
     if (!height) return std::unexpected(height.error());
     const auto header = reader.header(*height);
@@ -142,14 +143,14 @@ Answer get_raw_header(Service&, const Call& call, const ledger::Reader& reader) 
     return json_data(chain::ethereum_header(*header));
 }
 
-Answer get_raw_block(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_raw_block(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto block = named_block(service, call, reader);
     if (!block) return std::unexpected(block.error());
     if (*block == nullptr) return rpc_fail(rpc_code::server_error, "block not found");
     return json_data(encode_block((*block)->block));
 }
 
-Answer get_raw_receipts(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_raw_receipts(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto block = named_block(service, call, reader);
     if (!block) return std::unexpected(block.error());
     if (*block == nullptr) return rpc_fail(rpc_code::server_error, "block not found");
@@ -160,7 +161,7 @@ Answer get_raw_receipts(Service& service, const Call& call, const ledger::Reader
     return out.end_array().take();
 }
 
-Answer get_logs(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_logs(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto filter = call.params().log_filter(0);
     if (!filter) return std::unexpected(filter.error());
     return find_logs(service, reader, *filter);

@@ -119,7 +119,7 @@ bool is_plain_transfer(const ledger::Reader& reader, const Simulation& simulatio
 
 }  // namespace
 
-Answer eth_call(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult eth_call(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto simulation = read_simulation(service, call, reader);
     if (!simulation) return std::unexpected(simulation.error());
     const auto result = run(service, reader, *simulation);
@@ -204,15 +204,15 @@ std::expected<uint64_t, RpcError> estimated_gas(Service& service, const Call& ca
     return gas;
 }
 
-Answer estimate_gas(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult estimate_gas(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto request = read_call_request(service, call.params(), reader);
     if (!request) return std::unexpected(request.error());
     const auto gas = estimated_gas(service, call, reader, *request);
-    return gas ? Answer(json_quantity(*gas)) : std::unexpected(gas.error());
+    return gas ? RpcResult(json_quantity(*gas)) : std::unexpected(gas.error());
 }
 
 // Addresses that are warm anyway would only add costs. [EIP-2930]
-Answer create_access_list(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult create_access_list(Service& service, const Call& call, const ledger::Reader& reader) {
     auto simulation = read_simulation(service, call, reader);
     if (!simulation) return std::unexpected(simulation.error());
     simulation->call.is_estimate = true;

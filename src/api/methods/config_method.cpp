@@ -61,7 +61,7 @@ void write_precompiles(JsonOut& out, chain::Revision revision) {
 
 namespace holdfast::api::method {
 
-Answer config(Service& service, const Call& /*call*/, const ledger::Reader& reader) {
+RpcResult config(Service& service, const Call& /*call*/, const ledger::Reader& reader) {
     const chain::Genesis& genesis = service.backend().genesis();
     const bool runs_contracts =
         ledger::rules_after(reader.head(), reader, genesis).runs_contracts();

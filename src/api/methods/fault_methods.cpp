@@ -13,9 +13,9 @@ namespace {
 /// Empty: these rules, or this engine, have no such function.
 Bytes query_contract(const ledger::Reader& reader, const chain::Genesis& genesis, const Address& to,
                      Bytes call) {
-    auto answer =
+    auto response =
         ledger::simulate(reader, genesis, reader.head(), {.to = to, .data = std::move(call)});
-    return answer && answer->success ? std::move(answer->output) : Bytes{};
+    return response && response->success ? std::move(response->output) : Bytes{};
 }
 
 }  // namespace
@@ -32,7 +32,7 @@ std::map<NodeId, uint64_t> proven_lies(const ledger::Reader& reader,
     return lies;
 }
 
-Answer method::faults(Service& service, const Call& /*call*/) {
+RpcResult method::faults(Service& service, const Call& /*call*/) {
     const ledger::Reader reader = service.backend().reader();
     const chain::Genesis& genesis = service.backend().genesis();
     const auto all = ledger::read_faults(query_contract(

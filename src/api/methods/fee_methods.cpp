@@ -90,28 +90,28 @@ void write_blob_fees(JsonOut& out, const ledger::Reader& reader, Height oldest, 
 
 }  // namespace
 
-Answer gas_price(Service& service, const Call&, const ledger::Reader& reader) {
+RpcResult gas_price(Service& service, const Call&, const ledger::Reader& reader) {
     const auto fee = upcoming_base_fee(service, reader, reader.head());
     if (!fee) return rpc_fail(rpc_code::server_error, "header not found");
     return json_quantity(*fee + suggested_tip(service.backend().genesis()));
 }
 
-Answer max_priority_fee(Service& service, const Call&) {
+RpcResult max_priority_fee(Service& service, const Call&) {
     return json_quantity(suggested_tip(service.backend().genesis()));
 }
 
-Answer base_fee(Service& service, const Call&, const ledger::Reader& reader) {
+RpcResult base_fee(Service& service, const Call&, const ledger::Reader& reader) {
     const auto fee = upcoming_base_fee(service, reader, reader.head());
     if (!fee) return rpc_fail(rpc_code::server_error, "header not found");
     return json_quantity(*fee);
 }
 
 // The fee without excess blob gas. [EIP-4844] Blobs are not supported.
-Answer blob_base_fee(Service& service, const Call&) {
+RpcResult blob_base_fee(Service& service, const Call&) {
     return json_quantity(service.backend().next_block().blob_base_fee.value_or(1));
 }
 
-Answer fee_history(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult fee_history(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto wanted = call.params().quantity(0);
     if (!wanted) return std::unexpected(wanted.error());
     const auto newest = state_height(call, 1, reader);

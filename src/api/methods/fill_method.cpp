@@ -106,7 +106,7 @@ Bytes encode_unsigned(const chain::Transaction& transaction) {
     return out.take();
 }
 
-Answer filled(Service& service, const Call& call, const ledger::Reader& reader, ToFill fill) {
+RpcResult filled(Service& service, const Call& call, const ledger::Reader& reader, ToFill fill) {
     fill_fees(fill, upcoming_base_fee(service, reader, reader.head()).value_or(U256{}),
               suggested_tip(service.backend().genesis()));
     if (fill.transaction.gas_limit == 0) {
@@ -146,8 +146,9 @@ void fill_transaction(Service& service, const Call& call) {
             self->read(
                 [self, call, fill](const ledger::Reader& reader) -> Service::Completion {
                     if (call.is_over()) return [] {};
-                    return
-                        [call, answer = filled(*self, call, reader, fill)] { call.reply(answer); };
+                    return [call, response = filled(*self, call, reader, fill)] {
+                        call.reply(response);
+                    };
                 },
                 [call](const Error& error) { call.reply(rpc_fail(error)); }, Work::long_read);
         });

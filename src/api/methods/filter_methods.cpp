@@ -41,7 +41,7 @@ std::expected<void, RpcError> refuse_whole_transactions(const Call& call, size_t
                      "only hashes are sent: leave this out, and use eth_getTransactionByHash");
 }
 
-Answer add_filter(Service& service, const Call& call, Topic topic, LogFilter logs) {
+RpcResult add_filter(Service& service, const Call& call, Topic topic, LogFilter logs) {
     Filter filter;
     filter.topic = topic;
     filter.logs = std::move(logs);
@@ -53,7 +53,7 @@ Answer add_filter(Service& service, const Call& call, Topic topic, LogFilter log
 
 }  // namespace
 
-Answer subscribe(Service& service, const Call& call) {
+RpcResult subscribe(Service& service, const Call& call) {
     const auto topic = call.params().text(0);
     if (!topic) return std::unexpected(topic.error());
     if (call.caller().subscriber == nullptr)
@@ -83,12 +83,12 @@ Answer subscribe(Service& service, const Call& call) {
         if (!wanted) return std::unexpected(wanted.error());
         subject.transactions = std::move(*wanted);
     }
-    Answer id = service.hub().subscribe(std::move(subject), call.caller().subscriber);
+    RpcResult id = service.hub().subscribe(std::move(subject), call.caller().subscriber);
     if (known->topic == Topic::syncing) service.look_at_sync_state();
     return id;
 }
 
-Answer unsubscribe(Service& service, const Call& call) {
+RpcResult unsubscribe(Service& service, const Call& call) {
     const auto id = call.params().text(0);
     if (!id) return std::unexpected(id.error());
     const auto& subscriber = call.caller().subscriber;
@@ -97,22 +97,22 @@ Answer unsubscribe(Service& service, const Call& call) {
     return "true";
 }
 
-Answer new_filter(Service& service, const Call& call) {
+RpcResult new_filter(Service& service, const Call& call) {
     auto filter = call.params().log_filter(0);
     if (!filter) return std::unexpected(filter.error());
     return add_filter(service, call, Topic::logs, std::move(*filter));
 }
 
-Answer new_block_filter(Service& service, const Call& call) {
+RpcResult new_block_filter(Service& service, const Call& call) {
     return add_filter(service, call, Topic::new_heads, {});
 }
 
-Answer new_pending_filter(Service& service, const Call& call) {
+RpcResult new_pending_filter(Service& service, const Call& call) {
     if (auto may = refuse_whole_transactions(call, 0); !may) return std::unexpected(may.error());
     return add_filter(service, call, Topic::pending_transactions, {});
 }
 
-Answer uninstall_filter(Service& service, const Call& call) {
+RpcResult uninstall_filter(Service& service, const Call& call) {
     const auto id = call.params().text(0);
     if (!id) return std::unexpected(id.error());
     return service.hub().remove_filter(*id) ? "true" : "false";
@@ -120,7 +120,7 @@ Answer uninstall_filter(Service& service, const Call& call) {
 
 namespace {
 
-Answer block_hashes(const ledger::Reader& reader, Height from, Height to) {
+RpcResult block_hashes(const ledger::Reader& reader, Height from, Height to) {
     JsonOut out;
     out.array();
     for (Height height = from; height <= to; ++height)
@@ -129,8 +129,8 @@ Answer block_hashes(const ledger::Reader& reader, Height from, Height to) {
 }
 
 /// The part of [from, to] that the filter's own range allows.
-Answer logs_since(Service& service, const ledger::Reader& reader, const LogFilter& filter,
-                  Height from, Height to) {
+RpcResult logs_since(Service& service, const ledger::Reader& reader, const LogFilter& filter,
+                     Height from, Height to) {
     constexpr auto number = BlockRef::Kind::number;
     if (filter.from && filter.from->kind == number) from = std::max(from, filter.from->height);
     if (filter.to && filter.to->kind == number) to = std::min(to, filter.to->height);
@@ -181,7 +181,7 @@ void get_filter_logs(Service& service, const Call& call) {
     service.read(
         [self = service.shared_from_this(), call,
          wanted = filter->logs](const ledger::Reader& reader) {
-            return [call, answer = find_logs(*self, reader, wanted)] { call.reply(answer); };
+            return [call, response = find_logs(*self, reader, wanted)] { call.reply(response); };
         },
         [call](const Error& error) { call.reply(rpc_fail(error)); });
 }

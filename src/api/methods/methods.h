@@ -7,71 +7,73 @@
 namespace holdfast::api::method {
 
 // state_methods.cpp
-Answer get_balance(Service& service, const Call& call, const ledger::Reader& reader);
-Answer get_transaction_count(Service& service, const Call& call, const ledger::Reader& reader);
-Answer get_code(Service& service, const Call& call, const ledger::Reader& reader);
-Answer get_storage_at(Service& service, const Call& call, const ledger::Reader& reader);
-Answer get_storage_values(Service& service, const Call& call, const ledger::Reader& reader);
-Answer get_proof(Service& service, const Call& call, const ledger::Reader& reader);
-Answer get_account(Service& service, const Call& call, const ledger::Reader& reader);
-Answer get_account_info(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult get_balance(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult get_transaction_count(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult get_code(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult get_storage_at(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult get_storage_values(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult get_proof(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult get_account(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult get_account_info(Service& service, const Call& call, const ledger::Reader& reader);
 
 // call_methods.cpp
-Answer eth_call(Service& service, const Call& call, const ledger::Reader& reader);
-Answer estimate_gas(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult eth_call(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult estimate_gas(Service& service, const Call& call, const ledger::Reader& reader);
 std::expected<uint64_t, RpcError> estimated_gas(Service& service, const Call& call,
                                                 const ledger::Reader& reader,
                                                 const CallRequest& request);
-Answer create_access_list(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult create_access_list(Service& service, const Call& call, const ledger::Reader& reader);
 
 // simulate_methods.cpp
-Answer simulate_blocks(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult simulate_blocks(Service& service, const Call& call, const ledger::Reader& reader);
 
 // fill_method.cpp
 void fill_transaction(Service& service, const Call& call);
 
 // otterscan_methods.cpp
-Answer otterscan_api_level(Service& service, const Call& call);
-Answer header_by_number(Service& service, const Call& call, const ledger::Reader& reader);
-Answer has_code(Service& service, const Call& call, const ledger::Reader& reader);
-Answer internal_operations(Service& service, const Call& call, const ledger::Reader& reader);
-Answer transaction_error(Service& service, const Call& call, const ledger::Reader& reader);
-Answer trace_calls(Service& service, const Call& call, const ledger::Reader& reader);
-Answer block_details(Service& service, const Call& call, const ledger::Reader& reader);
-Answer block_page(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult otterscan_api_level(Service& service, const Call& call);
+RpcResult header_by_number(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult has_code(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult internal_operations(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult transaction_error(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult trace_calls(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult block_details(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult block_page(Service& service, const Call& call, const ledger::Reader& reader);
 
 // otterscan_search.cpp
-Answer search_before(Service& service, const Call& call, const ledger::Reader& reader);
-Answer search_after(Service& service, const Call& call, const ledger::Reader& reader);
-Answer transaction_by_nonce(Service& service, const Call& call, const ledger::Reader& reader);
-Answer whole_transaction_by_nonce(Service& service, const Call& call, const ledger::Reader& reader);
-Answer contract_creator(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult search_before(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult search_after(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult transaction_by_nonce(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult whole_transaction_by_nonce(Service& service, const Call& call,
+                                     const ledger::Reader& reader);
+RpcResult contract_creator(Service& service, const Call& call, const ledger::Reader& reader);
 
 // config_method.cpp
-Answer config(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult config(Service& service, const Call& call, const ledger::Reader& reader);
 
 // trace_methods.cpp
-Answer trace_transaction(Service& service, const Call& call, const ledger::Reader& reader);
-Answer trace_block(Service& service, const Call& call, const ledger::Reader& reader);
-Answer trace_call(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult trace_transaction(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult trace_block(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult trace_call(Service& service, const Call& call, const ledger::Reader& reader);
 
 // block_methods.cpp
-Answer block_number(Service& service, const Call& call);
-Answer get_block(Service& service, const Call& call, const ledger::Reader& reader);
-Answer get_header(Service& service, const Call& call, const ledger::Reader& reader);
-Answer get_block_transaction_count(Service& service, const Call& call,
+RpcResult block_number(Service& service, const Call& call);
+RpcResult get_block(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult get_header(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult get_block_transaction_count(Service& service, const Call& call,
+                                      const ledger::Reader& reader);
+RpcResult get_uncle_count(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult get_uncle(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult get_block_receipts(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult get_transaction_in_block(Service& service, const Call& call,
                                    const ledger::Reader& reader);
-Answer get_uncle_count(Service& service, const Call& call, const ledger::Reader& reader);
-Answer get_uncle(Service& service, const Call& call, const ledger::Reader& reader);
-Answer get_block_receipts(Service& service, const Call& call, const ledger::Reader& reader);
-Answer get_transaction_in_block(Service& service, const Call& call, const ledger::Reader& reader);
-Answer get_raw_transaction_in_block(Service& service, const Call& call,
-                                    const ledger::Reader& reader);
-Answer capabilities(Service& service, const Call& call, const ledger::Reader& reader);
-Answer get_raw_header(Service& service, const Call& call, const ledger::Reader& reader);
-Answer get_raw_block(Service& service, const Call& call, const ledger::Reader& reader);
-Answer get_raw_receipts(Service& service, const Call& call, const ledger::Reader& reader);
-Answer get_logs(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult get_raw_transaction_in_block(Service& service, const Call& call,
+                                       const ledger::Reader& reader);
+RpcResult capabilities(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult get_raw_header(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult get_raw_block(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult get_raw_receipts(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult get_logs(Service& service, const Call& call, const ledger::Reader& reader);
 
 // transaction_methods.cpp
 void get_transaction_count(Service& service, const Call& call);
@@ -89,45 +91,45 @@ void pool_inspect(Service& service, const Call& call);
 void pool_status(Service& service, const Call& call);
 
 // fee_methods.cpp
-Answer gas_price(Service& service, const Call& call, const ledger::Reader& reader);
-Answer max_priority_fee(Service& service, const Call& call);
-Answer base_fee(Service& service, const Call& call, const ledger::Reader& reader);
-Answer blob_base_fee(Service& service, const Call& call);
-Answer fee_history(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult gas_price(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult max_priority_fee(Service& service, const Call& call);
+RpcResult base_fee(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult blob_base_fee(Service& service, const Call& call);
+RpcResult fee_history(Service& service, const Call& call, const ledger::Reader& reader);
 
 // filter_methods.cpp
-Answer subscribe(Service& service, const Call& call);
-Answer unsubscribe(Service& service, const Call& call);
-Answer new_filter(Service& service, const Call& call);
-Answer new_block_filter(Service& service, const Call& call);
-Answer new_pending_filter(Service& service, const Call& call);
-Answer uninstall_filter(Service& service, const Call& call);
+RpcResult subscribe(Service& service, const Call& call);
+RpcResult unsubscribe(Service& service, const Call& call);
+RpcResult new_filter(Service& service, const Call& call);
+RpcResult new_block_filter(Service& service, const Call& call);
+RpcResult new_pending_filter(Service& service, const Call& call);
+RpcResult uninstall_filter(Service& service, const Call& call);
 void get_filter_changes(Service& service, const Call& call);
 void get_filter_logs(Service& service, const Call& call);
 
 // node_methods.cpp
-Answer client_version(Service& service, const Call& call);
-Answer sha3(Service& service, const Call& call);
-Answer net_version(Service& service, const Call& call);
-Answer listening(Service& service, const Call& call);
-Answer peer_count(Service& service, const Call& call);
-Answer chain_id(Service& service, const Call& call);
-Answer accounts(Service& service, const Call& call);
-Answer request_accounts(Service& service, const Call& call);
-Answer protocol_version(Service& service, const Call& call);
-Answer bad_blocks(Service& service, const Call& call);
+RpcResult client_version(Service& service, const Call& call);
+RpcResult sha3(Service& service, const Call& call);
+RpcResult net_version(Service& service, const Call& call);
+RpcResult listening(Service& service, const Call& call);
+RpcResult peer_count(Service& service, const Call& call);
+RpcResult chain_id(Service& service, const Call& call);
+RpcResult accounts(Service& service, const Call& call);
+RpcResult request_accounts(Service& service, const Call& call);
+RpcResult protocol_version(Service& service, const Call& call);
+RpcResult bad_blocks(Service& service, const Call& call);
 void mining(Service& service, const Call& call);
 void hashrate(Service& service, const Call& call);
 void syncing(Service& service, const Call& call);
 void status(Service& service, const Call& call);
-Answer peers(Service& service, const Call& call);
-Answer certificate(Service& service, const Call& call, const ledger::Reader& reader);
-Answer members(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult peers(Service& service, const Call& call);
+RpcResult certificate(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult members(Service& service, const Call& call, const ledger::Reader& reader);
 void rules(Service& service, const Call& call);
-Answer faults(Service& service, const Call& call);
-Answer genesis(Service& service, const Call& call);
-Answer genesis_hash(Service& service, const Call& call);
-Answer recoveries(Service& service, const Call& call);
+RpcResult faults(Service& service, const Call& call);
+RpcResult genesis(Service& service, const Call& call);
+RpcResult genesis_hash(Service& service, const Call& call);
+RpcResult recoveries(Service& service, const Call& call);
 void mine(Service& service, const Call& call);
 void transfer_leadership(Service& service, const Call& call);
 
@@ -136,25 +138,25 @@ void backup(Service& service, const Call& call);
 void old_blocks(Service& service, const Call& call);
 
 // link_methods.cpp
-Answer bundle(Service& service, const Call& call, const ledger::Reader& reader);
-Answer member_steps(Service& service, const Call& call, const ledger::Reader& reader);
-Answer encoded_genesis(Service& service, const Call& call);
-Answer open_bundles(Service& service, const Call& call, const ledger::Reader& reader);
-Answer linked_ledgers(Service& service, const Call& call, const ledger::Reader& reader);
-Answer work_on_top(Service& service, const Call& call, const ledger::Reader& reader);
-Answer parameters(Service& service, const Call& call, const ledger::Reader& reader);
-Answer parts(Service& service, const Call& call, const ledger::Reader& reader);
-Answer home(Service& service, const Call& call, const ledger::Reader& reader);
-Answer misplaced_accounts(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult bundle(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult member_steps(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult encoded_genesis(Service& service, const Call& call);
+RpcResult open_bundles(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult linked_ledgers(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult work_on_top(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult parameters(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult parts(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult home(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult misplaced_accounts(Service& service, const Call& call, const ledger::Reader& reader);
 
 // source_method.cpp
-Answer keep_source(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult keep_source(Service& service, const Call& call, const ledger::Reader& reader);
 
 // proof_methods.cpp
-Answer account_proof(Service& service, const Call& call, const ledger::Reader& reader);
-Answer slot_proof(Service& service, const Call& call, const ledger::Reader& reader);
-Answer receipt_proof(Service& service, const Call& call, const ledger::Reader& reader);
-Answer member_history(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult account_proof(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult slot_proof(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult receipt_proof(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult member_history(Service& service, const Call& call, const ledger::Reader& reader);
 
 }  // namespace holdfast::api::method
 

@@ -240,43 +240,43 @@ void switch_mining(Service& service, std::optional<bool> on,
 
 namespace method {
 
-Answer client_version(Service& service, const Call&) {
+RpcResult client_version(Service& service, const Call&) {
     return json_text(service.client_version());
 }
 
-Answer sha3(Service&, const Call& call) {
+RpcResult sha3(Service&, const Call& call) {
     constexpr size_t input_bytes_max = 1 << 20;
     const auto data = call.params().data(0, input_bytes_max);
     if (!data) return std::unexpected(data.error());
     return json_data(crypto::keccak256(*data).view());
 }
 
-Answer net_version(Service& service, const Call&) {
+RpcResult net_version(Service& service, const Call&) {
     return json_text(std::to_string(service.backend().genesis().chain_id));
 }
 
-Answer listening(Service&, const Call&) {
+RpcResult listening(Service&, const Call&) {
     return "true";
 }
 
-Answer peer_count(Service& service, const Call&) {
+RpcResult peer_count(Service& service, const Call&) {
     uint64_t connected = 0;
     for (const PeerStatus& peer : service.backend().peers())
         if (peer.connected) ++connected;
     return json_quantity(connected);
 }
 
-Answer chain_id(Service& service, const Call&) {
+RpcResult chain_id(Service& service, const Call&) {
     return json_quantity(service.backend().genesis().chain_id);
 }
 
 // No node holds a client's keys.
-Answer accounts(Service&, const Call&) {
+RpcResult accounts(Service&, const Call&) {
     return "[]";
 }
 
 // [EIP-1102] A server with accounts of its own replaces only eth_accounts.
-Answer request_accounts(Service& service, const Call& call) {
+RpcResult request_accounts(Service& service, const Call& call) {
     const OwnMethods* own = service.config().own_methods;
     if (own != nullptr)
         if (const auto found = own->by_name.find("eth_accounts"); found != own->by_name.end())
@@ -286,13 +286,13 @@ Answer request_accounts(Service& service, const Call& call) {
 }
 
 // Of Ethereum's peers, which this node has none of. Older libraries ask for it before all else.
-Answer protocol_version(Service&, const Call&) {
+RpcResult protocol_version(Service&, const Call&) {
     constexpr uint64_t newest_known = 68;
     return json_quantity(newest_known);
 }
 
 // A node whose members certify another block than it computed stops.
-Answer bad_blocks(Service&, const Call&) {
+RpcResult bad_blocks(Service&, const Call&) {
     return "[]";
 }
 
@@ -323,12 +323,12 @@ void status(Service& service, const Call& call) {
     });
 }
 
-Answer peers(Service& service, const Call&) {
+RpcResult peers(Service& service, const Call&) {
     return peers_json(service.backend().peers());
 }
 
 // Null: the block is unknown, or has no certificate yet.
-Answer certificate(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult certificate(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto block = call.params().block(0);
     if (!block) return std::unexpected(block.error());
     const auto height = block->resolve(reader);
@@ -351,7 +351,7 @@ Answer certificate(Service& service, const Call& call, const ledger::Reader& rea
     return out.end_array().end_object().take();
 }
 
-Answer members(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult members(Service&, const Call& call, const ledger::Reader& reader) {
     const auto height = state_height(call, 0, reader);
     if (!height) return std::unexpected(height.error());
     const auto set = reader.members(*height);
@@ -361,7 +361,7 @@ Answer members(Service&, const Call& call, const ledger::Reader& reader) {
     return out.take();
 }
 
-Answer genesis(Service& service, const Call&) {
+RpcResult genesis(Service& service, const Call&) {
     const auto genesis = service.backend().whole_genesis();
     if (!genesis) return rpc_fail(genesis.error());
     JsonOut out;
@@ -374,12 +374,12 @@ Answer genesis(Service& service, const Call&) {
 }
 
 // A client that signs a pass needs it before it may read.
-Answer genesis_hash(Service& service, const Call&) {
+RpcResult genesis_hash(Service& service, const Call&) {
     return json_data(service.backend().genesis_hash().view());
 }
 
 // Nodes of private ledgers ask at each block, so the answer is short.
-Answer recoveries(Service& service, const Call&) {
+RpcResult recoveries(Service& service, const Call&) {
     JsonOut out;
     out.array();
     for (const chain::Recovery& one : ledger::recoveries(service.backend().reader().view())) {
@@ -397,7 +397,7 @@ void mine(Service& service, const Call& call) {
     if (!on) return call.reply(std::unexpected(on.error()));
     switch_mining(service, call.params().absent(0) ? std::nullopt : std::optional(*on),
                   [call](const Result<std::string>& work) {
-                      call.reply(work ? Answer(*work) : rpc_fail(work.error()));
+                      call.reply(work ? RpcResult(*work) : rpc_fail(work.error()));
                   });
 }
 
@@ -405,7 +405,7 @@ void transfer_leadership(Service& service, const Call& call) {
     const auto target = call.params().quantity_or(0, 0);
     if (!target) return call.reply(std::unexpected(target.error()));
     service.backend().transfer_leadership(NodeId(*target), [call](const Status& status) {
-        call.reply(status ? Answer("true") : rpc_fail(status.error()));
+        call.reply(status ? RpcResult("true") : rpc_fail(status.error()));
     });
 }
 

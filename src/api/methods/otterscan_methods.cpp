@@ -73,12 +73,12 @@ U256 fees_of(const ledger::Executed& executed) {
 
 }  // namespace
 
-Answer otterscan_api_level(Service&, const Call&) {
+RpcResult otterscan_api_level(Service&, const Call&) {
     return std::to_string(otterscan_level);
 }
 
 // Without a response to this, an explorer regards the node as unsupported.
-Answer header_by_number(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult header_by_number(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto found = block_to_show(service, call, reader);
     if (!found) return std::unexpected(found.error());
     if (*found == nullptr) return "null";
@@ -88,7 +88,7 @@ Answer header_by_number(Service& service, const Call& call, const ledger::Reader
     return out.end_object().take();
 }
 
-Answer has_code(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult has_code(Service&, const Call& call, const ledger::Reader& reader) {
     const auto address = call.params().address(0);
     if (!address) return std::unexpected(address.error());
     const auto height = state_height(call, 1, reader);
@@ -98,7 +98,7 @@ Answer has_code(Service&, const Call& call, const ledger::Reader& reader) {
     return account->code_hash == chain::new_account().code_hash ? "false" : "true";
 }
 
-Answer internal_operations(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult internal_operations(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto calls = calls_within(service, call, reader);
     if (!calls) return std::unexpected(calls.error());
     JsonOut out;
@@ -115,14 +115,14 @@ Answer internal_operations(Service& service, const Call& call, const ledger::Rea
 }
 
 // The data of a revert. Other failures have no reason in the output.
-Answer transaction_error(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult transaction_error(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto calls = calls_within(service, call, reader, {.only_top_call = true});
     if (!calls) return std::unexpected(calls.error());
     const bool reverted = !calls->empty() && calls->front().exit == evm::Exit::revert;
     return json_data(reverted ? ByteView(calls->front().output) : ByteView());
 }
 
-Answer trace_calls(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult trace_calls(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto calls = calls_within(service, call, reader);
     if (!calls) return std::unexpected(calls.error());
     JsonOut out;
@@ -140,7 +140,7 @@ Answer trace_calls(Service& service, const Call& call, const ledger::Reader& rea
     return out.end_array().take();
 }
 
-Answer block_details(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult block_details(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto found = block_to_show(service, call, reader);
     if (!found) return std::unexpected(found.error());
     if (*found == nullptr) return "null";
@@ -158,7 +158,7 @@ Answer block_details(Service& service, const Call& call, const ledger::Reader& r
 }
 
 // Pages start with the newest transactions, so the last page has the first ones.
-Answer block_page(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult block_page(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto page = call.params().quantity(1);
     if (!page) return std::unexpected(page.error());
     const auto size = call.params().quantity(2);

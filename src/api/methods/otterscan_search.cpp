@@ -91,7 +91,7 @@ std::expected<SearchQuery, RpcError> read_search(const Call& call) {
     return SearchQuery{*who, *block, *size};
 }
 
-Answer found_page(const std::vector<PlacedTransaction>& found, bool is_first, bool is_last) {
+RpcResult found_page(const std::vector<PlacedTransaction>& found, bool is_first, bool is_last) {
     JsonOut out;
     out.object().key("txs").array();
     for (const PlacedTransaction& it : found)
@@ -128,8 +128,8 @@ std::string hash_and_creator(const Hash32& hash, const Address& creator) {
 }
 
 /// Finds the creation among all calls in the block.
-Answer creator_within(Service& service, const ledger::Reader& reader, Height height,
-                      const Address& contract) {
+RpcResult creator_within(Service& service, const ledger::Reader& reader, Height height,
+                         const Address& contract) {
     const auto replay = ledger::Replay::begin(reader, service.backend().genesis(), height);
     if (!replay) return rpc_fail(replay.error());
     for (const auto& transaction : (*replay)->block().transactions) {
@@ -174,7 +174,7 @@ std::expected<std::optional<PlacedTransaction>, RpcError> find_by_nonce(
 
 }  // namespace
 
-Answer search_before(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult search_before(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto requested = read_search(call);
     if (!requested) return std::unexpected(requested.error());
     const Height head = reader.head();
@@ -191,7 +191,7 @@ Answer search_before(Service& service, const Call& call, const ledger::Reader& r
     return found_page(found, is_first, height.value == 0);
 }
 
-Answer search_after(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult search_after(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto requested = read_search(call);
     if (!requested) return std::unexpected(requested.error());
     const Height head = reader.head();
@@ -210,21 +210,21 @@ Answer search_after(Service& service, const Call& call, const ledger::Reader& re
     return found_page(found, height > head, is_last);
 }
 
-Answer transaction_by_nonce(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult transaction_by_nonce(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto found = find_by_nonce(service, call, reader);
     if (!found) return std::unexpected(found.error());
     if (!*found) return "null";
     return json_data((*found)->block->block.transactions[(*found)->index]->hash.view());
 }
 
-Answer whole_transaction_by_nonce(Service& service, const Call& call,
-                                  const ledger::Reader& reader) {
+RpcResult whole_transaction_by_nonce(Service& service, const Call& call,
+                                     const ledger::Reader& reader) {
     const auto found = find_by_nonce(service, call, reader);
     if (!found) return std::unexpected(found.error());
     return *found ? transaction_json(**found) : "null";
 }
 
-Answer contract_creator(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult contract_creator(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto contract = call.params().address(0);
     if (!contract) return std::unexpected(contract.error());
     const auto is_there = [&](Height height) {

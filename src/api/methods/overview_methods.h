@@ -16,8 +16,8 @@ inline constexpr size_t history_steps_max = 1000;
 
 namespace method {
 void overview(Service& service, const Call& call);
-Answer history(Service& service, const Call& call, const ledger::Reader& reader);
-Answer events(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult history(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult events(Service& service, const Call& call, const ledger::Reader& reader);
 }  // namespace method
 
 }  // namespace holdfast::api

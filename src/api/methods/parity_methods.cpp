@@ -184,7 +184,7 @@ class CallsInARow {
 
 }  // namespace
 
-Answer parity_transaction(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult parity_transaction(Service& service, const Call& call, const ledger::Reader& reader) {
     JsonOut out;
     out.array();
     const auto is_there = visit_transaction(
@@ -196,7 +196,7 @@ Answer parity_transaction(Service& service, const Call& call, const ledger::Read
     return *is_there ? out.end_array().take() : std::string(no_trace);
 }
 
-Answer parity_trace_at(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult parity_trace_at(Service& service, const Call& call, const ledger::Reader& reader) {
     const json::value* named = call.params().at(1);
     if (named == nullptr || !named->is_array()) return bad_param(1, "expected an array of indices");
     std::vector<size_t> place;
@@ -214,7 +214,7 @@ Answer parity_trace_at(Service& service, const Call& call, const ledger::Reader&
     return out.size() > 0 ? out.take() : std::string(no_trace);
 }
 
-Answer parity_block(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult parity_block(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto named = call.params().block(0);
     if (!named) return std::unexpected(named.error());
     const auto height = named->resolve(reader);
@@ -231,7 +231,8 @@ Answer parity_block(Service& service, const Call& call, const ledger::Reader& re
     return out.end_array().take();
 }
 
-Answer parity_replay_transaction(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult parity_replay_transaction(Service& service, const Call& call,
+                                    const ledger::Reader& reader) {
     const auto hash = call.params().hash(0);
     if (!hash) return std::unexpected(hash.error());
     const auto wanted = wanted_in(call, 1);
@@ -245,7 +246,7 @@ Answer parity_replay_transaction(Service& service, const Call& call, const ledge
     return out.take();
 }
 
-Answer parity_replay_block(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult parity_replay_block(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto height = state_height(call, 0, reader);
     if (!height) return std::unexpected(height.error());
     const auto wanted = wanted_in(call, 1);
@@ -263,7 +264,7 @@ Answer parity_replay_block(Service& service, const Call& call, const ledger::Rea
     return out.end_array().take();
 }
 
-Answer parity_call(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult parity_call(Service& service, const Call& call, const ledger::Reader& reader) {
     auto request = read_call_request(service, call.params(), reader);
     if (!request) return std::unexpected(request.error());
     const auto wanted = wanted_in(call, 1);
@@ -276,7 +277,7 @@ Answer parity_call(Service& service, const Call& call, const ledger::Reader& rea
     return out.take();
 }
 
-Answer parity_call_many(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult parity_call_many(Service& service, const Call& call, const ledger::Reader& reader) {
     const json::value* requested = call.params().at(0);
     if (requested == nullptr || !requested->is_array())
         return bad_param(0, "expected an array of calls, each with its trace types");

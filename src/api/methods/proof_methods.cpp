@@ -7,7 +7,7 @@ namespace holdfast::api::method {
 
 namespace {
 
-Answer evidence_json(const Result<ledger::Evidence>& evidence) {
+RpcResult evidence_json(const Result<ledger::Evidence>& evidence) {
     if (!evidence) return rpc_fail(evidence.error());
     JsonOut out;
     out.object();
@@ -28,7 +28,7 @@ std::expected<std::optional<Height>, RpcError> block_or_newest(const Call& call,
 
 }  // namespace
 
-Answer account_proof(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult account_proof(Service&, const Call& call, const ledger::Reader& reader) {
     const auto address = call.params().address(0);
     if (!address) return std::unexpected(address.error());
     const auto height = block_or_newest(call, 1, reader);
@@ -36,7 +36,7 @@ Answer account_proof(Service&, const Call& call, const ledger::Reader& reader) {
     return evidence_json(ledger::prove_account(reader, *address, *height));
 }
 
-Answer slot_proof(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult slot_proof(Service&, const Call& call, const ledger::Reader& reader) {
     const auto address = call.params().address(0);
     if (!address) return std::unexpected(address.error());
     const auto slot = call.params().slot_key(1);
@@ -46,13 +46,13 @@ Answer slot_proof(Service&, const Call& call, const ledger::Reader& reader) {
     return evidence_json(ledger::prove_slot(reader, *address, *slot, *height));
 }
 
-Answer receipt_proof(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult receipt_proof(Service&, const Call& call, const ledger::Reader& reader) {
     const auto hash = call.params().hash(0);
     if (!hash) return std::unexpected(hash.error());
     return evidence_json(ledger::prove_receipt(reader, *hash));
 }
 
-Answer member_history(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult member_history(Service&, const Call& call, const ledger::Reader& reader) {
     const auto upto = state_height(call, 0, reader);
     if (!upto) return std::unexpected(upto.error());
     const auto changes = ledger::member_changes(reader, *upto);

@@ -70,12 +70,12 @@ const Caller& Call::caller() const {
     return exchange_->caller_;
 }
 
-void Call::reply(Answer answer) const {
-    exchange_->answer(slot_, std::move(answer));
+void Call::reply(RpcResult rpc_result) const {
+    exchange_->respond(slot_, std::move(rpc_result));
 }
 
 bool Call::is_over() const {
-    return exchange_->slots_[slot_].answered.load() || exchange_->is_client_gone_.load();
+    return exchange_->slots_[slot_].responded.load() || exchange_->is_client_gone_.load();
 }
 
 void serve_rpc(Service& service, std::string_view body, Caller caller,
@@ -199,7 +199,8 @@ void Exchange::run_all() {
         self->service_->dispatch([self, run, point] {
             if (!point)
                 for (size_t i = 0; i < self->count_; ++i)
-                    if (self->slots_[i].method != nullptr) self->answer(i, rpc_fail(point.error()));
+                    if (self->slots_[i].method != nullptr)
+                        self->respond(i, rpc_fail(point.error()));
             run();
         });
     });
@@ -207,10 +208,10 @@ void Exchange::run_all() {
 
 void Exchange::run_one(size_t index) {
     Slot& slot = slots_[index];
-    if (slot.answered.load()) return;
+    if (slot.responded.load()) return;
     if (slot.method == nullptr) {
         service_->metrics().count_request(Metrics::unknown_method, Outcome::error, Duration{});
-        if (!slot.answered.exchange(true)) count_down();
+        if (!slot.responded.exchange(true)) count_down();
         return;
     }
     const Call call(shared_from_this(), index);
@@ -228,13 +229,13 @@ void Exchange::run_one(size_t index) {
 // After the wait for a worker, the time may be up, or other responses may have used all the space.
 void Exchange::read(const Call& call, ReadMethod method, const Method& row) {
     const auto run = [self = shared_from_this(), call,
-                      method](const ledger::Reader& reader) -> Answer {
+                      method](const ledger::Reader& reader) -> RpcResult {
         if (self->is_full()) return rpc_fail(rpc_code::server_error, too_large);
         return method(*self->service_, call, reader);
     };
     Service::Reading reading = [call, run](const ledger::Reader& reader) -> Service::Completion {
         if (call.is_over()) return [call] { call.reply(rpc_fail(abandoned_error())); };
-        return [call, answer = run(reader)] { call.reply(answer); };
+        return [call, rpc_result = run(reader)] { call.reply(rpc_result); };
     };
     const Service::Refuse refuse = [call](const Error& error) { call.reply(rpc_fail(error)); };
     if (std::holds_alternative<BriefRead>(row.run))
@@ -254,19 +255,21 @@ void Exchange::watch_client() {
     });
 }
 
-void Exchange::answer(size_t index, Answer answer) {
+void Exchange::respond(size_t index, RpcResult rpc_result) {
     Slot& slot = slots_[index];
-    if (slot.answered.exchange(true)) return;
+    if (slot.responded.exchange(true)) return;
     // A server's own method counts as the one that it replaces.
     const bool may_be_own = service_->config().own_methods != nullptr;
     const Method* counted = may_be_own ? find_method(slot.method->name) : slot.method;
-    service_->metrics().count_request(counter_index(counted), answer ? Outcome::ok : Outcome::error,
+    service_->metrics().count_request(counter_index(counted),
+                                      rpc_result ? Outcome::ok : Outcome::error,
                                       service_->now() - started_);
-    if (answer && response_bytes_.fetch_add(answer->size()) + answer->size() > response_bytes_max)
-        answer = rpc_fail(rpc_code::server_error, too_large);
+    if (rpc_result &&
+        response_bytes_.fetch_add(rpc_result->size()) + rpc_result->size() > response_bytes_max)
+        rpc_result = rpc_fail(rpc_code::server_error, too_large);
     if (!slot.id.empty())
-        slot.response =
-            answer ? result_response(slot.id, *answer) : error_response(slot.id, answer.error());
+        slot.response = rpc_result ? result_response(slot.id, *rpc_result)
+                                   : error_response(slot.id, rpc_result.error());
     count_down();
 }
 
@@ -300,8 +303,8 @@ void Exchange::abandon() {
 void Exchange::expire() {
     for (size_t i = 0; i < count_; ++i) {
         if (slots_[i].method != nullptr) {
-            answer(i, rpc_fail(Error{errc::timeout, "no answer within the time allowed"}));
-        } else if (!slots_[i].answered.exchange(true)) {
+            respond(i, rpc_fail(Error{errc::timeout, "no answer within the time allowed"}));
+        } else if (!slots_[i].responded.exchange(true)) {
             count_down();
         }
     }

@@ -41,7 +41,7 @@ class Call {
         : exchange_(std::move(exchange)), slot_(slot) {}
     [[nodiscard]] const Params& params() const;
     [[nodiscard]] const Caller& caller() const;
-    void reply(Answer answer) const;
+    void reply(RpcResult rpc_result) const;
     /// No response is needed any more: its time is up, or the client has disconnected.
     [[nodiscard]] bool is_over() const;
 
@@ -51,9 +51,9 @@ class Call {
 };
 
 /// Returns at once, on the loop's thread.
-using InstantMethod = Answer (*)(Service&, const Call&);
+using InstantMethod = RpcResult (*)(Service&, const Call&);
 /// Reads the ledger, on a worker.
-using ReadMethod = Answer (*)(Service&, const Call&, const ledger::Reader&);
+using ReadMethod = RpcResult (*)(Service&, const Call&, const ledger::Reader&);
 /// Reads only a few records: see Service::read_briefly.
 struct BriefRead {
     ReadMethod run;
@@ -65,7 +65,7 @@ struct LongRead {
 /// Starts on the loop's thread, and calls call.reply later.
 using AsyncMethod = void (*)(Service&, const Call&);
 /// Like InstantMethod, with its own state.
-using OwnMethod = std::function<Answer(Service&, const Call&)>;
+using OwnMethod = std::function<RpcResult(Service&, const Call&)>;
 /// Like AsyncMethod, with its own state.
 struct OwnAsyncMethod {
     using Start = std::function<void(Service&, const Call&)>;
@@ -124,7 +124,7 @@ class Exchange final : public PendingRequests, public std::enable_shared_from_th
         Params params;
         const Method* method = nullptr;
         std::string response;
-        std::atomic<bool> answered{false};
+        std::atomic<bool> responded{false};
     };
 
     void read_request(const boost::json::value& value, Slot& slot);
@@ -137,7 +137,7 @@ class Exchange final : public PendingRequests, public std::enable_shared_from_th
     /// The responses have reached the size limit, so any others would be left out.
     [[nodiscard]] bool is_full() const { return response_bytes_.load() > response_bytes_max; }
     void refuse_body(int code, std::string_view message);
-    void answer(size_t index, Answer answer);
+    void respond(size_t index, RpcResult rpc_result);
     void count_down();
     void release_guard();
     [[nodiscard]] std::string assemble();

@@ -54,13 +54,13 @@ constexpr auto refusals = std::to_array<Refused>({
 });
 
 std::unexpected<RpcError> refuse_simulation(const Error& error) {
-    RpcError answer = to_rpc_error(error);
+    RpcError response = to_rpc_error(error);
     if (const auto* known = std::ranges::find(refusals, error.code, &Refused::code);
         known != refusals.end()) {
-        answer.code = known->rpc_code;
-        answer.message = std::string(known->prefix) + error.detail;
+        response.code = known->rpc_code;
+        response.message = std::string(known->prefix) + error.detail;
     }
-    return std::unexpected(std::move(answer));
+    return std::unexpected(std::move(response));
 }
 
 /// The type that follows from the object's fields. [geth TransactionArgs.ToTransaction]
@@ -200,7 +200,7 @@ void write_result(JsonOut& out, const ledger::SimulatedBlock& simulated, size_t 
 
 }  // namespace
 
-Answer simulate_blocks(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult simulate_blocks(Service& service, const Call& call, const ledger::Reader& reader) {
     const chain::Genesis& genesis = service.backend().genesis();
     auto requested = read_simulation_of_blocks(
         call, {.id = genesis.chain_id, .has_blobs = ledger::forks_in(reader.view()).has_value()});

@@ -36,7 +36,7 @@ std::expected<Where, RpcError> where(const Call& call, size_t block_index,
 
 }  // namespace
 
-Answer get_balance(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult get_balance(Service&, const Call& call, const ledger::Reader& reader) {
     const auto at = where(call, 1, reader);
     if (!at) return std::unexpected(at.error());
     const auto account = reader.account(at->address, at->height);
@@ -44,7 +44,7 @@ Answer get_balance(Service&, const Call& call, const ledger::Reader& reader) {
     return json_quantity(account->balance);
 }
 
-Answer get_transaction_count(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_transaction_count(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto at = where(call, 1, reader);
     if (!at) return std::unexpected(at.error());
     const auto account = reader.account(at->address, at->height);
@@ -56,7 +56,7 @@ Answer get_transaction_count(Service& service, const Call& call, const ledger::R
         ledger::next_nonce(links, at->address, *account, service.backend().genesis().parameters));
 }
 
-Answer get_code(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult get_code(Service&, const Call& call, const ledger::Reader& reader) {
     const auto at = where(call, 1, reader);
     if (!at) return std::unexpected(at.error());
     const auto code = reader.code(at->address, at->height);
@@ -64,7 +64,7 @@ Answer get_code(Service&, const Call& call, const ledger::Reader& reader) {
     return json_data(*code);
 }
 
-Answer get_storage_at(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult get_storage_at(Service&, const Call& call, const ledger::Reader& reader) {
     const auto key = call.params().slot_key(1);
     if (!key) return std::unexpected(key.error());
     const auto at = where(call, 2, reader);
@@ -74,7 +74,7 @@ Answer get_storage_at(Service&, const Call& call, const ledger::Reader& reader) 
     return json_data(value->to_big_endian());
 }
 
-Answer get_storage_values(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult get_storage_values(Service&, const Call& call, const ledger::Reader& reader) {
     const auto wanted = call.params().slots_wanted(0);
     if (!wanted) return std::unexpected(wanted.error());
     const auto height = state_height(call, 1, reader);
@@ -93,7 +93,7 @@ Answer get_storage_values(Service&, const Call& call, const ledger::Reader& read
     return out.end_object().take();
 }
 
-Answer get_account(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult get_account(Service&, const Call& call, const ledger::Reader& reader) {
     const auto at = where(call, 1, reader);
     if (!at) return std::unexpected(at.error());
     // Only a proof has the root of the storage.
@@ -105,7 +105,7 @@ Answer get_account(Service&, const Call& call, const ledger::Reader& reader) {
     return out.key("storageRoot").data(proof->account.storage_root).end_object().take();
 }
 
-Answer get_account_info(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult get_account_info(Service&, const Call& call, const ledger::Reader& reader) {
     const auto at = where(call, 1, reader);
     if (!at) return std::unexpected(at.error());
     const auto account = reader.account(at->address, at->height);
@@ -118,7 +118,7 @@ Answer get_account_info(Service&, const Call& call, const ledger::Reader& reader
 }
 
 // [EIP-1186]
-Answer get_proof(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult get_proof(Service&, const Call& call, const ledger::Reader& reader) {
     const auto keys = call.params().slot_keys(1);
     if (!keys) return std::unexpected(keys.error());
     const auto at = where(call, 2, reader);

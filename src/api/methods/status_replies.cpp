@@ -8,7 +8,7 @@ namespace holdfast::api {
 void reply_from_status(Service& service, const Call& call,
                        std::string (*write)(const node::NodeStatus& status)) {
     service.backend().status([call, write](const node::NodeStatus& status) {
-        call.reply(is_blank(status) ? Answer(rpc_fail(no_status())) : Answer(write(status)));
+        call.reply(is_blank(status) ? RpcResult(rpc_fail(no_status())) : RpcResult(write(status)));
     });
 }
 

@@ -68,7 +68,7 @@ std::expected<std::unique_ptr<ledger::Replay>, RpcError> begin_replay(
 
 }  // namespace
 
-Answer trace_transaction(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult trace_transaction(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto hash = call.params().hash(0);
     if (!hash) return std::unexpected(hash.error());
     const auto options = call.params().trace_options(1);
@@ -82,7 +82,7 @@ Answer trace_transaction(Service& service, const Call& call, const ledger::Reade
     return out.take();
 }
 
-Answer trace_block(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult trace_block(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto options = call.params().trace_options(1);
     if (!options) return std::unexpected(options.error());
     const auto replay = begin_replay(service, call, reader);
@@ -101,7 +101,7 @@ Answer trace_block(Service& service, const Call& call, const ledger::Reader& rea
     return out.end_array().take();
 }
 
-Answer trace_call(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult trace_call(Service& service, const Call& call, const ledger::Reader& reader) {
     auto request = read_call_request(service, call.params(), reader);
     if (!request) return std::unexpected(request.error());
     const auto height = state_height(call, 1, reader);

@@ -11,7 +11,7 @@ void send_raw_transaction(Service& service, const Call& call) {
     auto raw = call.params().data(0, raw_bytes_max);
     if (!raw) return call.reply(std::unexpected(raw.error()));
     send(service, std::move(*raw), [call](const Result<Hash32>& hash) {
-        call.reply(hash ? Answer(json_data(hash->view())) : rpc_fail(hash.error()));
+        call.reply(hash ? RpcResult(json_data(hash->view())) : rpc_fail(hash.error()));
     });
 }
 
@@ -43,8 +43,8 @@ void get_transaction_receipt(Service& service, const Call& call) {
     service.read(
         [self = service.shared_from_this(), call, hash = *hash](const ledger::Reader& reader) {
             const auto placed = self->blocks().load_transaction(reader, hash);
-            return [call, answer = placed ? receipt_json(*placed) : std::string("null")] {
-                call.reply(answer);
+            return [call, response = placed ? receipt_json(*placed) : std::string("null")] {
+                call.reply(response);
             };
         },
         [call](const Error& error) { call.reply(rpc_fail(error)); });
@@ -113,13 +113,14 @@ void get_transaction_count(Service& service, const Call& call) {
         const auto address = call.params().address(0);
         if (!address) return call.reply(std::unexpected(address.error()));
         return service.backend().next_nonce(*address, [call](const Result<uint64_t>& nonce) {
-            call.reply(nonce ? Answer(json_quantity(*nonce)) : rpc_fail(nonce.error()));
+            call.reply(nonce ? RpcResult(json_quantity(*nonce)) : rpc_fail(nonce.error()));
         });
     }
     service.read_briefly(
         [self = service.shared_from_this(), call](const ledger::Reader& reader) {
-            return
-                [call, answer = get_transaction_count(*self, call, reader)] { call.reply(answer); };
+            return [call, response = get_transaction_count(*self, call, reader)] {
+                call.reply(response);
+            };
         },
         [call](const Error& error) { call.reply(rpc_fail(error)); });
 }

@@ -45,7 +45,7 @@ std::span<const mempool::TransactionPtr> part_of(const Mempool::OfSender& of, bo
 }
 
 // All or nothing: with only a part, a client would think that the other transactions are gone.
-Answer whole_pool(const BySender& senders, Write write) {
+RpcResult whole_pool(const BySender& senders, Write write) {
     JsonOut out;
     out.object();
     for (const bool is_ready : {true, false}) {
@@ -65,7 +65,7 @@ Answer whole_pool(const BySender& senders, Write write) {
     return out.end_object().take();
 }
 
-void answer_whole_pool(Service& service, const Call& call, Write write) {
+void reply_with_whole_pool(Service& service, const Call& call, Write write) {
     service.backend().pooled(
         [call, write, self = service.shared_from_this()](Result<BySender> found) {
             if (!found) return call.reply(rpc_fail(found.error()));
@@ -91,11 +91,11 @@ void pool_status(Service& service, const Call& call) {
 }
 
 void pool_content(Service& service, const Call& call) {
-    answer_whole_pool(service, call, &write_content);
+    reply_with_whole_pool(service, call, &write_content);
 }
 
 void pool_inspect(Service& service, const Call& call) {
-    answer_whole_pool(service, call, &write_summary);
+    reply_with_whole_pool(service, call, &write_summary);
 }
 
 void pool_content_from(Service& service, const Call& call) {

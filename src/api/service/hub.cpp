@@ -55,7 +55,7 @@ void Hub::stop_waiting(const Hash32& hash, uint64_t number) {
     count_block_listeners();
 }
 
-void Hub::notify_waiters(const Hash32& hash, const Answer& answer) {
+void Hub::notify_waiters(const Hash32& hash, const RpcResult& response) {
     auto [first, last] = waiters_.equal_range(hash);
     std::vector<ReceiptWaiter> notified;
     for (auto it = first; it != last; ++it) {
@@ -64,10 +64,10 @@ void Hub::notify_waiters(const Hash32& hash, const Answer& answer) {
     }
     waiters_.erase(first, last);
     count_block_listeners();
-    for (const ReceiptWaiter& waiter : notified) waiter(answer);
+    for (const ReceiptWaiter& waiter : notified) waiter(response);
 }
 
-Answer Hub::subscribe(Subject subject, const std::shared_ptr<Subscriber>& subscriber) {
+RpcResult Hub::subscribe(Subject subject, const std::shared_ptr<Subscriber>& subscriber) {
     if (subscriber->held >= held_max_) return too_many("subscriptions", held_max_);
     // They are the largest notices, and the same for each subscription.
     const auto wants_all_receipts = [](const Subject& one) {
@@ -107,7 +107,7 @@ void Hub::drop(const Subscriber& subscriber) {
     count_listeners();
 }
 
-Answer Hub::add_filter(Filter filter, const std::shared_ptr<Subscriber>& owner) {
+RpcResult Hub::add_filter(Filter filter, const std::shared_ptr<Subscriber>& owner) {
     if (filters_.size() >= filters_max_) return too_many("filters", filters_max_);
     if (owner != nullptr) {
         if (owner->held >= held_max_) return too_many("filters of one connection", held_max_);
@@ -116,10 +116,10 @@ Answer Hub::add_filter(Filter filter, const std::shared_ptr<Subscriber>& owner) 
         filter.owned = true;
     }
     std::string id = new_id();
-    std::string answer = json_text(id);
+    std::string response = json_text(id);
     filters_.emplace(std::move(id), std::move(filter));
     count_listeners();
-    return answer;
+    return response;
 }
 
 Filter* Hub::filter(std::string_view id, Instant now) {

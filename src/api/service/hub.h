@@ -43,7 +43,7 @@ struct Subject {
 };
 
 /// Called once, with the receipt's JSON, or with the error.
-using ReceiptWaiter = std::function<void(Answer)>;
+using ReceiptWaiter = std::function<void(RpcResult)>;
 
 inline constexpr Duration filter_idle_max = 5min;
 inline constexpr size_t pending_ring_max = 16'384;
@@ -72,13 +72,13 @@ class Hub {
     void stop_waiting(const Hash32& hash, uint64_t number);
 
     /// Returns the subscription's id. Errors: too many.
-    Answer subscribe(Subject subject, const std::shared_ptr<Subscriber>& subscriber);
+    RpcResult subscribe(Subject subject, const std::shared_ptr<Subscriber>& subscriber);
     bool unsubscribe(const std::string& id, const Subscriber& subscriber);
     /// Removes everything of a closed connection.
     void drop(const Subscriber& subscriber);
 
     /// Returns the filter's id. `owner` may be null. Errors: too many.
-    Answer add_filter(Filter filter, const std::shared_ptr<Subscriber>& owner);
+    RpcResult add_filter(Filter filter, const std::shared_ptr<Subscriber>& owner);
     /// Null if there is none, or if it has expired. Valid until the next call.
     Filter* filter(std::string_view id, Instant now);
     bool remove_filter(std::string_view id);
@@ -124,7 +124,7 @@ class Hub {
     };
     using Waiters = std::unordered_multimap<Hash32, Waiter>;
 
-    void notify_waiters(const Hash32& hash, const Answer& answer);
+    void notify_waiters(const Hash32& hash, const RpcResult& response);
     void push(const std::string& id, const Subscription& subscription, std::string_view result);
     void push_logs(const std::string& id, const Subscription& subscription,
                    const chain::Block& block, const std::vector<chain::Receipt>& receipts,

@@ -87,8 +87,8 @@ std::unexpected<RpcError> range_too_large(std::string_view why, const BlockRange
     return suggest_smaller_range(fmt::format("block range too large: {}", why), fitting);
 }
 
-Answer find_logs_between(Service& service, const ledger::Reader& reader, const LogFilter& filter,
-                         Height from, Height to) {
+RpcResult find_logs_between(Service& service, const ledger::Reader& reader, const LogFilter& filter,
+                            Height from, Height to) {
     const LogPlaces* places = service.config().log_places;
     const bool is_any =
         filter.addresses.empty() &&
@@ -118,7 +118,7 @@ Answer find_logs_between(Service& service, const ledger::Reader& reader, const L
     return search.take();
 }
 
-Answer find_logs(Service& service, const ledger::Reader& reader, const LogFilter& filter) {
+RpcResult find_logs(Service& service, const ledger::Reader& reader, const LogFilter& filter) {
     if (filter.block_hash) {
         const auto height = reader.height_of(*filter.block_hash);
         if (!height) return rpc_fail(rpc_code::server_error, "unknown block");

@@ -27,16 +27,16 @@ void notify_pending(const std::weak_ptr<Service>& weak, const Hash32& hash) {
 
 // [EIP-7966]
 RpcError to_sync_error(const Error& error, const Hash32& hash) {
-    RpcError answer = to_rpc_error(error);
+    RpcError response = to_rpc_error(error);
     if (error.code == mempool::errc::nonce_gap) {
-        answer.code = rpc_code::sync_nonce_gap;
-        answer.data_json = json_quantity(U256::parse(error.detail).value_or(U256()));
+        response.code = rpc_code::sync_nonce_gap;
+        response.data_json = json_quantity(U256::parse(error.detail).value_or(U256()));
     }
     if (error.code == mempool::errc::underpriced) {
-        answer.code = rpc_code::sync_not_ready;
-        answer.data_json = json_data(hash.view());
+        response.code = rpc_code::sync_not_ready;
+        response.data_json = json_data(hash.view());
     }
-    return answer;
+    return response;
 }
 
 /// A transaction whose client waits. It uses the backend only on the loop's thread and on workers,
@@ -83,9 +83,10 @@ class Waiting : public std::enable_shared_from_this<Waiting> {
 
     void stand(Service& service) {
         if (finished_) return;
-        waiter_ = service.hub().wait_for_receipt(
-            transaction_->hash, deadline_,
-            [self = shared_from_this()](Answer answer) { self->on_notified(std::move(answer)); });
+        waiter_ = service.hub().wait_for_receipt(transaction_->hash, deadline_,
+                                                 [self = shared_from_this()](RpcResult response) {
+                                                     self->on_notified(std::move(response));
+                                                 });
         if (!waiter_) return finish(rpc_fail(Error{errc::overloaded, "receipts awaited"}));
         // It may have been executed before this waiter was added.
         if (const auto placed = service.blocks().recent_transaction(transaction_->hash)) {
@@ -95,11 +96,11 @@ class Waiting : public std::enable_shared_from_this<Waiting> {
         schedule_drop_check(service);
     }
 
-    void on_notified(Answer answer) {
+    void on_notified(RpcResult response) {
         // If time is up before the gap has closed, the transaction was never in the pool.
-        if (!answer && gap_ && !admitted_)
-            answer = std::unexpected(to_sync_error(*gap_, transaction_->hash));
-        finish(std::move(answer));
+        if (!response && gap_ && !admitted_)
+            response = std::unexpected(to_sync_error(*gap_, transaction_->hash));
+        finish(std::move(response));
     }
 
     void submit(Service& service) {
@@ -142,7 +143,7 @@ class Waiting : public std::enable_shared_from_this<Waiting> {
             if (late == nullptr) return;
             const auto placed =
                 late->blocks().load_transaction(late->backend().reader(), self->transaction_->hash);
-            self->finish(placed ? Answer(receipt_json(*placed))
+            self->finish(placed ? RpcResult(receipt_json(*placed))
                                 : std::unexpected(to_sync_error(error, self->transaction_->hash)));
         };
         if (may_be_executed && service.run(Work::read, look)) return;
@@ -191,10 +192,10 @@ class Waiting : public std::enable_shared_from_this<Waiting> {
             });
     }
 
-    void finish(Answer answer) {
+    void finish(RpcResult response) {
         if (finished_.exchange(true)) return;
         on_outcome_({.hash = transaction_ == nullptr ? Hash32{} : transaction_->hash,
-                     .receipt = std::move(answer),
+                     .receipt = std::move(response),
                      .admitted = admitted_});
         on_outcome_ = nullptr;
     }

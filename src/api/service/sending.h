@@ -22,7 +22,7 @@ void send(Service& service, Bytes raw, const std::function<void(const Result<Has
 
 struct Awaited {
     Hash32 hash;            ///< zero if the transaction was invalid
-    Answer receipt;         ///< or an error of EIP-7966 or the pool
+    RpcResult receipt;      ///< or an error of EIP-7966 or the pool
     bool admitted = false;  ///< it entered the pool, and is still there after a timeout
 };
 /// The same, but `on_outcome` comes with the receipt, or at `deadline`. A transaction that cannot

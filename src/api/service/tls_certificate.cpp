@@ -71,14 +71,14 @@ Result<std::vector<OneCertificate>> certificates_in(const PemFile& file) {
 /// What OpenSSL asks for, perhaps several times.
 struct PassphraseRequest {
     const TlsCertificate::Passphrase& passphrase;
-    std::optional<Result<std::string>> answer = {};
+    std::optional<Result<std::string>> response = {};
 
     static int supply(char* into, int capacity, int /*writes*/, void* request) {
         auto& self = *static_cast<PassphraseRequest*>(request);
-        if (!self.answer) self.answer = self.passphrase();
-        if (!*self.answer || (*self.answer)->size() > static_cast<size_t>(capacity)) return -1;
-        std::ranges::copy(**self.answer, into);
-        return static_cast<int>((*self.answer)->size());
+        if (!self.response) self.response = self.passphrase();
+        if (!*self.response || (*self.response)->size() > static_cast<size_t>(capacity)) return -1;
+        std::ranges::copy(**self.response, into);
+        return static_cast<int>((*self.response)->size());
     }
 };
 
@@ -89,10 +89,10 @@ Result<PrivateKey> key_in(const PemFile& file, const TlsCertificate::Passphrase&
         PEM_read_bio_PrivateKey(bio.get(), nullptr, PassphraseRequest::supply, &request));
     ERR_clear_error();
     if (key) return key;
-    if (request.answer && !*request.answer)
+    if (request.response && !*request.response)
         return unusable(file, fmt::format("is encrypted, and its passphrase is missing: {}",
-                                          request.answer->error().detail));
-    if (request.answer) return unusable(file, "is encrypted with another passphrase");
+                                          request.response->error().detail));
+    if (request.response) return unusable(file, "is encrypted with another passphrase");
     return unusable(file,
                     file.text.contains("PRIVATE KEY-----") ? cut_off : "has no private key in PEM");
 }
@@ -273,7 +273,7 @@ std::string cause_of_end(const std::optional<std::string>& issuer) {
     return issuer ? fmt::format(" (the end of \"{}\" in its chain)", *issuer) : "";
 }
 
-TlsSession TlsCertificate::answer() const {
+TlsSession TlsCertificate::server_session() const {
     TlsSession session(SSL_new(context_));
     CHECK(session != nullptr, "there is memory for a connection");
     SSL_set_accept_state(session.get());

@@ -52,7 +52,7 @@ class TlsCertificate {
     TlsCertificate(const TlsCertificate&) = delete;
     TlsCertificate& operator=(const TlsCertificate&) = delete;
 
-    [[nodiscard]] TlsSession answer() const;
+    [[nodiscard]] TlsSession server_session() const;
     /// Whether it is valid for this host name.
     [[nodiscard]] bool names(std::string_view host) const;
     /// Why clients refuse it or its chain now, such as "has expired on ..."; empty: they do not.

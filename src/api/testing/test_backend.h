@@ -77,7 +77,7 @@ class TestBackend : public Backend {
     void status(std::function<void(node::NodeStatus)> done) override {
         if (mute) {
             const std::scoped_lock lock(mutex_);
-            unanswered_.push_back(std::move(done));
+            pending_replies_.push_back(std::move(done));
             return;
         }
         node::NodeStatus status;
@@ -194,7 +194,7 @@ class TestBackend : public Backend {
     mempool::Mempool pool_;
     BlockListener listener_;
     RolledBackListener rolled_back_listener_;
-    std::vector<std::function<void(node::NodeStatus)>> unanswered_;
+    std::vector<std::function<void(node::NodeStatus)>> pending_replies_;
 };
 
 }  // namespace holdfast::api::testing

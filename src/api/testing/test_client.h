@@ -18,7 +18,7 @@ namespace holdfast::api::testing {
 
 namespace json = boost::json;
 
-struct HttpAnswer {
+struct ReceivedResponse {
     int status = 0;  ///< 0: the connection ended first
     std::string head, body;
     [[nodiscard]] bool has(std::string_view text) const {
@@ -70,8 +70,8 @@ class Socket {
     bool ended() { return buffer_.empty() && !fill(); }
 
     /// `has_body`: false for HEAD, whatever length the response names.
-    HttpAnswer answer(bool has_body = true) {
-        HttpAnswer result;
+    ReceivedResponse read_response(bool has_body = true) {
+        ReceivedResponse result;
         size_t end = 0;
         while ((end = buffer_.find("\r\n\r\n")) == std::string::npos)
             if (!fill()) return result;
@@ -82,11 +82,11 @@ class Socket {
             result.body = take(std::stoul(result.head.substr(length + 16)));
         return result;
     }
-    HttpAnswer request(std::string_view method, std::string_view target, std::string_view body = {},
-                       std::string_view headers = {}) {
+    ReceivedResponse request(std::string_view method, std::string_view target,
+                             std::string_view body = {}, std::string_view headers = {}) {
         send(fmt::format("{} {} HTTP/1.1\r\nHost: localhost\r\n{}Content-Length: {}\r\n\r\n{}",
                          method, target, headers, body.size(), body));
-        return answer();
+        return read_response();
     }
 
   private:
@@ -103,7 +103,7 @@ class WebSocket {
             "GET {} HTTP/1.1\r\nHost: localhost\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n{}"
             "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n",
             target, headers));
-        upgraded = socket.answer();
+        upgraded = socket.read_response();
     }
     /// One masked frame; a mask of zero leaves the bytes as they are. [RFC 6455 §5.2]
     static std::string framed(uint8_t opcode, std::string_view payload, bool masked = true) {
@@ -151,7 +151,7 @@ class WebSocket {
             }
             if (opcode <= 2) return payload;
             pings += opcode == 9 ? 1 : 0;
-            if (opcode == 9 && answers_ping(pings)) frame(10, payload);
+            if (opcode == 9 && replies_to_ping(pings)) frame(10, payload);
         }
     }
     json::value receive_json() { return json::parse(receive()); }
@@ -162,10 +162,10 @@ class WebSocket {
     }
 
     Socket socket;
-    HttpAnswer upgraded;
+    ReceivedResponse upgraded;
     int close_code = 0;
     int pings = 0;  ///< pings received while waiting for a message
-    std::function<bool(int number)> answers_ping = [](int) { return true; };
+    std::function<bool(int number)> replies_to_ping = [](int) { return true; };
 };
 
 }  // namespace holdfast::api::testing

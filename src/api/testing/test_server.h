@@ -21,29 +21,29 @@ class ServerTest : public ::testing::Test {
         server = std::move(*started);
         http = std::make_unique<Socket>(server->port());
     }
-    HttpAnswer post(std::string_view body) { return http->request("POST", "/", body); }
+    ReceivedResponse post(std::string_view body) { return http->request("POST", "/", body); }
     json::value rpc(std::string_view method, std::string_view params = "[]") {
-        const HttpAnswer answer = post(
+        const ReceivedResponse response = post(
             fmt::format(R"({{"jsonrpc":"2.0","id":1,"method":"{}","params":{}}})", method, params));
-        EXPECT_EQ(answer.status, 200);
-        return answer.body.empty() ? json::value() : json::parse(answer.body);
+        EXPECT_EQ(response.status, 200);
+        return response.body.empty() ? json::value() : json::parse(response.body);
     }
     json::value result(std::string_view method, std::string_view params = "[]") {
-        const json::value answer = rpc(method, params);
-        EXPECT_TRUE(answer.is_object() && answer.as_object().contains("result"))
-            << method << params << ": " << answer;
+        const json::value response = rpc(method, params);
+        EXPECT_TRUE(response.is_object() && response.as_object().contains("result"))
+            << method << params << ": " << response;
         const json::value* found =
-            answer.is_object() ? answer.as_object().if_contains("result") : nullptr;
+            response.is_object() ? response.as_object().if_contains("result") : nullptr;
         return found == nullptr ? json::value() : *found;
     }
     /// "code message", and the name in the data if there is one.
     std::string error(std::string_view method, std::string_view params = "[]") {
         return error_of(rpc(method, params));
     }
-    static std::string error_of(const json::value& answer) {
-        if (!answer.is_object() || !answer.as_object().contains("error"))
-            return "no error: " + json::serialize(answer);
-        const json::object& error = answer.at("error").as_object();
+    static std::string error_of(const json::value& response) {
+        if (!response.is_object() || !response.as_object().contains("error"))
+            return "no error: " + json::serialize(response);
+        const json::object& error = response.at("error").as_object();
         std::string text = fmt::format("{} {}", error.at("code").as_int64(),
                                        error.at("message").as_string().c_str());
         if (const auto* data = error.if_contains("data"); data != nullptr && data->is_object())

@@ -8,7 +8,7 @@ namespace holdfast::api::testing {
 
 struct Exchange {
     std::string name;  ///< METHOD/CASE.io
-    json::object request, answer;
+    json::object request, response;
     bool is_about_form = false;  ///< "speconly": only the response's form counts
 };
 
@@ -30,7 +30,7 @@ inline std::vector<Exchange> read_suite(const std::string& folder) {
         if (line.starts_with(">> "))
             exchanges.push_back({name, json::parse(line.substr(3)).as_object(), {}, is_about_form});
         if (line.starts_with("<< "))
-            exchanges.back().answer = json::parse(line.substr(3)).as_object();
+            exchanges.back().response = json::parse(line.substr(3)).as_object();
     }
     return exchanges;
 }

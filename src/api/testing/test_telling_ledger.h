@@ -181,7 +181,7 @@ class PopulatedLedger : public ServerTest {
     /// Creates a filter of logs, and then one more log.
     std::string make_filter_with_news() {
         Socket reader(server->port());
-        const HttpAnswer made =
+        const ReceivedResponse made =
             reader.request("POST", "/?pass=" + pass(),
                            R"({"jsonrpc":"2.0","id":1,"method":"eth_newFilter","params":[{}]})");
         run(payer, probe_contract, {});

@@ -19,7 +19,7 @@ struct RpcError {
 };
 
 /// The JSON text of a result, or an error.
-using Answer = std::expected<std::string, RpcError>;
+using RpcResult = std::expected<std::string, RpcError>;
 
 namespace rpc_code {
 // [JSON-RPC 2.0 §5.1]

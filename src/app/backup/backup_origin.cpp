@@ -76,15 +76,15 @@ class RunningPieces {
 
   private:
     Status send_request(json::array params) {
-        const auto answer = client_->call("holdfast_backup", std::move(params));
-        if (!answer && answer.error().code == errc::rpc_unreachable) copy_ = 0;
-        if (!answer) return std::unexpected(explain_refusal(answer.error(), client_->url()));
-        auto records = from_hex(text_at(*answer, "/records"));
+        const auto response = client_->call("holdfast_backup", std::move(params));
+        if (!response && response.error().code == errc::rpc_unreachable) copy_ = 0;
+        if (!response) return std::unexpected(explain_refusal(response.error(), client_->url()));
+        auto records = from_hex(text_at(*response, "/records"));
         if (!records)
             return fail(errc::rpc_malformed, client_->url() + ": the answer has no records");
-        if (store_bytes_ == 0) store_bytes_ = number_at(*answer, "/storeBytes");
-        place_ = text_at(*answer, "/next");
-        copy_ = place_.empty() ? 0 : number_at(*answer, "/copy");
+        if (store_bytes_ == 0) store_bytes_ = number_at(*response, "/storeBytes");
+        place_ = text_at(*response, "/next");
+        copy_ = place_.empty() ? 0 : number_at(*response, "/copy");
         TRY(check_json_types());  // or a wrong `next` would end the copy
         waiting_ = std::move(*records);
         return {};
@@ -101,12 +101,12 @@ class RunningPieces {
 CallResult<Bytes> request_range(RpcClient& client, Height height) {
     Bytes range;
     for (json::value at = 0; !at.is_null();) {
-        const auto answer = TRY(client.call("holdfast_oldBlocks", {height.value, at}));
-        const auto part = from_hex(text_at(answer, "/records"));
+        const auto response = TRY(client.call("holdfast_oldBlocks", {height.value, at}));
+        const auto part = from_hex(text_at(response, "/records"));
         if (!part || part->empty())
             return fail(errc::rpc_malformed, client.url() + ": the answer has no records");
         append(range, *part);
-        const uint64_t next = number_at(answer, "/next");
+        const uint64_t next = number_at(response, "/next");
         at = next == 0 ? json::value() : json::value(next);
     }
     return range;
@@ -135,12 +135,12 @@ Result<Bytes> fetch_old_blocks(RpcClient& client, Height height) {
 }
 
 Result<chain::Genesis> fetch_genesis(RpcClient& client) {
-    const auto answer = client.call("holdfast_genesis");
-    if (!answer) return std::unexpected(explain_refusal(answer.error(), client.url()));
-    const json::value* text = field_at(*answer, "/genesis");
+    const auto response = client.call("holdfast_genesis");
+    if (!response) return std::unexpected(explain_refusal(response.error(), client.url()));
+    const json::value* text = field_at(*response, "/genesis");
     if (text == nullptr) return fail(errc::rpc_malformed, client.url() + ": no genesis");
     auto genesis = chain::parse_genesis(json::serialize(*text));
-    if (genesis && to_hex0x(chain::genesis_hash(*genesis).view()) != text_at(*answer, "/hash"))
+    if (genesis && to_hex0x(chain::genesis_hash(*genesis).view()) != text_at(*response, "/hash"))
         return fail(errc::rpc_malformed,
                     client.url() + ": its genesis does not match its hash; give --config");
     return genesis;

@@ -14,7 +14,7 @@ Result<boost::json::value> status_from_json(const std::string& json) {
     api::OwnMethods methods;
     methods.by_name["holdfast_status"] = {
         .name = "holdfast_status",
-        .run = [&](api::Service&, const api::Call&) -> api::Answer { return json; }};
+        .run = [&](api::Service&, const api::Call&) -> api::RpcResult { return json; }};
     api::testing::TestBackend backend;
     const auto server =
         TRY(api::Server::start({.listen = "127.0.0.1:0", .own_methods = &methods}, backend, {}));

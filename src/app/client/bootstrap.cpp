@@ -49,13 +49,13 @@ node::Bootstrap node_bootstrap(const Config::Bootstrap& bootstrap) {
     return result;
 }
 
-Result<Config::Bootstrap> bootstrap_from(const json::value& answer) {
+Result<Config::Bootstrap> bootstrap_from(const json::value& response) {
     const auto malformed = [](std::string_view what) {
         return fail(errc::rpc_malformed, fmt::format("the list of members is invalid: {}", what));
     };
-    if (!answer.is_object()) return malformed("it is not an object");
-    const auto epoch = number_in(answer, "/epoch");
-    const json::array& members = list_at(answer, "/members");
+    if (!response.is_object()) return malformed("it is not an object");
+    const auto epoch = number_in(response, "/epoch");
+    const json::array& members = list_at(response, "/members");
     if (!epoch || members.empty() || members.size() > chain::members_max)
         return malformed("it has no epoch or no members");
     Config::Bootstrap result{.epoch = *epoch, .members = {}};

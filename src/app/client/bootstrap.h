@@ -23,6 +23,6 @@ node::Bootstrap node_bootstrap(const Config::Bootstrap& bootstrap);
 /// The current members in the ledger of that node. Errors: errc rpc.*, errc::init_other_ledger.
 Result<Config::Bootstrap> fetch_bootstrap(RpcClient& client, const Hash32& genesis);
 /// Parses the answer to holdfast_members. Errors: errc::rpc_malformed.
-Result<Config::Bootstrap> bootstrap_from(const boost::json::value& answer);
+Result<Config::Bootstrap> bootstrap_from(const boost::json::value& response);
 
 }  // namespace holdfast::app

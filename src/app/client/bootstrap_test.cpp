@@ -14,13 +14,13 @@ const std::string key_b = "0x" + std::string(64, 'b');
 json::object member(uint64_t id, const std::string& key, const std::string& endpoint) {
     return {{"id", id}, {"transportKey", key}, {"endpoint", endpoint}, {"weight", 1}};
 }
-json::value answer(uint64_t epoch, json::array members) {
+json::value response(uint64_t epoch, json::array members) {
     return json::object{{"epoch", epoch}, {"members", std::move(members)}};
 }
 
 TEST(Bootstrap, IsTakenFromANodesAnswer) {
     const auto found =
-        bootstrap_from(answer(6, {member(5, key_b, "b:1"), member(4, key_a, "a:1")}));
+        bootstrap_from(response(6, {member(5, key_b, "b:1"), member(4, key_a, "a:1")}));
     ASSERT_TRUE(found) << describe(found.error());
     EXPECT_EQ(found->epoch, 6U);
     ASSERT_EQ(found->members.size(), 2U);
@@ -30,18 +30,19 @@ TEST(Bootstrap, IsTakenFromANodesAnswer) {
 }
 
 TEST(Bootstrap, GenesisItselfNeedsNone) {
-    const auto found = bootstrap_from(answer(0, {member(1, key_a, "a:1")}));
+    const auto found = bootstrap_from(response(0, {member(1, key_a, "a:1")}));
     ASSERT_TRUE(found);
     EXPECT_TRUE(found->members.empty());
 }
 
 TEST(Bootstrap, RefusesAnAnswerThatMakesNoSense) {
     const json::value good = member(4, key_a, "a:1");
-    EXPECT_TRUE(bootstrap_from(answer(1, {good})));
+    EXPECT_TRUE(bootstrap_from(response(1, {good})));
     for (const json::value& bad :
-         {json::value(nullptr), json::value("members"), json::value(json::object{}), answer(1, {}),
-          answer(1, {4}), answer(1, {good, good}), answer(1, {member(0, key_a, "a:1")}),
-          answer(1, {member(4, "0x12", "a:1")}), answer(1, {member(4, key_a, "a")}),
+         {json::value(nullptr), json::value("members"), json::value(json::object{}),
+          response(1, {}), response(1, {4}), response(1, {good, good}),
+          response(1, {member(0, key_a, "a:1")}), response(1, {member(4, "0x12", "a:1")}),
+          response(1, {member(4, key_a, "a")}),
           json::value(json::object{{"epoch", -1}, {"members", json::array{good}}}),
           json::value(json::object{{"epoch", 1}, {"members", good}})}) {
         const auto found = bootstrap_from(bad);
@@ -54,7 +55,7 @@ TEST(Bootstrap, CountsUntilTheLedgerIsAsNew) {
     node::PeerSet founders{
         .members = {.epoch = 0, .members = {{.id = NodeId(1), .endpoint = "old:1"}}},
         .followers = {{.id = NodeId(2), .endpoint = "made-up:1"}}};
-    const auto list = bootstrap_from(answer(6, {member(4, key_a, "a:1")})).value();
+    const auto list = bootstrap_from(response(6, {member(4, key_a, "a:1")})).value();
     EXPECT_EQ(peers_of(founders, {}).at(0).endpoint, "old:1");
     EXPECT_EQ(peers_of(founders, list), list.members);
     founders.members.epoch = 5;

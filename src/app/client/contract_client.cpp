@@ -18,9 +18,9 @@ json::array call_params(const Address& contract, const Bytes& call) {
     return {json::object{{"to", to_hex0x(contract.view())}, {"data", to_hex0x(call)}}, "latest"};
 }
 
-CallResult<Bytes> bytes_of(const RpcResponse& answer, const std::string& url) {
-    if (!answer) return std::unexpected(answer.error());
-    const json::string* text = answer->if_string();
+CallResult<Bytes> bytes_of(const RpcResponse& response, const std::string& url) {
+    if (!response) return std::unexpected(response.error());
+    const json::string* text = response->if_string();
     auto bytes = text == nullptr ? std::nullopt : from_hex(std::string_view(*text));
     if (!bytes) return fail(errc::rpc_malformed, url + ": the answer is not hexadecimal");
     return std::move(*bytes);
@@ -37,9 +37,9 @@ Result<std::vector<Bytes>> query_contract(RpcClient& client, const Address& cont
     std::vector<json::array> params;
     for (const Bytes& call : calls) params.push_back(call_params(contract, call));
     const auto responses = TRY(client.batch("eth_call", params));
-    std::vector<Bytes> answers;
-    for (const auto& one : responses) answers.push_back(TRY(bytes_of(one, client.url())));
-    return answers;
+    std::vector<Bytes> outputs;
+    for (const auto& one : responses) outputs.push_back(TRY(bytes_of(one, client.url())));
+    return outputs;
 }
 
 uint64_t Executed::height() const {

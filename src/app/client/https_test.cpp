@@ -16,10 +16,10 @@ using api::testing::Issued;
 class HttpsClient : public ::testing::Test {
   protected:
     HttpsClient() {
-        const api::OwnMethod answer = [](api::Service&, const api::Call&) -> api::Answer {
+        const api::OwnMethod respond = [](api::Service&, const api::Call&) -> api::RpcResult {
             return R"("0x7")";
         };
-        methods_.by_name["eth_chainId"] = {.name = "eth_chainId", .run = answer};
+        methods_.by_name["eth_chainId"] = {.name = "eth_chainId", .run = respond};
         write("authority.pem", authority.pem());
         write("server.pem", server_certificate.pem());
         write("other.pem", Issued("another").pem());
@@ -42,8 +42,8 @@ class HttpsClient : public ::testing::Test {
     std::string send_request(const std::string& host, const std::string& ca) {
         RpcClient client(fmt::format("{}:{}/{}{}", host, server_->port(),
                                      ca.empty() ? "" : "?ca=", ca.empty() ? "" : file(ca)));
-        const auto answer = client.call("eth_chainId");
-        return answer ? std::string(answer->as_string()) : describe(answer.error());
+        const auto response = client.call("eth_chainId");
+        return response ? std::string(response->as_string()) : describe(response.error());
     }
 
     const TestFolder folder;
@@ -77,9 +77,9 @@ TEST_F(HttpsClient, NamesTheSchemeThatIsWrong) {
     start(true);
     EXPECT_TRUE(send_request("http://localhost", "").contains("write https://"));
     start(false);
-    const std::string answer = send_request("https://localhost", "");
-    EXPECT_TRUE(answer.starts_with("rpc.tls: ")) << answer;
-    EXPECT_TRUE(answer.contains("plain HTTP")) << answer;
+    const std::string response = send_request("https://localhost", "");
+    EXPECT_TRUE(response.starts_with("rpc.tls: ")) << response;
+    EXPECT_TRUE(response.contains("plain HTTP")) << response;
 }
 
 }  // namespace

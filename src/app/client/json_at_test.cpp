@@ -48,9 +48,9 @@ TEST(JsonAt, ReportsTheFirstWrongTypeOnce) {
 TEST(JsonAt, NoRequestFollowsAWrongType) {
     number_at(fields_of_each_type(), "/quantity");
     RpcClient client("");  // no address: any request would fail with another error
-    const auto answer = client.call("eth_blockNumber");
-    ASSERT_FALSE(answer);
-    EXPECT_TRUE(answer.error().detail.contains("/quantity")) << describe(answer.error());
+    const auto response = client.call("eth_blockNumber");
+    ASSERT_FALSE(response);
+    EXPECT_TRUE(response.error().detail.contains("/quantity")) << describe(response.error());
 }
 
 }  // namespace

@@ -51,9 +51,9 @@ json::object json_of(const ledger::PendingChange& change) {
     return out;
 }
 
-template <class Answer>
-Result<Answer> understood(const RpcClient& client, std::optional<Answer> answer) {
-    if (answer) return std::move(*answer);
+template <class Parsed>
+Result<Parsed> understood(const RpcClient& client, std::optional<Parsed> response) {
+    if (response) return std::move(*response);
     return fail(errc::rpc_malformed, client.url());
 }
 
@@ -64,9 +64,9 @@ size_t MemberChanges::needed() const {
 }
 
 CallResult<chain::MemberSet> fetch_members(RpcClient& client) {
-    const auto answer =
+    const auto response =
         TRY(query_contract(client, ledger::validators_address(), ledger::encode_members_call()));
-    return understood(client, ledger::read_members(answer));
+    return understood(client, ledger::read_members(response));
 }
 
 Result<MemberChanges> fetch_changes(RpcClient& client) {
@@ -93,10 +93,10 @@ Result<MemberChanges> fetch_changes(RpcClient& client) {
 }
 
 std::vector<ledger::MemberNote> fetch_notes(RpcClient& client) {
-    const auto answer =
+    const auto response =
         query_contract(client, ledger::validators_address(), ledger::encode_notes_call());
-    if (!answer) return {};
-    return ledger::read_notes(*answer).value_or(std::vector<ledger::MemberNote>{});
+    if (!response) return {};
+    return ledger::read_notes(*response).value_or(std::vector<ledger::MemberNote>{});
 }
 
 chain::Zones fetch_zones(RpcClient& client) {

@@ -15,9 +15,9 @@
 namespace holdfast::app {
 
 Result<chain::MemberSet> fetch_operators(RpcClient& client) {
-    const auto answer = TRY(client.call("holdfast_members"));
+    const auto response = TRY(client.call("holdfast_members"));
     const auto malformed = fail(errc::rpc_malformed, "the answer contains no members");
-    const boost::json::value* list = field_at(answer, "/members");
+    const boost::json::value* list = field_at(response, "/members");
     if (list == nullptr || !list->is_array()) return malformed;
     chain::MemberSet set;
     for (const boost::json::value& one : list->as_array()) {

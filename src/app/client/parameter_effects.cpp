@@ -73,11 +73,12 @@ std::vector<ParameterEffect> parameter_effects(const chain::Terms& terms,
 
 }  // namespace
 
-Result<LedgerTerms> read_ledger_terms(const boost::json::value& answer, chain::EngineKind engine) {
+Result<LedgerTerms> read_ledger_terms(const boost::json::value& response,
+                                      chain::EngineKind engine) {
     LedgerTerms terms;
-    const auto now = TRY(parameter_values(field_of(answer, "now"), engine));
+    const auto now = TRY(parameter_values(field_of(response, "now"), engine));
     for (const chain::NamedValue& value : now) chain::set_value(terms.now, value, engine);
-    const boost::json::value* later = field_of(answer, "later");
+    const boost::json::value* later = field_of(response, "later");
     if (later == nullptr || !later->is_array()) return std::unexpected(malformed_parameters());
     for (const boost::json::value& one : later->get_array()) {
         const boost::json::value* block = field_of(one, "fromBlock");

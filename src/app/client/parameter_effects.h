@@ -17,7 +17,7 @@ struct LedgerTerms {
 };
 /// From an answer to holdfast_parameters. Leaves out parameters that this program does not know.
 /// Errors: errc::rpc_malformed.
-Result<LedgerTerms> read_ledger_terms(const boost::json::value& answer, chain::EngineKind engine);
+Result<LedgerTerms> read_ledger_terms(const boost::json::value& response, chain::EngineKind engine);
 
 /// One line for each effect that differs.
 std::string effects_text(const chain::Terms& before, const chain::Terms& after,

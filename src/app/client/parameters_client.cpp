@@ -57,9 +57,9 @@ Result<chain::NamedValue> typed_parameter(const std::string& typed, chain::Engin
 
 }  // namespace
 
-std::string parameters_text(const json::value& answer, bool is_all) {
-    const json::object* first = answer.at("first").if_object();
-    const json::object* now = answer.at("now").if_object();
+std::string parameters_text(const json::value& response, bool is_all) {
+    const json::object* first = response.at("first").if_object();
+    const json::object* now = response.at("now").if_object();
     if (first == nullptr || now == nullptr) return {};
     std::string text;
     for (const auto& [name, value] : *now) {
@@ -69,7 +69,7 @@ std::string parameters_text(const json::value& answer, bool is_all) {
         text += fmt::format("{:<18} {}{}\n", std::string_view(name), shown(value),
                             is_changed ? fmt::format("  (at the start {})", shown(*before)) : "");
     }
-    for (const json::value& one : answer.at("later").as_array())
+    for (const json::value& one : response.at("later").as_array())
         for (const auto& [name, value] : one.at("parameters").as_object())
             text += fmt::format("{:<18} {}  from block {} on\n", std::string_view(name),
                                 shown(value), number_at(one, "/fromBlock"));

@@ -15,7 +15,7 @@ inline constexpr Errc parameters_fixed{"parameters.fixed"};      ///< no vote ca
 }  // namespace errc
 
 /// What holds now and what comes, for people. Only what votes have changed, or everything.
-std::string parameters_text(const boost::json::value& answer, bool is_all);
+std::string parameters_text(const boost::json::value& response, bool is_all);
 
 /// `typed` has the form NAME=VALUE. Errors: errc::parameters_invalid.
 Result<std::vector<chain::NamedValue>> typed_parameters(const std::vector<std::string>& typed,

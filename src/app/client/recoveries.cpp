@@ -15,9 +15,9 @@ Result<chain::Recoveries> recoveries_in(const boost::json::value& genesis) {
 }
 
 Result<chain::Recoveries> fetch_recoveries(const CallNode& call_node) {
-    auto answer = call_node("holdfast_genesis", {});
-    if (!answer && answer.error().is(RpcFailure::unknown_method)) return chain::Recoveries{};
-    return recoveries_in(TRY(std::move(answer)));
+    auto response = call_node("holdfast_genesis", {});
+    if (!response && response.error().is(RpcFailure::unknown_method)) return chain::Recoveries{};
+    return recoveries_in(TRY(std::move(response)));
 }
 
 Result<RecoveryNames> fetch_recovery_names(const CallNode& call_node) {
@@ -31,9 +31,10 @@ Result<RecoveryNames> fetch_recovery_names(const CallNode& call_node) {
                                  .is_restart = chain::is_restart(one)});
         return names;
     }
-    const boost::json::value answer = TRY(std::move(fetched));
-    if (!answer.is_array()) return fail(errc::rpc_malformed, "the answer is no list of recoveries");
-    for (const boost::json::value& one : answer.get_array()) {
+    const boost::json::value response = TRY(std::move(fetched));
+    if (!response.is_array())
+        return fail(errc::rpc_malformed, "the answer is no list of recoveries");
+    for (const boost::json::value& one : response.get_array()) {
         const auto name = fixed_from_hex<Hash32>(text_at(one, "/name"));
         if (!name) return fail(errc::rpc_malformed, "a recovery without a name");
         names.all.push_back({.name = *name,

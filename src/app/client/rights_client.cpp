@@ -8,14 +8,14 @@
 namespace holdfast::app {
 
 Result<RightsSettings> fetch_rights(RpcClient& client) {
-    const auto answer =
+    const auto response =
         TRY(query_contract(client, ledger::rights_address(), ledger::encode_rules_call()));
-    if (answer.empty())
+    if (response.empty())
         return fail(errc::no_rights,
                     fmt::format("{}: this ledger has no roles, so all accounts may do everything; "
                                 "roles need rules {}",
                                 client.url(), ledger::first_rules_with_rights.number));
-    ledger::abi::Decoder in(answer);
+    ledger::abi::Decoder in(response);
     RightsSettings in_force;
     in_force.rules.demanded = in.number64();
     in_force.rules.quota.gas = in.number64();
@@ -32,10 +32,10 @@ Result<std::vector<RightsHolder>> fetch_holders(RpcClient& client, uint64_t list
     std::vector<Bytes> calls;
     for (uint64_t from = 0; from < listed; from += ledger::holders_at_once)
         calls.push_back(ledger::encode_holders(from, ledger::holders_at_once));
-    const auto answers = TRY(query_contract(client, ledger::rights_address(), calls));
+    const auto responses = TRY(query_contract(client, ledger::rights_address(), calls));
     std::vector<RightsHolder> holders;
-    for (const Bytes& answer : answers) {
-        ledger::abi::Decoder in(answer);
+    for (const Bytes& response : responses) {
+        ledger::abi::Decoder in(response);
         in.expect(ledger::abi::word_bytes);
         const uint64_t count = std::min(in.number64(), ledger::holders_at_once);
         for (uint64_t i = 0; i < count; ++i) {
@@ -62,8 +62,8 @@ Result<chain::AccessListEntry> make_stamp(RpcClient& client, const ledger::Stamp
 }
 
 Result<Hash32> fetch_ledger_id(RpcClient& client) {
-    const auto answer = TRY(client.call("holdfast_genesis"));
-    const auto hash = fixed_from_hex<Hash32>(text_at(answer, "/hash"));
+    const auto response = TRY(client.call("holdfast_genesis"));
+    const auto hash = fixed_from_hex<Hash32>(text_at(response, "/hash"));
     if (!hash) return fail(errc::rpc_malformed, client.url());
     return *hash;
 }

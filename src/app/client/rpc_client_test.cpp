@@ -15,7 +15,7 @@ namespace holdfast::app {
 namespace {
 
 TEST(ClientOfReaders, GivesUpWhereNobodySaysWhatToSign) {
-    const api::OwnMethod refuse = [](api::Service&, const api::Call&) -> api::Answer {
+    const api::OwnMethod refuse = [](api::Service&, const api::Call&) -> api::RpcResult {
         return api::rpc_fail(Error{api::errc::pass_needed, {}});
     };
     api::OwnMethods methods;
@@ -36,12 +36,13 @@ TEST(ClientOfReaders, SignsNoPassForTheLedgerThatItGuards) {
     std::atomic<int> requested = 0;
     api::OwnMethods methods;
     methods.by_name["eth_blockNumber"] = {
-        .name = "eth_blockNumber", .run = [&](api::Service&, const api::Call&) -> api::Answer {
+        .name = "eth_blockNumber", .run = [&](api::Service&, const api::Call&) -> api::RpcResult {
             ++requested;
             return api::rpc_fail(Error{api::errc::pass_needed, {}});
         }};
     methods.by_name["holdfast_genesisHash"] = {
-        .name = "holdfast_genesisHash", .run = [&](api::Service&, const api::Call&) -> api::Answer {
+        .name = "holdfast_genesisHash",
+        .run = [&](api::Service&, const api::Call&) -> api::RpcResult {
             return '"' + to_hex0x(named.view()) + '"';
         }};
     api::testing::TestBackend backend;

@@ -22,9 +22,9 @@ constexpr int polls_until_count = 25;
 bool is_rival(RpcClient& client, const Signed& ours, const boost::json::value& hash) {
     const auto own = chain::decode_transaction(ours.raw);
     if (!hash.is_string() || !own) return false;
-    const auto answer = client.call("eth_getRawTransactionByHash", {hash});
-    if (!answer || !answer->is_string()) return false;
-    const auto raw = from_hex(std::string_view(answer->get_string()));
+    const auto response = client.call("eth_getRawTransactionByHash", {hash});
+    if (!response || !response->is_string()) return false;
+    const auto raw = from_hex(std::string_view(response->get_string()));
     if (!raw || *raw == ours.raw) return false;
     // A transaction for another ledger does not use a nonce of this one.
     const chain::TxRules rules{.chain_id = own->chain_id.value_or(0), .gas_limit_max = UINT64_MAX};

@@ -73,10 +73,10 @@ class NonceRace : public ::testing::Test {
         offer("eth_getRawTransactionByHash",
               [this](Params) { return '"' + to_hex0x(rival_) + '"'; });
     }
-    void offer(const char* name, const std::function<api::Answer(Params)>& answer) {
-        const auto run = [this, answer](api::Service&, Params call) {
+    void offer(const char* name, const std::function<api::RpcResult(Params)>& respond) {
+        const auto run = [this, respond](api::Service&, Params call) {
             const std::scoped_lock guard(lock_);
-            return answer(call);
+            return respond(call);
         };
         methods_.by_name[name] = {.name = name, .params_max = 2, .run = api::OwnMethod(run)};
     }
@@ -112,7 +112,7 @@ class NonceRace : public ::testing::Test {
 
 TEST_F(NonceRace, IsWonAfterManyLosses) {
     constexpr uint64_t losses = 6;
-    offer("eth_sendRawTransaction", [this](Params) -> api::Answer {
+    offer("eth_sendRawTransaction", [this](Params) -> api::RpcResult {
         if (next_nonce_ == losses) return std::string(R"("0x")");
         let_rival_use_nonce();
         return api::rpc_fail(Error{mempool::errc::replacement_underpriced, {}});

@@ -89,10 +89,10 @@ Result<ExitCode> transaction(const QueryArguments& options) {
 
 Result<ExitCode> peers(const QueryArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
-    const auto answer = TRY(client->call("holdfast_peers"));
-    if (options.json || !answer.is_array()) return print_json(answer);
-    if (answer.get_array().empty()) fmt::print("{} has no peers\n", client->url());
-    for (const json::value& one : answer.get_array()) {
+    const auto response = TRY(client->call("holdfast_peers"));
+    if (options.json || !response.is_array()) return print_json(response);
+    if (response.get_array().empty()) fmt::print("{} has no peers\n", client->url());
+    for (const json::value& one : response.get_array()) {
         const bool connected = field_text(one, "/connected") == "true";
         fmt::print("node {:<4} {:<24} {}\n", field_text(one, "/id"), field_text(one, "/endpoint"),
                    connected ? "connected" : "away: " + field_text(one, "/lastError"));
@@ -102,10 +102,10 @@ Result<ExitCode> peers(const QueryArguments& options) {
 
 Result<ExitCode> faults(const QueryArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
-    const auto answer = TRY(client->call("holdfast_faults"));
-    const json::value* members = field_at(answer, "/members");
-    const json::value* reports = field_at(answer, "/reports");
-    if (options.json || members == nullptr || reports == nullptr) return print_json(answer);
+    const auto response = TRY(client->call("holdfast_faults"));
+    const json::value* members = field_at(response, "/members");
+    const json::value* reports = field_at(response, "/reports");
+    if (options.json || members == nullptr || reports == nullptr) return print_json(response);
     bool is_any = false;
     for (const json::value& one : members->as_array()) {
         const std::string since = field_text(one, "/silentSince"), lies = field_text(one, "/lies");

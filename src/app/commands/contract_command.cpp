@@ -27,8 +27,8 @@ struct VerifySourceArguments {
 };
 
 Result<Bytes> code_at(RpcClient& client, const std::string& address) {
-    const auto answer = TRY(client.call("eth_getCode", {address, "latest"}));
-    auto code = answer.is_string() ? from_hex(answer.get_string()) : std::nullopt;
+    const auto response = TRY(client.call("eth_getCode", {address, "latest"}));
+    auto code = response.is_string() ? from_hex(response.get_string()) : std::nullopt;
     if (!code) return fail(errc::rpc_malformed, client.url());
     if (code->empty()) return fail(solidity::errc::no_code, address);
     return std::move(*code);

@@ -40,7 +40,7 @@ namespace fs = std::filesystem;
 
 constexpr double sync_ms_good = 20;  ///< a hard disk takes ten
 constexpr int64_t clock_ms_good = 1000;
-constexpr uint64_t answer_ms_max = 5000;
+constexpr uint64_t response_ms_max = 5000;
 
 int64_t wall_ms() {
     const auto since = std::chrono::system_clock::now().time_since_epoch();
@@ -187,7 +187,7 @@ void Examination::look_at_report_key() {
 /// node's API.
 void Examination::fetch_own_members() {
     if (!running_ || running_->is_suspended || genesis_->traits().is_open) return;
-    RpcClient client(own_endpoint(config_), answer_ms_max);
+    RpcClient client(own_endpoint(config_), response_ms_max);
     if (auto members = fetch_members(client)) members_ = std::move(*members);
 }
 
@@ -404,10 +404,10 @@ void Examination::compare_clocks(const boost::json::value& status, int64_t reque
     };
     const auto clock = number("/clockMs");
     if (!clock) return;  // the other node has an earlier version
-    const int64_t answered_ms = wall_ms(), there_ms = *clock;
-    const int64_t apart = there_ms < requested_ms  ? requested_ms - there_ms
-                          : there_ms > answered_ms ? there_ms - answered_ms
-                                                   : 0;
+    const int64_t responded_ms = wall_ms(), there_ms = *clock;
+    const int64_t apart = there_ms < requested_ms   ? requested_ms - there_ms
+                          : there_ms > responded_ms ? there_ms - responded_ms
+                                                    : 0;
     if (apart <= clock_ms_good) return good("clock", "within a second of the other node's");
     const uint64_t borne = genesis_.value_or(chain::Genesis{}).parameters.clock_ahead_max_ms;
     add("clock", static_cast<uint64_t>(apart) > borne ? Health::bad : Health::warning,
@@ -419,7 +419,7 @@ void Examination::compare_clocks(const boost::json::value& status, int64_t reque
 }
 
 void Examination::compare_with(const std::string& rpc) {
-    RpcClient client(rpc, answer_ms_max);
+    RpcClient client(rpc, response_ms_max);
     const int64_t requested_ms = wall_ms();
     const auto status = client.call("holdfast_status");
     if (!status)

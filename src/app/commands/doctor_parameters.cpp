@@ -13,10 +13,10 @@ namespace holdfast::app {
 
 std::vector<Diagnosis> examine_parameters(RpcClient& client, const boost::json::value& status) {
     const auto kind = chain::engine_kind_from(text_at(status, "/engine"));
-    const auto answer = client.call("holdfast_parameters");
-    if (!kind || !answer) return {};
+    const auto response = client.call("holdfast_parameters");
+    if (!kind || !response) return {};
     const chain::EngineKind engine = *kind;
-    const auto terms = read_ledger_terms(*answer, engine);
+    const auto terms = read_ledger_terms(*response, engine);
     if (!terms) return {};
     std::vector<Diagnosis> all;
     const auto report = [&](const std::vector<chain::Excess>& excesses, const std::string& when) {

@@ -24,9 +24,9 @@ struct Seen {
     U256 balance;
 };
 Result<Seen> fetch_home(LinkedNode& node, const Address& account) {
-    const auto answer = TRY(node.client().call("holdfast_home", {to_hex0x(account.view())}));
-    const json::value* is_here = field_at(answer, "/isHere");
-    const auto balance = U256::parse(text_at(answer, "/balance"));
+    const auto response = TRY(node.client().call("holdfast_home", {to_hex0x(account.view())}));
+    const json::value* is_here = field_at(response, "/isHere");
+    const auto balance = U256::parse(text_at(response, "/balance"));
     if (is_here == nullptr || !is_here->is_bool() || !balance)
         return fail(errc::rpc_malformed,
                     node.client().url() + ": the answer does not contain the home of the account");

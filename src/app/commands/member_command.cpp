@@ -31,9 +31,9 @@ struct MemberArguments {
 
 Result<ExitCode> list_members(const MemberArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
-    const auto answer = TRY(client->call("holdfast_members"));
-    if (options.json) return print_json(answer);
-    const json::value* members = field_at(answer, "/members");
+    const auto response = TRY(client->call("holdfast_members"));
+    if (options.json) return print_json(response);
+    const json::value* members = field_at(response, "/members");
     if (members == nullptr || !members->is_array())
         return fail(errc::rpc_malformed, "the answer contains no members");
     fmt::print("{:<4} {:<22} {:>6}  {}\n", "id", "endpoint", "weight", "operator");

@@ -22,23 +22,23 @@ Result<ExitCode> mine(const MineArguments& options) {
     const auto client = TRY(connect_to(options.connection));
     json::array params;
     if (!options.action.empty()) params.emplace_back(options.action == "on");
-    const auto answer = TRY(client->call("holdfast_mine", std::move(params)));
+    const auto response = TRY(client->call("holdfast_mine", std::move(params)));
     boost::system::error_code error;
     const auto number = [&](const json::value& in, const char* path) {
         const json::value* at = field_at(in, path);
         return at == nullptr ? 0.0 : at->to_number<double>(error);
     };
-    const json::value* on = field_at(answer, "/on");
+    const json::value* on = field_at(response, "/on");
     if (on == nullptr || !on->is_bool()) return fail(errc::rpc_malformed, client->url());
-    if (options.json) return print_json(answer);
+    if (options.json) return print_json(response);
     fmt::print("mining is {}: {:.0f} threads, {:.0f} hashes per second\n",
-               on->get_bool() ? "on" : "off", number(answer, "/threads"),
-               number(answer, "/hashesPerSecond"));
-    const json::value* reversal = field_at(answer, "/reversal");
+               on->get_bool() ? "on" : "off", number(response, "/threads"),
+               number(response, "/hashesPerSecond"));
+    const json::value* reversal = field_at(response, "/reversal");
     fmt::print(
         "a block is final after {:.0f} more blocks. Probability that an attacker still reverts "
         "it:\n",
-        number(answer, "/finalDepth"));
+        number(response, "/finalDepth"));
     if (reversal != nullptr && reversal->is_array())
         for (const json::value& one : reversal->get_array())
             fmt::print("  with {:.0f} % of all computing power: {:.2g} %\n",

@@ -34,9 +34,9 @@ struct ParametersArguments {
 
 Result<ExitCode> show(const ParametersArguments& options) {
     const auto client = connect_to(endpoints_of(options.connection));
-    const auto answer = TRY(client->call("holdfast_parameters"));
-    if (options.json) return print_json(answer);
-    fmt::print("{}", parameters_text(answer, true));
+    const auto response = TRY(client->call("holdfast_parameters"));
+    if (options.json) return print_json(response);
+    fmt::print("{}", parameters_text(response, true));
     return ExitCode::ok;
 }
 

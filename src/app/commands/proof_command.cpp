@@ -109,10 +109,10 @@ RpcResponse fetch_evidence(RpcClient& client, const ProofQuestion& question) {
 RpcResponse wait_evidence(RpcClient& client, const ProofQuestion& question, uint64_t wait_ms) {
     const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(wait_ms);
     while (true) {
-        auto answer = fetch_evidence(client, question);
-        if (answer || !answer.error().is(ledger::errc::not_certified) ||
+        auto response = fetch_evidence(client, question);
+        if (response || !response.error().is(ledger::errc::not_certified) ||
             std::chrono::steady_clock::now() >= deadline)
-            return answer;
+            return response;
         std::this_thread::sleep_for(certificate_poll_interval);
     }
 }
@@ -151,12 +151,12 @@ Result<chain::Proof> from_nodes(const ProofArguments& options, const ProofQuesti
     const auto genesis = TRY(clients[0]->call("holdfast_genesis"));
     const auto evidence = TRY(wait_evidence(*clients[0], question, options.wait_ms));
     const json::object* found = evidence.if_object();
-    const json::object* answer = genesis.if_object();
-    if (found == nullptr || answer == nullptr || !found->contains("block") ||
-        !found->contains("claim") || !answer->contains("genesis"))
+    const json::object* response = genesis.if_object();
+    if (found == nullptr || response == nullptr || !found->contains("block") ||
+        !found->contains("claim") || !response->contains("genesis"))
         return fail(errc::rpc_malformed, "the answer lacks a part of the proof");
     json::object file{{"format", "holdfast/proof/v1"},
-                      {"genesis", answer->at("genesis")},
+                      {"genesis", response->at("genesis")},
                       {"history", json::array()},
                       {"block", found->at("block")},
                       {"claim", found->at("claim")}};

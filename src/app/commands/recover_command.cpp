@@ -42,7 +42,7 @@ struct RecoverArguments {
     std::string config, file = "recovery.json", key;
     std::vector<std::string> journals, approvals;
     std::vector<uint64_t> lost, without_journal;
-    bool though_they_answer = false, accept_loss = false, json = false;
+    bool though_they_respond = false, accept_loss = false, json = false;
 };
 
 // ------------------------------------------------------------------------------------- planning
@@ -68,7 +68,7 @@ Result<MemberJournal> read_journal(const std::filesystem::path& folder, const Ha
 
 /// True if a program listens there. A member that the plan removes must not continue the old
 /// ledger.
-bool answers(const std::string& endpoint) {
+bool responds(const std::string& endpoint) {
     constexpr Duration probe_lookup_timeout = 30s, probe_timeout = 2s;
     const auto place = sockets::parse_endpoint(endpoint);
     if (!place) return false;
@@ -81,7 +81,7 @@ bool answers(const std::string& endpoint) {
 
 Status check_lost(const chain::Recovery& next) {
     for (const chain::Member& member : next.lost)
-        if (answers(member.endpoint))
+        if (responds(member.endpoint))
             return fail(errc::recovery_not_lost,
                         fmt::format("member {} at {} still answers", member.id, member.endpoint));
     return {};
@@ -151,7 +151,7 @@ Result<Plan> make_plan(const RecoverArguments& options) {
     auto recovery = TRY(node::plan_recovery(
         *store, chain::without_accounts(std::move(genesis)), salvage, journals, lost,
         options.accept_loss ? consensus::Gap::accept : consensus::Gap::refuse));
-    if (!options.though_they_answer) TRY(check_lost(recovery.newest()));
+    if (!options.though_they_respond) TRY(check_lost(recovery.newest()));
     warn_if_moved(config, recovery.newest());
     Plan plan{.recovery = std::move(recovery), .not_consulted = {}};
     for (const chain::Member& member : plan.recovery.newest().members.members)
@@ -281,7 +281,7 @@ void add_recover_command(CLI::App& app, Run& chosen) {
                      "that only they hold are discarded")
         ->delimiter(',');
     plan_verb->add_option("--out", options->file, "File for the plan")->capture_default_str();
-    plan_verb->add_flag("--though-they-answer", options->though_they_answer,
+    plan_verb->add_flag("--though-they-answer", options->though_they_respond,
                         "Continue although something listens at the address of a lost member");
     plan_verb->add_flag(
         "--accept-loss", options->accept_loss,

@@ -51,8 +51,8 @@ struct Electorate {
 /// The current rules, and the newest that each node knows. During an upgrade, old nodes do not have
 /// this method.
 Result<json::value> fetch_rules(RpcClient& client) {
-    auto answer = client.call("holdfast_rules");
-    if (answer || !answer.error().is(RpcFailure::unknown_method)) return answer;
+    auto response = client.call("holdfast_rules");
+    if (response || !response.error().is(RpcFailure::unknown_method)) return response;
     return fail(errc::rules_unknown, client.url() +
                                          ": this node runs the first release, which knows only "
                                          "rules 1: upgrade it, or ask an upgraded node: --rpc");
@@ -95,14 +95,14 @@ Result<Electorate> fetch_electorate(RpcClient& client, const RulesArguments& opt
 Result<ExitCode> show_rules(const RulesArguments& options) {
     const auto connected = connect_to(endpoints_of(options.connection));
     RpcClient& client = *connected;
-    const auto answer = TRY(fetch_rules(client));
-    if (options.json) return print_json(answer);
+    const auto response = TRY(fetch_rules(client));
+    if (options.json) return print_json(response);
     fmt::print("rules {} apply; this node knows rules up to {}\n",
-               json::serialize(answer.at("rules")), json::serialize(answer.at("known")));
-    if (const std::string risk = risk_under({answer.at("rules").to_number<uint64_t>()});
+               json::serialize(response.at("rules")), json::serialize(response.at("known")));
+    if (const std::string risk = risk_under({response.at("rules").to_number<uint64_t>()});
         !risk.empty())
         fmt::print("{}: vote for rules {}\n", risk, chain::final_rules.number);
-    for (const json::value& member : answer.at("members").as_array()) {
+    for (const json::value& member : response.at("members").as_array()) {
         const json::value& known = member.at("known");
         fmt::print("node {}: {}\n", json::serialize(member.at("id")),
                    known.is_null() ? "unknown; it is away, or runs the first release"

@@ -31,9 +31,9 @@ Result<std::optional<std::set<NodeId>>> fetch_expected(RpcClient& client) {
     const auto rules = client.call("holdfast_rules");
     if (!rules || !chain::RuleSet{number_at(*rules, "/rules")}.seats_only_arrived())
         return std::nullopt;
-    const auto answer =
+    const auto response =
         TRY(query_contract(client, ledger::validators_address(), ledger::encode_expected_call()));
-    const auto expected = ledger::read_members(answer);
+    const auto expected = ledger::read_members(response);
     if (!expected) return fail(errc::rpc_malformed, client.url());
     return ids_of(*expected);
 }
@@ -107,8 +107,8 @@ Result<std::string> fetch_forecast(RpcClient& client, const Address& account, St
                                              ledger::encode_holding_call(*move.from, account)));
         move.value = std::min(move.value, ledger::read_holding(held).value_or(U256{}));
     }
-    const auto answer = TRY(client.call("holdfast_genesis"));
-    const boost::json::object* object = answer.if_object();
+    const auto response = TRY(client.call("holdfast_genesis"));
+    const boost::json::object* object = response.if_object();
     if (object == nullptr || !object->contains("genesis"))
         return fail(errc::rpc_malformed, client.url());
     const auto genesis = TRY(chain::parse_genesis(boost::json::serialize(object->at("genesis"))));

@@ -15,9 +15,9 @@ namespace holdfast::app {
 namespace json = boost::json;
 
 Result<ledger::Candidates> fetch_candidates(RpcClient& client) {
-    const auto answer =
+    const auto response =
         TRY(query_contract(client, ledger::staking_address(), ledger::encode_candidates_call()));
-    auto candidates = ledger::read_candidates(answer);
+    auto candidates = ledger::read_candidates(response);
     // Ledgers without stakes do not have this contract, so the answer is empty.
     if (!candidates)
         return fail(errc::rpc_refused,
@@ -58,11 +58,11 @@ Result<Holdings> fetch_holdings(RpcClient& client, const Address& account) {
         calls.push_back(ledger::encode_holding_call(id, account));
         calls.push_back(ledger::encode_withdrawals_call(id, account));
     }
-    const auto answers = TRY(query_contract(client, ledger::staking_address(), calls));
+    const auto responses = TRY(query_contract(client, ledger::staking_address(), calls));
     Holdings holdings{.epoch = candidates.epoch, .all = {}};
     for (size_t i = 0; i < requested.size(); ++i) {
-        const auto worth = ledger::read_holding(answers[2 * i]);
-        auto leaving = ledger::read_withdrawals(answers[2 * i + 1]);
+        const auto worth = ledger::read_holding(responses[2 * i]);
+        auto leaving = ledger::read_withdrawals(responses[2 * i + 1]);
         if (!worth || !leaving) return fail(errc::rpc_malformed, client.url());
         if (!worth->is_zero() || !leaving->empty())
             holdings.all.push_back(

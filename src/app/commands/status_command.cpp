@@ -133,12 +133,12 @@ bool is_voting(const PolledNode& polled) {
 
 ExitCode show_status(const std::vector<std::string>& endpoints, bool as_json, bool must_vote) {
     std::vector<PolledNode> all;
-    bool all_answer = true;
+    bool all_respond = true;
     for (const std::string& endpoint : endpoints) {
         RpcClient client(endpoint, status_timeout_ms);
         all.push_back(
             {.endpoint = client.url(), .status = client.call("holdfast_status"), .parameters = {}});
-        all_answer = all_answer && all.back().status.has_value();
+        all_respond = all_respond && all.back().status.has_value();
         if (as_json || !all.back().status) continue;
         // Older nodes do not have this method, and passes may be needed for it.
         if (const auto parameters = client.call("holdfast_parameters"))
@@ -155,7 +155,7 @@ ExitCode show_status(const std::vector<std::string>& endpoints, bool as_json, bo
     } else {
         print_table(all);
     }
-    const bool is_good = must_vote ? std::ranges::all_of(all, is_voting) : all_answer;
+    const bool is_good = must_vote ? std::ranges::all_of(all, is_voting) : all_respond;
     return is_good ? ExitCode::ok : ExitCode::failed;
 }
 

@@ -178,9 +178,9 @@ class Tour {
             std::vector<boost::json::array> params;
             for (size_t i = from; i < std::min(from + batch, hashes.size()); ++i)
                 params.push_back({to_hex0x(hashes[i].view())});
-            auto answers = TRY(client.batch("eth_getTransactionReceipt", params));
-            for (const auto& answer : answers)
-                if (!answer || !answer->is_object()) ++missing;
+            auto responses = TRY(client.batch("eth_getTransactionReceipt", params));
+            for (const auto& response : responses)
+                if (!response || !response->is_object()) ++missing;
         }
         return missing;
     }

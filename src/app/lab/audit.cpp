@@ -38,7 +38,7 @@ bool Audit::is_checked(const Remembered& one) const {
     return !one.is_lost && size_t{one.found} * 2 > progress_.size();
 }
 
-void Audit::answer(uint64_t member, uint64_t first, const std::vector<Finding>& findings) {
+void Audit::record_findings(uint64_t member, uint64_t first, const std::vector<Finding>& findings) {
     const MutexLock lock(mutex_);
     Progress& progress = progress_.at(member);
     if (first > std::max(progress.next, first_)) return;

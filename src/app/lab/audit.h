@@ -35,7 +35,7 @@ class Audit {
     Questions questions(uint64_t member, uint64_t height) const;
     enum class Finding : uint8_t { found, missing, block_deleted };
     /// One for each question. Ignored if `recheck` came in between.
-    void answer(uint64_t member, uint64_t first, const std::vector<Finding>& findings);
+    void record_findings(uint64_t member, uint64_t first, const std::vector<Finding>& findings);
     /// The member has restarted: it has to show all transfers again.
     void recheck(uint64_t member);
 

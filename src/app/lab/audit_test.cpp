@@ -20,7 +20,7 @@ TEST(Audit, AsksAMemberOnlyForBlocksThatItHas) {
     EXPECT_EQ(audit.questions(1, 0).transfers.size(), 0U);
     EXPECT_EQ(audit.questions(1, 2).transfers.size(), 2U);
     EXPECT_EQ(audit.questions(1, 300).transfers.size(), Audit::questions_max);
-    audit.answer(1, 0, {found, found});
+    audit.record_findings(1, 0, {found, found});
     EXPECT_EQ(audit.questions(1, 3).transfers.at(0).height, 3U);
     EXPECT_EQ(audit.questions(2, 3).first, 0U);
 }
@@ -28,14 +28,14 @@ TEST(Audit, AsksAMemberOnlyForBlocksThatItHas) {
 TEST(Audit, ATransferIsCheckedByMoreThanHalfOfTheMembers) {
     Audit audit({1, 2, 3});
     acknowledge_some(audit, 2);
-    audit.answer(1, 0, {found, found});
+    audit.record_findings(1, 0, {found, found});
     audit.recheck(1);
-    audit.answer(1, 0, {found, found});
+    audit.record_findings(1, 0, {found, found});
     EXPECT_EQ(audit.totals().checked, 0U) << "one member counts once";
-    audit.answer(2, 0, {found, block_deleted});
+    audit.record_findings(2, 0, {found, block_deleted});
     EXPECT_EQ(audit.totals().checked, 1U);
     EXPECT_EQ(audit.totals().everywhere, 0U);
-    audit.answer(3, 0, {found, found});
+    audit.record_findings(3, 0, {found, found});
     EXPECT_EQ(audit.totals().checked, 2U);
     EXPECT_EQ(audit.totals().everywhere, 2U);
     EXPECT_EQ(audit.totals().lost, 0U);
@@ -44,11 +44,11 @@ TEST(Audit, ATransferIsCheckedByMoreThanHalfOfTheMembers) {
 TEST(Audit, ATransferThatAMemberMissesAfterItsRestartIsLostOnce) {
     Audit audit({1, 2, 3});
     acknowledge_some(audit, 3);
-    for (const uint64_t member : {1U, 2U}) audit.answer(member, 0, {found, found});
+    for (const uint64_t member : {1U, 2U}) audit.record_findings(member, 0, {found, found});
     audit.recheck(2);
-    audit.answer(2, 2, {found});  // asked before the restart
+    audit.record_findings(2, 2, {found});  // asked before the restart
     EXPECT_EQ(audit.questions(2, 3).first, 0U);
-    for (const uint64_t member : {2U, 3U}) audit.answer(member, 0, {found, missing});
+    for (const uint64_t member : {2U, 3U}) audit.record_findings(member, 0, {found, missing});
     EXPECT_EQ(audit.totals().lost, 1U);
     EXPECT_EQ(audit.totals().checked, 1U);
 }
@@ -60,7 +60,7 @@ TEST(Audit, RemembersNoMoreThanItsLimit) {
     EXPECT_EQ(requested.first, 3U);
     EXPECT_EQ(requested.transfers.size(), 2U);
     audit.acknowledge({}, 6, 60, 1);
-    audit.answer(1, requested.first, {found, missing});
+    audit.record_findings(1, requested.first, {found, missing});
     EXPECT_EQ(audit.totals().acknowledged, 6U);
     EXPECT_EQ(audit.totals().lost, 1U);
 }

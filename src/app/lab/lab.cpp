@@ -20,7 +20,7 @@ constexpr std::string_view local_world = "local", recorded_world = "liar";
 constexpr size_t lab_jobs_max = 16;
 constexpr std::chrono::minutes lesson_unread_max{5};
 
-Result<LabAnswer> lab_file(std::string_view name) {
+Result<LabResponse> lab_file(std::string_view name) {
     constexpr std::array<std::pair<std::string_view, std::string_view>, 5> types{
         {{".html", "text/html; charset=utf-8"},
          {".css", "text/css; charset=utf-8"},
@@ -30,7 +30,7 @@ Result<LabAnswer> lab_file(std::string_view name) {
     for (const console::Resource& file : console::resources())
         for (const auto& [end, type] : types)
             if (file.name == name && name.ends_with(end))
-                return LabAnswer{.body = std::string(file.text), .content_type = type};
+                return LabResponse{.body = std::string(file.text), .content_type = type};
     return fail(errc::lab_no_route, "there is no such file");
 }
 
@@ -121,7 +121,7 @@ class ServedLab final : public Lab {
         if (is_get && action == "/run") {
             const uint64_t after = TRY(number_in(request.query, "after="));
             const auto log = TRY(log_of(world));
-            reply(LabAnswer{.body = log->read(after)});
+            reply(LabResponse{.body = log->read(after)});
             return {};
         }
         if (request.method != "POST" || action != "/commands")
@@ -129,7 +129,7 @@ class ServedLab final : public Lab {
         const auto command = TRY(parse_lab_command(request.body));
         return queue([this, world, command, reply] {
             const Status done = carry_out(world, command);
-            reply(done ? Result<LabAnswer>({.body = "{}"}) : std::unexpected(done.error()));
+            reply(done ? Result<LabResponse>({.body = "{}"}) : std::unexpected(done.error()));
         });
     }
 

@@ -139,15 +139,16 @@ class Load::Worker {
             places.push_back(i);
         }
         if (params.empty()) return true;
-        const auto answers = client_->batch("eth_sendRawTransaction", params);
-        if (!answers) return failed(answers.error());
+        const auto responses = client_->batch("eth_sendRawTransaction", params);
+        if (!responses) return failed(responses.error());
         for (size_t i = 0; i < places.size(); ++i) {
-            const auto& answer = (*answers)[i];
+            const auto& response = (*responses)[i];
             // A transaction that is already known or executed counts as accepted: its receipt will
             // show the result.
-            flying_[places[i]].offered = answer || answer.error().is(RpcFailure::already_known) ||
-                                         answer.error().is(RpcFailure::nonce_too_low);
-            if (!flying_[places[i]].offered) last_error_ = describe(answer.error());
+            flying_[places[i]].offered = response ||
+                                         response.error().is(RpcFailure::already_known) ||
+                                         response.error().is(RpcFailure::nonce_too_low);
+            if (!flying_[places[i]].offered) last_error_ = describe(response.error());
         }
         return true;
     }
@@ -164,13 +165,13 @@ class Load::Worker {
         params.reserve(flying_.size());
         for (const Flying& flying : flying_)
             params.push_back({to_hex0x(flying.transaction.hash.view())});
-        const auto answers = client_->batch("eth_getTransactionReceipt", params);
-        if (!answers) return failed(answers.error());
+        const auto responses = client_->batch("eth_getTransactionReceipt", params);
+        if (!responses) return failed(responses.error());
         std::deque<Flying> still;
-        for (size_t i = 0; i < answers->size(); ++i) {
-            const auto& answer = (*answers)[i];
-            const bool is_in_block = answer && answer->is_object();
-            const uint64_t height = is_in_block ? quantity_at(*answer, "/blockNumber") : 0;
+        for (size_t i = 0; i < responses->size(); ++i) {
+            const auto& response = (*responses)[i];
+            const bool is_in_block = response && response->is_object();
+            const uint64_t height = is_in_block ? quantity_at(*response, "/blockNumber") : 0;
             if (is_in_block) progress_ = Clock::now();
             if (is_in_block && height <= *final) {
                 load_.note_acknowledged(flying_[i].transaction.hash, height,

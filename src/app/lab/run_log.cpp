@@ -53,7 +53,7 @@ std::string RunLog::read(uint64_t after) {
         if (event.first >= after) states.emplace(event.first, event.second);
     for (const auto& [number, text] : states) put(text);
     const uint64_t end = first_ + entries_.size(), from = std::clamp(after, first_, end);
-    const uint64_t next = std::min(end, from + limits_.answer_events_max);
+    const uint64_t next = std::min(end, from + limits_.response_events_max);
     for (uint64_t number = from; number < next; ++number) put(entries_[number - first_].text);
 
     std::string text = boost::json::serialize(header_);

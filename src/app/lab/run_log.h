@@ -14,8 +14,8 @@
 namespace holdfast::app {
 
 struct RunLimits {
-    size_t events_max = 30'000;        ///< some minutes under load, and some megabytes
-    size_t answer_events_max = 5'000;  ///< in one answer
+    size_t events_max = 30'000;          ///< some minutes under load, and some megabytes
+    size_t response_events_max = 5'000;  ///< in one answer
     std::chrono::milliseconds rest_after{10'000};
 };
 

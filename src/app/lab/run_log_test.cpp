@@ -8,16 +8,16 @@
 namespace holdfast::app {
 namespace {
 
-std::vector<int64_t> numbers_in(const std::string& answer) {
+std::vector<int64_t> numbers_in(const std::string& response) {
     std::vector<int64_t> numbers;
-    const auto run = boost::json::parse(answer);
+    const auto run = boost::json::parse(response);
     for (const auto& event : run.at("events").as_array())
         numbers.push_back(event.at("n").as_int64());
     return numbers;
 }
 
 TEST(RunLog, AnswersInPartsAfterACursor) {
-    RunLog log({}, {.answer_events_max = 2});
+    RunLog log({}, {.response_events_max = 2});
     for (const int n : {0, 1, 2}) log.add({{"n", n}});
     EXPECT_EQ(numbers_in(log.read(0)), (std::vector<int64_t>{0, 1}));
     EXPECT_TRUE(log.read(0).contains(R"("next":2,"more":true)"));

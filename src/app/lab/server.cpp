@@ -84,27 +84,28 @@ class LabConnection : public std::enable_shared_from_this<LabConnection> {
             message.keep_alive() && (request.method == "GET" || request.method == "POST");
         if (const Status allowed = check_guards(request); !allowed)
             return write(std::unexpected(allowed.error()), false);
-        (*handler_)(request, [self = shared_from_this(), stays](Result<LabAnswer> answer) {
-            asio::post(self->stream_.get_executor(),
-                       [self, stays, answer = std::move(answer)] { self->write(answer, stays); });
+        (*handler_)(request, [self = shared_from_this(), stays](Result<LabResponse> response) {
+            asio::post(self->stream_.get_executor(), [self, stays, response = std::move(response)] {
+                self->write(response, stays);
+            });
         });
     }
 
-    void write(const Result<LabAnswer>& answer, bool stays) {
+    void write(const Result<LabResponse>& response, bool stays) {
         response_ = {};
-        response_.result(answer ? 200 : http_status_of(answer.error().code));
+        response_.result(response ? 200 : http_status_of(response.error().code));
         response_.set(http::field::content_type,
-                      answer ? answer->content_type : LabAnswer{}.content_type);
+                      response ? response->content_type : LabResponse{}.content_type);
         response_.set("Content-Security-Policy", console::plain_policy);
         response_.set("X-Content-Type-Options", "nosniff");
         response_.set("Referrer-Policy", "same-origin");
         response_.set(http::field::cache_control, "no-store");
         response_.keep_alive(stays);
-        if (answer) {
-            response_.body() = answer->body;
+        if (response) {
+            response_.body() = response->body;
         } else {
             // The details of other modules' errors make no sense without their names.
-            const Error& why = answer.error();
+            const Error& why = response.error();
             const bool is_own = why.code.name.starts_with("lab.");
             const boost::json::object error{{"code", why.code.name},
                                             {"message", is_own ? why.detail : describe(why)}};

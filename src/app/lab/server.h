@@ -12,12 +12,12 @@ namespace holdfast::app {
 inline constexpr size_t lab_connections_max = 64;
 inline constexpr size_t lab_body_bytes_max = 4 << 10;
 
-struct LabAnswer {
+struct LabResponse {
     std::string body;
     std::string_view content_type = "application/json";
 };
 /// Call it once, on any thread, while the server exists.
-using LabReply = std::function<void(Result<LabAnswer>)>;
+using LabReply = std::function<void(Result<LabResponse>)>;
 /// Runs on the server's thread, and must not block.
 using LabHandler = std::function<void(const LabRequest&, LabReply)>;
 

@@ -182,9 +182,9 @@ Status Watch::fetch_blocks(RpcClient& client, uint64_t head, const std::string& 
     for (uint64_t height = follows ? std::min(highest + 1, head) : head; height <= head; ++height)
         params.push_back(block_params(height));
     std::deque<boost::json::value> blocks;
-    auto answers = TRY(client.batch("eth_getBlockByNumber", params));
-    for (auto& answer : answers)
-        if (answer && answer->is_object()) blocks.push_back(std::move(*answer));
+    auto responses = TRY(client.batch("eth_getBlockByNumber", params));
+    for (auto& response : responses)
+        if (response && response->is_object()) blocks.push_back(std::move(*response));
     // Another branch: go down to where it leaves the known blocks.
     while (is_pow_ && follows && !blocks.empty() && blocks.size() < blocks_at_once_max &&
            quantity_at(blocks.front(), "/number") > 1 &&
@@ -250,7 +250,7 @@ Status Watch::check_transfers(RpcClient& client, uint64_t id, uint64_t head) {
                            : block && block->is_object() ? Audit::Finding::missing
                                                          : Audit::Finding::block_deleted);
     }
-    audit_->answer(id, requested.first, findings);
+    audit_->record_findings(id, requested.first, findings);
     return {};
 }
 

@@ -25,19 +25,19 @@ struct LinkService::Shared {
     static std::optional<T> wait_for(
         const std::shared_ptr<Shared>& shared,
         const std::function<void(std::function<void(T)>)>& send_request) {
-        const auto answer = std::make_shared<std::optional<T>>();
-        send_request([shared, answer](T value) {
+        const auto response = std::make_shared<std::optional<T>>();
+        send_request([shared, response](T value) {
             {
                 const MutexLock lock(shared->mutex);
-                *answer = std::move(value);
+                *response = std::move(value);
             }
             shared->wake.notify_all();
         });
         UniqueLock lock(shared->mutex);
         shared->wake.wait(lock.native(), [&]() REQUIRES(shared->mutex) {
-            return shared->is_ending || answer->has_value();
+            return shared->is_ending || response->has_value();
         });
-        return std::move(*answer);
+        return std::move(*response);
     }
 };
 
@@ -109,7 +109,7 @@ std::vector<links::Ledgers::Place> LinkService::places_of(const Setup& setup,
                                                   calls.begin() + static_cast<ptrdiff_t>(end));
                 const auto paid = Shared::wait_for<std::vector<Status>>(
                     shared, [&](const auto& done) { own.pay(std::move(some), done); });
-                if (!paid) return fail(links::errc::no_answer);
+                if (!paid) return fail(links::errc::no_response);
                 all.insert(all.end(), paid->begin(), paid->end());
             }
             return all;
@@ -118,7 +118,7 @@ std::vector<links::Ledgers::Place> LinkService::places_of(const Setup& setup,
                         shared](const std::vector<Address>& accounts) -> Result<std::vector<bool>> {
             auto found = Shared::wait_for<std::vector<bool>>(
                 shared, [&](const auto& done) { own.are_sending(accounts, done); });
-            if (!found) return fail(links::errc::no_answer);
+            if (!found) return fail(links::errc::no_response);
             return std::move(*found);
         }};
     const auto connect = [genesis = setup.genesis,

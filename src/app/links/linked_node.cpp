@@ -30,11 +30,11 @@ std::unexpected<Error> malformed(const RpcClient& client, std::string_view what)
     return fail(errc::rpc_malformed, fmt::format("{}: {}", client.url(), what));
 }
 
-Hash32 hash_at(const json::value& answer, const char* path) {
-    return fixed_from_hex<Hash32>(text_at(answer, path)).value_or(Hash32{});
+Hash32 hash_at(const json::value& response, const char* path) {
+    return fixed_from_hex<Hash32>(text_at(response, path)).value_or(Hash32{});
 }
-U256 amount_at(const json::value& answer, const char* path) {
-    return U256::parse(text_at(answer, path)).value_or(U256{});
+U256 amount_at(const json::value& response, const char* path) {
+    return U256::parse(text_at(response, path)).value_or(U256{});
 }
 
 chain::BundleStatus status_from(std::string_view name) {
@@ -45,28 +45,28 @@ chain::BundleStatus status_from(std::string_view name) {
 }
 
 /// Only a ledger with proof of work reports it separately.
-const json::object* newest_of(const json::value& answer) {
-    const json::value* found = field_at(answer, "/newest");
+const json::object* newest_of(const json::value& response) {
+    const json::value* found = field_at(response, "/newest");
     return found == nullptr ? nullptr : found->if_object();
 }
 
-ledger::BundlePart part_at(const json::value& answer) {
-    const json::value* kept = field_at(answer, "/kept");
-    return {.record = {.status = status_from(text_at(answer, "/fate")),
-                       .reporters = number_at(answer, "/heard"),
-                       .awaited = number_at(answer, "/awaited"),
+ledger::BundlePart part_at(const json::value& response) {
+    const json::value* kept = field_at(response, "/kept");
+    return {.record = {.status = status_from(text_at(response, "/fate")),
+                       .reporters = number_at(response, "/heard"),
+                       .awaited = number_at(response, "/awaited"),
                        .is_kept = kept != nullptr && *kept == true,
                        .place = 0,
                        .since = {}},
-            .time = number_at(answer, "/time")};
+            .time = number_at(response, "/time")};
 }
 
-Result<links::Report> report_in(const RpcClient& client, const RpcResponse& answer) {
-    if (!answer) return std::unexpected(answer.error());
-    links::Report report{.part = part_at(*answer), .statement = {}, .newest = {}};
-    const json::object* newest = newest_of(*answer);
+Result<links::Report> report_in(const RpcClient& client, const RpcResponse& response) {
+    if (!response) return std::unexpected(response.error());
+    links::Report report{.part = part_at(*response), .statement = {}, .newest = {}};
+    const json::object* newest = newest_of(*response);
     report.newest = newest == nullptr ? report.part : part_at(*newest);
-    const std::string text = text_at(*answer, "/word");
+    const std::string text = text_at(*response, "/word");
     if (text.empty() && newest != nullptr) return report;  // no block is final yet
     const auto bytes = from_hex(text);
     auto statement = bytes ? chain::decode_storage_proof(*bytes) : fail(errc::rpc_malformed);
@@ -100,10 +100,10 @@ std::vector<json::array> each(const std::vector<Address>& accounts, const char* 
 }
 
 /// A call that another one has made needless is as good as sent.
-Status outcome_of(const RpcResponse& answer) {
-    if (answer || answer.error().is(mempool::errc::already_known)) return {};
-    if (was_outrun(answer.error())) return fail(links::errc::outrun, answer.error().detail);
-    return std::unexpected(answer.error());
+Status outcome_of(const RpcResponse& response) {
+    if (response || response.error().is(mempool::errc::already_known)) return {};
+    if (was_outrun(response.error())) return fail(links::errc::outrun, response.error().detail);
+    return std::unexpected(response.error());
 }
 
 }  // namespace
@@ -166,27 +166,27 @@ Result<std::vector<Hash32>> LinkedNode::open_names() {
     for (;;) {
         json::array params{U256(names.size()).to_hex_quantity()};
         if (is_brief) params.emplace_back(true);
-        const auto answer = client_.call("holdfast_openBundles", std::move(params));
-        if (!answer && is_brief && answer.error().code == errc::rpc_refused) {
+        const auto response = client_.call("holdfast_openBundles", std::move(params));
+        if (!response && is_brief && response.error().code == errc::rpc_refused) {
             is_brief = false;
             continue;
         }
-        if (!answer) return std::unexpected(answer.error());
-        if (!answer->is_array()) return malformed(client_, "no list of bundles");
-        if (answer->get_array().empty()) return names;
-        for (const json::value& one : answer->get_array()) names.push_back(hash_at(one, "/name"));
+        if (!response) return std::unexpected(response.error());
+        if (!response->is_array()) return malformed(client_, "no list of bundles");
+        if (response->get_array().empty()) return names;
+        for (const json::value& one : response->get_array()) names.push_back(hash_at(one, "/name"));
     }
 }
 
 CallResult<size_t> LinkedNode::read_bundles(uint64_t from, std::map<Hash32, chain::Bundle>& into) {
-    const auto answer = TRY(client_.call("holdfast_openBundles", {U256(from).to_hex_quantity()}));
-    if (!answer.is_array()) return malformed(client_, "no list of bundles");
-    for (const json::value& one : answer.get_array()) {
+    const auto response = TRY(client_.call("holdfast_openBundles", {U256(from).to_hex_quantity()}));
+    if (!response.is_array()) return malformed(client_, "no list of bundles");
+    for (const json::value& one : response.get_array()) {
         const auto bytes = from_hex(text_at(one, "/bundle"));
         auto bundle = bytes ? chain::decode_bundle(*bytes) : fail(errc::rpc_malformed);
         if (bundle) into.emplace(bundle->name(), std::move(*bundle));
     }
-    return answer.get_array().size();
+    return response.get_array().size();
 }
 
 CallResult<std::map<Hash32, chain::Bundle>> LinkedNode::fetch_open_bundles(
@@ -237,19 +237,19 @@ Result<std::vector<links::Report>> LinkedNode::reports(const std::vector<Hash32>
             params.push_back({to_hex0x(bundles[i].view())});
             if (height) params.back().emplace_back(U256(height->value).to_hex_quantity());
         }
-        const auto answers = TRY(client_.batch("holdfast_bundle", params));
-        for (const auto& answer : answers) {
-            all.push_back(TRY(report_in(client_, answer)));
+        const auto responses = TRY(client_.batch("holdfast_bundle", params));
+        for (const auto& response : responses) {
+            all.push_back(TRY(report_in(client_, response)));
         }
     }
     return all;
 }
 
 Result<std::map<Hash32, links::Followed>> LinkedNode::followed() {
-    const auto answer = TRY(client_.call("holdfast_linkedLedgers"));
-    if (!answer.is_array()) return malformed(client_, "no list of ledgers");
+    const auto response = TRY(client_.call("holdfast_linkedLedgers"));
+    if (!response.is_array()) return malformed(client_, "no list of ledgers");
     std::map<Hash32, links::Followed> all;
-    for (const json::value& one : answer.get_array()) {
+    for (const json::value& one : response.get_array()) {
         links::Followed followed{.link = {.engine = chain::engine_kind_from(text_at(one, "/engine"))
                                                         .value_or(chain::EngineKind::bft),
                                           .height = Height(number_at(one, "/height")),
@@ -285,11 +285,11 @@ Result<std::vector<chain::MemberStep>> LinkedNode::member_steps(const ledger::Li
 }
 
 Result<std::vector<chain::MemberStep>> LinkedNode::steps_after(Height after) {
-    const auto answer =
+    const auto response =
         TRY(client_.call("holdfast_memberSteps", {U256(after.value).to_hex_quantity()}));
-    if (!answer.is_array()) return malformed(client_, "no list of steps");
+    if (!response.is_array()) return malformed(client_, "no list of steps");
     std::vector<chain::MemberStep> steps;
-    for (const json::value& one : answer.get_array()) {
+    for (const json::value& one : response.get_array()) {
         const auto bytes = from_hex(text_at(one, "/step"));
         auto step = bytes ? chain::decode_member_step(*bytes) : fail(errc::rpc_malformed);
         if (!step) return malformed(client_, "a change of its members is invalid");
@@ -307,27 +307,27 @@ Result<Bytes> LinkedNode::encoded_genesis() {
 }
 
 Result<links::WorkOnTop> LinkedNode::work_on_top(Height height, uint64_t headers_max) {
-    const auto answer =
+    const auto response =
         TRY(client_.call("holdfast_workOnTop", {U256(height.value).to_hex_quantity(),
                                                 U256(headers_max).to_hex_quantity()}));
-    return links::WorkOnTop{.checkpoint = hash_at(answer, "/mark"),
-                            .head = Height(number_at(answer, "/head")),
-                            .work = amount_at(answer, "/work"),
-                            .run = from_hex(text_at(answer, "/run")).value_or(Bytes())};
+    return links::WorkOnTop{.checkpoint = hash_at(response, "/mark"),
+                            .head = Height(number_at(response, "/head")),
+                            .work = amount_at(response, "/work"),
+                            .run = from_hex(text_at(response, "/run")).value_or(Bytes())};
 }
 
 Result<uint64_t> LinkedNode::time_at(std::string_view block) {
-    const auto answer = TRY(client_.call("eth_getBlockByNumber", {json::string(block), false}));
-    const auto time = U256::parse(text_at(answer, "/timestamp"));
+    const auto response = TRY(client_.call("eth_getBlockByNumber", {json::string(block), false}));
+    const auto time = U256::parse(text_at(response, "/timestamp"));
     if (!time) return malformed(client_, "a block without a time");
     return time->low64();
 }
 
 Result<chain::RuleSet> LinkedNode::rules() {
-    const auto answer = client_.call("holdfast_rules");
-    if (!answer && !answer.error().is(RpcFailure::unknown_method))
-        return std::unexpected(answer.error());
-    return chain::RuleSet{answer ? number_at(*answer, "/rules") : 1};
+    const auto response = client_.call("holdfast_rules");
+    if (!response && !response.error().is(RpcFailure::unknown_method))
+        return std::unexpected(response.error());
+    return chain::RuleSet{response ? number_at(*response, "/rules") : 1};
 }
 
 Result<uint64_t> LinkedNode::decision() {
@@ -336,11 +336,12 @@ Result<uint64_t> LinkedNode::decision() {
 }
 
 Result<ledger::MisplacedPage> LinkedNode::misplaced(Height from) {
-    const auto answer = TRY(client_.call("holdfast_astray", {U256(from.value).to_hex_quantity()}));
-    const auto next = U256::parse(text_at(answer, "/next"));
+    const auto response =
+        TRY(client_.call("holdfast_astray", {U256(from.value).to_hex_quantity()}));
+    const auto next = U256::parse(text_at(response, "/next"));
     if (!next) return malformed(client_, "no list of accounts");
     ledger::MisplacedPage page{.accounts = {}, .contracts = {}, .next = Height(next->low64())};
-    for (const json::value& one : list_at(answer, "/accounts")) {
+    for (const json::value& one : list_at(response, "/accounts")) {
         const auto account = fixed_from_hex<Address>(text_at(one, "/account"));
         if (!account) return malformed(client_, "an account without an address");
         page.accounts.push_back({.account = *account,
@@ -348,7 +349,7 @@ Result<ledger::MisplacedPage> LinkedNode::misplaced(Height from) {
                                  .home = hash_at(one, "/home")});
     }
     // Before rules 6 no money could be moved to them.
-    for (const json::value& one : list_at(answer, "/contracts"))
+    for (const json::value& one : list_at(response, "/contracts"))
         if (const auto address = one.is_string()
                                      ? fixed_from_hex<Address>(std::string_view(one.get_string()))
                                      : std::nullopt)
@@ -358,12 +359,12 @@ Result<ledger::MisplacedPage> LinkedNode::misplaced(Height from) {
 
 Result<std::vector<links::PlacedAccount>> LinkedNode::accounts(
     const std::vector<Address>& accounts) {
-    const auto answers = TRY(client_.batch("holdfast_home", each(accounts)));
+    const auto responses = TRY(client_.batch("holdfast_home", each(accounts)));
     std::vector<links::PlacedAccount> found;
-    for (const auto& answer : answers) {
-        if (!answer) return std::unexpected(answer.error());
+    for (const auto& response : responses) {
+        if (!response) return std::unexpected(response.error());
         found.push_back(
-            {.home = hash_at(*answer, "/belongs"), .balance = amount_at(*answer, "/balance")});
+            {.home = hash_at(*response, "/belongs"), .balance = amount_at(*response, "/balance")});
     }
     return found;
 }
@@ -389,9 +390,9 @@ Result<U256> LinkedNode::slot(const Hash32& key) {
 }
 
 Result<U256> LinkedNode::balance(const Hash32& asset, const Address& owner) {
-    const auto answer = TRY(
+    const auto response = TRY(
         query_contract(client_, ledger::links_address(), ledger::encode_balance_of(asset, owner)));
-    return U256::from_big_endian(answer).value_or(U256{});
+    return U256::from_big_endian(response).value_or(U256{});
 }
 
 // A node that estimates the gas of a call also returns why it would revert.

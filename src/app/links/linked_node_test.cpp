@@ -19,14 +19,14 @@ namespace {
 class LinkedNodeTest : public ::testing::Test {
   protected:
     LinkedNodeTest() {
-        answer("holdfast_rules", fmt::format(R"({{"rules":{}}})", chain::newest_rules.number));
-        answer("holdfast_home", fmt::format(R"({{"ledger":"{}"}})", to_hex0x(Hash32{{7}}.view())));
-        answer("holdfast_bundle", "{}");
+        respond("holdfast_rules", fmt::format(R"({{"rules":{}}})", chain::newest_rules.number));
+        respond("holdfast_home", fmt::format(R"({{"ledger":"{}"}})", to_hex0x(Hash32{{7}}.view())));
+        respond("holdfast_bundle", "{}");
     }
     void offer(const char* name, api::OwnMethod run) {
         methods_.by_name[name] = {.name = name, .params_max = 2, .run = std::move(run)};
     }
-    void answer(const char* name, const api::Answer& always) {
+    void respond(const char* name, const api::RpcResult& always) {
         offer(name, [always](api::Service&, const api::Call&) { return always; });
     }
     std::unique_ptr<LinkedNode> connect() {
@@ -47,17 +47,17 @@ class LinkedNodeTest : public ::testing::Test {
 
 // After a gap, all later calls would wait in the pool, and the next round would leave the same gap.
 TEST_F(LinkedNodeTest, ACallThatWouldRevertUsesNoNonce) {
-    answer("eth_gasPrice", R"("0x1")");
-    answer("eth_chainId", R"("0x9")");
-    answer("eth_getTransactionCount", R"("0x5")");
-    offer("eth_estimateGas", [](api::Service&, const api::Call& call) -> api::Answer {
+    respond("eth_gasPrice", R"("0x1")");
+    respond("eth_chainId", R"("0x9")");
+    respond("eth_getTransactionCount", R"("0x5")");
+    offer("eth_estimateGas", [](api::Service&, const api::Call& call) -> api::RpcResult {
         if (text_at(*call.params().at(0), "/data") == "0xff")
             return api::rpc_fail(Error{errc::reverted, {}});
         return std::string(R"("0x5208")");
     });
     std::mutex lock;
     std::map<uint64_t, Bytes> sent;
-    offer("eth_sendRawTransaction", [&](api::Service&, const api::Call& call) -> api::Answer {
+    offer("eth_sendRawTransaction", [&](api::Service&, const api::Call& call) -> api::RpcResult {
         const Bytes raw = call.params().data(0, 1000).value();
         const auto transaction = chain::decode_transaction(raw).value();
         const std::scoped_lock guard(lock);
@@ -74,20 +74,20 @@ TEST_F(LinkedNodeTest, ACallThatWouldRevertUsesNoNonce) {
 
 // The genesis can be large, and a busy node would get that question again and again.
 TEST_F(LinkedNodeTest, OnlyAnOlderNodeIsAskedForItsGenesis) {
-    answer("holdfast_genesis", "{}");
-    answer("holdfast_recoveries", api::rpc_fail(Error{api::errc::overloaded, {}}));
+    respond("holdfast_genesis", "{}");
+    respond("holdfast_recoveries", api::rpc_fail(Error{api::errc::overloaded, {}}));
     EXPECT_FALSE(connect()->has_gone_back().has_value());
 }
 
 TEST_F(LinkedNodeTest, AnOlderNodeNamesRecoveriesInItsGenesis) {
-    answer("holdfast_genesis", "{}");
-    answer("holdfast_recoveries", api::rpc_fail(-32601, "no such method"));
+    respond("holdfast_genesis", "{}");
+    respond("holdfast_recoveries", api::rpc_fail(-32601, "no such method"));
     EXPECT_EQ(connect()->has_gone_back(), false);
 }
 
 TEST_F(LinkedNodeTest, AsksOnceForTheStepsAfterGenesis) {
     std::atomic<int> requested = 0;
-    offer("holdfast_memberSteps", [&requested](api::Service&, const api::Call&) -> api::Answer {
+    offer("holdfast_memberSteps", [&requested](api::Service&, const api::Call&) -> api::RpcResult {
         ++requested;
         return std::string("[]");
     });

@@ -34,9 +34,9 @@ class BackupSourceTest : public testing::Test {
         whole = archive::read_range(chain.reader(), Height(2), Height(13)).value();
     }
     Result<api::RangePart> send_request(Height height, uint64_t at) {
-        Result<api::RangePart> answer = fail(node::errc::stopped);
-        source.old_blocks(height, at, [&](Result<api::RangePart> part) { answer = part; });
-        return answer;
+        Result<api::RangePart> response = fail(node::errc::stopped);
+        source.old_blocks(height, at, [&](Result<api::RangePart> part) { response = part; });
+        return response;
     }
     led::TestChain chain;
     SameThread lanes;
@@ -72,9 +72,9 @@ TEST_F(BackupSourceTest, GathersARangeOnceAndHandsItOutInParts) {
 
 TEST_F(BackupSourceTest, FreesThePlaceOfACopyThatIsGivenUp) {
     const auto piece = [this](uint64_t copy) {
-        Result<api::StorePiece> answer;
-        source.piece(copy, {}, [&](Result<api::StorePiece> got) { answer = std::move(got); });
-        return answer;
+        Result<api::StorePiece> response;
+        source.piece(copy, {}, [&](Result<api::StorePiece> got) { response = std::move(got); });
+        return response;
     };
     const uint64_t first = piece(0).value().copy;
     ASSERT_FALSE(piece(0).value().next.empty());

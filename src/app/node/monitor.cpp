@@ -10,7 +10,7 @@ constexpr Duration look_interval = 1s, first_look_after = 200ms;
 /// A program that does not know vitals counts each as a refused message. So a peer that sends none
 /// gets them only when it connects, and then rarely.
 constexpr Duration greeting_interval = 10min;
-constexpr uint64_t answered_within_ms = 30'000;
+constexpr uint64_t responded_within_ms = 30'000;
 /// While the disk hangs, further records are kept only in memory.
 constexpr size_t unwritten_max = 1024;
 
@@ -137,7 +137,7 @@ void Monitor::report(const node::NodeStatus& status, node::Leaving leaving) {
         greeted_.clear();
     }
     for (const console::Contact& peer : telemetry_.contacts())
-        if (peer.received_ms + answered_within_ms >= status.clock_ms) greeted_.erase(peer.id);
+        if (peer.received_ms + responded_within_ms >= status.clock_ms) greeted_.erase(peer.id);
     for (const NodeId id : parts_->connected)
         if (!greeted_.contains(id)) parts_->transport.send(id, env::Priority::bulk, message);
     greeted_ = parts_->connected;

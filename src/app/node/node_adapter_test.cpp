@@ -24,9 +24,9 @@ TEST(NodeAdapter, DoesNotGuessWhatThePoolHoldsWhenItCannotAsk) {
     api::ReceiptTimes receipts;
     NodeAdapter adapter(genesis, {}, store, full, receipts, {});
     int refused = 0;
-    const auto look = [&](const auto& answer) {
-        ASSERT_FALSE(answer);
-        EXPECT_EQ(answer.error().code, node::errc::overloaded);
+    const auto look = [&](const auto& response) {
+        ASSERT_FALSE(response);
+        EXPECT_EQ(response.error().code, node::errc::overloaded);
         ++refused;
     };
     adapter.next_nonce({}, [&](const Result<uint64_t>& nonce) { look(nonce); });

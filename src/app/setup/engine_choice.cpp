@@ -32,14 +32,15 @@ std::string pow_speed_text() {
                        pow.final_depth * pow.interval_ms / 60'000);
 }
 
-std::optional<std::string> named(std::string_view answer) {
-    while (answer.ends_with(' ') || answer.ends_with('\r')) answer.remove_suffix(1);
-    while (answer.starts_with(' ')) answer.remove_prefix(1);
-    if (answer.empty()) return std::string(chain::to_string(facts.front().engine));
-    if (chain::engine_kind_from(answer)) return std::string(answer);
+std::optional<std::string> named(std::string_view response) {
+    while (response.ends_with(' ') || response.ends_with('\r')) response.remove_suffix(1);
+    while (response.starts_with(' ')) response.remove_prefix(1);
+    if (response.empty()) return std::string(chain::to_string(facts.front().engine));
+    if (chain::engine_kind_from(response)) return std::string(response);
     size_t number = 0;
-    const auto [end, error] = std::from_chars(answer.data(), answer.data() + answer.size(), number);
-    if (error != std::errc{} || end != answer.data() + answer.size() || number == 0 ||
+    const auto [end, error] =
+        std::from_chars(response.data(), response.data() + response.size(), number);
+    if (error != std::errc{} || end != response.data() + response.size() || number == 0 ||
         number > facts.size())
         return std::nullopt;
     return std::string(chain::to_string(facts[number - 1].engine));
@@ -81,9 +82,9 @@ std::string prompt_for_engine(std::istream& in, std::ostream& out, std::optional
     out << "How should the nodes agree? This cannot be changed later. "
            "See docs/concepts/engines.md.\n\n"
         << engines_text(nodes) << "\nNumber or name [bft]: " << std::flush;
-    std::string answer;
-    while (std::getline(in, answer)) {
-        if (auto engine = named(answer)) return *engine;
+    std::string response;
+    while (std::getline(in, response)) {
+        if (auto engine = named(response)) return *engine;
         out << "1 to " << facts.size() << ", or a name from the list [bft]: " << std::flush;
     }
     out << '\n';

@@ -20,18 +20,18 @@ std::string read_page(const std::string& name) {
     std::ifstream in(std::string(HOLDFAST_SOURCE_DIR) + "/" + name);
     return {std::istreambuf_iterator<char>(in), {}};
 }
-std::string answer_to(const std::string& typed) {
+std::string response_to(const std::string& typed) {
     std::istringstream in(typed);
     std::ostringstream out;
     return prompt_for_engine(in, out, std::nullopt);
 }
 
 TEST(EngineChoice, TakesNumbersNamesAndEnter) {
-    EXPECT_EQ(answer_to("\n"), "bft");
-    EXPECT_EQ(answer_to(""), "bft") << "the input has ended";
-    EXPECT_EQ(answer_to("2\n"), "raft");
-    EXPECT_EQ(answer_to(" paxos \r\n"), "paxos");
-    EXPECT_EQ(answer_to("5\nraaft\n0\n4\n"), "pow") << "asked again until it is one of them";
+    EXPECT_EQ(response_to("\n"), "bft");
+    EXPECT_EQ(response_to(""), "bft") << "the input has ended";
+    EXPECT_EQ(response_to("2\n"), "raft");
+    EXPECT_EQ(response_to(" paxos \r\n"), "paxos");
+    EXPECT_EQ(response_to("5\nraaft\n0\n4\n"), "pow") << "asked again until it is one of them";
 }
 
 TEST(EngineChoice, ShowsWhatTheAskedNumberOfNodesBears) {

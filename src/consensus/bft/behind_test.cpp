@@ -318,12 +318,12 @@ class EndOfEpoch : public Behind {
   protected:
     EndOfEpoch() : Behind({{"epoch", boundary.value}}) {}
     /// The next voters were announced already: a ledger executes a block once.
-    void answer_all_but_members(Machine& machine) {
+    void respond_to_all_but_members(Machine& machine) {
         const auto is_members_changed = [](const consensus::Input& input) {
             return std::holds_alternative<MembersChanged>(input);
         };
-        while (std::erase_if(machine.answers, is_members_changed), !machine.answers.empty())
-            cluster.answer(behind, 1);
+        while (std::erase_if(machine.responses, is_members_changed), !machine.responses.empty())
+            cluster.respond(behind, 1);
     }
     [[nodiscard]] uint64_t number() {
         return cluster.machine(behind).engine->status().members_epoch;
@@ -342,7 +342,7 @@ TEST_F(EndOfEpoch, BeginsAlthoughTheLedgerWasThereFirst) {
     for (int rings = 0; machine.chain.empty() && rings < rings_max; ++rings) {
         cluster.ring(behind);
         deliver_all(false);
-        answer_all_but_members(machine);
+        respond_to_all_but_members(machine);
     }
     ASSERT_EQ(machine.chain.size(), boundary.value);
     ASSERT_EQ(number(), 0U);

@@ -109,7 +109,7 @@ struct Fetching {
 struct Round {
     uint64_t number = 0;
     Instant again_at;
-    std::map<NodeId, Answer> answers;
+    std::map<NodeId, InquiryReply> responses;
     std::map<NodeId, Recollected> recollections;
     unsigned attempts = 0;
     std::vector<consensus::ReadId> reads;

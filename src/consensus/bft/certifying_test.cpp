@@ -53,7 +53,7 @@ class SlowWorkers : public testing::Test {
         return vote.signed_statement.statement;
     }
     static const Statement& statement_of(const Certified& one) { return one.certificate.statement; }
-    [[nodiscard]] size_t questions() { return cluster.machine(slow).answers.size(); }
+    [[nodiscard]] size_t questions() { return cluster.machine(slow).responses.size(); }
     [[nodiscard]] uint64_t view() { return cluster.machine(slow).engine->status().view; }
 
     consensus::Cluster cluster;
@@ -71,7 +71,7 @@ TEST_F(SlowWorkers, CheckOneCertificateOfMany) {
     EXPECT_GE(hand_over<Vote>(StatementKind::finalize), 3U);
     EXPECT_EQ(questions(), 2U);
     EXPECT_EQ(view(), 1U);
-    cluster.answer(slow, 2);
+    cluster.respond(slow, 2);
     EXPECT_EQ(view(), 2U);
 }
 
@@ -88,7 +88,7 @@ TEST_F(SlowWorkers, GoOnWithTheCertificatesIfAVoteIsBad) {
     // The votes, the bad certificate, a good one.
     for (const uint64_t expected : {1U, 1U, 2U}) {
         ASSERT_EQ(questions(), 1U);
-        cluster.answer(slow, 1);
+        cluster.respond(slow, 1);
         EXPECT_EQ(view(), expected);
     }
     EXPECT_TRUE(cluster.problems().empty());
@@ -106,7 +106,7 @@ TEST_F(SlowWorkers, PassACertificateOnToThoseWhoHaveNotBroughtIt) {
     for (const Packet& packet : std::vector(kept))
         if (packet.from == NodeId(2))
             cluster.feed(slow, consensus::Received{packet.from, packet.bytes});
-    cluster.answer(slow, 1);
+    cluster.respond(slow, 1);
     EXPECT_EQ(passed_on(), (std::vector{NodeId(1), NodeId(3)}));
 }
 

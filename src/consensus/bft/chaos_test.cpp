@@ -117,11 +117,11 @@ class Chaos : public consensus::Storm {
         } else if (roll < 7700) {
             cluster_.sync(id, random_.between(1, 5));
         } else if (roll < 8900) {
-            cluster_.answer(id, random_.between(1, 8));
+            cluster_.respond(id, random_.between(1, 8));
         } else if (roll < 9100) {
             ring_earliest();
         } else if (roll < 9600) {
-            answer_need(id, false);
+            supply_payload(id, false);
         } else if (roll < 9700) {
             cluster_.flush(id);
         } else if (roll < 9750) {
@@ -182,7 +182,7 @@ class Chaos : public consensus::Storm {
             deliver_some(200);
             for (auto& [id, machine] : cluster_.machines()) {
                 if (machine.catch_up) cluster_.copy_blocks(longest(), id);
-                if (cluster_.history().size() < goal + 3) answer_need(id, false);
+                if (cluster_.history().size() < goal + 3) supply_payload(id, false);
             }
             if (settled(goal)) return;
             ring_earliest();

@@ -111,7 +111,7 @@ void Core::on_received(NodeId from, const Buffer& bytes) {
                    [&](const Fetched& m) { on_fetched(from, m); },
                    [&](const InLedger& m) { catch_up(m.upto, from); },
                    [&](const Inquiry& m) { on_inquiry(from, m); },
-                   [&](const Answer& m) { on_answer(from, m); },
+                   [&](const InquiryReply& m) { on_inquiry_reply(from, m); },
                    [&](const Recollect& m) { on_recollect(from, m); },
                    [&](const Recollected& m) { on_recollected(from, m); },
                    [&](const Placed& m) { on_placed(m); },

@@ -58,7 +58,7 @@ class Core final : public consensus::Engine {
     void skip_if_due();
     void skip_ahead();
     std::optional<crypto::NodeSignature> sign(const Statement& statement);
-    void on_signed(const consensus::Signed& answer);
+    void on_signed(const consensus::Signed& response);
     [[nodiscard]] bool can_sign_all(const std::vector<Statement>& statements);
     bool sign_and_broadcast(StatementKind kind, View view, const Hash32& digest);
     [[nodiscard]] bool may_participate() const;
@@ -131,14 +131,14 @@ class Core final : public consensus::Engine {
     // inquiring.cpp, recollecting.cpp: reads, and what a lost journal may have signed
     void on_read(consensus::ReadId id);
     void on_inquiry(NodeId from, const Inquiry& inquiry);
-    void on_answer(NodeId from, const Answer& answer);
+    void on_inquiry_reply(NodeId from, const InquiryReply& response);
     void inquire();
     void serve_reads();
     void expire_reads();
     void remember();
     void resume_from(Place floor);
     void on_recollect(NodeId from, const Recollect& question);
-    void on_recollected(NodeId from, const Recollected& answer);
+    void on_recollected(NodeId from, const Recollected& response);
     void recollect();
     [[nodiscard]] Place seen() const;
     [[nodiscard]] const Certificate* seen_certificate() const;

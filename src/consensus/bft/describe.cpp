@@ -70,7 +70,7 @@ std::string describe_message(ByteView bytes) {
             },
             [](const InLedger& m) { return fmt::format("InLedger up to {}", m.upto); },
             [](const Inquiry&) { return std::string("Inquiry"); },
-            [](const Answer& m) {
+            [](const InquiryReply& m) {
                 return fmt::format("Answer seen {} spoken {}", describe(m.seen),
                                    describe(m.highest_signed));
             },

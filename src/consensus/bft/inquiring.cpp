@@ -52,18 +52,18 @@ const Certificate* Core::seen_certificate() const {
 // After closing its epoch, a member is silent: it does not know what was signed in the next.
 void Core::on_inquiry(NodeId from, const Inquiry& inquiry) {
     if (!may_participate() || is_closed() || is_mute()) return;
-    Answer answer{.number = inquiry.number,
-                  .seen = seen(),
-                  .highest_signed = gate_.highest(),
-                  .certificate = std::nullopt};
-    if (const Certificate* one = seen_certificate()) answer.certificate = *one;
-    send(from, answer);
+    InquiryReply response{.number = inquiry.number,
+                          .seen = seen(),
+                          .highest_signed = gate_.highest(),
+                          .certificate = std::nullopt};
+    if (const Certificate* one = seen_certificate()) response.certificate = *one;
+    send(from, response);
 }
 
-void Core::on_answer(NodeId from, const Answer& answer) {
-    if (!round_ || round_->number != answer.number || epoch_.voter(from) == nullptr) return;
-    if (answer.certificate) on_certificate(from, *answer.certificate);
-    round_->answers.insert_or_assign(from, answer);
+void Core::on_inquiry_reply(NodeId from, const InquiryReply& response) {
+    if (!round_ || round_->number != response.number || epoch_.voter(from) == nullptr) return;
+    if (response.certificate) on_certificate(from, *response.certificate);
+    round_->responses.insert_or_assign(from, response);
     changed_ = true;
 }
 
@@ -73,7 +73,7 @@ void Core::inquire() {
     if (!round_ && is_needed && !is_closed()) {
         round_ = Round{.number = random_.next(),
                        .again_at = now_,
-                       .answers = {},
+                       .responses = {},
                        .recollections = {},
                        .attempts = 0,
                        .reads = std::move(reads_next_)};
@@ -89,7 +89,7 @@ void Core::inquire() {
     ++round_->attempts;
     for (const consensus::Voter& one : epoch_.members.voters) {
         if (one.id == config_.self) continue;
-        if (!round_->answers.contains(one.id)) send(one.id, Inquiry{round_->number});
+        if (!round_->responses.contains(one.id)) send(one.id, Inquiry{round_->number});
         if (forgetful_ && !round_->recollections.contains(one.id))
             send(one.id, Recollect{round_->number});
     }
@@ -114,10 +114,10 @@ void Core::serve_reads() {
     if (round_ && !round_->reads.empty()) {
         consensus::Weight weight = may_participate() ? epoch_.voter(config_.self)->weight : 0;
         Place target = seen();
-        for (const auto& [from, answer] : round_->answers) {
-            if (answer.seen > seen() || epoch_.voter(from) == nullptr) continue;
+        for (const auto& [from, response] : round_->responses) {
+            if (response.seen > seen() || epoch_.voter(from) == nullptr) continue;
             weight += epoch_.voter(from)->weight;
-            target = std::max(target, answer.seen);
+            target = std::max(target, response.seen);
         }
         if (consensus::more_than_two_thirds(weight, epoch_.whole)) {
             for (const consensus::ReadId id : round_->reads) reads_pending_.push_back({target, id});
@@ -172,16 +172,16 @@ void Core::remember() {
     consensus::Weight weight = 0;
     bool is_all_reported = true;
     Place highest = gate_.highest();
-    for (const auto& [from, answer] : round_->answers) {
+    for (const auto& [from, response] : round_->responses) {
         // No honest member has signed far beyond what is certified.
-        const View plausible = answer.seen.view + 1 + epoch_.members.voters.size();
-        if (answer.seen > seen() || epoch_.voter(from) == nullptr ||
-            answer.highest_signed.epoch > epoch_.number ||
-            (answer.highest_signed.epoch == epoch_.number &&
-             answer.highest_signed.view > plausible))
+        const View plausible = response.seen.view + 1 + epoch_.members.voters.size();
+        if (response.seen > seen() || epoch_.voter(from) == nullptr ||
+            response.highest_signed.epoch > epoch_.number ||
+            (response.highest_signed.epoch == epoch_.number &&
+             response.highest_signed.view > plausible))
             continue;
         weight += epoch_.voter(from)->weight;
-        highest = std::max(highest, answer.highest_signed);
+        highest = std::max(highest, response.highest_signed);
         is_all_reported = is_all_reported && round_->recollections.contains(from);
     }
     if (!consensus::more_than_two_thirds(weight, epoch_.whole)) return;

@@ -36,13 +36,13 @@ std::optional<consensus::Sign> Keys::request_signature(const Statement& statemen
                            .message = chain::statement_bytes(genesis_, statement)};
 }
 
-std::optional<SignedStatement> Keys::take(const consensus::Signed& answer, Instant now) {
-    const auto requested = requested_.extract(answer.request_id);
+std::optional<SignedStatement> Keys::take(const consensus::Signed& response, Instant now) {
+    const auto requested = requested_.extract(response.request_id);
     // Whatever it has signed, the device works.
     withdrawn_ = 0;
     waiting_since_ = requested_.empty() ? std::nullopt : std::optional(now);
     if (requested.empty()) return std::nullopt;
-    return SignedStatement{requested.mapped(), answer.signature};
+    return SignedStatement{requested.mapped(), response.signature};
 }
 
 std::vector<consensus::RequestId> Keys::forget(Place floor) {

@@ -21,7 +21,7 @@ class Keys {
     std::optional<consensus::Sign> request_signature(const Statement& statement,
                                                      consensus::RequestId request_id, Instant now);
     /// The answer, with the statement. Null if it is no longer needed.
-    std::optional<SignedStatement> take(const consensus::Signed& answer, Instant now);
+    std::optional<SignedStatement> take(const consensus::Signed& response, Instant now);
     /// Keeps a signature until `sign` needs it.
     void keep(const SignedStatement& signed_statement) {
         ready_.emplace(signed_statement.statement, signed_statement.signature);

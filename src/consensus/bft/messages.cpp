@@ -41,7 +41,7 @@ void fields(auto& codec, Like<InLedger> auto& it) {
 void fields(auto& codec, Like<Inquiry> auto& it) {
     codec(it.number);
 }
-void fields(auto& codec, Like<Answer> auto& it) {
+void fields(auto& codec, Like<InquiryReply> auto& it) {
     codec(it.number, it.seen, it.highest_signed, it.certificate);
 }
 void fields(auto& codec, Like<Recollect> auto& it) {

@@ -54,7 +54,7 @@ struct Inquiry {
 };
 /// The highest place that the sender knows to be notarized, final or skipped, with the certificate
 /// (none at an epoch's root), and the highest at which it has signed anything, or may have.
-struct Answer {
+struct InquiryReply {
     uint64_t number = 0;
     Place seen;
     Place highest_signed;
@@ -82,7 +82,7 @@ struct Placed {
 
 /// New kinds come last: an older program drops what it does not know.
 using Body = std::variant<Propose, Vote, Certified, Waiting, Standing, Fetch, Fetched, InLedger,
-                          Inquiry, Answer, Recollect, Recollected, Placed>;
+                          Inquiry, InquiryReply, Recollect, Recollected, Placed>;
 
 Buffer encode(const Body& body);
 /// Errors: codec_errc.

@@ -40,31 +40,31 @@ void Core::on_recollect(NodeId from, const Recollect& question) {
     // Where a quorum does not need all, a node that lost its own journal may not know what it has
     // notarized in views where its gate is closed.
     const bool is_unanimous = epoch_.is_unanimous();
-    Recollected answer{.number = question.number,
-                       .floor = is_unanimous ? gate_.floor() : gate_.closed(),
-                       .highest_signed = gate_.highest().view,
-                       .notarized = {}};
+    Recollected response{.number = question.number,
+                         .floor = is_unanimous ? gate_.floor() : gate_.closed(),
+                         .highest_signed = gate_.highest().view,
+                         .notarized = {}};
     for (const auto& [at, recorded] : gate_.all()) {
         // A vote that a power cut can still erase has helped no certificate yet. The asker would
         // repeat it, could never skip that view, and might be the only one with that vote.
         const SignedStatement* one = recorded.find(StatementKind::notarize);
-        if (one != nullptr && at > answer.floor && is_durable(*one))
-            answer.notarized.emplace_back(at.view, one->statement.digest);
+        if (one != nullptr && at > response.floor && is_durable(*one))
+            response.notarized.emplace_back(at.view, one->statement.digest);
     }
     // Nothing was final for very long: the oldest views are left out.
-    if (answer.notarized.size() > recollected_max) {
-        const auto keep = answer.notarized.end() - recollected_max;
-        answer.floor = place(std::prev(keep)->first);
-        answer.notarized.erase(answer.notarized.begin(), keep);
+    if (response.notarized.size() > recollected_max) {
+        const auto keep = response.notarized.end() - recollected_max;
+        response.floor = place(std::prev(keep)->first);
+        response.notarized.erase(response.notarized.begin(), keep);
     }
     if (is_unanimous)
         for (auto& [view, slot] : slots_) slot.forget(from);
-    send(from, answer);
+    send(from, response);
 }
 
-void Core::on_recollected(NodeId from, const Recollected& answer) {
-    if (!round_ || round_->number != answer.number || epoch_.voter(from) == nullptr) return;
-    round_->recollections.insert_or_assign(from, answer);
+void Core::on_recollected(NodeId from, const Recollected& response) {
+    if (!round_ || round_->number != response.number || epoch_.voter(from) == nullptr) return;
+    round_->recollections.insert_or_assign(from, response);
     changed_ = true;
 }
 
@@ -79,8 +79,8 @@ void Core::recollect() {
     // have seen what all others have.
     for (const consensus::Voter& one : epoch_.members.voters) {
         if (one.id == config_.self) continue;
-        const auto answer = round_->answers.find(one.id);
-        if (answer == round_->answers.end() || answer->second.seen > seen() ||
+        const auto response = round_->responses.find(one.id);
+        if (response == round_->responses.end() || response->second.seen > seen() ||
             !round_->recollections.contains(one.id))
             return;
     }

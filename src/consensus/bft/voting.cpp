@@ -81,8 +81,8 @@ bool Core::can_sign_all(const std::vector<Statement>& statements) {
     return all;
 }
 
-void Core::on_signed(const consensus::Signed& answer) {
-    const auto signed_statement = keys_.take(answer, now_);
+void Core::on_signed(const consensus::Signed& response) {
+    const auto signed_statement = keys_.take(response, now_);
     if (!signed_statement) return;
     changed_ = true;
     if (forgetful_)

@@ -14,7 +14,7 @@ constexpr int timeouts_waited_max = 4;
 }  // namespace
 
 void ReadQueue::refuse(ReadId id, const std::string& why) {
-    out_.answers.emplace_back(ReadRefused{.id = id, .why = why});
+    out_.responses.emplace_back(ReadRefused{.id = id, .why = why});
 }
 
 void ReadQueue::begin(ReadId id) {
@@ -55,7 +55,7 @@ bool ReadQueue::on_reply(NodeId from, const ReadReply& reply) {
     if (!is_current) return true;
     if (reply.granted) {
         for (const ReadId id : forwarded_)
-            out_.answers.emplace_back(ReadAt{.id = id, .height = reply.height});
+            out_.responses.emplace_back(ReadAt{.id = id, .height = reply.height});
         forwarded_.clear();
     } else {
         refuse_all(fmt::format("node {} does not lead any more", self_.leader));
@@ -123,7 +123,7 @@ bool ReadQueue::serve(uint64_t confirmed) {
     while (!served_.empty() && served_.front().round != 0 && served_.front().round <= confirmed) {
         const Served& read = served_.front();
         if (read.requester == NodeId{})
-            out_.answers.emplace_back(ReadAt{.id = read.local, .height = read.height});
+            out_.responses.emplace_back(ReadAt{.id = read.local, .height = read.height});
         else
             out_.reply(read.requester, {.requester = read.remote.requester,
                                         .number = read.remote.number,

@@ -15,7 +15,7 @@ namespace holdfast::consensus {
 class ReadQueue {
   public:
     struct Output {
-        std::vector<Effect>& answers;
+        std::vector<Effect>& responses;
         std::function<void(NodeId to, const ReadRequest& request)> send_request;
         std::function<void(NodeId to, const ReadReply& reply)> reply;
     };

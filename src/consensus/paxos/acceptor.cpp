@@ -102,12 +102,12 @@ void Core::on_accept(NodeId from, const Header& header, const Accept& accept) {
                 own > slots_.chosen() && cell != nullptr)
                 stored = stored && cell->token <= out_.durable;
     learn();
-    if (!accept.wants_answer) return;
-    Accepted answer = standing(accept.round);
-    answer.first = accept.first;
-    if (accept.values.empty()) answer.sent = accept.first.previous();
-    if (stored) answer.count = accept.values.size();
-    send_after_persist(from, answer);
+    if (!accept.wants_reply) return;
+    Accepted response = standing(accept.round);
+    response.first = accept.first;
+    if (accept.values.empty()) response.sent = accept.first.previous();
+    if (stored) response.count = accept.values.size();
+    send_after_persist(from, response);
 }
 
 // False if the slot is out of bounds.
@@ -125,19 +125,19 @@ bool Core::store(Slot slot, const Value& value) {
 // This acceptor's progress in the present ballot. `reached` promises nothing: it shows the leader
 // where to continue.
 Accepted Core::standing(uint64_t round) const {
-    Accepted answer{.granted = true,
-                    .first = {},
-                    .count = 0,
-                    .durable = slots_.chosen(),
-                    .reached = slots_.chosen(),
-                    .sent = {},
-                    .round = round};
+    Accepted response{.granted = true,
+                      .first = {},
+                      .count = 0,
+                      .durable = slots_.chosen(),
+                      .reached = slots_.chosen(),
+                      .sent = {},
+                      .round = round};
     for (Slot slot = slots_.chosen().next();; ++slot) {
         const Slots::Cell* cell = slots_.find(slot);
-        if (cell == nullptr || cell->ballot != hard_state_.ballot) return answer;
+        if (cell == nullptr || cell->ballot != hard_state_.ballot) return response;
         const bool safe = writes() || cell->token <= out_.durable;
-        if (safe && answer.durable == answer.reached) answer.durable = slot;
-        answer.reached = slot;
+        if (safe && response.durable == response.reached) response.durable = slot;
+        response.reached = slot;
     }
 }
 

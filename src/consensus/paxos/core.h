@@ -93,7 +93,7 @@ class Core final : public consensus::Engine {
     void advance_chosen();
     void replicate(NodeId id, Peer& peer);
     void send_accept(NodeId id, Peer& peer);
-    void send_empty_accept(NodeId id, Peer& peer, bool wants_answer);
+    void send_empty_accept(NodeId id, Peer& peer, bool wants_reply);
     void send_behind(NodeId id);
     void beat();
     void send_chosen();
@@ -172,7 +172,7 @@ class Core final : public consensus::Engine {
 
     consensus::ReadQueue reads_{
         self_,
-        {.answers = out_.deliveries,
+        {.responses = out_.deliveries,
          .send_request = [this](NodeId to, const ReadRequest& request) { send(to, request); },
          .reply = [this](NodeId to, const ReadReply& reply) { send(to, reply); }}};
 };

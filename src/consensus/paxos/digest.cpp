@@ -54,7 +54,7 @@ void Core::digest(consensus::Digest& digest) const {
         if (cell != nullptr) out(cell->ballot, cell->value, out_.writes_until(cell->token));
     }
     if (self_.role == Role::poller)
-        for (const auto answer : polls_.answers()) out(static_cast<uint8_t>(answer));
+        for (const auto response : polls_.responses()) out(static_cast<uint8_t>(response));
     if (proposes()) out(recovered_upto_, next_slot_, changed_at_, round_, transfer_.has_value());
     auto promises = promises_;  // their order decides nothing
     std::ranges::sort(promises);

@@ -53,7 +53,7 @@ std::vector<Body> some_bodies() {
             Accept{.first = Slot(4),
                    .chosen = Slot(3),
                    .round = 5,
-                   .wants_answer = true,
+                   .wants_reply = true,
                    .values = {some_value(Kind::payload), some_value(Kind::filler)}},
             Accepted{.granted = true,
                      .first = Slot(4),

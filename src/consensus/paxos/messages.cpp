@@ -48,7 +48,7 @@ void fields(auto& codec, Like<Promise> auto& it) {
 }
 void fields(auto& codec, Like<Accept> auto& it) {
     counters(codec, it.first, it.chosen);
-    codec(it.round, it.wants_answer);
+    codec(it.round, it.wants_reply);
     codec.list(it.values, message_values_max);
     codec.expect([&] { return it.first != Slot{}; });
 }

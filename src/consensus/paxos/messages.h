@@ -53,9 +53,9 @@ struct Promise {
 /// Phase 2a, for as many slots from `first` on as there are values.
 struct Accept {
     Slot first;
-    Slot chosen;               ///< everything up to here is chosen
-    uint64_t round = 0;        ///< of the leader's proofs that it still leads
-    bool wants_answer = true;  ///< false if it only reports what is chosen
+    Slot chosen;              ///< everything up to here is chosen
+    uint64_t round = 0;       ///< of the leader's proofs that it still leads
+    bool wants_reply = true;  ///< false if it only reports what is chosen
     std::vector<Value> values;
 };
 /// Phase 2b, and the acceptor's progress.

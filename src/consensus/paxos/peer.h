@@ -40,7 +40,7 @@ struct EncodedAccept {
     Slot first, chosen;
     size_t count = 0;
     uint64_t round = 0;
-    bool wants_answer = true;
+    bool wants_reply = true;
     Buffer bytes;
 };
 

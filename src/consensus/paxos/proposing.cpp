@@ -90,7 +90,7 @@ void Core::send_accept(NodeId id, Peer& peer) {
     Accept accept{.first = peer.next,
                   .chosen = slots_.chosen(),
                   .round = round_,
-                  .wants_answer = true,
+                  .wants_reply = true,
                   .values = {}};
     size_t bytes = 0;
     for (Slot slot = peer.next; slot < next_slot_; ++slot) {
@@ -120,12 +120,12 @@ void Core::send_accept(NodeId id, Peer& peer) {
 }
 
 // Without values: proves that the leader is alive, reports what is chosen, reveals lost messages.
-void Core::send_empty_accept(NodeId id, Peer& peer, bool wants_answer) {
+void Core::send_empty_accept(NodeId id, Peer& peer, bool wants_reply) {
     peer.chosen_sent = slots_.chosen();
     send(id, Accept{.first = peer.next,
                     .chosen = slots_.chosen(),
                     .round = round_,
-                    .wants_answer = wants_answer,
+                    .wants_reply = wants_reply,
                     .values = {}});
 }
 

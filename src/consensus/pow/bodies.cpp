@@ -109,10 +109,10 @@ void Core::keep_body(Block& block, Buffer payload) {
     out_.blocks.push_back(block.hash);
 }
 
-void Core::on_no_body(NodeId from, const NoBody& answer) {
-    const auto fetch = fetches_.find(answer.block);
+void Core::on_no_body(NodeId from, const NoBody& response) {
+    const auto fetch = fetches_.find(response.block);
     if (fetch != fetches_.end() && fetch->second.from == from)
-        fail_fetch(answer.block, Failure::refused);
+        fail_fetch(response.block, Failure::refused);
 }
 
 void Core::begin_fetch(const Hash32& hash, NodeId source) {

@@ -83,7 +83,7 @@ class Chaos : public consensus::Storm {
         } else if (roll < 620) {
             cluster_.sync(id, random_.between(1, 4));
         } else if (roll < 740) {
-            cluster_.answer(id, random_.between(1, 4));
+            cluster_.respond(id, random_.between(1, 4));
         } else if (roll < 820) {
             pass_time();
         } else if (roll < 900) {

@@ -68,22 +68,22 @@ class Node {
 
   private:
     void carry_out(const Effects& effects) {
-        std::vector<Input> answers;
+        std::vector<Input> responses;
         for (const Effect& effect : effects) {
             if (const auto* persist = std::get_if<Persist>(&effect)) {
                 journal_.push_back({persist->token, persist->record});
-                answers.emplace_back(Durable{persist->token});
+                responses.emplace_back(Durable{persist->token});
             }
             if (const auto* check = std::get_if<Check>(&effect)) {
                 const std::string text(text_of(*check->payload));
-                answers.emplace_back(Checked{check->request_id, Verdict::ok,
-                                             std::stoull(text.substr(text.find('@') + 1))});
+                responses.emplace_back(Checked{check->request_id, Verdict::ok,
+                                               std::stoull(text.substr(text.find('@') + 1))});
             }
             if (const auto* send = std::get_if<Send>(&effect)) note_sent(*send);
             if (const auto* wish = std::get_if<CatchUp>(&effect)) catch_ups_.push_back(*wish);
         }
         for (const std::string& broken : core().broken_invariants()) ADD_FAILURE() << broken;
-        for (Input& answer : answers) feed(std::move(answer));
+        for (Input& response : responses) feed(std::move(response));
     }
     void note_sent(const Send& send) {
         sent_.push_back(fmt::format("{}: {}", send.to, describe_message(*send.bytes)));

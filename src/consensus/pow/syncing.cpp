@@ -118,14 +118,14 @@ void Core::on_headers_request(NodeId from, const HeadersRequest& request) {
         send(from, Gap{.first = first, .tip = delivered_->height()});
         return;
     }
-    Headers answer;
+    Headers response;
     const uint64_t count =
         std::min<uint64_t>(delivered_->height() - common->height(), config_.headers_per_message);
     const Block* at = ancestor<const Block>(delivered_, common->height() + count);
-    answer.more = at != delivered_;
-    for (; at != common; at = at->parent) answer.headers.push_back(at->header);
-    std::ranges::reverse(answer.headers);
-    send(from, answer);
+    response.more = at != delivered_;
+    for (; at != common; at = at->parent) response.headers.push_back(at->header);
+    std::ranges::reverse(response.headers);
+    send(from, response);
 }
 
 /// From here on, every body of the chain is in memory.

@@ -70,7 +70,7 @@ class Core final : public consensus::Engine {
     void pump();
     void append_own(EntryKind kind, Buffer data, Duration notice_delay = {});
     void replicate(NodeId id, Peer& peer);
-    void send_append(NodeId id, Peer& peer, bool wants_answer = true);
+    void send_append(NodeId id, Peer& peer, bool wants_reply = true);
     void send_behind(NodeId id);
     void send_to_all();
     void beat();
@@ -138,7 +138,7 @@ class Core final : public consensus::Engine {
         size_t count = 0;
         Index commit;
         uint64_t round = 0;
-        bool wants_answer = true;
+        bool wants_reply = true;
         Buffer bytes;
     };
     std::optional<EncodedAppend> last_append_;  ///< shared by peers that need the same
@@ -150,7 +150,7 @@ class Core final : public consensus::Engine {
 
     consensus::ReadQueue reads_{
         self_,
-        {.answers = out_.deliveries,
+        {.responses = out_.deliveries,
          .send_request = [this](NodeId to, const ReadRequest& request) { send(to, request); },
          .reply = [this](NodeId to, const ReadReply& reply) { send(to, reply); }}};
 };

@@ -41,7 +41,7 @@ void Core::digest(consensus::Digest& digest) const {
     for (Index i = log_.start().index.next(); i <= log_.last_index(); ++i) out(log_.at(i));
     if (self_.role == Role::poller || self_.role == Role::candidate)
         for (const auto* tally : {&tally_incoming_, &tally_outgoing_})
-            for (const auto answer : tally->answers()) out(static_cast<uint8_t>(answer));
+            for (const auto response : tally->responses()) out(static_cast<uint8_t>(response));
     if (self_.leads()) out(term_start_, round_, transfer_.has_value());
     for (const auto& [id, peer] : peers_) {
         out(id, peer.identity, peer.has_responded, static_cast<uint8_t>(peer.pace), peer.probing,

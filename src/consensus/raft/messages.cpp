@@ -31,7 +31,7 @@ void fields(auto& codec, Like<VoteReply> auto& it) {
 void fields(auto& codec, Like<Append> auto& it) {
     codec(it.previous);
     counters(codec, it.commit);
-    codec(it.round, it.wants_answer);
+    codec(it.round, it.wants_reply);
     codec.list(it.entries, append_entries_max);
     // In an honest log, terms never fall, and positions count payloads. Anything else could break
     // our own log's invariants, so refuse it here.

@@ -36,8 +36,8 @@ struct VoteReply {
 struct Append {
     EntryId previous;
     Index commit;
-    uint64_t round = 0;        ///< of the leader's proofs that it still leads. [RaftDiss §6.4]
-    bool wants_answer = true;  ///< false if it only reports a new commit index
+    uint64_t round = 0;       ///< of the leader's proofs that it still leads. [RaftDiss §6.4]
+    bool wants_reply = true;  ///< false if it only reports a new commit index
     std::vector<Entry> entries;
 };
 struct AppendReply {

@@ -49,7 +49,7 @@ void Core::replicate(NodeId id, Peer& peer) {
 }
 
 // Sends the next entries for the peer, within limits, or only the commit index if it has all.
-void Core::send_append(NodeId id, Peer& peer, bool wants_answer) {
+void Core::send_append(NodeId id, Peer& peer, bool wants_reply) {
     const Index previous = peer.next.previous();
     if (previous < log_.start().index) {
         peer.pace = Pace::behind;
@@ -62,7 +62,7 @@ void Core::send_append(NodeId id, Peer& peer, bool wants_answer) {
     Append append{.previous = {*log_.term_at(previous), previous},
                   .commit = commit_,
                   .round = round_,
-                  .wants_answer = wants_answer,
+                  .wants_reply = wants_reply,
                   .entries = {}};
     size_t bytes = 0;
     for (Index i = peer.next; i <= log_.last_index() && !window_full; ++i) {
@@ -72,7 +72,7 @@ void Core::send_append(NodeId id, Peer& peer, bool wants_answer) {
         bytes += more;
         append.entries.push_back(log_.at(i));
     }
-    if (!append.entries.empty()) append.wants_answer = true;
+    if (!append.entries.empty()) append.wants_reply = true;
     const Index reaches = previous + append.entries.size();
     peer.commit_sent = std::min(commit_, reaches);
     if (peer.pace == Pace::probe) {
@@ -85,12 +85,12 @@ void Core::send_append(NodeId id, Peer& peer, bool wants_answer) {
     const bool same = last_append_ && last_append_->previous == previous &&
                       last_append_->count == append.entries.size() &&
                       last_append_->commit == commit_ && last_append_->round == round_ &&
-                      last_append_->wants_answer == append.wants_answer;
+                      last_append_->wants_reply == append.wants_reply;
     if (!same) {
         const size_t count = append.entries.size();
-        const bool answered = append.wants_answer;
-        last_append_ = {previous, count,    commit_,
-                        round_,   answered, encode(header(), std::move(append))};
+        const bool needs_reply = append.wants_reply;
+        last_append_ = {previous, count,       commit_,
+                        round_,   needs_reply, encode(header(), std::move(append))};
     }
     out_.sends.push_back({id, last_append_->bytes});
 }
@@ -228,7 +228,7 @@ void Core::on_append(NodeId from, const Append& append) {
     // writes a record, but otherwise earlier writes may be missing.
     const Index reaches = previous + append.entries.size();
     const Index safe = first_appended_ ? reaches : std::min(reaches, log_.durable_index());
-    if (append.wants_answer)
+    if (append.wants_reply)
         send_after_persist(
             from, AppendReply{.accepted = true, .index = safe, .hint = {}, .round = append.round});
     // Likewise with the commit index: beyond this append the logs are not known to agree.

@@ -85,14 +85,14 @@ void Cluster::feed(NodeId id, Input input) {
     Machine& machine = machines_.at(id);
     step(id, std::move(input));
     if (!machine.disk_waits) sync(id);
-    if (!machine.workers_wait) answer(id);
+    if (!machine.workers_wait) respond(id);
 }
 
-void Cluster::answer(NodeId id, size_t count) {
+void Cluster::respond(NodeId id, size_t count) {
     Machine& machine = machines_.at(id);
-    for (; machine.engine && !machine.answers.empty() && count > 0; --count) {
-        Input input = std::move(machine.answers.front());
-        machine.answers.pop_front();
+    for (; machine.engine && !machine.responses.empty() && count > 0; --count) {
+        Input input = std::move(machine.responses.front());
+        machine.responses.pop_front();
         step(id, std::move(input));
         if (!machine.disk_waits) sync(id);
     }
@@ -186,15 +186,15 @@ void Cluster::carry_out(NodeId id, Machine& machine, const Effect& effect) {
                 machine.seal = e;
             },
             [&](const Check& e) {
-                machine.answers.emplace_back(
+                machine.responses.emplace_back(
                     Checked{e.request_id, verdict_of(e.payload), time_of(*e.payload).value_or(0)});
             },
             [&](const Verify& e) {
-                machine.answers.emplace_back(Verified{e.request_id, verdicts_of(e)});
+                machine.responses.emplace_back(Verified{e.request_id, verdicts_of(e)});
             },
             [&](const Sign& e) {
                 print(fmt::format("{}: sign", id));
-                machine.answers.emplace_back(Signed{e.request_id, family_.sign(id, e.message)});
+                machine.responses.emplace_back(Signed{e.request_id, family_.sign(id, e.message)});
             },
             [&](const Accuse& e) {
                 print(fmt::format("{}: accuse {}", id, family_.describe_evidence(e.evidence)));
@@ -215,7 +215,7 @@ void Cluster::carry_out(NodeId id, Machine& machine, const Effect& effect) {
             },
             [&](const ReadAt& e) {
                 print(fmt::format("{}: read {} at {}", id, e.id, e.height));
-                ++reads_answered_;
+                ++reads_completed_;
                 if (e.height < reads_[{id, e.id}])
                     problem(fmt::format("read {} at node {} misses what was final before it", e.id,
                                         id));
@@ -241,7 +241,7 @@ void Cluster::take_block(NodeId id, Machine& machine, const Deliver& deliver) {
     if (!machine.store_waits) flush(id);
     if (!family_.may_revert) compare(id, height, block);
     if (epoch_blocks() == 0 || height % epoch_blocks() != 0) return;
-    machine.answers.emplace_back(
+    machine.responses.emplace_back(
         MembersChanged{.boundary = Height(height), .members = members_at(Height(height))});
 }
 
@@ -347,7 +347,7 @@ void Cluster::crash(NodeId id, size_t kept) {
     machine.engine.reset();
     machine.writing.clear();
     machine.held.clear();
-    machine.answers.clear();
+    machine.responses.clear();
     machine.alarm.reset();
     machine.need.reset();
     machine.seal.reset();
@@ -389,7 +389,7 @@ void Cluster::restart(NodeId id) {
     run(id, machine, effects);
     check(id, machine);
     if (!machine.disk_waits) sync(id);
-    if (!machine.workers_wait) answer(id);
+    if (!machine.workers_wait) respond(id);
     if (base.members.epoch < machine.members.epoch)
         feed(id, MembersChanged{.boundary = Height{}, .members = machine.members});
     if (family_.may_revert) feed(id, neighbours_of(id));

@@ -91,9 +91,9 @@ struct Machine {
         Token after;
         Effect effect;
     };
-    std::deque<Held> held;      ///< effects that wait for the disk, in order
-    std::deque<Input> answers;  ///< of the host's workers and its ledger, pending
-    bool workers_wait = false;  ///< answers arrive only when released by hand
+    std::deque<Held> held;        ///< effects that wait for the disk, in order
+    std::deque<Input> responses;  ///< of the host's workers and its ledger, pending
+    bool workers_wait = false;    ///< answers arrive only when released by hand
     std::optional<Instant> alarm;
     std::optional<NeedPayload> need;
     std::optional<Seal> seal;
@@ -112,7 +112,7 @@ class Cluster {
     void add(NodeId id, const Members& members);
     void feed(NodeId id, Input input);
     /// Delivers the first `count` pending answers of workers and ledger.
-    void answer(NodeId id, size_t count = SIZE_MAX);
+    void respond(NodeId id, size_t count = SIZE_MAX);
     /// Lets the node's timer expire, if it has one: time advances to it.
     void ring(NodeId id);
     /// Writes the oldest `count` waiting records to the disk, and notifies the engine.
@@ -155,7 +155,7 @@ class Cluster {
     [[nodiscard]] const std::vector<std::string>& problems() const { return problems_; }
     /// Every block that any ledger ever took as final.
     [[nodiscard]] const std::vector<Block>& history() const { return history_; }
-    [[nodiscard]] size_t reads_answered() const { return reads_answered_; }
+    [[nodiscard]] size_t reads_completed() const { return reads_completed_; }
     /// All evidence that any engine reported.
     [[nodiscard]] const std::set<Bytes>& accused() const { return accused_; }
 
@@ -191,7 +191,7 @@ class Cluster {
     std::optional<Members> planned_;
     std::map<Height, Members> decided_;  ///< by boundary
     std::map<std::pair<NodeId, ReadId>, Height> reads_;
-    size_t reads_answered_ = 0;
+    size_t reads_completed_ = 0;
     std::set<Bytes> accused_;
     uint64_t next_incarnation_ = 1;
     std::vector<std::string> problems_;

@@ -81,7 +81,7 @@ class CrashStorm : public Storm {
         } else if (roll < 800) {
             ring_earliest();
         } else if (roll < 900) {
-            answer_need(id, true);
+            supply_payload(id, true);
         } else if (roll < 930) {
             cluster_.flush(id);
         } else if (roll < 940) {
@@ -131,7 +131,7 @@ class CrashStorm : public Storm {
             for (uint64_t id = 1; id <= nodes; ++id) {
                 const NodeId node(id);
                 if (cluster_.machine(node).catch_up) cluster_.copy_blocks(longest(), node);
-                if (cluster_.history().size() < goal + 3) answer_need(node, true);
+                if (cluster_.history().size() < goal + 3) supply_payload(node, true);
             }
             if (settled(goal)) break;
             ring_earliest();

@@ -413,7 +413,7 @@ void Run::on_members(const Words& words) {
 void Run::on_workers(const Words& words) {
     const NodeId id = node(words.at(1));
     cluster_->machine(id).workers_wait = words.at(2) != "work";
-    if (words[2] != "wait") cluster_->answer(id, words.size() > 3 ? number(words[3]) : SIZE_MAX);
+    if (words[2] != "wait") cluster_->respond(id, words.size() > 3 ? number(words[3]) : SIZE_MAX);
 }
 
 void Run::on_read(const Words& words) {

@@ -65,7 +65,7 @@ class SlowDisks {
             if (cluster_.now() < sync.started_at + sync_time) continue;
             syncs_.erase(id);
             cluster_.sync(id, sync.records);
-            cluster_.answer(id);
+            cluster_.respond(id);
         }
         while (!cluster_.packets().empty()) cluster_.deliver_packet(0);
     }

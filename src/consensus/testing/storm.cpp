@@ -68,7 +68,7 @@ void Storm::ring_earliest() {
     if (first) cluster_.ring(*first);
 }
 
-void Storm::answer_need(NodeId id, bool may_be_empty) {
+void Storm::supply_payload(NodeId id, bool may_be_empty) {
     Machine& machine = cluster_.machine(id);
     if (!machine.engine || !machine.need) return;
     const NeedPayload need = *machine.need;
@@ -121,7 +121,7 @@ void Storm::heal() {
         machine.disk_waits = machine.store_waits = machine.workers_wait = false;
         if (!machine.engine) cluster_.restart(id);
         cluster_.sync(id);
-        cluster_.answer(id);
+        cluster_.respond(id);
         cluster_.flush(id);
     }
 }

@@ -24,7 +24,7 @@ class Storm {
 
     [[nodiscard]] size_t blocks() const { return cluster_.history().size(); }
     [[nodiscard]] size_t losses() const { return losses_; }
-    [[nodiscard]] size_t reads() const { return cluster_.reads_answered(); }
+    [[nodiscard]] size_t reads() const { return cluster_.reads_completed(); }
     [[nodiscard]] const std::vector<std::string>& problems() const { return cluster_.problems(); }
 
   protected:
@@ -34,7 +34,7 @@ class Storm {
     /// Lets the earliest timer expire.
     void ring_earliest();
     /// Answers a node's request for a payload; `may_be_empty` if the engine allows that.
-    void answer_need(NodeId id, bool may_be_empty);
+    void supply_payload(NodeId id, bool may_be_empty);
     void crash_or_restart(NodeId id);
     /// Loses the journal, and perhaps the ledger; the node restarts at once.
     void lose_disk_of(NodeId id);

@@ -34,12 +34,12 @@ std::string short_name(const Address& address) {
 }
 
 /// Code that runs `first`, and then returns these bytes or reverts with them.
-Bytes answering(Bytes first, const Bytes& answer, Opcode end = Opcode::return_output) {
-    constexpr size_t answer_at = 200;
-    const auto size = static_cast<int>(answer.size());
-    append(first, led::assemble({size, int{answer_at}, 0, Opcode::codecopy, size, 0, end}));
-    first.resize(answer_at);
-    append(first, answer);
+Bytes code_returning(Bytes first, const Bytes& response, Opcode end = Opcode::return_output) {
+    constexpr size_t response_at = 200;
+    const auto size = static_cast<int>(response.size());
+    append(first, led::assemble({size, int{response_at}, 0, Opcode::codecopy, size, 0, end}));
+    first.resize(response_at);
+    append(first, response);
     return first;
 }
 /// Logs a transfer of 1,250 from `from` to `to`, whatever it is asked.
@@ -202,8 +202,8 @@ TEST_F(Explorer, PagesThroughEachTransactionOfAnAccountOnce) {
 
 TEST_F(Explorer, ShowsTheNameOfATokenAsTextNextToItsAddress) {
     const std::string name = "<script>{1}\u202e\xff" + std::string(10'000, 'x');
-    const Bytes answer = ledger::abi::Encoder().word(32).bytes(view_of(name)).take();
-    const Address token = deploy(answering(transferring(alice, bob), answer));
+    const Bytes response = ledger::abi::Encoder().word(32).bytes(view_of(name)).take();
+    const Address token = deploy(code_returning(transferring(alice, bob), response));
     const Hash32 hash = send(token, {1});
     EXPECT_TRUE(
         shows_text(find(hash), "paid 1,250 units of &lt;script&gt;{1}[U+202E]&#xfffd;x... " +
@@ -230,7 +230,7 @@ TEST_F(Explorer, GivesUpOnAContractThatNeverAnswers) {
 
 TEST_F(Explorer, SaysWhyACallFailedAndWhere) {
     const Address inner =
-        deploy(answering({}, ledger::abi::encode_revert("<b>no"), Opcode::revert));
+        deploy(code_returning({}, ledger::abi::encode_revert("<b>no"), Opcode::revert));
     const Address outer = deploy(led::caller_of(Opcode::call));
     const Hash32 hash = send(outer, led::call_data_for(inner, {}));
     EXPECT_TRUE(
@@ -295,7 +295,7 @@ TEST_F(Explorer, ShowsAuthorizations) {
 
 TEST_F(Explorer, ShowsATokenAmongContractsThatBurnAllGas) {
     const Address good =
-        deploy(answering(transferring(alice, bob), to_bytes(ledger::abi::word_of(2).view())));
+        deploy(code_returning(transferring(alice, bob), to_bytes(ledger::abi::word_of(2).view())));
     send(good, {1});
     // With one byte of data it logs a transfer. With more, it jumps to an invalid place.
     Bytes burning = led::assemble({1, Opcode::calldatasize, Opcode::sub, 0, Opcode::jumpi});

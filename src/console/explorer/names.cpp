@@ -19,12 +19,12 @@ Bytes call_of(std::string_view signature) {
     return to_bytes(ByteView(ledger::abi::selector(signature)));
 }
 
-struct Answered {
+struct ViewResult {
     std::optional<Bytes> output;  ///< null: the call failed
     uint64_t gas_used = 0;
 };
 
-Answered call_view(const Context& context, const Address& contract, Bytes data, uint64_t gas) {
+ViewResult call_view(const Context& context, const Address& contract, Bytes data, uint64_t gas) {
     ledger::Call call;
     call.to = contract;
     call.data = std::move(data);
@@ -35,12 +35,12 @@ Answered call_view(const Context& context, const Address& contract, Bytes data, 
             .gas_used = std::min(result->gas_most, gas)};
 }
 
-std::optional<U256> number_answered(const std::optional<Bytes>& output) {
+std::optional<U256> number_returned(const std::optional<Bytes>& output) {
     return output && output->size() == word_bytes ? U256::from_big_endian(*output) : std::nullopt;
 }
 
 /// A string, or one word padded with zeros, as early tokens return it.
-std::string text_answered(const std::optional<Bytes>& output) {
+std::string text_returned(const std::optional<Bytes>& output) {
     if (!output) return {};
     const std::string_view all = text_of(*output);
     if (all.size() == word_bytes) return std::string(all.substr(0, all.find('\0')));
@@ -81,24 +81,24 @@ const Token& Names::token(const Address& address, uint64_t gas) {
     Token& token = place->second;
     if (!is_new) return token;
     bool is_given_up = false;
-    const auto answer_to = [&](std::string_view signature) -> std::optional<Bytes> {
+    const auto response_to = [&](std::string_view signature) -> std::optional<Bytes> {
         if (is_given_up || gas_left_ < gas) return std::nullopt;
-        Answered answered = call_view(context_, address, call_of(signature), gas);
-        gas_left_ -= answered.gas_used;
-        is_given_up = answered.gas_used == gas;
-        return std::move(answered.output);
+        ViewResult returned = call_view(context_, address, call_of(signature), gas);
+        gas_left_ -= returned.gas_used;
+        is_given_up = returned.gas_used == gas;
+        return std::move(returned.output);
     };
-    if (const auto decimals = number_answered(answer_to("decimals()")))
+    if (const auto decimals = number_returned(response_to("decimals()")))
         if (*decimals <= U256(decimals_max)) token.decimals = decimals->low64();
-    token.symbol = text_answered(answer_to("symbol()"));
-    token.name = text_answered(answer_to("name()"));
+    token.symbol = text_returned(response_to("symbol()"));
+    token.name = text_returned(response_to("name()"));
     return token;
 }
 
 std::optional<U256> Names::balance_in(const Address& token, const Address& owner) {
     Bytes data = call_of("balanceOf(address)");
     append(data, ledger::abi::word_of(owner).view());
-    return number_answered(call_view(context_, token, std::move(data), call_gas_max).output);
+    return number_returned(call_view(context_, token, std::move(data), call_gas_max).output);
 }
 
 const solidity::Verified* Names::verified(const Address& address) {

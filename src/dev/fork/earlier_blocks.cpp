@@ -110,21 +110,21 @@ std::optional<json::array> to_pass_on(const Row& row, const Service& service, co
 }
 
 /// The other network continues. What is in its later blocks does not exist here.
-bool is_later(const json::value& answer, Height first) {
-    if (!answer.is_object()) return false;
+bool is_later(const json::value& response, Height first) {
+    if (!response.is_object()) return false;
     for (const char* name : {"blockNumber", "number"})
-        if (const auto number = number_in(member_of(answer, name)))
+        if (const auto number = number_in(member_of(response, name)))
             return *number > U256(first.value);
     // A transaction that is still pending there.
-    return answer.get_object().contains("blockNumber");
+    return response.get_object().contains("blockNumber");
 }
 
-api::Answer rpc_answer(const RemoteAnswer& answer) {
-    if (answer) return json::serialize(*answer);
-    const auto& [error, text] = answer.error();
+api::RpcResult rpc_response(const RemoteResult& response) {
+    if (response) return json::serialize(*response);
+    const auto& [error, text] = response.error();
     if (text.empty() || error.code != errc::refused) return api::rpc_fail(error);
     // As the node wrote it: clients read the data of a reverted call.
-    const RemoteAnswer written = json::parse(text);
+    const RemoteResult written = json::parse(text);
     api::RpcError copy = api::to_rpc_error(error);
     boost::system::error_code problem;
     if (const auto code = member_of(written, "code"); code)
@@ -146,14 +146,14 @@ void run_own(const api::Method& method, Service& service, const Call& call) {
     if (const auto* start = std::get_if<api::AsyncMethod>(&method.run))
         return (*start)(service, call);
     if (const auto* own = std::get_if<api::OwnMethod>(&method.run)) {
-        api::Answer answer = (*own)(service, call);
+        api::RpcResult response = (*own)(service, call);
         const auto failure = take_failure();
-        return call.reply(failure ? api::rpc_fail(*failure) : std::move(answer));
+        return call.reply(failure ? api::rpc_fail(*failure) : std::move(response));
     }
     const api::ReadMethod run = api::read_method(method);
     service.read(
         [&service, call, run](const ledger::Reader& reader) {
-            return [call, answer = run(service, call, reader)] { call.reply(answer); };
+            return [call, response = run(service, call, reader)] { call.reply(response); };
         },
         [call](const Error& error) { call.reply(api::rpc_fail(error)); });
 }
@@ -169,7 +169,7 @@ void get_logs(Service& service, const Call& call, const RemotePtr& remote) {
     if (filter->block_hash) {
         const auto height = reader.height_of(*filter->block_hash);
         if (height && *height > first) return run_own(own, service, call);
-        return call.reply(rpc_answer(remote->query("eth_getLogs", std::move(params))));
+        return call.reply(rpc_response(remote->query("eth_getLogs", std::move(params))));
     }
     const auto height_of = [&](const std::optional<BlockRef>& bound) {
         if (!bound) return reader.head();
@@ -183,11 +183,11 @@ void get_logs(Service& service, const Call& call, const RemotePtr& remote) {
     json::object& wish = params[0].as_object();
     wish["fromBlock"] = hex_number(from.value);
     wish["toBlock"] = hex_number(std::min(to, first).value);
-    auto logs = rpc_answer(remote->query("eth_getLogs", std::move(params)));
+    auto logs = rpc_response(remote->query("eth_getLogs", std::move(params)));
     if (!logs || to <= first) return call.reply(std::move(logs));
     service.read(
         [&service, call, first, to, filter = *filter, before = *logs](const ledger::Reader& now) {
-            api::Answer after = api::find_logs_between(service, now, filter, first.next(), to);
+            api::RpcResult after = api::find_logs_between(service, now, filter, first.next(), to);
             if (after && before != "[]")
                 after = *after == "[]"
                             ? before
@@ -216,8 +216,8 @@ void add_earlier_blocks(api::OwnMethods& methods, const ForkedStore& store) {
             auto params = to_pass_on(row, service, call, first);
             if (auto failure = take_failure()) return call.reply(api::rpc_fail(*failure));
             if (!params) return run_own(own, service, call);
-            const RemoteAnswer answer = remote->query(row.method, std::move(*params));
-            call.reply(answer && is_later(*answer, first) ? "null" : rpc_answer(answer));
+            const RemoteResult response = remote->query(row.method, std::move(*params));
+            call.reply(response && is_later(*response, first) ? "null" : rpc_response(response));
         };
         methods.by_name.insert_or_assign(row.method, replaced(row.method, start));
     }

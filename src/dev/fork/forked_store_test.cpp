@@ -21,7 +21,7 @@ const Hash32 slot_1{U256(1).to_big_endian()}, slot_2{U256(2).to_big_endian()};
 /// Answers as a node would, from a few accounts.
 class FakeState {
   public:
-    std::string answer(const json::value& requested) {
+    std::string respond(const json::value& requested) {
         const std::string method(requested.at("method").as_string());
         const json::array& params = requested.at("params").as_array();
         const auto text = [&](size_t index) { return std::string(params.at(index).as_string()); };
@@ -49,10 +49,10 @@ class FakeState {
             ++requests;
             if (is_away) return fail(errc::unreachable, "connection refused");
             const json::value requested = json::parse(body);
-            if (requested.is_object()) return HttpReply{.status = 200, .body = answer(requested)};
+            if (requested.is_object()) return HttpReply{.status = 200, .body = respond(requested)};
             std::string all;
             for (const json::value& one : requested.get_array())
-                all += (all.empty() ? "" : ",") + answer(one);
+                all += (all.empty() ? "" : ",") + respond(one);
             return HttpReply{.status = 200, .body = "[" + all + "]"};
         };
     }

@@ -16,7 +16,7 @@ namespace json = boost::json;
 /// Keeps the first error of several reads.
 class Fields {
   public:
-    explicit Fields(const RemoteAnswer& object) : object_(object) {}
+    explicit Fields(const RemoteResult& object) : object_(object) {}
     U256 number(std::string_view name) {
         const auto value = number_in(member_of(object_, name));
         if (!value && !problem_) problem_ = value.error();
@@ -30,17 +30,17 @@ class Fields {
         return Fixed::from(value.value_or(Bytes{})).value_or(Fixed{});
     }
     [[nodiscard]] bool has(std::string_view name) const {
-        const RemoteAnswer value = member_of(object_, name);
+        const RemoteResult value = member_of(object_, name);
         return value && !value->is_null();
     }
     [[nodiscard]] const std::optional<Error>& problem() const { return problem_; }
 
   private:
-    const RemoteAnswer& object_;
+    const RemoteResult& object_;
     std::optional<Error> problem_;
 };
 
-Result<ledger::ForkPoint> read_point(const RemoteAnswer& chain_id, const RemoteAnswer& block) {
+Result<ledger::ForkPoint> read_point(const RemoteResult& chain_id, const RemoteResult& block) {
     const auto id = number_in(chain_id);
     if (!id) return std::unexpected(id.error());
     Fields fields(block);
@@ -69,7 +69,7 @@ Result<RemotePtr> connect(const Options& options, const chain::Genesis& genesis)
     const std::string tag = options.block ? hex_number(*options.block) : "latest";
     const auto found = node->query({{"eth_chainId", {}}, {"eth_getBlockByNumber", {tag, false}}});
     if (!found) return std::unexpected(found.error());
-    const RemoteAnswer& block = found->back();
+    const RemoteResult& block = found->back();
     if (block && block->is_null())
         return fail(errc::no_block, fmt::format("{} has no block {}", node->name(), tag));
     auto point = read_point(found->front(), block);

@@ -13,21 +13,22 @@ namespace holdfast::dev::fork {
 Post http_post(HttpOptions options) {
     constexpr size_t reply_bytes_max = size_t{256} << 20;
     const auto client = std::make_shared<storage::HttpClient>(
-        storage::HttpSettings{.answer_bytes_max = reply_bytes_max,
+        storage::HttpSettings{.response_bytes_max = reply_bytes_max,
                               .timeout = options.timeout,
                               .is_for_node = true,
                               .is_stopping = options.is_stopping});
     options.headers.insert(options.headers.begin(), "Content-Type: application/json");
     return [client, options](const std::string& body) -> Result<HttpReply> {
-        const auto answer =
+        const auto response =
             client->send_request("POST", options.url, options.headers, view_of(body));
-        if (!answer)
-            return fail(answer.error().code == storage::errc::http_no_answer ? errc::unreachable
-                                                                             : errc::cannot_connect,
-                        answer.error().detail);
-        return HttpReply{.status = answer->status,
-                         .body = std::string(text_of(answer->body)),
-                         .retry_after = std::min(answer->retry_after, wait_max)};
+        if (!response)
+            return fail(response.error().code == storage::errc::http_no_response
+                            ? errc::unreachable
+                            : errc::cannot_connect,
+                        response.error().detail);
+        return HttpReply{.status = response->status,
+                         .body = std::string(text_of(response->body)),
+                         .retry_after = std::min(response->retry_after, wait_max)};
     };
 }
 

@@ -38,23 +38,23 @@ bool is_refusal(const rpc_client::Response& response) {
 RemoteNode::RemoteNode(const std::string& url, const RetryRules& rules, Post post, Wait wait)
     : url_(url), rules_(rules), post_(std::move(post)), wait_(std::move(wait)) {}
 
-Result<RemoteNode::Answers> RemoteNode::query(const std::vector<RemoteCall>& calls) {
+Result<RemoteNode::RemoteResults> RemoteNode::query(const std::vector<RemoteCall>& calls) {
     const MutexLock lock(mutex_);
-    Answers answers;
-    while (answers.size() < calls.size()) {
-        const Calls rest = Calls(calls).subspan(answers.size());
+    RemoteResults responses;
+    while (responses.size() < calls.size()) {
+        const Calls rest = Calls(calls).subspan(responses.size());
         auto some = query_batch(rest.first(std::min(rest.size(), batch_max_)));
         if (!some) return std::unexpected(some.error());
         if (some->empty()) batch_max_ = std::min(rest.size(), batch_max_) / 2;
-        std::ranges::move(*some, std::back_inserter(answers));
+        std::ranges::move(*some, std::back_inserter(responses));
     }
-    return answers;
+    return responses;
 }
 
-RemoteAnswer RemoteNode::query(std::string method, json::array params) {
-    auto answers = query({{std::move(method), std::move(params)}});
-    if (!answers) return std::unexpected(RemoteError{answers.error(), {}});
-    return std::move(answers->front());
+RemoteResult RemoteNode::query(std::string method, json::array params) {
+    auto responses = query({{std::move(method), std::move(params)}});
+    if (!responses) return std::unexpected(RemoteError{responses.error(), {}});
+    return std::move(responses->front());
 }
 
 RemoteError RemoteNode::refusal(const std::string& message, const json::value& response) const {
@@ -62,13 +62,13 @@ RemoteError RemoteNode::refusal(const std::string& message, const json::value& r
             url_.clean(json::serialize(response.at("error")))};
 }
 
-Result<RemoteNode::Answers> RemoteNode::query_batch(Calls calls) {
+Result<RemoteNode::RemoteResults> RemoteNode::query_batch(Calls calls) {
     Retry waits({.first = rules_.backoff, .cap = std::max(rules_.backoff, wait_max)}, 0);
     for (uint64_t retries = 0;; ++retries) {
         Trial trial = try_once(calls);
-        if (trial.problem.empty()) return std::move(trial.answers);
+        if (trial.problem.empty()) return std::move(trial.responses);
         if (trial.is_batch_refused && (!trial.is_temporary || retries > 0 || rules_.retries == 0))
-            return Answers{};
+            return RemoteResults{};
         if (!trial.is_temporary)
             return fail(trial.code, fmt::format("{}: {}", name(), url_.clean(trial.problem)));
         if (retries == rules_.retries)
@@ -114,7 +114,7 @@ RemoteNode::Trial RemoteNode::read_reply(Calls calls, const HttpReply& reply) co
     const bool is_ok = reply.status >= 200 && reply.status < 300;
     if (is_batch) return {.problem = "refuses batches", .is_batch_refused = true};
     if (is_refusal(response))
-        return {.answers = {std::unexpected(refusal(response.error().message, value))}};
+        return {.responses = {std::unexpected(refusal(response.error().message, value))}};
     if (!is_ok)
         return {
             .problem = fmt::format("HTTP {}: {}", reply.status, reply.body.substr(0, shown_max)),
@@ -122,13 +122,13 @@ RemoteNode::Trial RemoteNode::read_reply(Calls calls, const HttpReply& reply) co
     if (!response)
         return {.problem = "the answer is not JSON-RPC: " + reply.body.substr(0, shown_max),
                 .code = errc::malformed};
-    return {.answers = {std::move(*response)}};
+    return {.responses = {std::move(*response)}};
 }
 
 RemoteNode::Trial RemoteNode::read_batch(Calls calls, const json::array& items) const {
     const size_t count = calls.size();
     const RemoteError none{{errc::malformed, name() + ": no answer to a call"}, {}};
-    Trial trial{.answers = Answers(count, std::unexpected(none))};
+    Trial trial{.responses = RemoteResults(count, std::unexpected(none))};
     for (const json::value& item : items) {
         const size_t index = rpc_client::id_of(item);
         auto response = rpc_client::decode_response(item);
@@ -136,8 +136,8 @@ RemoteNode::Trial RemoteNode::read_batch(Calls calls, const json::array& items) 
             return {.problem = response.error().message, .is_temporary = true};
         if (index >= count) continue;
         if (is_refusal(response))
-            trial.answers[index] = std::unexpected(refusal(response.error().message, item));
-        if (response) trial.answers[index] = std::move(*response);
+            trial.responses[index] = std::unexpected(refusal(response.error().message, item));
+        if (response) trial.responses[index] = std::move(*response);
     }
     return trial;
 }

@@ -53,7 +53,7 @@ struct RemoteError {
     Error error;       ///< names the node
     std::string json;  ///< as the node wrote it, for clients; empty: it is none of JSON-RPC
 };
-using RemoteAnswer = std::expected<boost::json::value, RemoteError>;
+using RemoteResult = std::expected<boost::json::value, RemoteError>;
 
 /// Thread-safe.
 class RemoteNode {
@@ -61,17 +61,17 @@ class RemoteNode {
     RemoteNode(const std::string& url, const RetryRules& rules, Post post, Wait wait);
 
     /// One for each call. Their own errors: errc::refused.
-    using Answers = std::vector<RemoteAnswer>;
+    using RemoteResults = std::vector<RemoteResult>;
     /// Asks in as few requests as the node allows. Errors: errc::unreachable, errc::refused,
     /// errc::malformed. All name the node.
-    Result<Answers> query(const std::vector<RemoteCall>& calls);
-    RemoteAnswer query(std::string method, boost::json::array params);
+    Result<RemoteResults> query(const std::vector<RemoteCall>& calls);
+    RemoteResult query(std::string method, boost::json::array params);
     [[nodiscard]] const std::string& name() const { return url_.text(); }
 
   private:
     /// One request, without retries.
     struct Trial {
-        Answers answers;
+        RemoteResults responses;
         std::string problem;  ///< empty: none
         Errc code = errc::refused;
         bool is_temporary = false;
@@ -85,7 +85,7 @@ class RemoteNode {
                                       const boost::json::value& response) const;
     [[nodiscard]] Trial read_batch(Calls calls, const boost::json::array& items) const;
     /// No answers: the node refuses a batch of this size.
-    Result<Answers> query_batch(Calls calls);
+    Result<RemoteResults> query_batch(Calls calls);
 
     PublicUrl url_;
     RetryRules rules_;

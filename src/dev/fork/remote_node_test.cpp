@@ -27,14 +27,14 @@ class FakeServer {
                 return reply;
             }
             if (requested.is_object())
-                return HttpReply{.status = 200, .body = answer_to(requested)};
+                return HttpReply{.status = 200, .body = response_to(requested)};
             if (sizes.back() > batch_max)
                 return HttpReply{
                     .status = 200,
                     .body = R"({"error":{"code":-32600,"message":"batch too large"}})"};
             std::string all;  // in any order
             for (const json::value& one : requested.get_array())
-                all = answer_to(one) + (all.empty() ? "" : ",") + all;
+                all = response_to(one) + (all.empty() ? "" : ",") + all;
             return HttpReply{.status = 200, .body = "[" + all + "]"};
         };
     }
@@ -55,7 +55,7 @@ class FakeServer {
     std::vector<std::string> reasons;
 
   private:
-    static std::string answer_to(const json::value& requested) {
+    static std::string response_to(const json::value& requested) {
         return json::serialize(
             json::object{{"id", requested.at("id")}, {"result", requested.at("params").at(0)}});
     }
@@ -82,10 +82,10 @@ TEST(RemoteNode, WaitsLongerEachTimeAndAsLongAsTheServerWishes) {
 TEST(RemoteNode, GivesUpAndNamesTheNodeWithoutItsKeys) {
     FakeServer server;
     server.prepared = {3, fail(errc::unreachable, "no route to 0123456789abcdef")};
-    const auto answer = server.node(2).query("test", {7});
-    ASSERT_FALSE(answer);
-    EXPECT_EQ(answer.error().error.code, errc::unreachable);
-    EXPECT_EQ(answer.error().error.detail,
+    const auto response = server.node(2).query("test", {7});
+    ASSERT_FALSE(response);
+    EXPECT_EQ(response.error().error.code, errc::unreachable);
+    EXPECT_EQ(response.error().error.detail,
               "https://node.example:8443/...: no route to ... (retries: 2)");
 }
 
@@ -116,11 +116,11 @@ TEST(RemoteNode, DividesBatchesThatTheNodeRefuses) {
     FakeServer server;
     server.batch_max = 3;
     RemoteNode node = server.node();
-    const auto answers = node.query(calls(10));
-    ASSERT_TRUE(answers);
-    ASSERT_EQ(answers->size(), 10U);
+    const auto responses = node.query(calls(10));
+    ASSERT_TRUE(responses);
+    ASSERT_EQ(responses->size(), 10U);
     for (int i = 0; i < 10; ++i)
-        EXPECT_EQ((*answers)[static_cast<size_t>(i)].value(), json::value(i));
+        EXPECT_EQ((*responses)[static_cast<size_t>(i)].value(), json::value(i));
     EXPECT_EQ(server.sizes, (std::vector<size_t>{10, 5, 2, 2, 2, 2, 2}));
     server.sizes.clear();
     EXPECT_TRUE(node.query(calls(4)));

@@ -22,7 +22,7 @@ namespace json = boost::json;
 using env::Column;
 
 /// For answers to other questions: no column has this number.
-constexpr auto answers = static_cast<Column>(0xff);
+constexpr auto responses = static_cast<Column>(0xff);
 /// BLOCKHASH reaches this far back. [YP §H]
 constexpr uint64_t block_hash_reach = 256;
 /// Each block overwrites the next slot of the contract for block hashes, so they are fetched
@@ -122,10 +122,10 @@ Status RemoteState::fetch_accounts(const std::vector<Address>& accounts) {
     for (const Address& address : accounts)
         for (const char* method : {"eth_getBalance", "eth_getTransactionCount", "eth_getCode"})
             calls.push_back({method, {hex(address.view()), block_tag()}});
-    const auto answers_found = node_->query(calls);
-    if (!answers_found) return std::unexpected(answers_found.error());
+    const auto responses_found = node_->query(calls);
+    if (!responses_found) return std::unexpected(responses_found.error());
     for (size_t i = 0; i < accounts.size(); ++i) {
-        const auto values = std::span(*answers_found).subspan(3 * i, 3);
+        const auto values = std::span(*responses_found).subspan(3 * i, 3);
         const auto balance = number_in(values[0]);
         const auto nonce = number_in(values[1]);
         const auto code = bytes_in(values[2]);
@@ -210,17 +210,17 @@ Status RemoteState::fetch_block_hash(uint64_t number, const Hash32& slot) {
 
 // --------------------------------------------------------------------------------------- answers
 
-RemoteAnswer RemoteState::query(std::string_view method, json::array params) {
+RemoteResult RemoteState::query(std::string_view method, json::array params) {
     const std::string question = std::string(method) + json::serialize(params);
-    std::string key = key_of(answers, crypto::sha256(view_of(question)).view());
+    std::string key = key_of(responses, crypto::sha256(view_of(question)).view());
     if (const auto known = find(key); known && *known) return json::parse(text_of(**known));
-    auto answer = node_->query(std::string(method), std::move(params));
-    if (!answer) {
-        answer.error().error = explained(std::move(answer.error().error));
-        return answer;
+    auto response = node_->query(std::string(method), std::move(params));
+    if (!response) {
+        response.error().error = explained(std::move(response.error().error));
+        return response;
     }
-    if (!answer->is_null()) keep(std::move(key), to_bytes(view_of(json::serialize(*answer))));
-    return answer;
+    if (!response->is_null()) keep(std::move(key), to_bytes(view_of(json::serialize(*response))));
+    return response;
 }
 
 }  // namespace holdfast::dev::fork

@@ -28,7 +28,7 @@ class RemoteState {
 
     /// Asks about the time before the fork. The answers cannot change any more, so they are kept
     /// too, except for null.
-    RemoteAnswer query(std::string_view method, boost::json::array params);
+    RemoteResult query(std::string_view method, boost::json::array params);
 
     [[nodiscard]] const ledger::ForkPoint& point() const { return point_; }
     [[nodiscard]] const std::string& node_name() const { return node_->name(); }

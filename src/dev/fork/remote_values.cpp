@@ -20,7 +20,7 @@ std::string_view text_in(const boost::json::value& value) {
 
 }  // namespace
 
-Result<U256> number_in(const RemoteAnswer& value) {
+Result<U256> number_in(const RemoteResult& value) {
     if (!value) return std::unexpected(value.error().error);
     const std::string_view text = text_in(*value);
     if (text == "0x") return U256{};
@@ -29,7 +29,7 @@ Result<U256> number_in(const RemoteAnswer& value) {
     return *number;
 }
 
-Result<Bytes> bytes_in(const RemoteAnswer& value) {
+Result<Bytes> bytes_in(const RemoteResult& value) {
     if (!value) return std::unexpected(value.error().error);
     const std::string_view text = text_in(*value);
     auto bytes = text.starts_with("0x") ? from_hex(text.substr(2)) : std::nullopt;
@@ -37,7 +37,7 @@ Result<Bytes> bytes_in(const RemoteAnswer& value) {
     return std::move(*bytes);
 }
 
-RemoteAnswer member_of(const RemoteAnswer& object, std::string_view name) {
+RemoteResult member_of(const RemoteResult& object, std::string_view name) {
     if (!object) return object;
     const boost::json::object* members = object->if_object();
     const boost::json::value* found = members != nullptr ? members->if_contains(name) : nullptr;

@@ -11,10 +11,10 @@
 namespace holdfast::dev::fork {
 
 /// Also from 32 bytes, as nodes return slots.
-Result<U256> number_in(const RemoteAnswer& value);
-Result<Bytes> bytes_in(const RemoteAnswer& value);
+Result<U256> number_in(const RemoteResult& value);
+Result<Bytes> bytes_in(const RemoteResult& value);
 /// Null if the object has no such member.
-RemoteAnswer member_of(const RemoteAnswer& object, std::string_view name);
+RemoteResult member_of(const RemoteResult& object, std::string_view name);
 std::string hex_number(uint64_t number);
 
 }  // namespace holdfast::dev::fork

@@ -91,8 +91,8 @@ void write_payload(JsonOut& out, const Block& block) {
 
 }  // namespace
 
-api::Answer build_next_block(api::Service& /*service*/, const api::Call& call,
-                             const ledger::Reader& reader) {
+api::RpcResult build_next_block(api::Service& /*service*/, const api::Call& call,
+                                const ledger::Reader& reader) {
     auto wish = read_wish(call.params());
     if (!wish) return std::unexpected(wish.error());
     const Forks forks = ledger::forks_in(reader.view()).value_or(Forks{});

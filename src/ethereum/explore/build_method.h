@@ -5,7 +5,7 @@
 
 namespace holdfast::ethereum {
 
-api::Answer build_next_block(api::Service& service, const api::Call& call,
-                             const ledger::Reader& reader);
+api::RpcResult build_next_block(api::Service& service, const api::Call& call,
+                                const ledger::Reader& reader);
 
 }  // namespace holdfast::ethereum

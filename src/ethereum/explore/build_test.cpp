@@ -39,9 +39,10 @@ class BuiltBlocks : public PublicChain {
             {{"jsonrpc", "2.0"}, {"id", 1}, {"method", "testing_buildBlockV1"}, {"params", wish}});
     }
     std::string refusal(const json::array& wish) {
-        const json::object answer = build(wish);
-        return answer.contains("error") ? std::string(answer.at("error").at("message").as_string())
-                                        : "none";
+        const json::object response = build(wish);
+        return response.contains("error")
+                   ? std::string(response.at("error").at("message").as_string())
+                   : "none";
     }
 };
 
@@ -55,16 +56,16 @@ TEST_F(BuiltBlocks, AreThoseThatWereBuiltFromTheSame) {
         const chain::Header& header = block.header;
         if (!header.difficulty.is_zero()) continue;
         SCOPED_TRACE(number);
-        const json::object answer = build(wish_of(block));
-        ASSERT_TRUE(answer.contains("result")) << answer;
-        const json::value& payload = answer.at("result").at("executionPayload");
+        const json::object response = build(wish_of(block));
+        ASSERT_TRUE(response.contains("result")) << response;
+        const json::value& payload = response.at("result").at("executionPayload");
         EXPECT_EQ(payload.at("stateRoot"), json::value(hex(header.state_root.view())));
         EXPECT_EQ(payload.at("receiptsRoot"), json::value(hex(header.receipts_root.view())));
         EXPECT_EQ(payload.at("logsBloom"), json::value(hex(header.logs_bloom.view())));
         EXPECT_EQ(payload.at("gasUsed"), json::value(fmt::format("0x{:x}", header.gas_used)));
         EXPECT_EQ(payload.at("transactions").as_array().size(), block.transactions.size());
         blobs += header.blob_gas_used / gas_per_blob;
-        requests += answer.at("result").at("executionRequests").as_array().size();
+        requests += response.at("result").at("executionRequests").as_array().size();
         ++built;
     }
     EXPECT_GE(built, 10U);

@@ -35,8 +35,8 @@ void write_fork(JsonOut& out, const Forks& forks, const ledger::Reader& reader,
 
 }  // namespace
 
-api::Answer get_config(api::Service& /*service*/, const api::Call& /*call*/,
-                       const ledger::Reader& reader) {
+api::RpcResult get_config(api::Service& /*service*/, const api::Call& /*call*/,
+                          const ledger::Reader& reader) {
     const Forks forks = ledger::forks_in(reader.view()).value_or(Forks{});
     const chain::Header head = reader.header(reader.head()).value_or(chain::Header{});
     std::vector<uint64_t> to_come;

@@ -5,6 +5,7 @@
 
 namespace holdfast::ethereum {
 
-api::Answer get_config(api::Service& service, const api::Call& call, const ledger::Reader& reader);
+api::RpcResult get_config(api::Service& service, const api::Call& call,
+                          const ledger::Reader& reader);
 
 }  // namespace holdfast::ethereum

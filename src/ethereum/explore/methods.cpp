@@ -14,9 +14,9 @@
 namespace holdfast::ethereum {
 namespace {
 
-using api::Answer;
 using api::Call;
 using api::JsonOut;
+using api::RpcResult;
 using api::Service;
 
 constexpr std::string_view null_json = "null";
@@ -62,7 +62,7 @@ std::unexpected<api::RpcError> not_found() {
 
 // -------------------------------------------------------------------------------------- blocks
 
-Answer get_block(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_block(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto whole = call.params().boolean(1, false);
     if (!whole) return std::unexpected(whole.error());
     const auto found = named_block(service, call, reader);
@@ -89,14 +89,14 @@ Answer get_block(Service& service, const Call& call, const ledger::Reader& reade
     return out.end_array().end_object().take();
 }
 
-Answer get_uncle_count(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_uncle_count(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto found = named_block(service, call, reader);
     if (!found) return std::unexpected(found.error());
     if (!*found) return std::string(null_json);
     return api::json_quantity((*found)->rest.ommers.size());
 }
 
-Answer get_uncle(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_uncle(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto found = named_block(service, call, reader);
     if (!found) return std::unexpected(found.error());
     const auto index = call.params().quantity(1);
@@ -117,14 +117,14 @@ Answer get_uncle(Service& service, const Call& call, const ledger::Reader& reade
     return out.key("uncles").array().end_array().end_object().take();
 }
 
-Answer get_raw_header(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_raw_header(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto found = named_block(service, call, reader);
     if (!found) return std::unexpected(found.error());
     if (!*found) return not_found();
     return api::json_data(encode_header((*found)->header(), (*found)->rest.header_fields));
 }
 
-Answer get_raw_block(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_raw_block(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto found = named_block(service, call, reader);
     if (!found) return std::unexpected(found.error());
     if (!*found) return not_found();
@@ -141,7 +141,7 @@ api::ReceiptRest rest_of(const ImportedBlock& shown, const Forks& forks, size_t 
     return rest;
 }
 
-Answer get_raw_receipts(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_raw_receipts(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto found = named_block(service, call, reader);
     if (!found) return std::unexpected(found.error());
     if (!*found) return not_found();
@@ -154,7 +154,7 @@ Answer get_raw_receipts(Service& service, const Call& call, const ledger::Reader
     return out.end_array().take();
 }
 
-Answer get_block_receipts(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_block_receipts(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto found = named_block(service, call, reader);
     if (!found) return std::unexpected(found.error());
     if (!*found) return std::string(null_json);
@@ -169,7 +169,7 @@ Answer get_block_receipts(Service& service, const Call& call, const ledger::Read
     return out.end_array().take();
 }
 
-Answer get_receipt(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_receipt(Service& service, const Call& call, const ledger::Reader& reader) {
     const auto hash = call.params().hash(0);
     if (!hash) return std::unexpected(hash.error());
     const auto place = reader.place_of(*hash);

@@ -42,14 +42,14 @@ std::string difference(const json::value& ours, const json::value& wanted,
 }
 
 /// Only the code of an error counts: each program has its own messages.
-std::string problem_of(const json::object& answer, const Exchange& exchange) {
-    const json::value* error = answer.if_contains("error");
-    if (const json::value* wanted = exchange.answer.if_contains("error")) {
+std::string problem_of(const json::object& response, const Exchange& exchange) {
+    const json::value* error = response.if_contains("error");
+    if (const json::value* wanted = exchange.response.if_contains("error")) {
         if (error == nullptr) return "is answered, not refused: " + json::serialize(*wanted);
         return difference(error->at("code"), wanted->at("code"), "the error's code");
     }
     if (error != nullptr) return "is refused: " + json::serialize(*error);
-    const json::value &ours = answer.at("result"), &wanted = exchange.answer.at("result");
+    const json::value &ours = response.at("result"), &wanted = exchange.response.at("result");
     if (!exchange.is_about_form) return difference(ours, wanted, "the result");
     return ours.kind() == wanted.kind() ? "" : "has another form";
 }

@@ -102,19 +102,19 @@ std::optional<Candidate> candidate_of(ByteView tuple) {
 
 }  // namespace
 
-std::optional<chain::MemberSet> read_members(ByteView answer) {
-    auto members = items_of<chain::Member>(Head(answer).behind(2 * word_size), member_of);
+std::optional<chain::MemberSet> read_members(ByteView response) {
+    auto members = items_of<chain::Member>(Head(response).behind(2 * word_size), member_of);
     if (!members) return std::nullopt;
-    return chain::MemberSet{.epoch = Head(answer).number(0), .members = std::move(*members)};
+    return chain::MemberSet{.epoch = Head(response).number(0), .members = std::move(*members)};
 }
 
-std::optional<std::vector<OpenProposal>> read_proposals(ByteView answer) {
-    return items_of<OpenProposal>(Head(answer).behind(word_size), proposal_of);
+std::optional<std::vector<OpenProposal>> read_proposals(ByteView response) {
+    return items_of<OpenProposal>(Head(response).behind(word_size), proposal_of);
 }
 
-std::optional<Decided> read_pending(ByteView answer) {
+std::optional<Decided> read_pending(ByteView response) {
     auto changes = items_of<PendingChange>(
-        Head(answer).behind(2 * word_size), [](ByteView tuple) -> std::optional<PendingChange> {
+        Head(response).behind(2 * word_size), [](ByteView tuple) -> std::optional<PendingChange> {
             const Head head(tuple);
             const auto action = action_of(head.number(0));
             const auto member = member_of(head.behind(head.number(1)));
@@ -122,29 +122,29 @@ std::optional<Decided> read_pending(ByteView answer) {
             return PendingChange{.action = *action, .member = *member};
         });
     if (!changes) return std::nullopt;
-    return Decided{.boundary = Height(Head(answer).number(0)), .changes = std::move(*changes)};
+    return Decided{.boundary = Height(Head(response).number(0)), .changes = std::move(*changes)};
 }
 
-std::optional<Candidates> read_candidates(ByteView answer) {
-    auto all = items_of<Candidate>(Head(answer).behind(2 * word_size), candidate_of);
+std::optional<Candidates> read_candidates(ByteView response) {
+    auto all = items_of<Candidate>(Head(response).behind(2 * word_size), candidate_of);
     if (!all) return std::nullopt;
-    return Candidates{.epoch = Head(answer).number(0), .all = std::move(*all)};
+    return Candidates{.epoch = Head(response).number(0), .all = std::move(*all)};
 }
 
-std::optional<Candidate> read_candidate(ByteView answer) {
-    return candidate_of(Head(answer).behind(word_size));
+std::optional<Candidate> read_candidate(ByteView response) {
+    return candidate_of(Head(response).behind(word_size));
 }
 
-std::optional<U256> read_holding(ByteView answer) {
-    if (answer.size() != 2 * word_size) return std::nullopt;
-    return Head(answer).at(1);
+std::optional<U256> read_holding(ByteView response) {
+    if (response.size() != 2 * word_size) return std::nullopt;
+    return Head(response).at(1);
 }
 
-std::optional<std::vector<OpenWithdrawal>> read_withdrawals(ByteView answer) {
+std::optional<std::vector<OpenWithdrawal>> read_withdrawals(ByteView response) {
     constexpr size_t words_each = 3;
-    const Head head(answer);
+    const Head head(response);
     const uint64_t count = head.number(1);
-    if (count > withdrawals_max || answer.size() != (2 + words_each * count) * word_size)
+    if (count > withdrawals_max || response.size() != (2 + words_each * count) * word_size)
         return std::nullopt;
     std::vector<OpenWithdrawal> open;
     open.reserve(count);

@@ -9,7 +9,7 @@
 
 namespace holdfast::ledger {
 
-std::optional<chain::MemberSet> read_members(ByteView answer);
+std::optional<chain::MemberSet> read_members(ByteView response);
 
 /// A change of members that needs more approvals.
 struct OpenProposal {
@@ -19,13 +19,13 @@ struct OpenProposal {
     std::vector<Address> approvals;
     Height expires;  ///< the last block in which the newest approval counts
 };
-std::optional<std::vector<OpenProposal>> read_proposals(ByteView answer);
+std::optional<std::vector<OpenProposal>> read_proposals(ByteView response);
 
 struct Decided {
     Height boundary;  ///< the block after which they are in force
     std::vector<PendingChange> changes;
 };
-std::optional<Decided> read_pending(ByteView answer);
+std::optional<Decided> read_pending(ByteView response);
 
 struct Candidate {
     chain::Member member;
@@ -38,17 +38,17 @@ struct Candidates {
     uint64_t epoch = 0;
     std::vector<Candidate> all;  ///< the most stake first
 };
-std::optional<Candidates> read_candidates(ByteView answer);
-std::optional<Candidate> read_candidate(ByteView answer);
+std::optional<Candidates> read_candidates(ByteView response);
+std::optional<Candidate> read_candidate(ByteView response);
 
 /// The stake of an account in a candidate.
-std::optional<U256> read_holding(ByteView answer);
+std::optional<U256> read_holding(ByteView response);
 
 struct OpenWithdrawal {
     U256 worth;
     uint64_t payable_from = 0;  ///< the first epoch in which it can be paid out
 };
-std::optional<std::vector<OpenWithdrawal>> read_withdrawals(ByteView answer);
+std::optional<std::vector<OpenWithdrawal>> read_withdrawals(ByteView response);
 
 /// The result of an approval, from its transaction's logs.
 struct Approved {

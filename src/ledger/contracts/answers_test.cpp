@@ -12,7 +12,7 @@ namespace {
 
 using namespace testing;
 
-Bytes answer_of(EpochChain& chain, const Address& to, const Bytes& data) {
+Bytes view_output(EpochChain& chain, const Address& to, const Bytes& data) {
     const auto result = simulate(chain.chain.reader(), chain.chain.genesis(),
                                  chain.chain.ledger().head(), {.to = to, .data = data});
     EXPECT_TRUE(result && result->success);
@@ -24,10 +24,10 @@ std::optional<Approved> approve(EpochChain& chain, uint64_t from, const Bytes& d
     return read_approval(chain.last.receipts.at(0).logs);
 }
 
-TEST(Answers, AProposalWithItsApprovalsUntilItIsDecided) {
+TEST(ViewResults, AProposalWithItsApprovalsUntilItIsDecided) {
     EpochChain chain(epoch_genesis(chain::Policy::poa));
     chain.next();  // so that the last approval comes after an epoch's end
-    EXPECT_EQ(read_members(answer_of(chain, validators_address(), encode_members_call())),
+    EXPECT_EQ(read_members(view_output(chain, validators_address(), encode_members_call())),
               chain.chain.ledger().members());
     const Bytes add = encode_add_member(make_member(5));
     const auto first = approve(chain, 1, add);
@@ -39,7 +39,7 @@ TEST(Answers, AProposalWithItsApprovalsUntilItIsDecided) {
     ASSERT_TRUE(approve(chain, 2, add));
 
     const auto open =
-        read_proposals(answer_of(chain, validators_address(), encode_proposals_call()));
+        read_proposals(view_output(chain, validators_address(), encode_proposals_call()));
     ASSERT_TRUE(open);
     ASSERT_EQ(open->size(), 2U);
     EXPECT_EQ(open->at(0).hash, first->proposal);
@@ -53,14 +53,14 @@ TEST(Answers, AProposalWithItsApprovalsUntilItIsDecided) {
     EXPECT_EQ(last->approvals, last->needed);
     EXPECT_FALSE(last->is_in_force);
     const auto decided =
-        read_pending(answer_of(chain, validators_address(), encode_pending_call()));
+        read_pending(view_output(chain, validators_address(), encode_pending_call()));
     ASSERT_TRUE(decided);
     EXPECT_EQ(decided->boundary, *last->boundary);
     ASSERT_EQ(decided->changes.size(), 1U);
     EXPECT_EQ(decided->changes[0].member, make_member(5));
 }
 
-TEST(Answers, WithoutEpochsAChangeIsInForceAtOnce) {
+TEST(ViewResults, WithoutEpochsAChangeIsInForceAtOnce) {
     EpochChain chain(make_genesis(12, 1));
     const auto done = approve(chain, 1, encode_add_member(make_member(5)));
     ASSERT_TRUE(done);
@@ -68,26 +68,26 @@ TEST(Answers, WithoutEpochsAChangeIsInForceAtOnce) {
     EXPECT_FALSE(done->boundary);
 }
 
-TEST(Answers, CandidatesAndWhatIsBehindThem) {
+TEST(ViewResults, CandidatesAndWhatIsBehindThem) {
     EpochChain chain(epoch_genesis(chain::Policy::pos));
     ASSERT_TRUE(chain.stake(5, bond_of(5), ether * U256(7)));
     ASSERT_TRUE(chain.stake(5, encode_unbond(NodeId(5), ether * U256(2))));
     const auto list =
-        read_candidates(answer_of(chain, staking_address(), encode_candidates_call()));
+        read_candidates(view_output(chain, staking_address(), encode_candidates_call()));
     ASSERT_TRUE(list);
     ASSERT_EQ(list->all.size(), 5U);
     EXPECT_EQ(list->all[0].member.id, NodeId(5));
     EXPECT_EQ(list->all[0].stake, ether * U256(5));
     EXPECT_TRUE(list->all[0].is_listed);
     const auto one =
-        read_candidate(answer_of(chain, staking_address(), encode_candidate_call(NodeId(5))));
+        read_candidate(view_output(chain, staking_address(), encode_candidate_call(NodeId(5))));
     ASSERT_TRUE(one);
     EXPECT_EQ(one->member, list->all[0].member);
     EXPECT_FALSE(one->is_jailed);
-    EXPECT_EQ(read_holding(answer_of(chain, staking_address(),
-                                     encode_holding_call(NodeId(5), account_address(5)))),
+    EXPECT_EQ(read_holding(view_output(chain, staking_address(),
+                                       encode_holding_call(NodeId(5), account_address(5)))),
               ether * U256(5));
-    const auto leaving = read_withdrawals(answer_of(
+    const auto leaving = read_withdrawals(view_output(
         chain, staking_address(), encode_withdrawals_call(NodeId(5), account_address(5))));
     ASSERT_TRUE(leaving);
     ASSERT_EQ(leaving->size(), 1U);
@@ -96,10 +96,10 @@ TEST(Answers, CandidatesAndWhatIsBehindThem) {
 }
 
 // The node that answered may be dishonest.
-TEST(Answers, WhatIsCutOrChangedIsNoAnswer) {
+TEST(ViewResults, WhatIsCutOrChangedIsNoAnswer) {
     EpochChain chain(epoch_genesis(chain::Policy::poa));
     ASSERT_TRUE(approve(chain, 1, encode_add_member(make_member(5))));
-    const Bytes good = answer_of(chain, validators_address(), encode_proposals_call());
+    const Bytes good = view_output(chain, validators_address(), encode_proposals_call());
     for (size_t size = 0; size < good.size(); ++size)
         EXPECT_FALSE(read_proposals(ByteView(good).first(size))) << size;
     Random random(1);

@@ -38,15 +38,15 @@ MemberFaults decode_member_faults(const U256& slot) {
             .silent_since_s = slot.limbs[2]};
 }
 
-std::optional<std::vector<Fault>> read_faults(ByteView answer) {
+std::optional<std::vector<Fault>> read_faults(ByteView response) {
     const auto word = [&](size_t index) {
-        return U256::from_big_endian(answer.subspan(index * abi::word_bytes, abi::word_bytes))
+        return U256::from_big_endian(response.subspan(index * abi::word_bytes, abi::word_bytes))
             .value_or(U256{})
             .low64();
     };
-    if (answer.size() < 2 * abi::word_bytes) return std::nullopt;
+    if (response.size() < 2 * abi::word_bytes) return std::nullopt;
     const uint64_t count = word(1);
-    if (count > faults_shown_max || answer.size() != (2 + fault_words * count) * abi::word_bytes)
+    if (count > faults_shown_max || response.size() != (2 + fault_words * count) * abi::word_bytes)
         return std::nullopt;
     std::vector<Fault> faults;
     for (size_t at = 2; faults.size() < count; at += fault_words)

@@ -42,7 +42,7 @@ struct Fault {
     Height height;
 };
 /// Null: not the contract's answer.
-std::optional<std::vector<Fault>> read_faults(ByteView answer);
+std::optional<std::vector<Fault>> read_faults(ByteView response);
 
 /// The contract's part of `report`. `signatures`: the call's last argument.
 Reason take_report(Storage& storage, const Rules& rules, const chain::MemberSet& members,

@@ -39,10 +39,10 @@ class FaultReportsTest : public ::testing::Test {
         return executed.receipts.at(0).success;
     }
     std::vector<Fault> faults() {
-        const auto answer = simulate(chain_.reader(), chain_.genesis(), chain_.ledger().head(),
-                                     {.to = validators_address(), .data = encode_faults_call()});
-        return answer && answer->success ? read_faults(answer->output).value()
-                                         : std::vector<Fault>{};
+        const auto response = simulate(chain_.reader(), chain_.genesis(), chain_.ledger().head(),
+                                       {.to = validators_address(), .data = encode_faults_call()});
+        return response && response->success ? read_faults(response->output).value()
+                                             : std::vector<Fault>{};
     }
     [[nodiscard]] Height silent_since(uint64_t id) const {
         return faults_of(chain_.reader(), NodeId(id)).silent_since;

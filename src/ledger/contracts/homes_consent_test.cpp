@@ -32,8 +32,8 @@ TEST_F(HomesTest, MoneyComesToTheContractThatItIsFor) {
         EXPECT_EQ(from.call(mover, encode_begin(bundle)), why)
             << "otherwise any account could hold it here";
         std::ranges::reverse(bundle.moves);
-        const std::string answer = to.call(mover, encode_begin(bundle));
-        return answer.empty() ? relay_bundle(bundle) : answer;
+        const std::string response = to.call(mover, encode_begin(bundle));
+        return response.empty() ? relay_bundle(bundle) : response;
     };
     EXPECT_EQ(bring(plain_address(1), 3), "somebody does not agree") << "no code there";
     EXPECT_EQ(bring(keyed, 3), "somebody does not agree") << "it has a key";

@@ -71,7 +71,7 @@ Reason Links::hold(Case& it) {
     const auto does_not_agree = [&](const chain::Move& move) {
         if (move.from_ledger != here_) return false;
         if (rules_.set.moves_money_to_code())
-            if (const auto has_code = answer_code_question(store_, move)) return !*has_code;
+            if (const auto has_code = resolve_code_query(store_, move)) return !*has_code;
         return move.from != caller_ && store_.consent(it.name, move.from) != Consent::given;
     };
     if (std::ranges::any_of(it.bundle.moves, does_not_agree) &&

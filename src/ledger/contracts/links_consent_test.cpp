@@ -44,7 +44,7 @@ class Consents : public ::testing::Test {
                                                   .cap = {}},
                                                  registry.chain.genesis().chain_id)});
     }
-    chain::BundleStatus answer(const Hash32& name) {
+    chain::BundleStatus response_to(const Hash32& name) {
         const auto claimed =
             simulate(registry.chain.reader(), registry.chain.genesis(),
                      registry.chain.ledger().head(), {.to = escrow(), .data = encode_claim(name)});
@@ -83,7 +83,7 @@ class Consents : public ::testing::Test {
 TEST_F(Consents, RefuseEndsTheConsentToAnyBundle) {
     for (const chain::Bundle& bundle : unusual_bundles()) {
         as_escrow(encode_refuse(bundle));
-        EXPECT_EQ(answer(bundle.name()), chain::BundleStatus::refused);
+        EXPECT_EQ(response_to(bundle.name()), chain::BundleStatus::refused);
     }
 }
 
@@ -91,7 +91,7 @@ TEST_F(Consents, RetractNeedsOnlyTheName) {
     const Hash32 nonsense = crypto::sha256(view_of("no bundle"));
     as_escrow(encode_agree(nonsense));
     as_escrow(encode_retract(nonsense));
-    EXPECT_EQ(answer(nonsense), chain::BundleStatus::refused);
+    EXPECT_EQ(response_to(nonsense), chain::BundleStatus::refused);
 
     const chain::Bundle bundle = agreed({price(registry), on(registry, escrow(), {})});
     as_escrow(encode_retract(bundle.name()));
@@ -104,7 +104,7 @@ TEST_F(Consents, WhatIsHeldOrPaidCannotBeRetracted) {
     const auto try_both = [&] {
         as_escrow(encode_retract(name));
         as_escrow(encode_refuse(bundle));
-        return answer(name);
+        return response_to(name);
     };
     ASSERT_EQ(bank.call(buyer, encode_begin(bundle)), "");
     ASSERT_EQ(registry.call(buyer, encode_prepare(bundle, bank.proof(name))), "");
@@ -119,7 +119,7 @@ TEST_F(Consents, WhatIsHeldOrPaidCannotBeRetracted) {
 TEST_F(Consents, AContractThatShouldPayLearnsOfAFailure) {
     const chain::Bundle bundle = agreed({price(bank), on(registry, escrow(), 1), price(registry)});
     ASSERT_EQ(registry.call(buyer, encode_refuse(bundle)), "");
-    EXPECT_EQ(answer(bundle.name()), chain::BundleStatus::refused);
+    EXPECT_EQ(response_to(bundle.name()), chain::BundleStatus::refused);
 }
 
 class ConsentsUnderRulesSeven : public Consents {
@@ -130,7 +130,7 @@ class ConsentsUnderRulesSeven : public Consents {
 TEST_F(ConsentsUnderRulesSeven, StayAsTheyWere) {
     for (const chain::Bundle& bundle : unusual_bundles()) {
         as_escrow(encode_refuse(bundle));
-        EXPECT_EQ(answer(bundle.name()), chain::BundleStatus::unknown);
+        EXPECT_EQ(response_to(bundle.name()), chain::BundleStatus::unknown);
     }
     EXPECT_EQ(registry.call(buyer, encode_retract({})), unknown_function);
 }

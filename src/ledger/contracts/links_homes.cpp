@@ -85,7 +85,7 @@ chain::Move code_question(const Hash32& part, const Address& contract) {
             .amount = {}};
 }
 
-std::optional<bool> answer_code_question(LinksStore& store, const chain::Move& move) {
+std::optional<bool> resolve_code_query(LinksStore& store, const chain::Move& move) {
     if (move != code_question(move.to_ledger, move.from)) return std::nullopt;
     return is_own_code(store.host().code(move.from));
 }

@@ -28,7 +28,7 @@ bool only_moves_home(LinksStore& store, const LinkAccounts& accounts, const Rule
 /// only if it has. Then all parts in the bundle know that the address belongs there.
 chain::Move code_question(const Hash32& part, const Address& contract);
 /// Null: the move is no such question. Otherwise whether the answer is yes here.
-std::optional<bool> answer_code_question(LinksStore& store, const chain::Move& move);
+std::optional<bool> resolve_code_query(LinksStore& store, const chain::Move& move);
 
 /// False for an account that has moved so often that its nonces on this part could run out.
 bool has_nonces_for_move(LinksStore& store, const Rules& rules, const chain::Move& move);

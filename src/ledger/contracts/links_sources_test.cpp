@@ -255,12 +255,12 @@ TEST(LinkSources, AConsentIsForWhatWasReallyPaid) {
             return three.shop.call_view(question.hash(bundle.name()).take());
         };
         const auto claim = [&] {
-            const auto answer = simulate(three.shop.chain.reader(), three.shop.chain.genesis(),
-                                         three.shop.chain.ledger().head(),
-                                         {.from = account_address(ben),
-                                          .to = links_address(),
-                                          .data = encode_claim(bundle.name())});
-            return static_cast<BundleStatus>(answer->output.back());
+            const auto response = simulate(three.shop.chain.reader(), three.shop.chain.genesis(),
+                                           three.shop.chain.ledger().head(),
+                                           {.from = account_address(ben),
+                                            .to = links_address(),
+                                            .data = encode_claim(bundle.name())});
+            return static_cast<BundleStatus>(response->output.back());
         };
         three.hold(bundle);
         const auto backup = env::copy_of(*three.judge.chain.store);

@@ -179,13 +179,13 @@ TEST_F(LinksTest, WhoGivesOnlyHisConsentIsToldWhatBecameOfIt) {
         return bundle;
     };
     const auto claim = [&](const Bundle& bundle) {
-        const auto answer =
+        const auto response =
             simulate(second.chain.reader(), second.chain.genesis(), second.chain.ledger().head(),
                      {.from = account_address(bob),
                       .to = links_address(),
                       .data = encode_claim(bundle.name())});
         EXPECT_EQ(second.call(bob, encode_claim(bundle.name())), "");
-        return static_cast<BundleStatus>(answer->output.back());
+        return static_cast<BundleStatus>(response->output.back());
     };
     const Bundle paid = with_consent();
     ASSERT_EQ(second.call(bob, encode_agree(paid.name())), "");
@@ -483,10 +483,10 @@ TEST_F(LinksTest, AReservePromisesNothingWithoutGas) {
         const Bytes code =
             assemble({Opcode::calldatasize, 0, 0, Opcode::calldatacopy, 0, 0, Opcode::calldatasize,
                       0, 0, links_address(), U256(gas), Opcode::call});
-        const auto answer =
+        const auto response =
             simulate(later.chain.reader(), genesis, later.chain.ledger().head(),
                      {.to = other, .data = vote, .overrides = {{.address = other, .code = code}}});
-        ASSERT_TRUE(answer && answer->success);
+        ASSERT_TRUE(response && response->success);
     }
     EXPECT_EQ(later.call(relayer, vote), "");
     EXPECT_EQ(later.status(bundle.name()), BundleStatus::aborted) << "there is less than both take";

@@ -56,9 +56,9 @@ struct Side {
         return now().account_at_head(account).balance;
     }
     [[nodiscard]] U256 call_view(Bytes question) const {
-        const auto answer = simulate(now(), chain->genesis(), now().head(),
-                                     {.to = links_address(), .data = std::move(question)});
-        return U256::from_big_endian(ByteView(answer->output).first(abi::word_bytes)).value();
+        const auto response = simulate(now(), chain->genesis(), now().head(),
+                                       {.to = links_address(), .data = std::move(question)});
+        return U256::from_big_endian(ByteView(response->output).first(abi::word_bytes)).value();
     }
 
     mutable std::optional<Reader> seen;

@@ -70,11 +70,11 @@ Bytes encode_notes_call() {
     return abi::Encoder().raw(abi::selector(notes_signature)).take();
 }
 
-std::optional<std::vector<MemberNote>> read_notes(ByteView answer) {
-    abi::Decoder in(answer);
+std::optional<std::vector<MemberNote>> read_notes(ByteView response) {
+    abi::Decoder in(response);
     in.expect(abi::word_bytes);
     const uint64_t count = in.number64();
-    if (answer.size() !=
+    if (response.size() !=
         (2 + note_words * std::min(count, uint64_t{chain::members_max})) * abi::word_bytes)
         return std::nullopt;
     std::vector<MemberNote> notes;

@@ -44,7 +44,7 @@ Bytes encode_set_away(NodeId id, uint64_t until);
 Bytes encode_set_capacity(NodeId id, uint64_t gigabytes);
 Bytes encode_notes_call();
 /// Null: not the contract's answer.
-std::optional<std::vector<MemberNote>> read_notes(ByteView answer);
+std::optional<std::vector<MemberNote>> read_notes(ByteView response);
 
 Hash32 zone_slot(NodeId id);
 Hash32 away_slot(NodeId id);

@@ -23,10 +23,10 @@ class MemberNotesTest : public ::testing::Test {
         return chain.call(caller, validators_address(), data);
     }
     std::vector<MemberNote> notes() {
-        const auto answer = simulate(
+        const auto response = simulate(
             chain.chain.reader(), chain.chain.genesis(), chain.chain.ledger().head(),
             {.from = account_address(0), .to = validators_address(), .data = encode_notes_call()});
-        return read_notes(answer->output).value();
+        return read_notes(response->output).value();
     }
 
     EpochChain chain{genesis()};

@@ -39,15 +39,15 @@ struct ParametersChain {
     std::string adopt(uint64_t number, const Decision& decision,
                       std::initializer_list<uint64_t> by = {1, 2}) {
         const TransactionPtr sent = vote(number, decision, by);
-        const auto answer = simulate(chain.reader(), chain.genesis(), chain.ledger().head(),
-                                     {.from = sent->sender,
-                                      .to = parameters_address(),
-                                      .gas_limit = 900'000,
-                                      .data = sent->transaction.data});
+        const auto response = simulate(chain.reader(), chain.genesis(), chain.ledger().head(),
+                                       {.from = sent->sender,
+                                        .to = parameters_address(),
+                                        .gas_limit = 900'000,
+                                        .data = sent->transaction.data});
         const Executed done = chain.execute({sent});
         if (!done.left_out.empty()) return describe(done.left_out.front().reason);
         if (done.receipts.front().success) return "";
-        return answer ? abi::decode_revert(answer->output).value_or("") : "not simulated";
+        return response ? abi::decode_revert(response->output).value_or("") : "not simulated";
     }
     std::string refusal_of(const Changes& changes) {
         return adopt(1, {.from = chain.ledger().head() + 5, .changes = changes});

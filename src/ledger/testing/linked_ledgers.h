@@ -29,14 +29,14 @@ class LinkedLedger {
                               .tip = {},
                               .cap = chain.genesis().fees.base_fee_initial * U256(2)},
                              chain.genesis().chain_id);
-        const auto answer = simulate(chain.reader(), chain.genesis(), chain.ledger().head(),
-                                     {.from = account_address(from),
-                                      .to = links_address(),
-                                      .data = transaction->transaction.data});
+        const auto response = simulate(chain.reader(), chain.genesis(), chain.ledger().head(),
+                                       {.from = account_address(from),
+                                        .to = links_address(),
+                                        .data = transaction->transaction.data});
         const Executed executed = chain.execute({transaction});
         if (executed.receipts.size() != 1) return "left out";
         if (executed.receipts.front().success) return "";
-        return answer ? abi::decode_revert(answer->output).value_or("reverted") : "reverted";
+        return response ? abi::decode_revert(response->output).value_or("reverted") : "reverted";
     }
     [[nodiscard]] uint64_t nonce(uint64_t from) const {
         return next_nonce(chain.reader(), account_address(from), chain.genesis().parameters);
@@ -78,10 +78,10 @@ class LinkedLedger {
     [[nodiscard]] U256 balance(const Address& address) { return chain.account(address).balance; }
     /// The first word that a view function returns.
     [[nodiscard]] U256 call_view(Bytes question) {
-        const auto answer = simulate(chain.reader(), chain.genesis(), chain.ledger().head(),
-                                     {.to = links_address(), .data = std::move(question)});
-        CHECK(answer && answer->success, "a view function answers");
-        return U256::from_big_endian(ByteView(answer->output).first(abi::word_bytes)).value();
+        const auto response = simulate(chain.reader(), chain.genesis(), chain.ledger().head(),
+                                       {.to = links_address(), .data = std::move(question)});
+        CHECK(response && response->success, "a view function answers");
+        return U256::from_big_endian(ByteView(response->output).first(abi::word_bytes)).value();
     }
     std::string admit(const LinkedLedger& other, const U256& allowance = {}, uint64_t by = 0) {
         return call(by, encode_admit(chain::encode_genesis(other.chain.genesis()), allowance));

@@ -70,20 +70,20 @@ struct RightsChain {
     std::string pay(uint64_t from) { return run(make(from, plain_address(1), {}, 21'000)); }
     /// The same, with the contract's reason if it reverts.
     std::string call(uint64_t from, const Bytes& data) {
-        const auto answer =
+        const auto response =
             simulate(chain.reader(), chain.genesis(), chain.ledger().head(),
                      {.from = account_address(from), .to = rights_address(), .data = data});
         const std::string done = run(make(from, rights_address(), data));
-        return done == "reverted" && answer ? abi::decode_revert(answer->output).value_or(done)
-                                            : done;
+        return done == "reverted" && response ? abi::decode_revert(response->output).value_or(done)
+                                              : done;
     }
     /// The words that a view function returns.
     [[nodiscard]] std::vector<uint64_t> call_view(const Bytes& data) const {
-        const auto answer = simulate(chain.reader(), chain.genesis(), chain.reader().head(),
-                                     {.to = rights_address(), .data = data});
-        CHECK(answer && answer->success, "a view answers");
+        const auto response = simulate(chain.reader(), chain.genesis(), chain.reader().head(),
+                                       {.to = rights_address(), .data = data});
+        CHECK(response && response->success, "a view answers");
         std::vector<uint64_t> words;
-        for (ByteView rest = answer->output; !rest.empty(); rest = rest.subspan(abi::word_bytes))
+        for (ByteView rest = response->output; !rest.empty(); rest = rest.subspan(abi::word_bytes))
             words.push_back(U256::from_big_endian(rest.first(abi::word_bytes))->low64());
         return words;
     }

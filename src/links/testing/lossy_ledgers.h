@@ -10,17 +10,17 @@
 namespace holdfast::links::testing {
 
 enum class Mishap : uint8_t {
-    none,        ///< executed before the next round
-    lost,        ///< accepted, and never executed
-    late,        ///< executed after it was sent again
-    repeated,    ///< executed at once, and again much later
-    outrun,      ///< another transaction took its nonce
-    refused,     ///< by the pool
-    unanswered,  ///< executed, but the sender gets an error for all its calls
-    restart,     ///< relayer and mover restart while it is in the pool
+    none,           ///< executed before the next round
+    lost,           ///< accepted, and never executed
+    late,           ///< executed after it was sent again
+    repeated,       ///< executed at once, and again much later
+    outrun,         ///< another transaction took its nonce
+    refused,        ///< by the pool
+    response_lost,  ///< executed, but the sender gets an error for all its calls
+    restart,        ///< relayer and mover restart while it is in the pool
 };
 inline constexpr std::array all_mishaps{Mishap::lost,   Mishap::late,    Mishap::repeated,
-                                        Mishap::outrun, Mishap::refused, Mishap::unanswered,
+                                        Mishap::outrun, Mishap::refused, Mishap::response_lost,
                                         Mishap::restart};
 
 /// Transactions for the next block, one for each call of the links contract.
@@ -85,11 +85,11 @@ class LossyLedgers {
             return random.chance(1, one_in) ? all_mishaps[random.below(all_mishaps.size())]
                                             : Mishap::none;
         };
-        is_unanswered = [&random, one_in](size_t) { return random.chance(1, 8 * one_in); };
+        loses_response = [&random, one_in](size_t) { return random.chance(1, 8 * one_in); };
     }
 
     std::function<Mishap(size_t call)> mishap_of = [](size_t) { return Mishap::none; };
-    std::function<bool(size_t question)> is_unanswered = [](size_t) { return false; };
+    std::function<bool(size_t question)> loses_response = [](size_t) { return false; };
     std::function<void()> each_second;
     size_t calls = 0, questions = 0;  ///< so far
     size_t worker_count = 1;
@@ -112,7 +112,7 @@ class LossyLedgers {
     };
 
     std::optional<ledger::Reader> read(Side& side) {
-        if (is_unanswered(questions++)) return std::nullopt;
+        if (loses_response(questions++)) return std::nullopt;
         const Height head = side.chain->ledger().head();
         if (!side.chain->genesis().is_pow() && std::exchange(side.certified, head) != head)
             side.chain->certify_head();
@@ -121,22 +121,22 @@ class LossyLedgers {
 
     Result<std::vector<Status>> pay(size_t side, const std::vector<PaidCall>& paid) {
         std::vector<Status> done;
-        bool is_answered = true;
+        bool has_response = true;
         for (const PaidCall& call : paid) {
             using enum Mishap;
             const Mishap mishap = mishap_of(calls++);
-            if (mishap == none || mishap == repeated || mishap == unanswered)
+            if (mishap == none || mishap == repeated || mishap == response_lost)
                 pool_.emplace(now, std::pair(side, call.data));
             if (mishap == restart) pool_.emplace(now + 2s, std::pair(side, call.data));
             if (mishap == late || mishap == repeated)
                 pool_.emplace(now + 8s, std::pair(side, call.data));
             is_to_restart |= mishap == restart;
-            is_answered &= mishap != unanswered;
+            has_response &= mishap != response_lost;
             done.push_back(mishap == outrun    ? Status(fail(errc::outrun))
                            : mishap == refused ? Status(fail(errc::refused))
                                                : Status());
         }
-        if (!is_answered) return fail(errc::no_answer);
+        if (!has_response) return fail(errc::no_response);
         return done;
     }
 

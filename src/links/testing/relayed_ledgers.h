@@ -58,7 +58,7 @@ inline Ledgers::Place place_of(std::string name, const chain::Genesis& genesis,
                                std::function<ledger::Reader()> read,
                                std::function<std::string(Bytes call)> call, Questions& questions) {
     const auto connect = [=, &questions]() -> Result<std::unique_ptr<LinkedLedger>> {
-        if (questions.is_away) return fail(errc::no_answer);
+        if (questions.is_away) return fail(errc::no_response);
         LocalLedger::Access access{
             .read = [=, &questions]() -> std::optional<ledger::Reader> {
                 if (questions.is_away) return std::nullopt;

@@ -20,7 +20,7 @@ class Archive {
     void on_request(NodeId from, const PieceRequest& it) { keeper_.on_request(from, it); }
     void on_reply(NodeId from, PieceReply& reply) { fetch_.on_reply(from, reply); }
     void on_question(NodeId from, const PieceQuestion& it) { keeper_.on_question(from, it); }
-    void on_answer(NodeId from, const PieceAnswer& it) { questions_.on_answer(from, it); }
+    void on_response(NodeId from, const ChallengeReply& it) { questions_.on_response(from, it); }
     void on_earlier(NodeId from, EarlierReply& reply) { earlier_.on_reply(from, reply); }
     void on_tick();
     [[nodiscard]] std::optional<Instant> deadline() const;

@@ -53,13 +53,13 @@ class ArchiveNodeTest : public NodeTest {
         return body.value_or(Bytes{});
     }
     Result<Bytes> fetched(uint64_t id, uint64_t height) {
-        std::optional<Result<Buffer>> answer;
+        std::optional<Result<Buffer>> response;
         machine(id).node->fetch_range(Height(height),
-                                      [&](Result<Buffer> it) { answer = std::move(it); });
-        for (int i = 0; i < 20 && !answer; ++i) pass(1s);
-        if (!answer) return fail(errc::read_timeout);
-        if (!*answer) return std::unexpected(answer->error());
-        return archive::decode_range(***answer).value().at(Height(height)).body;
+                                      [&](Result<Buffer> it) { response = std::move(it); });
+        for (int i = 0; i < 20 && !response; ++i) pass(1s);
+        if (!response) return fail(errc::read_timeout);
+        if (!*response) return std::unexpected(response->error());
+        return archive::decode_range(***response).value().at(Height(height)).body;
     }
     ArchiveStatus archive(uint64_t id = 1) { return machine(id).status().archive; }
     Height lowest(uint64_t id) {
@@ -118,9 +118,9 @@ TEST_F(ArchivedBlocks, AreThereWithAnyTwoOfFive) {
 TEST_F(ArchivedBlocks, CannotBeHadWhileTooManyAreAway) {
     cut_ = {2, 3, 4, 5};
     pass(10s);
-    const auto answer = fetched(1, 5);
-    ASSERT_FALSE(answer);
-    EXPECT_EQ(answer.error().code, errc::out_of_reach);
+    const auto response = fetched(1, 5);
+    ASSERT_FALSE(response);
+    EXPECT_EQ(response.error().code, errc::out_of_reach);
     EXPECT_EQ(fetched(1, 100'000).error().code, errc::not_archived);
     cut_.clear();
     pass(10s);
@@ -175,9 +175,9 @@ TEST_F(ArchivedBlocks, WhoClaimsAPieceIsAskedForIt) {
     // It answers as another would, who has the same piece.
     tamper_ = [](Wire::Item& item) {
         auto message = decode_message(*item.bytes);
-        auto* answer = message ? std::get_if<PieceAnswer>(&*message) : nullptr;
-        if (answer == nullptr || item.from != NodeId(3)) return;
-        answer->hash = PieceQuestions::answer_to({}, NodeId(4), {});
+        auto* response = message ? std::get_if<ChallengeReply>(&*message) : nullptr;
+        if (response == nullptr || item.from != NodeId(3)) return;
+        response->hash = PieceQuestions::response_to({}, NodeId(4), {});
         item.bytes = encode_message(*message);
     };
     for (int i = 0; i < 60 && suspected == 0; ++i) {

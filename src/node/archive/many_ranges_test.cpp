@@ -72,13 +72,13 @@ class ManyRangesOnNodes : public testing::NodeTest {
     }
     void expect_readable(uint64_t id, const std::map<Height, Bytes>& bodies) {
         for (const auto& [height, body] : bodies) {
-            std::optional<Result<Buffer>> answer;
+            std::optional<Result<Buffer>> response;
             machine(id).node->fetch_range(height,
-                                          [&](Result<Buffer> it) { answer = std::move(it); });
+                                          [&](Result<Buffer> it) { response = std::move(it); });
             run_and_deliver();
-            for (int i = 0; i < 20 && !answer; ++i) pass(1s);
-            ASSERT_TRUE(answer && *answer) << "block " << height.value;
-            ASSERT_EQ(archive::decode_range(***answer).value().at(height).body, body);
+            for (int i = 0; i < 20 && !response; ++i) pass(1s);
+            ASSERT_TRUE(response && *response) << "block " << height.value;
+            ASSERT_EQ(archive::decode_range(***response).value().at(height).body, body);
         }
     }
 };

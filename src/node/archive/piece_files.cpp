@@ -111,11 +111,11 @@ void PieceKeeper::on_request(NodeId from, const PieceRequest& request) {
 }
 
 void PieceKeeper::on_question(NodeId from, const PieceQuestion& question) {
-    const auto answer = [self = context_.config.self, nonce = question.nonce](PieceAnswer& to,
-                                                                              const Bytes& piece) {
-        to.hash = PieceQuestions::answer_to(nonce, self, piece);
+    const auto respond = [self = context_.config.self, nonce = question.nonce](ChallengeReply& to,
+                                                                               const Bytes& piece) {
+        to.hash = PieceQuestions::response_to(nonce, self, piece);
     };
-    serve(from, PieceAnswer{.id = question.id, .hash = {}}, answer);
+    serve(from, ChallengeReply{.id = question.id, .hash = {}}, respond);
 }
 
 }  // namespace holdfast::node

@@ -14,7 +14,7 @@ namespace keys = ledger::keys;
 constexpr uint64_t questions_for_each = 8;
 constexpr Duration between_questions = 5s;
 /// Over most connections, this is too short to fetch other pieces and rebuild the own one.
-constexpr Duration answer_within = 1s;
+constexpr Duration challenge_timeout = 1s;
 
 struct Prepared {
     NodeId keeper;
@@ -44,7 +44,7 @@ std::vector<Prepared> decode(ByteView bytes) {
 
 }  // namespace
 
-Hash32 PieceQuestions::answer_to(const Hash32& nonce, NodeId self, ByteView piece) {
+Hash32 PieceQuestions::response_to(const Hash32& nonce, NodeId self, ByteView piece) {
     Writer preimage(Hash32::size_bytes + sizeof(uint64_t) + piece.size());
     preimage.fixed(nonce);
     preimage.ordinal(self);
@@ -73,7 +73,7 @@ void PieceQuestions::prepare(uint64_t range, const std::vector<NodeId>& keepers,
             all.emplace_back(Prepared{.keeper = keepers[i], .used = from, .from = from});
         const PieceId id{.range = range, .piece = static_cast<uint8_t>(i)};
         for (uint64_t j = 0; j < questions_for_each && one.keeper != context_.config.self; ++j)
-            one.right.at(j) = answer_to(nonce(id, one.keeper, from + j), one.keeper, pieces[i]);
+            one.right.at(j) = response_to(nonce(id, one.keeper, from + j), one.keeper, pieces[i]);
     }
     context_.ports.store.write({{env::Column::meta, keys::questions_at(range), encode(all)}});
 }
@@ -96,7 +96,7 @@ std::optional<PieceQuestions::OpenChallenge> PieceQuestions::next_question(uint6
                                    .keeper = one.keeper,
                                    .nonce = nonce(id, one.keeper, one.used),
                                    .right = one.right.at(one.used - one.from),
-                                   .due = context_.now() + answer_within};
+                                   .due = context_.now() + challenge_timeout};
         ++one.used;
         context_.ports.store.write({{env::Column::meta, keys::questions_at(range), encode(all)}});
         return issued;
@@ -143,9 +143,9 @@ void PieceQuestions::renew(uint64_t range) {
     });
 }
 
-void PieceQuestions::on_answer(NodeId from, const PieceAnswer& answer) {
-    if (issued_ && issued_->keeper == from && issued_->id == answer.id)
-        judge(answer.hash == issued_->right);
+void PieceQuestions::on_response(NodeId from, const ChallengeReply& response) {
+    if (issued_ && issued_->keeper == from && issued_->id == response.id)
+        judge(response.hash == issued_->right);
 }
 
 void PieceQuestions::judge(bool is_right) {

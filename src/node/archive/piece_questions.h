@@ -20,7 +20,7 @@ class PieceQuestions {
 
     /// Call it once in each look.
     void challenge_one();
-    void on_answer(NodeId from, const PieceAnswer& answer);
+    void on_response(NodeId from, const ChallengeReply& response);
     void on_tick();
     [[nodiscard]] std::optional<Instant> deadline() const;
     /// When it was asked last, it could not prove that it has its piece of this range.
@@ -29,7 +29,7 @@ class PieceQuestions {
     }
     [[nodiscard]] size_t suspect_count() const { return suspected_.size(); }
 
-    static Hash32 answer_to(const Hash32& nonce, NodeId self, ByteView piece);
+    static Hash32 response_to(const Hash32& nonce, NodeId self, ByteView piece);
 
   private:
     struct OpenChallenge {

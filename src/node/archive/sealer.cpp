@@ -135,10 +135,10 @@ void Sealer::place_anew() {
         env::Lane::bulk,
         [this, is_due, genesis = context_.genesis] {
             const ledger::Reader reader = context_.reader();
-            const auto answer = ledger::simulate(
+            const auto response = ledger::simulate(
                 reader, genesis, reader.head(),
                 {.to = ledger::validators_address(), .data = ledger::encode_place_pieces()});
-            *is_due = answer && answer->success;
+            *is_due = response && response->success;
         },
         [this, is_due] {
             if (!*is_due) return;

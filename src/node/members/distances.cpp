@@ -41,7 +41,7 @@ void Distances::on_tick() {
 void Distances::send_request(NodeId to, Peer& peer) {
     peer.awaited = ++echoes_;
     peer.sent_at = context_.now();
-    send(to, Echo{.number = peer.awaited, .is_answer = false});
+    send(to, Echo{.number = peer.awaited, .is_reply = false});
 }
 
 // Not by Context::send, which would postpone the next heartbeat: for an older release, an echo is
@@ -52,7 +52,7 @@ void Distances::send(NodeId to, const Echo& echo) const {
 
 void Distances::on_echo(NodeId from, const Echo& echo) {
     if (context_.stopped()) return;  // it is part of no quorum
-    if (!echo.is_answer) return send(from, Echo{.number = echo.number, .is_answer = true});
+    if (!echo.is_reply) return send(from, Echo{.number = echo.number, .is_reply = true});
     const auto at = peers_.find(from);
     if (at == peers_.end() || echo.number == 0 || echo.number != at->second.awaited) return;
     Peer& peer = at->second;

@@ -22,9 +22,9 @@ class DistancesTest : public NodeTest {
     void run(Duration time) {
         Node& node = *machine(1).node;
         for (const Instant end = clock_.now() + time; clock_.now() < end; clock_.advance(1ms)) {
-            while (!answers_.empty() && answers_.begin()->first <= clock_.now()) {
-                const auto [from, answer] = answers_.extract(answers_.begin()).mapped();
-                node.on_message(from, encode_message(answer));
+            while (!responses_.empty() && responses_.begin()->first <= clock_.now()) {
+                const auto [from, response] = responses_.extract(responses_.begin()).mapped();
+                node.on_message(from, encode_message(response));
             }
             node.on_tick();
             for (const Wire::Item& item : std::exchange(wire_.items, {})) receive(item);
@@ -36,18 +36,18 @@ class DistancesTest : public NodeTest {
         const Instant at = std::max(clock_.now(), suspended_until_) + round_trip->second;
         const Message message = decode_message(*item.bytes).value();
         if (const auto* echo = std::get_if<Echo>(&message); echo && !old_.contains(item.to.value))
-            answers_.emplace(at, Answer{item.to, Echo{echo->number + off_by_, true}});
+            responses_.emplace(at, Response{item.to, Echo{echo->number + off_by_, true}});
         else
-            answers_.emplace(at, Answer{item.to, health::Heartbeat{}});
+            responses_.emplace(at, Response{item.to, health::Heartbeat{}});
     }
     Duration round_trip() { return machine(1).status().round_trip; }
 
-    using Answer = std::pair<NodeId, Message>;
+    using Response = std::pair<NodeId, Message>;
     std::map<uint64_t, Duration> round_trips_;  ///< of the nodes that are up
     std::set<uint64_t> old_;                    ///< nodes that answer no echo
     Instant suspended_until_;
     uint64_t off_by_ = 0;
-    std::multimap<Instant, Answer> answers_;
+    std::multimap<Instant, Response> responses_;
     std::vector<consensus::Tuned> tuned_;
 };
 

@@ -79,8 +79,8 @@ void OldCopies::on_message(NodeId from, const JournalNotice& notice) {
 // A peer repeats the last report of this node. If that is newer than the moment when this node
 // learned of the peer's newest boot, the peer sent its message after that moment. There is no other
 // way to tell a new journal from a late message of an older one, since incarnations are random.
-bool OldCopies::is_newest(const PeerHistory& history, const JournalBoot& answered) const {
-    return answered.boot == mine_.boot && (!history.since || answered.last > *history.since);
+bool OldCopies::is_newest(const PeerHistory& history, const JournalBoot& responded) const {
+    return responded.boot == mine_.boot && (!history.since || responded.last > *history.since);
 }
 
 void OldCopies::record_notice(NodeId from, const JournalNotice& notice) {

@@ -53,7 +53,7 @@ class OldCopies {
     void announce_to(NodeId to);
     void announce_to_all();
     void record_notice(NodeId from, const JournalNotice& notice);
-    [[nodiscard]] bool is_newest(const PeerHistory& history, const JournalBoot& answered) const;
+    [[nodiscard]] bool is_newest(const PeerHistory& history, const JournalBoot& responded) const;
     void accept(NodeId from, const JournalBoot& reported);
     void keep(NodeId of, bool durably) const;
     void judge(NodeId from, const JournalBoot& remembered);

@@ -25,13 +25,13 @@ class OldCopiesTest : public NodeTest {
     /// Whether a notice shows that it was sent after all that node 2 sent before, or may be late.
     enum class Sent : uint8_t { now, before };
     /// Node 2 hears this of node 1's journal, and may answer what it remembers of it.
-    std::optional<JournalBoot> answer_to(const JournalBoot& reported, Sent sent = Sent::now) {
+    std::optional<JournalBoot> response_to(const JournalBoot& reported, Sent sent = Sent::now) {
         wire_.items.clear();
         JournalBoot received;
         if (sent == Sent::now)
             received = {.incarnation = 1,
                         .boot = 1000 * machine(2).boots + 2,
-                        .last = consensus::Token(++answers_ + 1'000'000)};
+                        .last = consensus::Token(++responses_ + 1'000'000)};
         const JournalNotice notice{.mine = reported, .yours = received};
         machine(2).node->on_message(NodeId(1), encode_message(notice));
         for (const Wire::Item& item : wire_.items) {
@@ -51,7 +51,7 @@ class OldCopiesTest : public NodeTest {
         next.incarnation = 8;
         return next;
     }
-    uint64_t answers_ = 0;
+    uint64_t responses_ = 0;
 };
 
 TEST_F(OldCopiesTest, TheStoreKnowsThatTheJournalWentFurther) {
@@ -145,11 +145,11 @@ TEST_F(OldCopiesTest, WhatWasHeardOutlivesTheProcess) {
     make(3);
     start_all();
     cut_ = {1};
-    EXPECT_TRUE(answer_to(boot(1, 0, 10)));
+    EXPECT_TRUE(response_to(boot(1, 0, 10)));
     settle();
     machine(2).crash();
     machine(2).start();
-    const auto remembered = answer_to(boot(2, 9, 9));
+    const auto remembered = response_to(boot(2, 9, 9));
     ASSERT_TRUE(remembered);
     EXPECT_EQ(remembered->boot, 1U);
     EXPECT_EQ(remembered->last, consensus::Token(10));
@@ -158,38 +158,38 @@ TEST_F(OldCopiesTest, WhatWasHeardOutlivesTheProcess) {
 TEST_F(OldCopiesTest, ALifeThatBeginsWhereTheLastOneEndedHasForgottenNothing) {
     make(3);
     start_all();
-    EXPECT_TRUE(answer_to(boot(1, 0, 10)));
-    const auto remembered = answer_to(boot(2, 10, 12));
+    EXPECT_TRUE(response_to(boot(1, 0, 10)));
+    const auto remembered = response_to(boot(2, 10, 12));
     ASSERT_TRUE(remembered) << "it may not have heard of this node";
     EXPECT_EQ(remembered->boot, 2U);
-    EXPECT_FALSE(answer_to(boot(2, 10, 15)));
-    EXPECT_FALSE(answer_to(boot(1, 0, 10), Sent::before)) << "that word was late";
+    EXPECT_FALSE(response_to(boot(2, 10, 15)));
+    EXPECT_FALSE(response_to(boot(1, 0, 10), Sent::before)) << "that word was late";
 }
 
 TEST_F(OldCopiesTest, AJournalThatWasReplacedNeverComesBack) {
     make(3);
     start_all();
-    EXPECT_TRUE(answer_to(boot(1, 0, 10)));
+    EXPECT_TRUE(response_to(boot(1, 0, 10)));
     JournalBoot anew = boot_of_next_journal(2, 0, 3);
-    EXPECT_TRUE(answer_to(anew));
-    const auto remembered = answer_to(boot(3, 10, 10));
+    EXPECT_TRUE(response_to(anew));
+    const auto remembered = response_to(boot(3, 10, 10));
     ASSERT_TRUE(remembered);
     EXPECT_EQ(remembered->incarnation, 7U);
     EXPECT_EQ(remembered->last, journal::beyond_any);
     anew.last = consensus::Token(4);
-    EXPECT_FALSE(answer_to(anew));
+    EXPECT_FALSE(response_to(anew));
 }
 
 // Node 2 has lost its disk, so it does not know which of node 1's journals came first.
 TEST_F(OldCopiesTest, LateWordsOfAnEarlierJournalEndNone) {
     make(3);
     start_all();
-    EXPECT_TRUE(answer_to(boot_of_next_journal(2, 0, 3)));
+    EXPECT_TRUE(response_to(boot_of_next_journal(2, 0, 3)));
     for (int i = 0; i < 3; ++i) {
-        answer_to(boot(1, 0, 10), Sent::before);
-        answer_to(boot_of_next_journal(2, 0, 3), Sent::before);
+        response_to(boot(1, 0, 10), Sent::before);
+        response_to(boot_of_next_journal(2, 0, 3), Sent::before);
     }
-    const auto remembered = answer_to(boot_of_next_journal(3, 3, 3));
+    const auto remembered = response_to(boot_of_next_journal(3, 3, 3));
     ASSERT_TRUE(remembered);
     EXPECT_EQ(remembered->incarnation, 8U);
     EXPECT_EQ(remembered->boot, 3U) << "it lost nothing, and must not be told that it did";
@@ -199,10 +199,10 @@ TEST_F(OldCopiesTest, LateWordsOfAnEarlierJournalEndNone) {
 TEST_F(OldCopiesTest, ALifeThatIsInUseIsBelievedAgain) {
     make(3);
     start_all();
-    EXPECT_TRUE(answer_to(boot(2, 3, 3)));
-    answer_to(boot(1, 3, 3), Sent::before);
-    EXPECT_TRUE(answer_to(boot(2, 3, 9)));
-    const auto remembered = answer_to(boot(3, 5, 5));
+    EXPECT_TRUE(response_to(boot(2, 3, 3)));
+    response_to(boot(1, 3, 3), Sent::before);
+    EXPECT_TRUE(response_to(boot(2, 3, 9)));
+    const auto remembered = response_to(boot(3, 5, 5));
     ASSERT_TRUE(remembered);
     EXPECT_EQ(remembered->last, consensus::Token(9)) << "it has forgotten what life 2 promised";
 }
@@ -211,11 +211,11 @@ TEST_F(OldCopiesTest, ALifeThatIsInUseIsBelievedAgain) {
 TEST_F(OldCopiesTest, AJournalIsReplacedOnceTheNewOneHasHeardOfThisNode) {
     make(3);
     start_all();
-    EXPECT_TRUE(answer_to(boot(1, 0, 10)));
-    EXPECT_TRUE(answer_to(boot_of_next_journal(2, 0, 3), Sent::before)) << "to be repeated";
-    EXPECT_EQ(answer_to(boot(3, 10, 10))->boot, 3U) << "the older one is still the newest known";
-    EXPECT_TRUE(answer_to(boot_of_next_journal(2, 0, 3)));
-    EXPECT_EQ(answer_to(boot(4, 10, 10))->last, journal::beyond_any);
+    EXPECT_TRUE(response_to(boot(1, 0, 10)));
+    EXPECT_TRUE(response_to(boot_of_next_journal(2, 0, 3), Sent::before)) << "to be repeated";
+    EXPECT_EQ(response_to(boot(3, 10, 10))->boot, 3U) << "the older one is still the newest known";
+    EXPECT_TRUE(response_to(boot_of_next_journal(2, 0, 3)));
+    EXPECT_EQ(response_to(boot(4, 10, 10))->last, journal::beyond_any);
 }
 
 }  // namespace

@@ -93,7 +93,7 @@ void fields(auto& codec, Like<PieceReply> auto& it) {
 void fields(auto& codec, Like<PieceQuestion> auto& it) {
     codec(it.id, it.nonce);
 }
-void fields(auto& codec, Like<PieceAnswer> auto& it) {
+void fields(auto& codec, Like<ChallengeReply> auto& it) {
     codec(it.id, it.hash);
 }
 void fields(auto& codec, Like<EarlierRequest> auto& it) {
@@ -107,7 +107,7 @@ void fields(auto& codec, Like<JournalNotice> auto& it) {
     codec(it.mine, it.yours);
 }
 void fields(auto& codec, Like<Echo> auto& it) {
-    codec(it.number, it.is_answer);
+    codec(it.number, it.is_reply);
 }
 
 Result<Message> decode_message(ByteView bytes) {

@@ -140,7 +140,7 @@ struct PieceQuestion {
     PieceId id;
     Hash32 nonce;
 };
-struct PieceAnswer {
+struct ChallengeReply {
     PieceId id;
     Hash32 hash;
 };
@@ -166,7 +166,7 @@ struct JournalNotice {
 /// Measures a round trip: see node/members/distances.h.
 struct Echo {
     uint64_t number = 0;
-    bool is_answer = false;
+    bool is_reply = false;
 };
 
 using Message =
@@ -174,8 +174,8 @@ using Message =
                  BlocksReply, SnapshotRequest, SnapshotOffer, ChunkRequest, ChunkReply,
                  AttestationAgain, CertificatesRequest, Certificates, HistoryRequest, HistoryReply,
                  RulesKnown, health::Heartbeat, FaultVote, ArrivalNotice, SealVote, Kept,
-                 PieceRequest, PieceReply, PieceQuestion, PieceAnswer, EarlierRequest, EarlierReply,
-                 JournalNotice, Echo>;
+                 PieceRequest, PieceReply, PieceQuestion, ChallengeReply, EarlierRequest,
+                 EarlierReply, JournalNotice, Echo>;
 
 /// The sender repeats this message, or asks another peer. So it is dropped first under load.
 bool can_be_missed(ByteView message);

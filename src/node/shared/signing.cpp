@@ -40,21 +40,21 @@ void Signing::call_device() {
     struct Job {
         crypto::VotingKey key;
         Bytes message;
-        Result<crypto::NodeSignature> answer;
+        Result<crypto::NodeSignature> response;
     };
     auto job = std::make_shared<Job>(Job{current_->key, current_->message, {}});
     lanes_.run(
-        env::Lane::sign, [job] { job->answer = job->key.sign(job->message); },
-        [this, job] { on_answer(job->answer); });
+        env::Lane::sign, [job] { job->response = job->key.sign(job->message); },
+        [this, job] { on_response(job->response); });
 }
 
-void Signing::on_answer(const Result<crypto::NodeSignature>& answer) {
+void Signing::on_response(const Result<crypto::NodeSignature>& response) {
     Request request = std::move(*current_);
     current_.reset();
-    if (!answer) {
+    if (!response) {
         if (!std::exchange(is_reported_, true))
-            logger_.error("node", "{}: {}", no_votes, describe(answer.error()));
-        refusal_ = answer.error();
+            logger_.error("node", "{}: {}", no_votes, describe(response.error()));
+        refusal_ = response.error();
         retry_at_ = clock_.now() + request_again;
         if (request.is_needed) waiting_.push_front(std::move(request));
         return;
@@ -63,7 +63,7 @@ void Signing::on_answer(const Result<crypto::NodeSignature>& answer) {
     if (std::exchange(is_reported_, false))
         logger_.info("node", "the device with the voting key signs again");
     call_device();  // it works while the node goes through this answer
-    request.then(*answer);
+    request.then(*response);
 }
 
 bool Signing::is_late() const {

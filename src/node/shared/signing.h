@@ -38,7 +38,7 @@ class Signing {
         bool is_needed = true;
     };
     void call_device();
-    void on_answer(const Result<crypto::NodeSignature>& answer);
+    void on_response(const Result<crypto::NodeSignature>& response);
     [[nodiscard]] bool is_late() const;
 
     env::Lanes& lanes_;

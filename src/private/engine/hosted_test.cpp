@@ -17,7 +17,7 @@ class Member {
         engine_ = restore({.self = NodeId(1)}, base, now_, effects);
         carry_out(effects);
     }
-    void pay() { answer(make_buffer(Bytes(150))); }
+    void pay() { respond(make_buffer(Bytes(150))); }
     void want_no_empty(bool is_so) {
         const FromShared reported = Condition{.state = Condition::State::current,
                                               .checkpoint = checkpoint_,
@@ -31,7 +31,7 @@ class Member {
         for (int second = 1; second <= seconds; ++second) {
             now_ += 1s;
             const size_t before = blocks_;
-            answer(make_buffer(Bytes(32)));
+            respond(make_buffer(Bytes(32)));
             step(consensus::Tick{});
             if (blocks_ > before) found.push_back(second);
         }
@@ -39,7 +39,7 @@ class Member {
     }
 
   private:
-    void answer(Buffer payload) {
+    void respond(Buffer payload) {
         if (payload_request_)
             step(consensus::PayloadReady{.request_id = *payload_request_,
                                          .payload = std::move(payload)});

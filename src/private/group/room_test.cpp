@@ -307,7 +307,7 @@ TEST(GroupClient, a_search_without_an_answer_skips_nothing) {
     group.run(3);
     group[2].submit("a");
     group.run(3, {1});
-    group[1].host.unanswered = 1;
+    group[1].host.failing_searches = 1;
     group.run(5);
     EXPECT_EQ(group[1].transactions(), Broadcasts{"a"});
 }

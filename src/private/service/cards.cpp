@@ -11,8 +11,8 @@ namespace {
 namespace json = boost::json;
 
 /// Only the fields that cards depend on.
-Result<std::vector<chain::Member>> signers_in(const json::value& answer) {
-    const json::value* list = field_at(answer, "/members");
+Result<std::vector<chain::Member>> signers_in(const json::value& response) {
+    const json::value* list = field_at(response, "/members");
     if (list == nullptr || !list->is_array())
         return fail(errc::rpc_malformed, "the answer contains no members");
     std::vector<chain::Member> members;
@@ -33,10 +33,10 @@ Result<std::vector<chain::Member>> signers_in(const json::value& answer) {
 // fetched from the archive.
 Result<Hash32> fetch_block_hash(RpcClient& shared, uint64_t number) {
     const std::string name = U256(number).to_hex_quantity();
-    auto answer = shared.call("eth_getHeaderByNumber", {name});
-    if (answer ? answer->is_null() : answer.error().code == errc::rpc_refused)
-        answer = shared.call("eth_getBlockByNumber", {name, false});
-    const json::value block = TRY(std::move(answer));
+    auto response = shared.call("eth_getHeaderByNumber", {name});
+    if (response ? response->is_null() : response.error().code == errc::rpc_refused)
+        response = shared.call("eth_getBlockByNumber", {name, false});
+    const json::value block = TRY(std::move(response));
     if (block.is_null()) return Hash32{};
     const auto hash = fixed_from_hex<Hash32>(text_at(block, "/hash"));
     if (!hash) return fail(errc::rpc_malformed, "the answer is no block");
@@ -54,8 +54,8 @@ Result<std::optional<chain::Member>> Cards::member_in(NodeId member,
     if (!members_.contains(block)) {
         const std::string after =
             block ? U256(std::max<uint64_t>(*block, 1) - 1).to_hex_quantity() : "latest";
-        const auto answer = TRY(setup_.call_node("holdfast_members", {after}));
-        auto members = TRY(signers_in(answer));
+        const auto response = TRY(setup_.call_node("holdfast_members", {after}));
+        auto members = TRY(signers_in(response));
         members_.emplace(block, std::move(members));
     }
     const auto& members = members_.at(block);

@@ -61,17 +61,17 @@ Result<FoundPosts> find_posts(RpcClient& shared, sealing::PostKind kind, uint64_
         if (json::array next{text_at(log, "/blockNumber"), text_at(log, "/transactionIndex")};
             places.empty() || places.back() != next)
             places.push_back(std::move(next));
-    const auto answers = TRY(shared.batch("eth_getTransactionByBlockNumberAndIndex", places));
+    const auto responses = TRY(shared.batch("eth_getTransactionByBlockNumberAndIndex", places));
     FoundPosts found{.all = {}, .from = logs.from};
-    for (size_t i = 0; i < answers.size(); ++i) {
+    for (size_t i = 0; i < responses.size(); ++i) {
         // The node has deleted the block since it returned the log.
-        if (answers[i] ? answers[i]->is_null()
-                       : answers[i].error().is(RpcFailure::pruned_history)) {
+        if (responses[i] ? responses[i]->is_null()
+                         : responses[i].error().is(RpcFailure::pruned_history)) {
             const U256 block = TRY(quantity_of(places[i].front()));
             found = {.all = {}, .from = block.low64() + 1};
             continue;
         }
-        const json::value transaction = TRY(answers[i]);
+        const json::value transaction = TRY(responses[i]);
         if (auto post = TRY(post_in(transaction, kind))) found.all.push_back(std::move(*post));
     }
     return found;

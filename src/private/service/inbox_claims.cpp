@@ -125,8 +125,8 @@ Result<bool> stays_in(const CallNode& call_node, std::span<const InboxClaim> cla
 }
 
 Result<Bytes> fetch_code_at(const CallNode& call_node, const Address& address) {
-    const auto answer = TRY(call_node("eth_getCode", {to_hex0x(address.view()), "latest"}));
-    auto code = from_hex(text_at(answer, ""));
+    const auto response = TRY(call_node("eth_getCode", {to_hex0x(address.view()), "latest"}));
+    auto code = from_hex(text_at(response, ""));
     if (!code) return fail(errc::rpc_malformed, "the answer is no code");
     return std::move(*code);
 }

@@ -58,10 +58,10 @@ class InboxClaimsTest : public ::testing::Test {
                                    std::string_view method,
                                    const boost::json::array& params) -> Result<boost::json::value> {
         if (method == "holdfast_genesis") {
-            boost::json::object answer;
+            boost::json::object response;
             if (!recoveries.empty())
-                answer["continuations"] = to_hex0x(chain::encode_recoveries(recoveries));
-            return answer;
+                response["continuations"] = to_hex0x(chain::encode_recoveries(recoveries));
+            return response;
         }
         const std::string_view address = params.at(0).as_string();
         const bool is_plain =

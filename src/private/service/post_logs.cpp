@@ -19,12 +19,12 @@ CallResult<std::vector<json::value>> PostLogs::find(uint64_t from, uint64_t& upt
     while (true) {
         const uint64_t blocks = std::min(upto - from + 1, range_);
         filter["toBlock"] = U256(from + blocks - 1).to_hex_quantity();
-        auto answer = call_node_("eth_getLogs", {filter});
-        if (!answer && answer.error().is(RpcFailure::range_too_large) && blocks > 1) {
+        auto response = call_node_("eth_getLogs", {filter});
+        if (!response && response.error().is(RpcFailure::range_too_large) && blocks > 1) {
             range_ = blocks / 2;
             continue;
         }
-        const json::value logs = TRY(std::move(answer));
+        const json::value logs = TRY(std::move(response));
         if (!logs.is_array()) return fail(errc::rpc_malformed, "the answer is no list of logs");
         upto = from + blocks - 1;
         if (range_ < UINT64_MAX / 2) range_ *= 2;

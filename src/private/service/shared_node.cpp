@@ -74,9 +74,10 @@ RpcResponse SharedNode::call(std::string_view method, const json::array& params)
 // But older releases lack the method for headers, and only blocks are fetched from the archive.
 RpcResponse SharedNode::header(std::string_view block) {
     if (requests_headers_) {
-        auto answer = call("eth_getHeaderByNumber", {block});
-        if (answer ? !answer->is_null() : answer.error().code != errc::rpc_refused) return answer;
-        requests_headers_ = answer || !answer.error().is(RpcFailure::unknown_method);
+        auto response = call("eth_getHeaderByNumber", {block});
+        if (response ? !response->is_null() : response.error().code != errc::rpc_refused)
+            return response;
+        requests_headers_ = response || !response.error().is(RpcFailure::unknown_method);
     }
     return call("eth_getBlockByNumber", {block, false});
 }
@@ -87,9 +88,9 @@ Result<group::SharedBlock> SharedNode::newest(bool surely) {
         TRY(call("eth_chainId"));
         client_->read_surely(true);
     }
-    auto answer = header("finalized");
+    auto response = header("finalized");
     if (client_) client_->read_surely(false);
-    return block_from(TRY(std::move(answer)));
+    return block_from(TRY(std::move(response)));
 }
 
 // An older node sends its whole genesis. So it is asked seldom, and whenever it comes back.
@@ -105,9 +106,9 @@ Result<std::vector<group::SharedRecovery>> SharedNode::recoveries() {
 }
 
 Result<std::optional<group::SharedBlock>> SharedNode::block(uint64_t number) {
-    const auto answer = TRY(header(hex(number)));
-    if (answer.is_null()) return std::nullopt;
-    return TRY(block_from(answer));
+    const auto response = TRY(header(hex(number)));
+    if (response.is_null()) return std::nullopt;
+    return TRY(block_from(response));
 }
 
 Result<std::vector<SharedNode::Log>> SharedNode::read_logs(std::span<const json::value> logs) {
@@ -141,15 +142,15 @@ Result<std::vector<group::Post>> SharedNode::read(std::span<const Log> logs) {
                              .data = own_->data});
             continue;
         }
-        const auto answer = TRY(call("eth_getTransactionByBlockNumberAndIndex",
-                                     {hex(log.block.number), hex(log.index)}));
-        const auto sender = fixed_from_hex<Address>(text_at(answer, "/from"));
-        auto data = from_hex(text_at(answer, "/input"));
+        const auto response = TRY(call("eth_getTransactionByBlockNumberAndIndex",
+                                       {hex(log.block.number), hex(log.index)}));
+        const auto sender = fixed_from_hex<Address>(text_at(response, "/from"));
+        auto data = from_hex(text_at(response, "/input"));
         if (!sender || !data)
             return fail(
                 group::errc::pruned,
                 fmt::format("its block {} has a post, and no longer shows it", log.block.number));
-        if (fixed_from_hex<Address>(text_at(answer, "/to")) != inbox_) continue;
+        if (fixed_from_hex<Address>(text_at(response, "/to")) != inbox_) continue;
         // Other clients do not name the time in a log.
         if (log.block.time_s == 0) {
             const auto block = TRY(this->block(log.block.number));
@@ -160,7 +161,7 @@ Result<std::vector<group::Post>> SharedNode::read(std::span<const Log> logs) {
         posts.push_back({.block = log.block,
                          .index = log.index,
                          .sender = *sender,
-                         .nonce = quantity_at(answer, "/nonce"),
+                         .nonce = quantity_at(response, "/nonce"),
                          .data = std::move(*data)});
     }
     TRY(check_json_types());
@@ -284,8 +285,8 @@ Result<size_t> SharedNode::post_bytes_max() {
     const auto second_word = [this](const Bytes& question) -> Result<uint64_t> {
         const json::object requested{{"to", to_hex0x(ledger::rights_address().view())},
                                      {"data", to_hex0x(question)}};
-        const auto answer = TRY(call("eth_call", {requested, "latest"}));
-        const Bytes words = from_hex(text_at(answer, "")).value_or(Bytes{});
+        const auto response = TRY(call("eth_call", {requested, "latest"}));
+        const Bytes words = from_hex(text_at(response, "")).value_or(Bytes{});
         ledger::abi::Decoder in(words);
         in.number64();
         return in.number64();

@@ -138,7 +138,7 @@ void Tally::add(const Outcome& outcome) {
     blocks += outcome.blocks;
     transfers_acknowledged += outcome.transfers_acknowledged;
     transfers_unknown += outcome.transfers_unknown;
-    reads_answered += outcome.reads_answered;
+    reads_completed += outcome.reads_completed;
     if (outcome.unrecoverable) ++unrecoverable;
     for (const auto& [kind, count] : outcome.faults) faults[kind] += count;
     for (const std::string& point : outcome.coverage) ++coverage[point];
@@ -164,7 +164,7 @@ std::vector<TallyRow> rows(const Tally& tally, const std::vector<std::string>& k
         {"blocks committed", grouped(tally.blocks)},
         {"transfers acknowledged", grouped(tally.transfers_acknowledged)},
         {"transfers in doubt", grouped(tally.transfers_unknown)},
-        {"reads answered", grouped(tally.reads_answered)},
+        {"reads answered", grouped(tally.reads_completed)},
         {"excused from progress", grouped(tally.unrecoverable) + " seeds: beyond recovery"},
         {"faults", listed(tally.faults)},
     };

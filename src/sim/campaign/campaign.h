@@ -12,7 +12,7 @@ struct Tally {
     Duration simulated{};
     uint64_t events = 0, engine_steps = 0;
     uint64_t elections = 0, blocks = 0;
-    uint64_t transfers_acknowledged = 0, transfers_unknown = 0, reads_answered = 0;
+    uint64_t transfers_acknowledged = 0, transfers_unknown = 0, reads_completed = 0;
     uint64_t unrecoverable = 0;                ///< seeds for which no progress was demanded
     std::map<std::string, uint64_t> faults;    ///< that took effect, by kind
     std::map<std::string, uint64_t> coverage;  ///< seeds that passed each

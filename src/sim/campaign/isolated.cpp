@@ -67,7 +67,7 @@ bool receive_exactly(int socket, std::span<uint8_t> into) {
 
 // ------------------------------------------------------------------------------ the child's side
 
-void answer(int socket, ReportKind report_kind, const Outcome& outcome, const Recorder* recorder) {
+void respond(int socket, ReportKind report_kind, const Outcome& outcome, const Recorder* recorder) {
     Writer out;
     out.u8(static_cast<uint8_t>(report_kind));
     out(outcome);
@@ -82,7 +82,7 @@ void run_one_plan(int socket, const Plan& plan, bool record, const Runner& run) 
     if (record) options.recorder = &recorder;
     const Recorder* recorded = options.recorder;
     options.last_outcome = [&](const Outcome& outcome) {
-        answer(socket, ReportKind::crash_report, outcome, recorded);
+        respond(socket, ReportKind::crash_report, outcome, recorded);
     };
     Outcome outcome;
     try {
@@ -92,7 +92,7 @@ void run_one_plan(int socket, const Plan& plan, bool record, const Runner& run) 
         outcome.violations = {{.checker = "exception", .what = error.what()}};
     }
     outcome.seed = plan.seed;
-    answer(socket, ReportKind::finished, outcome, recorded);
+    respond(socket, ReportKind::finished, outcome, recorded);
 }
 
 [[noreturn]] void live_as_child(int socket, int stderr_fd, const Runner& run) {

@@ -58,7 +58,7 @@ void fields(auto& codec, Like<Outcome> auto& it) {
     codec.one_of(it.verdict, Verdict{}, Verdict::liveness);
     codec.list(it.violations, count_max);
     codec(it.seed, it.trace, it.events, it.engine_steps, it.blocks, it.transfers_acknowledged,
-          it.transfers_unknown, it.reads_answered, it.elections, it.simulated, it.unrecoverable);
+          it.transfers_unknown, it.reads_completed, it.elections, it.simulated, it.unrecoverable);
     std::vector<std::pair<std::string, uint64_t>> faults(it.faults.begin(), it.faults.end());
     codec.list(faults, count_max, [&](auto& one) {
         text(codec, one.first);

@@ -13,9 +13,9 @@ class Acked final : public Checker {
     explicit Acked(const Models& models) : stage_(models.stage), chain_(models.chain) {}
     [[nodiscard]] std::string_view name() const override { return "acked"; }
 
-    void on_answer(const Call& call, const Answer& answer) override {
+    void on_response(const Call& call, const CallResponse& response) override {
         if (call.kind == OperationKind::read) return;
-        open_.emplace(answer.height, call.transaction);
+        open_.emplace(response.height, call.transaction);
         check_open();
     }
     // A block may be reported after the answer that depends on it.

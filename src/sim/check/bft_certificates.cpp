@@ -40,8 +40,9 @@ class BftCertificates final : public Checker {
             for (const bft::Certificate& one : propose->justification) judge(from, one);
         if (const auto* fetched = std::get_if<bft::Fetched>(body); fetched && fetched->certificate)
             judge(from, *fetched->certificate);
-        if (const auto* answer = std::get_if<bft::Answer>(body); answer && answer->certificate)
-            judge(from, *answer->certificate);
+        if (const auto* response = std::get_if<bft::InquiryReply>(body);
+            response && response->certificate)
+            judge(from, *response->certificate);
     }
 
   private:

@@ -202,7 +202,7 @@ bool explained(const std::vector<AccountStep>& operations, uint64_t done, uint64
 bool witnessed(const std::vector<AccountStep>& operations) {
     struct Moment {
         uint64_t at = 0;
-        bool answer = false;
+        bool response = false;
         size_t operation = 0;
         auto operator<=>(const Moment&) const = default;
     };
@@ -214,9 +214,9 @@ bool witnessed(const std::vector<AccountStep>& operations) {
     std::ranges::sort(moments);
     Witness witness;
     for (const Moment& moment : moments) {
-        if (!moment.answer) {
+        if (!moment.response) {
             witness.on_call(moment.operation);
-        } else if (witness.on_answer(moment.operation, operations[moment.operation].place)) {
+        } else if (witness.on_response(moment.operation, operations[moment.operation].place)) {
             return false;
         }
     }

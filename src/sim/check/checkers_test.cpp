@@ -36,13 +36,13 @@ TEST_F(Checkers, SayNothingOfAGoodHistory) {
     const Call read{.id = 2, .kind = OperationKind::read, .account = 7, .transaction = {}};
     h.notify([&](Checker& it) {
         it.on_call(write);
-        it.on_answer(write, {.height = Height(1), .balance = {}});
+        it.on_response(write, {.height = Height(1), .balance = {}});
         it.on_input(one, consensus::Read{consensus::ReadId(1)});
         it.on_call(read);
     });
     h.effects(one, {consensus::ReadAt{consensus::ReadId(1), Height(1)}});
     const U256 tip = *U256::parse("1000000000000000000000") + U256(21'000);
-    h.notify([&](Checker& it) { it.on_answer(read, {.height = Height(1), .balance = tip}); });
+    h.notify([&](Checker& it) { it.on_response(read, {.height = Height(1), .balance = tip}); });
     end();
     holds();
 }
@@ -141,13 +141,13 @@ TEST_F(Checkers, StateEqualitySeesAnotherMark) {
 
 TEST_F(Checkers, AckedSeesAWriteThatIsNowhere) {
     const Call call{.id = 1, .transaction = transfer(3, 0, 0)->hash};
-    h.notify([&](Checker& it) { it.on_answer(call, {.height = Height(1), .balance = {}}); });
+    h.notify([&](Checker& it) { it.on_response(call, {.height = Height(1), .balance = {}}); });
     flags("acked");
 }
 
 TEST_F(Checkers, AckedSeesANodeWithoutIt) {
     const Call call{.id = 1, .transaction = transfer(0, 0, 0)->hash};
-    h.notify([&](Checker& it) { it.on_answer(call, {.height = Height(1), .balance = {}}); });
+    h.notify([&](Checker& it) { it.on_response(call, {.height = Height(1), .balance = {}}); });
     h.stores[two]->write({{env::Column::hashes, to_bytes(call.transaction.view()), std::nullopt}});
     end();
     flags("acked");
@@ -203,11 +203,11 @@ TEST_F(Checkers, LinearizabilitySeesAStaleRead) {
     const U256 rich = *U256::parse("1000000000000000000000");
     h.notify([&](Checker& it) {
         it.on_call(first);
-        it.on_answer(first, {.height = Height(1), .balance = rich});
+        it.on_response(first, {.height = Height(1), .balance = rich});
         it.on_call(second);
     });
     holds();
-    h.notify([&](Checker& it) { it.on_answer(second, {.height = Height(0), .balance = rich}); });
+    h.notify([&](Checker& it) { it.on_response(second, {.height = Height(0), .balance = rich}); });
     flags("linearizability");
 }
 
@@ -215,7 +215,7 @@ TEST_F(Checkers, LinearizabilitySeesAWrongBalance) {
     const Call call{.id = 1, .kind = OperationKind::read, .account = 3, .transaction = {}};
     h.notify([&](Checker& it) {
         it.on_call(call);
-        it.on_answer(call, {.height = Height(1), .balance = U256(5)});
+        it.on_response(call, {.height = Height(1), .balance = U256(5)});
     });
     flags("linearizability");
 }

@@ -16,16 +16,16 @@ class Linearizability final : public Checker {
     [[nodiscard]] std::string_view name() const override { return "linearizability"; }
 
     void on_call(const Call& call) override { witness_.on_call(call.id); }
-    void on_answer(const Call& call, const Answer& answer) override {
+    void on_response(const Call& call, const CallResponse& response) override {
         const bool read = call.kind == OperationKind::read;
         const auto floor =
-            read && reads_may_lag_ ? std::nullopt : witness_.on_answer(call.id, answer.height);
+            read && reads_may_lag_ ? std::nullopt : witness_.on_response(call.id, response.height);
         if (floor)
             violated(fmt::format(
                 "{} {} is answered as of block {}, and {} was answered before it was asked",
-                read ? "read" : "transfer", call.id, answer.height, *floor));
+                read ? "read" : "transfer", call.id, response.height, *floor));
         if (!read) return;
-        open_.emplace(answer.height, Open{call.id, call.account, answer.balance});
+        open_.emplace(response.height, Open{call.id, call.account, response.balance});
         check_open();
     }
     // A block may be reported after the answer that depends on it.

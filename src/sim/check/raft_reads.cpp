@@ -27,12 +27,12 @@ class ReadIndex final : public Checker {
                 final_ = std::max(final_, deliver->position);
             if (const auto* refused = std::get_if<consensus::ReadRefused>(&effect))
                 requested_[node].erase(refused->id);
-            if (const auto* at = std::get_if<consensus::ReadAt>(&effect)) answered(node, *at);
+            if (const auto* at = std::get_if<consensus::ReadAt>(&effect)) responded(node, *at);
         }
     }
 
   private:
-    void answered(NodeId node, const consensus::ReadAt& at) {
+    void responded(NodeId node, const consensus::ReadAt& at) {
         auto& requested = requested_[node];
         const auto place = requested.find(at.id);
         if (place == requested.end())

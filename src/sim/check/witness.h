@@ -12,20 +12,20 @@ namespace holdfast::sim {
 
 class Witness {
   public:
-    void on_call(uint64_t id) { floors_.emplace(id, answered_); }
+    void on_call(uint64_t id) { floors_.emplace(id, highest_response_); }
     /// The place that the answer should not be below; null if it is not.
-    std::optional<Height> on_answer(uint64_t id, Height height) {
+    std::optional<Height> on_response(uint64_t id, Height height) {
         const auto place = floors_.find(id);
         const Height floor = place == floors_.end() ? Height{} : place->second;
         if (place != floors_.end()) floors_.erase(place);
-        if (height > answered_) answered_ = height;
+        if (height > highest_response_) highest_response_ = height;
         if (height < floor) return floor;
         return std::nullopt;
     }
 
   private:
     std::map<uint64_t, Height> floors_;  ///< of calls not answered yet
-    Height answered_;                    ///< highest place of any answer so far
+    Height highest_response_;            ///< highest place of any answer so far
 };
 
 }  // namespace holdfast::sim

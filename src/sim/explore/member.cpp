@@ -172,9 +172,10 @@ void Member::settle(Visible& out) {
     const auto may_wait = [this] {
         return bounds_->slow_writes > 0 || (bounds_->has_crashes && writing_.front().is_overtaken);
     };
-    while (!answers_.empty() || (!writing_.empty() && !may_wait())) {
-        if (answers_.empty()) write(out);
-        for (consensus::Input& answer : std::exchange(answers_, {})) step(std::move(answer), out);
+    while (!responses_.empty() || (!writing_.empty() && !may_wait())) {
+        if (responses_.empty()) write(out);
+        for (consensus::Input& response : std::exchange(responses_, {}))
+            step(std::move(response), out);
     }
 }
 
@@ -192,7 +193,7 @@ void Member::schedule(consensus::Effects& effects, Visible& out) {
         }
     }
     notice(out);
-    if (answers_.empty())
+    if (responses_.empty())
         for (const std::string& broken : protocol_->broken_invariants(*engine_))
             violate(out, "invariants", fmt::format("member {}: {}", id_, broken));
 }
@@ -236,7 +237,7 @@ void Member::write(Visible& out) {
     if (bounds_->has_crashes) change_disk().journal.push_back(done.record);
     out.promises.insert(out.promises.end(), done.promises.begin(), done.promises.end());
     for (consensus::Effect& effect : done.held) carry_out(effect, out);
-    answers_.emplace_back(consensus::Durable{done.record.token});
+    responses_.emplace_back(consensus::Durable{done.record.token});
 }
 
 void Member::carry_out(consensus::Effect& effect, Visible& out) {
@@ -255,10 +256,10 @@ void Member::carry_out(consensus::Effect& effect, Visible& out) {
                    [&](const consensus::CatchUp&) { wants_blocks_ = bounds_->has_stores; },
                    // No payload is invalid, and no signature is forged.
                    [&](const consensus::Check& check) {
-                       answers_.emplace_back(consensus::Checked{.request_id = check.request_id});
+                       responses_.emplace_back(consensus::Checked{.request_id = check.request_id});
                    },
                    [&](const consensus::Verify& verify) {
-                       answers_.emplace_back(consensus::Verified{
+                       responses_.emplace_back(consensus::Verified{
                            verify.request_id, std::vector<bool>(verify.items.size(), true)});
                    },
                    [](const auto&) {},

@@ -94,7 +94,7 @@ class Member {
     Instant now_;
     std::shared_ptr<const Disk> disk_;
     std::vector<Write> writing_;
-    std::vector<consensus::Input> answers_;  ///< empty between steps
+    std::vector<consensus::Input> responses_;  ///< empty between steps
     std::optional<consensus::RequestId> needs_payload_;
     bool wants_blocks_ = false, leads_ = false;
     uint64_t view_ = 0, decided_ = 0;

@@ -128,11 +128,11 @@ void IssuedMoney::count(Books& books, const ledger::Reader& reader, Height heigh
                                  .has_code = account->code_hash != chain::new_account().code_hash};
     }
     for (const auto& [asset, claimant] : books.claimants) {
-        const auto answer = ledger::simulate(
+        const auto response = ledger::simulate(
             reader, *books.genesis, height,
             {.to = ledger::links_address(), .data = ledger::encode_balance_of(asset, claimant)});
-        if (answer && answer->success && answer->output.size() == Hash32::size_bytes)
-            books.claims[asset] += *U256::from_big_endian(answer->output);
+        if (response && response->success && response->output.size() == Hash32::size_bytes)
+            books.claims[asset] += *U256::from_big_endian(response->output);
     }
 }
 

@@ -141,8 +141,8 @@ void PaxosModel::on_message(NodeId from, ByteView bytes) {
             "node {} speaks of ballot {} before it is on its disk", from, paxos::describe(ballot)));
     if (const auto* promise = std::get_if<paxos::Promise>(&message->body))
         on_promise(from, acceptor, ballot, *promise);
-    if (const auto* answer = std::get_if<paxos::Accepted>(&message->body))
-        on_accepted(from, acceptor, ballot, *answer);
+    if (const auto* response = std::get_if<paxos::Accepted>(&message->body))
+        on_accepted(from, acceptor, ballot, *response);
 }
 
 // A promise must contain everything durable, unless it says that older slots were deleted.
@@ -175,16 +175,16 @@ bool PaxosModel::has(const Acceptor& acceptor, uint64_t slot, const paxos::Ballo
 }
 
 void PaxosModel::on_accepted(NodeId from, Acceptor& acceptor, const paxos::Ballot& ballot,
-                             const paxos::Accepted& answer) {
-    if (!answer.granted) return;
+                             const paxos::Accepted& response) {
+    if (!response.granted) return;
     acceptor.promise_sent = std::max(acceptor.promise_sent, ballot);
     const auto expect = [&](uint64_t slot) {
         if (!has(acceptor, slot, ballot))
             problems.promise.push_back(fmt::format(
                 "node {} says that it accepted slot {}, and has it not on its disk", from, slot));
     };
-    for (uint64_t i = 0; i < answer.count; ++i) expect(answer.first.value + i);
-    for (uint64_t slot = settled_ + 1; slot <= answer.durable.value; ++slot) expect(slot);
+    for (uint64_t i = 0; i < response.count; ++i) expect(response.first.value + i);
+    for (uint64_t slot = settled_ + 1; slot <= response.durable.value; ++slot) expect(slot);
 }
 
 void PaxosModel::on_deliver(NodeId node, const consensus::Deliver& deliver) {

@@ -129,10 +129,10 @@ U256 LedgerImage::sum_of_balances() const {
 
 U256 LedgerImage::call_view(const Bytes& question) const {
     const ledger::Reader now = reader();
-    const auto answer = ledger::simulate(now, *genesis_, now.head(),
-                                         {.to = ledger::links_address(), .data = question});
-    CHECK(answer && answer->success, "a view function of the links contract answers");
-    return ledger::abi::Decoder(answer->output).number();
+    const auto response = ledger::simulate(now, *genesis_, now.head(),
+                                           {.to = ledger::links_address(), .data = question});
+    CHECK(response && response->success, "a view function of the links contract answers");
+    return ledger::abi::Decoder(response->output).number();
 }
 
 chain::StorageProof LedgerImage::statement(const Hash32& bundle) const {

@@ -63,7 +63,7 @@ struct Call {
     Duration invoked{};
     Hash32 transaction;  ///< of transfers: the same for each attempt, but not for a higher bid
 };
-struct Answer {
+struct CallResponse {
     Duration at{};
     Height height;  ///< transfers: of the block with it; reads: the point in the order
     U256 balance;   ///< reads: of the account at that height, as the node's store has it
@@ -124,7 +124,7 @@ class Checker {
     /// A node told a client that it admitted this transaction.
     virtual void on_admitted(NodeId /*node*/, const chain::RecoveredTransaction& /*taken*/) {}
     virtual void on_call(const Call& /*call*/) {}
-    virtual void on_answer(const Call& /*call*/, const Answer& /*answer*/) {}
+    virtual void on_response(const Call& /*call*/, const CallResponse& /*response*/) {}
     virtual void after_event() {}
     /// What the end of the run must wait for, as text. Empty if nothing.
     [[nodiscard]] virtual std::string waits_for() const { return {}; }

@@ -28,7 +28,7 @@ struct Outcome {
     uint64_t events = 0;
     uint64_t engine_steps = 0;
     uint64_t blocks = 0;  ///< the greatest final height
-    uint64_t transfers_acknowledged = 0, transfers_unknown = 0, reads_answered = 0;
+    uint64_t transfers_acknowledged = 0, transfers_unknown = 0, reads_completed = 0;
     uint64_t elections = 0;      ///< views that had a leader
     bool unrecoverable = false;  ///< no progress was demanded: the fault atlas found it impossible
     std::map<std::string, uint64_t> faults;  ///< that took effect, by kind

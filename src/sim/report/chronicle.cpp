@@ -37,10 +37,12 @@ class EventLogger final : public Checker {
                        fmt::format(R"("member":{},"blocks":{})", node, taken.blocks.size()));
         note_head(node, lowest.number.previous(), lowest.parent_hash);
     }
-    void on_answer(const Call& call, const Answer& answer) override {
+    void on_response(const Call& call, const CallResponse& response) override {
         if (call.kind == OperationKind::read || timeline_.is_full()) return;
-        event_log_.transfers.push_back(
-            {.at = answer.at, .hash = call.transaction, .height = answer.height, .is_found = {}});
+        event_log_.transfers.push_back({.at = response.at,
+                                        .hash = call.transaction,
+                                        .height = response.height,
+                                        .is_found = {}});
     }
     void after_event() override {
         if (run_.now() >= next_look_) look();

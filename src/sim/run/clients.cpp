@@ -333,7 +333,7 @@ void Clients::acknowledge(const Hash32& hash, NodeId node, Height height) {
     for (const Hash32& rival : waiting.rivals) waiting_.erase(rival);
     if (!waiting.is_ours) return;
     ++acknowledged;
-    context_.watch.answer(
+    context_.watch.responded(
         waiting.call,
         {.at = context_.schedule.now(), .height = height, .balance = {}, .node = node});
 }
@@ -363,25 +363,26 @@ void Clients::read(uint64_t account_number, NodeId node) {
     Machine& machine = *machines_.at(node);
     machine.handle([this, &machine, call] {
         if (context_.plan.is_pow())
-            return answer_read(call, machine, ledger::reader_at_head(machine.store_disk()).final());
+            return complete_read(call, machine,
+                                 ledger::reader_at_head(machine.store_disk()).final());
         machine.node()->read([this, &machine, call](const Result<Height>& point) {
             if (!point) return;
-            answer_read(call, machine, ledger::reader_at_head(machine.store_disk()).head());
+            complete_read(call, machine, ledger::reader_at_head(machine.store_disk()).head());
         });
     });
 }
 
 // A program that does not know the vote uses the old rules until a certificate stops it.
-void Clients::answer_read(const Call& call, const Machine& machine, Height height) {
+void Clients::complete_read(const Call& call, const Machine& machine, Height height) {
     if (machine.is_old()) return;
     const ledger::Reader reader(machine.store_disk().snapshot());
     const auto found = reader.account(account(call.account), height);
     if (!found) return;
-    ++reads_answered;
-    context_.watch.answer(call, {.at = context_.schedule.now(),
-                                 .height = height,
-                                 .balance = found->balance,
-                                 .node = machine.id()});
+    ++reads_completed;
+    context_.watch.responded(call, {.at = context_.schedule.now(),
+                                    .height = height,
+                                    .balance = found->balance,
+                                    .node = machine.id()});
 }
 
 }  // namespace holdfast::sim

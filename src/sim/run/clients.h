@@ -53,7 +53,7 @@ class Clients {
     /// Describes the transfer that has waited longest.
     [[nodiscard]] std::string oldest() const;
 
-    uint64_t acknowledged = 0, reads_answered = 0;
+    uint64_t acknowledged = 0, reads_completed = 0;
 
   private:
     struct Waiting {
@@ -89,7 +89,7 @@ class Clients {
     void send_request(const Hash32& hash, NodeId node);
     void send_request_at(NodeId node, Waiting& waiting);
     void read(uint64_t account, NodeId node);
-    void answer_read(const Call& call, const Machine& machine, Height height);
+    void complete_read(const Call& call, const Machine& machine, Height height);
     [[nodiscard]] Duration retry_timeout() const;
     void acknowledge(const Hash32& hash, NodeId node, Height height);
     [[nodiscard]] NodeId honest(NodeId node) const;

@@ -117,11 +117,11 @@ ledger::TransactionPtr Cluster::sign(uint64_t account, const std::optional<Addre
     return signed_by(account, std::move(made));
 }
 
-void Cluster::send(const ledger::TransactionPtr& transaction, const Answer& answer) {
+void Cluster::send(const ledger::TransactionPtr& transaction, const OnStatus& on_status) {
     Machine& machine = *machines_.at(members_[random_.below(members_.size())]);
-    machine.handle([&machine, transaction, answer] {
+    machine.handle([&machine, transaction, on_status] {
         const Status taken = machine.node()->submit(transaction);
-        if (answer) answer(taken);
+        if (on_status) on_status(taken);
     });
 }
 

@@ -36,9 +36,9 @@ class Cluster final : public Stage {
     /// The account's next transaction. Its nonce fits if all earlier ones are executed.
     [[nodiscard]] ledger::TransactionPtr sign(uint64_t account, const std::optional<Address>& to,
                                               const U256& value, Bytes data);
-    using Answer = std::function<void(const Status&)>;
-    /// Sends it to one node. `answer`, which may be empty, is not called if that node is down.
-    void send(const ledger::TransactionPtr& transaction, const Answer& answer = {});
+    using OnStatus = std::function<void(const Status&)>;
+    /// Sends it to one node. `on_status`, which may be empty, is not called if that node is down.
+    void send(const ledger::TransactionPtr& transaction, const OnStatus& on_status = {});
     /// What the account sent last was refused.
     void forget_sent(uint64_t account) { sent_.erase(account); }
     /// A call of the links contract, by this account or by a key that is used only once.

@@ -64,7 +64,7 @@ void add_outcome(Outcome& sum, Outcome one, std::string_view ledger) {
     sum.blocks += one.blocks;
     sum.transfers_acknowledged += one.transfers_acknowledged;
     sum.transfers_unknown += one.transfers_unknown;
-    sum.reads_answered += one.reads_answered;
+    sum.reads_completed += one.reads_completed;
     sum.elections += one.elections;
     sum.unrecoverable = sum.unrecoverable || one.unrecoverable;
     for (const auto& [kind, times] : one.faults) sum.faults[kind] += times;

@@ -70,7 +70,7 @@ std::vector<links::Ledgers::Place> Relayers::places() {
                     .pay = [this, at](const std::vector<links::PaidCall>& calls)
                         -> Result<std::vector<Status>> {
                         for (const links::PaidCall& one : calls) send(at, one.data);
-                        if (has_mishap(12)) return fail(links::errc::no_answer);
+                        if (has_mishap(12)) return fail(links::errc::no_response);
                         return std::vector<Status>(calls.size());
                     },
                     .are_sending =

@@ -212,12 +212,12 @@ void Run::on_dying(const Machine& machine) {
 bool Run::is_candidate(NodeId id, const Machine& machine) const {
     if (!plan_.has_stakes()) return false;
     const ledger::Reader reader(machine.store_disk().snapshot());
-    const auto answer = ledger::simulate(
+    const auto response = ledger::simulate(
         reader, genesis_, reader.head(),
         {.to = ledger::staking_address(), .data = ledger::encode_candidate_call(id)});
-    if (!answer || !answer->success) return false;
+    if (!response || !response->success) return false;
     const auto word = [&](size_t index) {
-        return *U256::from_big_endian(ByteView(answer->output).subspan(32 * index, 32));
+        return *U256::from_big_endian(ByteView(response->output).subspan(32 * index, 32));
     };
     return word(2) >= genesis_.bft.stake_min && word(4) == U256(1) && word(7) == U256(0);
 }
@@ -278,7 +278,7 @@ Outcome Run::outcome() const {
             outcome.blocks = std::max(outcome.blocks, machine->node()->head().value);
     outcome.transfers_acknowledged = clients_.acknowledged;
     outcome.transfers_unknown = clients_.waiting();
-    outcome.reads_answered = clients_.reads_answered;
+    outcome.reads_completed = clients_.reads_completed;
     outcome.elections = watch_.views_led();
     outcome.unrecoverable = unrecoverable_;
     outcome.faults = watch_.faults;

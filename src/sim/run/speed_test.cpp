@@ -52,9 +52,9 @@ class Stopwatch final : public Checker {
                 figures_.finalities.push_back(stage_.now() - since->second);
         }
     }
-    void on_answer(const Call& call, const Answer& answer) override {
+    void on_response(const Call& call, const CallResponse& response) override {
         if (call.kind == OperationKind::transfer && is_now())
-            figures_.latencies.push_back(answer.at - call.invoked);
+            figures_.latencies.push_back(response.at - call.invoked);
     }
 
   private:
@@ -154,10 +154,10 @@ TEST(Speed, TimeOutsFollowASlowNetwork) {
         Plan plan = steady(4, delay_us, calls_per_second, 4);
         plan.engine = engine;
         plan.delta_us = Plan{}.delta_us;
-        size_t answered = 0;
+        size_t responded = 0;
         for (plan.seed = 0; plan.seed < seeds; ++plan.seed)
-            answered += measured(plan).latencies.size();
-        EXPECT_GT(answered, seeds * 5 * calls_per_second) << engine;
+            responded += measured(plan).latencies.size();
+        EXPECT_GT(responded, seeds * 5 * calls_per_second) << engine;
     }
 }
 

@@ -139,10 +139,11 @@ void BundlesObserver::find_forgotten(const ledger::Reader& reader) {
 }
 
 U256 BundlesObserver::call_view(const ledger::Reader& reader, Bytes call) const {
-    const auto answer = ledger::simulate(reader, stage_.genesis(), height_,
-                                         {.to = ledger::links_address(), .data = std::move(call)});
-    if (!answer || !answer->success) return {};
-    return U256::from_big_endian(answer->output).value_or(U256{});
+    const auto response =
+        ledger::simulate(reader, stage_.genesis(), height_,
+                         {.to = ledger::links_address(), .data = std::move(call)});
+    if (!response || !response->success) return {};
+    return U256::from_big_endian(response->output).value_or(U256{});
 }
 
 // Gas and other payments also change balances in the ledger's own money. So its purse is all that

@@ -228,7 +228,7 @@ void SimplexObserver::on_send(NodeId from, NodeId /*to*/, ByteView message) {
     if (body == nullptr) return;
     if (const auto* it = std::get_if<bft::Vote>(body)) send(from, it->signed_statement.statement);
     if (const auto* it = std::get_if<bft::Certified>(body)) send(from, it->certificate);
-    if (const auto* it = std::get_if<bft::Answer>(body); it != nullptr && it->certificate)
+    if (const auto* it = std::get_if<bft::InquiryReply>(body); it != nullptr && it->certificate)
         send(from, *it->certificate);
     if (const auto* it = std::get_if<bft::Fetched>(body); it != nullptr && it->certificate)
         send(from, *it->certificate);

@@ -208,9 +208,9 @@ Buffer ByzantineNode::on_incoming(Buffer message) {
         std::erase_if(propose->justification,
                       [this](const bft::Certificate& it) { return betrays(it); });
     }
-    if (auto* answer = std::get_if<bft::Answer>(&*body);
-        answer != nullptr && answer->certificate && betrays(*answer->certificate))
-        answer->certificate.reset();
+    if (auto* response = std::get_if<bft::InquiryReply>(&*body);
+        response != nullptr && response->certificate && betrays(*response->certificate))
+        response->certificate.reset();
     if (auto* fetched = std::get_if<bft::Fetched>(&*body);
         fetched != nullptr && fetched->certificate && betrays(*fetched->certificate))
         fetched->certificate.reset();
@@ -234,7 +234,7 @@ void ByzantineNode::rewrite(bft::Body body, NodeId to, std::vector<Buffer>& out)
                        if (exaggerates) it.upto = it.upto + random_.between(1, 2000);
                        out.push_back(message(it));
                    },
-                   [&](bft::Answer& it) {
+                   [&](bft::InquiryReply& it) {
                        if (exaggerates) it.seen.view /= 2;
                        if (exaggerates && random_.chance(1, 2))
                            it.highest_signed.view /= 2;

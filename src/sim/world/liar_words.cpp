@@ -123,7 +123,7 @@ bool ByzantineNode::forge_node_message(node::Message& message) {
                        it.bytes[random_.below(it.bytes.size())] ^= 1;
                    },
                    // The answer for another piece.
-                   [&](node::PieceAnswer& it) { it.hash.bytes[0] ^= 1; },
+                   [&](node::ChallengeReply& it) { it.hash.bytes[0] ^= 1; },
                    // Nothing, or blocks that are not in the ledger.
                    [&](node::EarlierReply& it) {
                        if (it.bytes.empty() || random_.chance(1, 3)) return it.bytes.clear();

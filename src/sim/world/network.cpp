@@ -198,15 +198,15 @@ void Network::accept(NodeId from, NodeId to) {
     Socket& acceptor = *sockets_.at(to);
     const Condition link = condition(to, from);
     Random rng = random(to, from);
-    const Duration answer =
+    const Duration response =
         link.blocked ? schedule_.now() + dial_timeout : delay(link, to, from, 64, rng);
     if (!acceptor.listening() || !acceptor.knows(from) || link.blocked)
-        return at(answer, from, [this, from, to] { sockets_.at(from)->on_dial_failed(to); });
+        return at(response, from, [this, from, to] { sockets_.at(from)->on_dial_failed(to); });
     const ConnectionId id = ++last_connection_;
     connections_[id] = {.dialer = from, .acceptor = to, .forth = {}, .back = {}};
-    connections_[id].back.last_arrival = answer;  // nothing arrives before news of the connection
+    connections_[id].back.last_arrival = response;  // nothing arrives before news of the connection
     acceptor.on_connected(from, id);
-    at(answer, from, [this, id, from, to] {
+    at(response, from, [this, id, from, to] {
         if (connections_.contains(id)) return sockets_.at(from)->on_connected(to, id);
         sockets_.at(from)->on_dial_failed(to);
     });

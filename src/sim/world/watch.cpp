@@ -239,9 +239,9 @@ void Watch::call(const Call& call) {
     each([&](Checker& it) { it.on_call(call); });
 }
 
-void Watch::answer(const Call& call, const Answer& answer) {
-    note(mix(call.id, answer.height.value));
-    each([&](Checker& it) { it.on_answer(call, answer); });
+void Watch::responded(const Call& call, const CallResponse& response) {
+    note(mix(call.id, response.height.value));
+    each([&](Checker& it) { it.on_response(call, response); });
 }
 
 void Watch::fault(const Fault& fault, std::string why_not) {

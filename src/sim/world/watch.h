@@ -45,7 +45,7 @@ class Watch {
     void made(const Hash32& transaction);
     void admitted(NodeId node, const chain::RecoveredTransaction& taken);
     void call(const Call& call);
-    void answer(const Call& call, const Answer& answer);
+    void responded(const Call& call, const CallResponse& response);
     void fault(const Fault& fault, std::string why_not);
     void line(NodeId node, std::string text);
     void event_is_over();

@@ -18,10 +18,10 @@ std::string question(std::string_view method, std::string_view params) {
 }
 
 /// Hex may have capital letters.
-bool reveals(std::string answer, std::string marker) {
-    for (std::string* text : {&answer, &marker})
+bool reveals(std::string response, std::string marker) {
+    for (std::string* text : {&response, &marker})
         for (char& c : *text) c = static_cast<char>(std::tolower(c));
-    return answer.contains(marker);
+    return response.contains(marker);
 }
 
 /// A client with a connection of each kind.
@@ -34,19 +34,20 @@ class Visitor {
           websocket_(port, "", "/" + query_) {}
 
     std::string over_http(std::string_view method, std::string_view path, std::string_view body) {
-        const HttpAnswer answer = http_.request(method, std::string(path) + query_, body);
-        EXPECT_NE(answer.status, 0) << method << " " << path << " " << body;
-        return answer.body;
+        const ReceivedResponse response = http_.request(method, std::string(path) + query_, body);
+        EXPECT_NE(response.status, 0) << method << " " << path << " " << body;
+        return response.body;
     }
     struct ReceivedFrames {
-        std::string answer, notices;  ///< notifications before the answer
+        std::string response, notices;  ///< notifications before the answer
     };
     ReceivedFrames over_websocket(std::string_view body) {
         websocket_.send(body);
         ReceivedFrames received;
-        while ((received.answer = websocket_.receive()).contains(R"("method":"eth_subscription")"))
-            received.notices += received.answer;
-        EXPECT_FALSE(received.answer.empty()) << body;
+        while (
+            (received.response = websocket_.receive()).contains(R"("method":"eth_subscription")"))
+            received.notices += received.response;
+        EXPECT_FALSE(received.response.empty()) << body;
         return received;
     }
 
@@ -63,25 +64,25 @@ class ReadAccess : public PopulatedLedger {
         reader.emplace(server->port(), pass());
         stranger.emplace(server->port(), "");
         const std::string id =
-            reader->over_websocket(question("eth_subscribe", R"(["newHeads"])")).answer;
+            reader->over_websocket(question("eth_subscribe", R"(["newHeads"])")).response;
         placeholders["subscription"] = json::parse(id).at("result").as_string().c_str();
     }
     /// Calls a method over both connections, each time with the present values of $placeholders.
     std::string send_request(Visitor& visitor, std::string_view name, std::string_view what) {
         const size_t blank = name.find(' ');
         if (blank == std::string_view::npos) {
-            const std::string answer = visitor.over_http("POST", "/", question(name, fill(what)));
-            return answer + visitor.over_websocket(question(name, fill(what))).answer;
+            const std::string response = visitor.over_http("POST", "/", question(name, fill(what)));
+            return response + visitor.over_websocket(question(name, fill(what))).response;
         }
         const size_t end = std::min(what.find(' '), what.size());
         return visitor.over_http(name.substr(0, blank), fill(what.substr(0, end)),
                                  fill(what.substr(end)));
     }
-    void expect_nothing_in(const std::string& answer, std::string_view name) {
-        EXPECT_FALSE(answer.empty()) << name;
+    void expect_nothing_in(const std::string& response, std::string_view name) {
+        EXPECT_FALSE(response.empty()) << name;
         for (const char* marker : planted)
-            EXPECT_FALSE(reveals(answer, fill(marker)))
-                << name << " tells " << marker << ": " << answer;
+            EXPECT_FALSE(reveals(response, fill(marker)))
+                << name << " tells " << marker << ": " << response;
     }
     std::optional<Visitor> reader, stranger;
 };
@@ -113,9 +114,9 @@ TEST_F(ReadAccess, OfOperatorsAreShutToAllOthers) {
     const auto expect_shut = [&](std::string_view name, std::string_view what) {
         ++found;
         for (Visitor* visitor : {&*reader, &*stranger}) {
-            const std::string answer = send_request(*visitor, name, what);
-            EXPECT_TRUE(answer.contains("api.operator_only")) << name << ": " << answer;
-            EXPECT_FALSE(answer.contains(R"("result")")) << name << ": " << answer;
+            const std::string response = send_request(*visitor, name, what);
+            EXPECT_TRUE(response.contains("api.operator_only")) << name << ": " << response;
+            EXPECT_FALSE(response.contains(R"("result")")) << name << ": " << response;
         }
     };
     for (const Method& method : methods())

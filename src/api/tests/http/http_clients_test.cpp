@@ -15,10 +15,10 @@ constexpr std::string_view page_may_read = "Access-Control-Allow-Origin: https:/
 class HttpClients : public ServerTest {
   protected:
     /// The response to exactly these bytes on a new connection.
-    HttpAnswer answer_to(std::string_view bytes, bool has_body = true) const {
+    ReceivedResponse response_to(std::string_view bytes, bool has_body = true) const {
         Socket socket(server->port());
         socket.send(bytes);
-        return socket.answer(has_body);
+        return socket.read_response(has_body);
     }
 };
 
@@ -29,11 +29,11 @@ TEST_F(HttpClients, wallets_that_live_in_a_browser_may_call) {
           "safari-web-extension://0A1B2C3D-0000-4000-8000-000000000000"}) {
         const std::string header = fmt::format("Origin: {}\r\n", origin);
         const std::string allowed = fmt::format("Access-Control-Allow-Origin: {}\r\n", origin);
-        const HttpAnswer answer = http->request("POST", "/", version_call, header);
-        EXPECT_EQ(answer.status, 200) << origin;
-        EXPECT_TRUE(answer.has(allowed)) << answer.head;
-        EXPECT_TRUE(answer.has("Access-Control-Expose-Headers: Holdfast-Head-Age-Ms"));
-        const HttpAnswer preflight =
+        const ReceivedResponse response = http->request("POST", "/", version_call, header);
+        EXPECT_EQ(response.status, 200) << origin;
+        EXPECT_TRUE(response.has(allowed)) << response.head;
+        EXPECT_TRUE(response.has("Access-Control-Expose-Headers: Holdfast-Head-Age-Ms"));
+        const ReceivedResponse preflight =
             http->request("OPTIONS", "/", "",
                           header +
                               "Access-Control-Request-Method: POST\r\n"
@@ -64,9 +64,9 @@ TEST_F(HttpClients, head_is_get_without_the_body) {
     EXPECT_GE(paths.size(), 4U);
     paths.insert(paths.end(), {"/v1/blocks/0", "/v1/blocks/999", "/nonsense"});
     for (const std::string& path : paths) {
-        const HttpAnswer get = http->request("GET", path);
+        const ReceivedResponse get = http->request("GET", path);
         http->send(fmt::format("HEAD {} HTTP/1.1\r\nHost: localhost\r\n\r\n", path));
-        const HttpAnswer head = http->answer(false);
+        const ReceivedResponse head = http->read_response(false);
         EXPECT_EQ(head.status, get.status) << path;
         // The numbers in the metrics grow with each request.
         const bool is_steady = path != "/metrics";
@@ -83,12 +83,12 @@ TEST_F(HttpClients, a_page_that_may_call_may_read_why_it_is_refused) {
            .receive_timeout_ms = 1});
     const std::string host = "Host: localhost\r\n";
     const auto expect = [&](int status, std::string_view bytes) {
-        const HttpAnswer answer = answer_to(bytes);
-        EXPECT_EQ(answer.status, status) << bytes.substr(0, 80);
-        EXPECT_TRUE(answer.has(page_may_read)) << answer.head;
-        EXPECT_TRUE(answer.has("Vary: Origin\r\n"));
-        EXPECT_TRUE(answer.has(" GMT\r\n")) << "a Date";
-        EXPECT_TRUE(json::parse(answer.body).at("error").at("code").is_string());
+        const ReceivedResponse response = response_to(bytes);
+        EXPECT_EQ(response.status, status) << bytes.substr(0, 80);
+        EXPECT_TRUE(response.has(page_may_read)) << response.head;
+        EXPECT_TRUE(response.has("Vary: Origin\r\n"));
+        EXPECT_TRUE(response.has(" GMT\r\n")) << "a Date";
+        EXPECT_TRUE(json::parse(response.body).at("error").at("code").is_string());
     };
     const auto request = [&](std::string_view line, std::string_view headers) {
         return fmt::format("{} HTTP/1.1\r\n{}{}{}\r\n", line, host, page, headers);
@@ -109,37 +109,37 @@ TEST_F(HttpClients, http_1_0_is_told_that_the_connection_stays) {
     Socket old(server->port());
     for (int i = 0; i < 2; ++i) {
         old.send("GET /health HTTP/1.0\r\nConnection: keep-alive\r\n\r\n");
-        const HttpAnswer answer = old.answer();
-        EXPECT_EQ(answer.status, 200);
-        EXPECT_TRUE(answer.has("Connection: keep-alive\r\n")) << answer.head;
+        const ReceivedResponse response = old.read_response();
+        EXPECT_EQ(response.status, 200);
+        EXPECT_TRUE(response.has("Connection: keep-alive\r\n")) << response.head;
     }
     old.send("GET /health HTTP/1.0\r\n\r\n");
-    EXPECT_TRUE(old.answer().has("Connection: close\r\n"));
+    EXPECT_TRUE(old.read_response().has("Connection: close\r\n"));
     EXPECT_TRUE(old.ended());
 }
 
 TEST_F(HttpClients, the_request_line_may_name_the_host) {
-    EXPECT_EQ(answer_to("GET /v1/chain HTTP/1.1\r\nHost:\r\n\r\n").status, 200)
+    EXPECT_EQ(response_to("GET /v1/chain HTTP/1.1\r\nHost:\r\n\r\n").status, 200)
         << "a proxy hands on what a client of HTTP/1.0 did not say";
     EXPECT_EQ(
-        answer_to("GET http://LocalHost:1/health?a=b HTTP/1.1\r\nHost: x.example\r\n\r\n").status,
+        response_to("GET http://LocalHost:1/health?a=b HTTP/1.1\r\nHost: x.example\r\n\r\n").status,
         200);
-    EXPECT_EQ(answer_to("GET http://evil.example/ HTTP/1.1\r\nHost: localhost\r\n\r\n").status,
+    EXPECT_EQ(response_to("GET http://evil.example/ HTTP/1.1\r\nHost: localhost\r\n\r\n").status,
               403);
-    const HttpAnswer rpc_answer = answer_to(
+    const ReceivedResponse rpc_response = response_to(
         fmt::format("POST http://localhost HTTP/1.1\r\nHost: localhost\r\nContent-Length: {}\r\n"
                     "\r\n{}",
                     version_call.size(), version_call));
-    EXPECT_EQ(json::parse(rpc_answer.body).at("result"), "4242");
+    EXPECT_EQ(json::parse(rpc_response.body).at("result"), "4242");
 }
 
 TEST_F(HttpClients, options_and_405_name_the_methods_that_there_are) {
     const auto allowed = [&](std::string_view method, std::string_view path) {
-        const HttpAnswer answer = http->request(method, path);
-        const size_t at = answer.head.find("Allow: ");
+        const ReceivedResponse response = http->request(method, path);
+        const size_t at = response.head.find("Allow: ");
         return at == std::string::npos
                    ? std::string("none")
-                   : answer.head.substr(at + 7, answer.head.find('\r', at) - at - 7);
+                   : response.head.substr(at + 7, response.head.find('\r', at) - at - 7);
     };
     EXPECT_EQ(allowed("OPTIONS", "/health"), "GET, HEAD, OPTIONS");
     EXPECT_EQ(allowed("DELETE", "/health"), "GET, HEAD, OPTIONS");
@@ -152,7 +152,7 @@ TEST_F(HttpClients, options_and_405_name_the_methods_that_there_are) {
 TEST_F(HttpClients, an_empty_line_before_a_request_is_forgiven) {
     for (int i = 0; i < 2; ++i) {
         http->send("\r\n\r\nGET /health HTTP/1.1\r\nHost: localhost\r\n\r\n\r\n");
-        EXPECT_EQ(http->answer().status, 200);
+        EXPECT_EQ(http->read_response().status, 200);
     }
 }
 
@@ -168,11 +168,11 @@ TEST_F(HttpClients, framing_that_two_may_read_differently_is_refused) {
           "Content-Length: 3\r\nContent-Length: 4\r\n", "Host: other\r\n"}) {
         Socket socket(server->port());
         socket.send(fmt::format("POST / HTTP/1.1\r\nHost: localhost\r\n{}\r\n{}", headers, hidden));
-        const int status = socket.answer().status;
+        const int status = socket.read_response().status;
         EXPECT_TRUE(status == 400 || status == 501) << headers << status;
         EXPECT_TRUE(socket.ended()) << headers;
     }
-    EXPECT_EQ(answer_to("POST / HTTP/1.0\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n").status,
+    EXPECT_EQ(response_to("POST / HTTP/1.0\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n").status,
               400);
 }
 
@@ -181,12 +181,12 @@ TEST_F(HttpClients, who_waits_for_leave_is_refused_before_the_body) {
     socket.send(
         "POST / HTTP/1.1\r\nHost: evil.example\r\nExpect: 100-continue\r\n"
         "Content-Length: 100\r\n\r\n");
-    EXPECT_EQ(socket.answer().status, 403);
+    EXPECT_EQ(socket.read_response().status, 403);
     EXPECT_TRUE(socket.ended());
     // HTTP/1.0 has no such wait, and would take the permission for the response.
-    EXPECT_EQ(answer_to(fmt::format("POST / HTTP/1.0\r\nExpect: 100-continue\r\n"
-                                    "Content-Length: {}\r\n\r\n{}",
-                                    version_call.size(), version_call))
+    EXPECT_EQ(response_to(fmt::format("POST / HTTP/1.0\r\nExpect: 100-continue\r\n"
+                                      "Content-Length: {}\r\n\r\n{}",
+                                      version_call.size(), version_call))
                   .status,
               200);
 }
@@ -195,14 +195,14 @@ TEST_F(HttpClients, one_connection_too_many_is_told_so) {
     start({.connections_max = 1});
     EXPECT_EQ(post(version_call).status, 200);
     Socket second(server->port());
-    const HttpAnswer answer = second.request("POST", "/", version_call);
-    EXPECT_EQ(answer.status, 503);
-    EXPECT_EQ(json::parse(answer.body).at("error").at("code"), "api.too_many_connections");
-    EXPECT_TRUE(answer.has("Connection: close\r\n"));
-    EXPECT_TRUE(answer.has("Retry-After: 1\r\n"));
+    const ReceivedResponse response = second.request("POST", "/", version_call);
+    EXPECT_EQ(response.status, 503);
+    EXPECT_EQ(json::parse(response.body).at("error").at("code"), "api.too_many_connections");
+    EXPECT_TRUE(response.has("Connection: close\r\n"));
+    EXPECT_TRUE(response.has("Retry-After: 1\r\n"));
     EXPECT_TRUE(second.ended());
     Socket third(server->port());
-    const HttpAnswer alive = third.request("GET", "/live");
+    const ReceivedResponse alive = third.request("GET", "/live");
     EXPECT_EQ(alive.status, 200) << "whatever others do";
     EXPECT_TRUE(alive.has("Connection: close\r\n"));
     EXPECT_TRUE(third.ended());
@@ -214,17 +214,18 @@ TEST_F(HttpClients, one_connection_too_many_is_told_so) {
 TEST_F(HttpClients, monitors_ask_by_any_name) {
     for (const std::string_view path : {"/health", "/live", "/metrics", "/health?verbose"})
         EXPECT_EQ(
-            answer_to(fmt::format("GET {} HTTP/1.1\r\nHost: node1:8545\r\n\r\n", path)).status, 200)
+            response_to(fmt::format("GET {} HTTP/1.1\r\nHost: node1:8545\r\n\r\n", path)).status,
+            200)
             << path;
     for (const std::string_view line : {"GET /", "GET /v1/chain", "POST /health", "GET /healthy"})
-        EXPECT_EQ(answer_to(fmt::format("{} HTTP/1.1\r\nHost: node1:8545\r\n\r\n", line)).status,
+        EXPECT_EQ(response_to(fmt::format("{} HTTP/1.1\r\nHost: node1:8545\r\n\r\n", line)).status,
                   403)
             << line;
     EXPECT_EQ(http->request("GET", "/health", "", "Origin: https://evil.example\r\n").status, 403);
 }
 
 TEST_F(HttpClients, a_refusal_names_what_it_saw_and_what_lets_it_in) {
-    const std::string host = answer_to("GET / HTTP/1.1\r\nHost: node1:21100\r\n\r\n").body;
+    const std::string host = response_to("GET / HTTP/1.1\r\nHost: node1:21100\r\n\r\n").body;
     EXPECT_TRUE(host.contains("node1:21100") && host.contains("api.hosts_allowed")) << host;
     const std::string origin =
         http->request("POST", "/", version_call, "Origin: https://evil.example\r\n").body;

@@ -18,19 +18,19 @@ TEST_F(Http, guards_against_dns_rebinding_by_the_host_header) {
          {"localhost", "LOCALHOST:8545", "127.0.0.1:8545", "[::1]:8545", "10.1.2.3"}) {
         Socket socket(server->port());
         socket.send(request_with_host(host));
-        EXPECT_EQ(socket.answer().status, 200) << host;
+        EXPECT_EQ(socket.read_response().status, 200) << host;
     }
     for (const std::string_view host :
          {"evil.example", "localhost.evil.example:8545", "1.2.3.evil"}) {
         Socket socket(server->port());
         socket.send(request_with_host(host));
-        const HttpAnswer answer = socket.answer();
-        EXPECT_EQ(answer.status, 403) << host;
-        EXPECT_NE(answer.body.find("api.host_forbidden"), std::string::npos);
+        const ReceivedResponse response = socket.read_response();
+        EXPECT_EQ(response.status, 403) << host;
+        EXPECT_NE(response.body.find("api.host_forbidden"), std::string::npos);
     }
     Socket none(server->port());
     none.send("GET /health HTTP/1.1\r\n\r\n");
-    EXPECT_EQ(none.answer().status, 400);
+    EXPECT_EQ(none.read_response().status, 400);
 }
 
 TEST_F(Http, pages_of_foreign_origins_are_refused_unless_listed) {
@@ -46,11 +46,12 @@ TEST_F(Http, pages_of_foreign_origins_are_refused_unless_listed) {
     EXPECT_EQ(http->request("POST", "/", version_body, "Origin: https://localhost:5173\r\n").status,
               403);
     start({.origins_allowed = {"https://app.example"}});
-    const HttpAnswer answer =
+    const ReceivedResponse response =
         http->request("POST", "/", version_body, "Origin: https://app.example\r\n");
-    EXPECT_EQ(answer.status, 200);
-    EXPECT_TRUE(answer.has("Access-Control-Allow-Origin: https://app.example\r\n")) << answer.head;
-    const HttpAnswer preflight =
+    EXPECT_EQ(response.status, 200);
+    EXPECT_TRUE(response.has("Access-Control-Allow-Origin: https://app.example\r\n"))
+        << response.head;
+    const ReceivedResponse preflight =
         http->request("OPTIONS", "/", "", "Origin: https://app.example\r\n");
     EXPECT_EQ(preflight.status, 204);
     EXPECT_TRUE(preflight.has("Access-Control-Allow-Methods: GET, POST, OPTIONS"));
@@ -60,9 +61,9 @@ TEST_F(Http, pages_of_foreign_origins_are_refused_unless_listed) {
 
 TEST_F(Http, a_body_over_the_limit_gets_an_error_that_clients_do_not_retry) {
     start({.request_bytes_max = 1000});
-    const HttpAnswer answer = http->request("POST", "/", std::string(2000, ' '));
-    EXPECT_EQ(answer.status, 200);
-    EXPECT_EQ(error_of(json::parse(answer.body)), "-32600 request body of more than 1000 bytes");
+    const ReceivedResponse response = http->request("POST", "/", std::string(2000, ' '));
+    EXPECT_EQ(response.status, 200);
+    EXPECT_EQ(error_of(json::parse(response.body)), "-32600 request body of more than 1000 bytes");
     EXPECT_TRUE(http->ended());
     EXPECT_EQ(
         Socket(server->port()).request("POST", "/v1/transactions", std::string(2000, ' ')).status,
@@ -70,20 +71,20 @@ TEST_F(Http, a_body_over_the_limit_gets_an_error_that_clients_do_not_retry) {
     Socket chunked(server->port());
     chunked.send("POST / HTTP/1.1\r\nHost: localhost\r\nTransfer-Encoding: chunked\r\n\r\n7d0\r\n" +
                  std::string(2000, ' ') + "\r\n0\r\n\r\n");
-    EXPECT_EQ(chunked.answer().status, 200);
+    EXPECT_EQ(chunked.read_response().status, 200);
 }
 
 TEST_F(Http, headers_over_the_limit_and_garbage_are_refused) {
     Socket large(server->port());
     large.send("GET / HTTP/1.1\r\nHost: localhost\r\nX: " + std::string(100'000, 'x'));
-    EXPECT_EQ(large.answer().status, 431);
+    EXPECT_EQ(large.read_response().status, 431);
     for (const std::string_view garbage :
          {"\x16\x03\x01\x02\x01\x01\xfc\x03\x03", "GET / HTTP/9.9\r\n\r\n", "nonsense\r\n\r\n",
           "GET / HTTP/1.1\r\nContent-Length: -5\r\n\r\n", "GET  HTTP/1.1\r\nHost\r\n\r\n"}) {
         Socket socket(server->port());
         socket.send(garbage);
         socket.end_sending();
-        const int status = socket.answer().status;
+        const int status = socket.read_response().status;
         EXPECT_TRUE(status == 0 || status == 400) << garbage << status;
     }
     EXPECT_EQ(post(version_body).status, 200);
@@ -107,7 +108,7 @@ TEST_F(Http, pipelined_requests_are_answered_in_order) {
                         body.size(), body);
     }
     http->send(requests);
-    for (int i = 0; i < 50; ++i) EXPECT_EQ(json::parse(http->answer().body).at("id"), i);
+    for (int i = 0; i < 50; ++i) EXPECT_EQ(json::parse(http->read_response().body).at("id"), i);
 }
 
 TEST_F(Http, connections_over_the_limit_are_closed) {
@@ -123,7 +124,7 @@ TEST_F(Http, close_and_http_1_0_are_honoured) {
     EXPECT_TRUE(http->ended());
     Socket old(server->port());
     old.send("GET /health HTTP/1.0\r\n\r\n");
-    EXPECT_EQ(old.answer().status, 200);
+    EXPECT_EQ(old.read_response().status, 200);
     EXPECT_TRUE(old.ended());
 }
 
@@ -132,9 +133,9 @@ TEST_F(Http, leave_is_given_to_clients_that_ask_for_it) {
         fmt::format("POST / HTTP/1.1\r\nHost: localhost\r\nExpect: 100-continue\r\n"
                     "Content-Length: {}\r\n\r\n",
                     version_body.size()));
-    EXPECT_EQ(http->answer().status, 100);
+    EXPECT_EQ(http->read_response().status, 100);
     http->send(version_body);
-    EXPECT_EQ(http->answer().status, 200);
+    EXPECT_EQ(http->read_response().status, 200);
 }
 
 TEST_F(Http, stopping_ends_everything_even_with_requests_unanswered) {

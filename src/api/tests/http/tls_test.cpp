@@ -151,7 +151,7 @@ TEST_F(Https, AnswersBothFormsWhereItMay) {
     EXPECT_EQ(http->request("GET", "/health").status, 200) << "plain, from this machine";
     begin({.allows_local_http = false});
     EXPECT_TRUE(get("/health").starts_with(ok_line));
-    const HttpAnswer plain = http->request("GET", "/health");
+    const ReceivedResponse plain = http->request("GET", "/health");
     EXPECT_EQ(plain.status, 400);
     EXPECT_NE(plain.body.find("https://"), std::string::npos) << plain.body;
     EXPECT_EQ(tls->handshakes, 1U);
@@ -176,7 +176,7 @@ TEST_F(Https, KnowsTheNamesOfItsCertificate) {
     EXPECT_TRUE(std::string_view(line.data()).starts_with(ok_line)) << line.data();
     Socket plain(server->port());
     plain.send(named);
-    EXPECT_EQ(plain.answer().status, 403) << "without TLS, the name proves nothing";
+    EXPECT_EQ(plain.read_response().status, 403) << "without TLS, the name proves nothing";
 }
 
 TEST_F(Https, ResumesSessionsAndForgetsThemWithTheCertificate) {
@@ -231,9 +231,9 @@ TEST_F(Https, CertificatesAreLikeTokens) {
         EXPECT_TRUE(get("/health", none).starts_with(ok_line)) << "anyone may call here";
     for (const auto& [wrong, why] : {std::pair{&false_laptop, "unable to get local issuer"},
                                      std::pair{&old_laptop, "certificate has expired"}}) {
-        const std::string answer = get("/health", wrong);
-        EXPECT_TRUE(answer.starts_with("HTTP/1.1 403")) << answer;
-        EXPECT_NE(answer.find(why), std::string::npos) << answer;
+        const std::string response = get("/health", wrong);
+        EXPECT_TRUE(response.starts_with("HTTP/1.1 403")) << response;
+        EXPECT_NE(response.find(why), std::string::npos) << response;
     }
     begin({.rights = {}, .is_client_required = true}, &authority);
     EXPECT_TRUE(get("/health", &guest).starts_with(ok_line));

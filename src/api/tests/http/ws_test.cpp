@@ -78,10 +78,10 @@ TEST_F(Ws, requests_that_arrive_together_are_all_answered_rightly) {
             1, fmt::format(R"({{"jsonrpc":"2.0","id":{},"method":"eth_chainId"}})", i));
     client.socket.send(together);
     for (int i = 0; i < count; ++i) {
-        const json::value answer = client.receive_json();
-        EXPECT_EQ(answer.at("id"), i);
-        ASSERT_TRUE(answer.as_object().contains("result")) << answer;
-        EXPECT_EQ(answer.at("result"), "0x1092");
+        const json::value response = client.receive_json();
+        EXPECT_EQ(response.at("id"), i);
+        ASSERT_TRUE(response.as_object().contains("result")) << response;
+        EXPECT_EQ(response.at("result"), "0x1092");
     }
 }
 
@@ -115,7 +115,7 @@ TEST_F(Ws, bad_upgrades_are_refused) {
             fmt::format("GET / HTTP/1.1\r\nHost: localhost\r\nUpgrade: websocket\r\n"
                         "Connection: Upgrade\r\n{}\r\n",
                         headers));
-        return socket.answer().status;
+        return socket.read_response().status;
     };
     EXPECT_EQ(upgrade(""), 400);
     EXPECT_EQ(
@@ -129,8 +129,8 @@ TEST_F(Ws, bad_upgrades_are_refused) {
 
 TEST_F(Ws, heads_come_to_those_who_subscribed_until_they_unsubscribe) {
     WebSocket client(server->port());
-    const json::value answer = client.rpc("eth_subscribe", R"(["newHeads"])");
-    const std::string id(answer.at("result").as_string());
+    const json::value response = client.rpc("eth_subscribe", R"(["newHeads"])");
+    const std::string id(response.at("result").as_string());
     backend.mine();
     backend.mine();
     for (const auto* number : {"0x1", "0x2"}) {
@@ -257,7 +257,7 @@ TEST_F(Ws, a_subscriber_that_does_not_read_is_dropped_and_the_others_are_not) {
         backend.announce(large);
         EXPECT_FALSE(good.receive().empty());
     }
-    const HttpAnswer metrics = http->request("GET", "/metrics");
+    const ReceivedResponse metrics = http->request("GET", "/metrics");
     EXPECT_NE(metrics.body.find("holdfast_subscribers_dropped_total 1\n"), std::string::npos);
     EXPECT_NE(metrics.body.find("holdfast_rpc_subscriptions 1\n"), std::string::npos);
 }
@@ -271,7 +271,7 @@ TEST_F(Ws, a_quiet_subscriber_stays_as_long_as_it_answers_pings) {
     WebSocket client(server->port());
     client.rpc("eth_subscribe", R"(["newHeads"])");
     // In all, it misses more pings than a client may miss in a row.
-    client.answers_ping = [&](int number) {
+    client.replies_to_ping = [&](int number) {
         if (number == 7) backend.mine();
         return number % 2 == 0;
     };
@@ -281,7 +281,7 @@ TEST_F(Ws, a_quiet_subscriber_stays_as_long_as_it_answers_pings) {
 TEST_F(Ws, who_answers_no_ping_is_dropped) {
     start({.websocket_ping_ms = 5});
     WebSocket client(server->port());
-    client.answers_ping = [](int) { return false; };
+    client.replies_to_ping = [](int) { return false; };
     EXPECT_EQ(client.receive(), "");
     EXPECT_GE(client.pings, 1);
 }
@@ -326,7 +326,7 @@ TEST(HubTest, filters_expire_and_waiters_time_out_in_their_own_time) {
     const Hash32 hash = crypto::sha256({});
     for (const int which : {2, 1})
         EXPECT_TRUE(
-            hub.wait_for_receipt(hash, start + which * 1s, [&notified, which](const Answer& a) {
+            hub.wait_for_receipt(hash, start + which * 1s, [&notified, which](const RpcResult& a) {
                 EXPECT_EQ(a.error().code, rpc_code::sync_timeout);
                 notified.push_back(which);
             }));

@@ -334,10 +334,10 @@ TEST_F(Eth, the_synchronous_send_waits_for_the_receipt) {
 // [EIP-7966]
 TEST_F(Eth, the_synchronous_send_times_out_with_the_hash) {
     const auto sent = led::make_transaction({.from = 3, .to = led::plain_address(5)});
-    const json::value answer =
+    const json::value response =
         rpc("eth_sendRawTransactionSync", fmt::format(R"(["{}",1])", to_hex0x(sent->raw)));
-    EXPECT_EQ(answer.at("error").at("code"), 4);
-    EXPECT_EQ(answer.at("error").at("data"), json::value(json::string(hex(sent->hash))));
+    EXPECT_EQ(response.at("error").at("code"), 4);
+    EXPECT_EQ(response.at("error").at("data"), json::value(json::string(hex(sent->hash))));
     EXPECT_TRUE(
         error("eth_sendRawTransactionSync", param(raw({.from = 99, .to = led::plain_address(1)})))
             .starts_with("-32000 insufficient funds"));

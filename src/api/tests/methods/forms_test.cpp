@@ -111,7 +111,7 @@ void compare(const Forms& forms, const std::string& where, const json::value& va
     }
 }
 
-class FormsOfAnswers : public ServerTest {
+class ResponseForms : public ServerTest {
   protected:
     /// Block 1: a transfer, and a call that leaves a log.
     void SetUp() override {
@@ -131,12 +131,12 @@ class FormsOfAnswers : public ServerTest {
     std::string block;
 };
 
-TEST_F(FormsOfAnswers, AreThoseOfThePublicSuite) {
+TEST_F(ResponseForms, AreThoseOfThePublicSuite) {
     HOLDFAST_VECTORS_OR_SKIP(folder, "execution-apis-tests", "rpc-tests");
     Forms forms;
     std::set<std::string> methods;
     for (const Exchange& exchange : read_suite(*folder)) {
-        const json::value* result = exchange.answer.if_contains("result");
+        const json::value* result = exchange.response.if_contains("result");
         if (result == nullptr) continue;
         const std::string method(exchange.request.at("method").as_string());
         methods.insert(method);
@@ -201,19 +201,19 @@ TEST_F(FormsOfAnswers, AreThoseOfThePublicSuite) {
     EXPECT_GE(compared, 25U);
 }
 
-TEST_F(FormsOfAnswers, SoAreTheErrorsOfBadParameters) {
+TEST_F(ResponseForms, SoAreTheErrorsOfBadParameters) {
     HOLDFAST_VECTORS_OR_SKIP(folder, "execution-apis-tests", "rpc-tests");
     size_t compared = 0;
     for (const Exchange& exchange : read_suite(*folder)) {
-        const json::value* wanted = exchange.answer.if_contains("error");
+        const json::value* wanted = exchange.response.if_contains("error");
         const std::string method(exchange.request.at("method").as_string());
         if (wanted == nullptr || find_method(method) == nullptr) continue;
         if (wanted->at("code") != rpc_code::invalid_params) continue;
-        const json::value answer = rpc(method, json::serialize(exchange.request.at("params")));
-        ASSERT_TRUE(answer.as_object().contains("error")) << exchange.name;
-        EXPECT_EQ(answer.at("error").at("code"), wanted->at("code")) << exchange.name;
+        const json::value response = rpc(method, json::serialize(exchange.request.at("params")));
+        ASSERT_TRUE(response.as_object().contains("error")) << exchange.name;
+        EXPECT_EQ(response.at("error").at("code"), wanted->at("code")) << exchange.name;
         const std::string expected_text(wanted->at("message").as_string());
-        std::string ours(answer.at("error").at("message").as_string());
+        std::string ours(response.at("error").at("message").as_string());
         if (const size_t more = ours.find("invalid block: "); more != std::string::npos)
             ours.erase(more, 15);
         // Some texts depend on the internals of the other program.

@@ -14,9 +14,9 @@ class Rpc : public ServerTest {};
 TEST_F(Rpc, echoes_ids_of_every_legal_type) {
     for (const std::string_view id :
          {R"("a")", R"("")", "0", "7", "-1", "18446744073709551615", "null", R"("\"\u0001é")"}) {
-        const HttpAnswer answer =
+        const ReceivedResponse response =
             post(fmt::format(R"({{"jsonrpc":"2.0","id":{},"method":"net_version"}})", id));
-        const json::value value = json::parse(answer.body);
+        const json::value value = json::parse(response.body);
         EXPECT_EQ(value.at("id"), json::parse({id.data(), id.size()}));
         EXPECT_EQ(value.at("result"), "4242");
     }
@@ -57,9 +57,9 @@ TEST_F(Rpc, refuses_bodies_and_requests_by_the_book) {
         {R"({"jsonrpc":"2.0","id":1,"method":"net_version","params":[1]})", "-32602"},
     };
     for (const Case& c : cases) {
-        const HttpAnswer answer = post(c.body);
-        EXPECT_EQ(answer.status, 200) << c.body.substr(0, 80);
-        const std::string error = error_of(json::parse(answer.body));
+        const ReceivedResponse response = post(c.body);
+        EXPECT_EQ(response.status, 200) << c.body.substr(0, 80);
+        const std::string error = error_of(json::parse(response.body));
         EXPECT_TRUE(error.starts_with(c.code)) << c.body.substr(0, 80) << ": " << error;
     }
 }
@@ -72,18 +72,18 @@ TEST_F(Rpc, unknown_methods_are_said_in_the_words_that_ethers_knows) {
 }
 
 TEST_F(Rpc, answers_every_request_of_a_batch) {
-    const HttpAnswer answer = post(
+    const ReceivedResponse response = post(
         R"([{"jsonrpc":"2.0","id":1,"method":"eth_chainId"},5,{"jsonrpc":"2.0","id":"b","method":"nope"},)"
         R"({"jsonrpc":"2.0","method":"net_version"},{"jsonrpc":"2.0","id":3,"method":"eth_gasPrice"}])");
-    const json::value value = json::parse(answer.body);
-    const json::array& answers = value.as_array();
-    ASSERT_EQ(answers.size(), 4U);
-    EXPECT_EQ(answers[0].at("result"), "0x1092");
-    EXPECT_EQ(answers[1].at("error").at("code"), -32600);
-    EXPECT_TRUE(answers[1].at("id").is_null());
-    EXPECT_EQ(answers[2].at("error").at("code"), -32601);
-    EXPECT_EQ(answers[2].at("id"), "b");
-    EXPECT_EQ(answers[3].at("id"), 3);
+    const json::value value = json::parse(response.body);
+    const json::array& responses = value.as_array();
+    ASSERT_EQ(responses.size(), 4U);
+    EXPECT_EQ(responses[0].at("result"), "0x1092");
+    EXPECT_EQ(responses[1].at("error").at("code"), -32600);
+    EXPECT_TRUE(responses[1].at("id").is_null());
+    EXPECT_EQ(responses[2].at("error").at("code"), -32601);
+    EXPECT_EQ(responses[2].at("id"), "b");
+    EXPECT_EQ(responses[3].at("id"), 3);
 }
 
 TEST_F(Rpc, batches_are_bounded) {
@@ -98,9 +98,9 @@ TEST_F(Rpc, notifications_run_and_are_not_answered) {
     const std::string body =
         fmt::format(R"({{"jsonrpc":"2.0","method":"eth_sendRawTransaction","params":["{}"]}})",
                     raw({.from = 0, .to = led::plain_address(1)}));
-    const HttpAnswer answer = post(body);
-    EXPECT_EQ(answer.status, 204);
-    EXPECT_TRUE(answer.body.empty());
+    const ReceivedResponse response = post(body);
+    EXPECT_EQ(response.status, 204);
+    EXPECT_TRUE(response.body.empty());
     EXPECT_EQ(backend.submitted, 1);
     EXPECT_EQ(post("[" + body + "]").status, 204);
     EXPECT_EQ(post(R"([{"jsonrpc":"2.0","method":"nope"}])").status, 204);
@@ -110,9 +110,9 @@ TEST_F(Rpc, notifications_run_and_are_not_answered) {
 TEST_F(Rpc, an_object_with_two_members_of_one_name_is_refused) {
     const std::string_view one = R"("jsonrpc":"2.0","id":1,"method":"net_version")";
     const auto code = [&](const std::string& body) -> int64_t {
-        const json::value answer = json::parse(post(body).body);
+        const json::value response = json::parse(post(body).body);
         const json::object& first =
-            answer.is_array() ? answer.at(0).as_object() : answer.as_object();
+            response.is_array() ? response.at(0).as_object() : response.as_object();
         return first.contains("error") ? first.at("error").at("code").as_int64() : 0;
     };
     EXPECT_EQ(code(fmt::format(R"({{{},"params":[]}})", one)), 0);
@@ -170,10 +170,10 @@ TEST_F(Rpc, operator_methods_are_served_to_the_operator_only) {
               "-32601 the method holdfast_transferLeadership does not exist/is not available "
               "api.operator_only");
     Socket operators(server->operator_port());
-    const HttpAnswer answer = operators.request(
+    const ReceivedResponse response = operators.request(
         "POST", "/",
         R"({"jsonrpc":"2.0","id":1,"method":"holdfast_transferLeadership","params":[2]})");
-    EXPECT_EQ(json::parse(answer.body).at("result"), true);
+    EXPECT_EQ(json::parse(response.body).at("result"), true);
     EXPECT_EQ(backend.transferred_to, NodeId(2));
 }
 
@@ -214,13 +214,15 @@ TEST_F(Rpc, the_operator_gets_old_blocks_a_part_at_a_time) {
 TEST_F(Rpc, the_operator_starts_and_stops_mining) {
     EXPECT_EQ(http->request("GET", "/mine").status, 403);
     Socket operators(server->operator_port());
-    const auto on = [](const HttpAnswer& answer) { return json::parse(answer.body).at("on"); };
+    const auto on = [](const ReceivedResponse& response) {
+        return json::parse(response.body).at("on");
+    };
     EXPECT_EQ(on(operators.request("GET", "/mine")), false);
     EXPECT_EQ(on(operators.request("POST", "/mine", R"({"on":true})")), true);
     EXPECT_EQ(result("eth_mining"), true);
     EXPECT_EQ(result("eth_hashrate"), "0x3e8");
     EXPECT_EQ(operators.request("POST", "/mine", R"({"on":1})").status, 400);
-    const HttpAnswer off = operators.request(
+    const ReceivedResponse off = operators.request(
         "POST", "/", R"({"jsonrpc":"2.0","id":1,"method":"holdfast_mine","params":[false]})");
     EXPECT_EQ(json::parse(off.body).at("result").at("on"), false);
     EXPECT_EQ(result("holdfast_status").at("mining").at("finalDepth"), 6);

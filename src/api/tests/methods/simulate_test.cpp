@@ -98,16 +98,16 @@ TEST_F(SimulatedBlocks, AreThoseOfThePublicSuite) {
         if (only_for_that_chain.contains(name)) continue;
         SCOPED_TRACE(name);
         const std::string params = json::serialize(exchange.request.at("params"));
-        const json::value answer = rpc("eth_simulateV1", params);
+        const json::value response = rpc("eth_simulateV1", params);
         ++compared;
-        if (const json::value* wanted = exchange.answer.if_contains("error")) {
-            ASSERT_TRUE(answer.as_object().contains("error")) << answer;
-            EXPECT_EQ(answer.at("error").at("code"), wanted->at("code")) << answer;
-            EXPECT_EQ(answer.at("error").at("message"), wanted->at("message"));
+        if (const json::value* wanted = exchange.response.if_contains("error")) {
+            ASSERT_TRUE(response.as_object().contains("error")) << response;
+            EXPECT_EQ(response.at("error").at("code"), wanted->at("code")) << response;
+            EXPECT_EQ(response.at("error").at("message"), wanted->at("message"));
             continue;
         }
-        ASSERT_TRUE(answer.as_object().contains("result")) << answer;
-        expect_like(answer.at("result"), exchange.answer.at("result"),
+        ASSERT_TRUE(response.as_object().contains("result")) << response;
+        expect_like(response.at("result"), exchange.response.at("result"),
                     block_queries.contains(name) ? "of a block" : "");
     }
     EXPECT_GE(compared, 50U);
@@ -115,10 +115,10 @@ TEST_F(SimulatedBlocks, AreThoseOfThePublicSuite) {
 
 TEST_F(SimulatedBlocks, RefuseTheHighestNonceAsThePoolDoes) {
     const std::string account = R"("0xc000000000000000000000000000000000000000")";
-    const json::value answer =
+    const json::value response =
         simulate(R"({"validation":true,"blockStateCalls":[{"stateOverrides":{)" + account +
                  R"(:{"nonce":"0xffffffffffffffff"}},"calls":[{"from":)" + account + "}]}]}");
-    EXPECT_EQ(answer.at("error").at("data").at("code"), "transaction.nonce_max") << answer;
+    EXPECT_EQ(response.at("error").at("data").at("code"), "transaction.nonce_max") << response;
 }
 
 TEST_F(SimulatedBlocks, KnowTheHashesOfTheBlocksBefore) {

@@ -32,7 +32,7 @@ class UnwantedCalls : public ::testing::Test {
             body += (i == 0 ? "[" : ",") +
                     std::string(R"({"jsonrpc":"2.0","id":1,"method":"eth_estimateGas"})");
         serve_rpc(*service, body + "]", {.trust = Trust::readers, .has_gone = std::move(has_gone)},
-                  [this](const std::string& text) { answer = text; });
+                  [this](const std::string& text) { response = text; });
     }
     void pass(Duration time) {
         loop->clock += time;
@@ -42,11 +42,11 @@ class UnwantedCalls : public ::testing::Test {
         for (const auto& one : std::exchange(loop->held, {})) one();
     }
 
-    std::string answer;
+    std::string response;
     OwnMethods methods{
         {{"eth_estimateGas",
           {.name = "eth_estimateGas",
-           .run = LongRead{[](Service&, const Call&, const ledger::Reader&) -> Answer {
+           .run = LongRead{[](Service&, const Call&, const ledger::Reader&) -> RpcResult {
                ++executed;
                return std::string(response_bytes_max / 3 * 2, '1');
            }}}}}};
@@ -61,13 +61,13 @@ TEST_F(UnwantedCalls, AreDoneWhileSomebodyWaits) {
     pass(5s);
     work();
     EXPECT_EQ(executed, 1U);
-    EXPECT_FALSE(answer.empty());
+    EXPECT_FALSE(response.empty());
 }
 
 TEST_F(UnwantedCalls, AreLeftOnceTheirTimeIsUp) {
     send_request(3);
     pass(32s);
-    EXPECT_TRUE(answer.contains("no answer within the time allowed")) << answer;
+    EXPECT_TRUE(response.contains("no answer within the time allowed")) << response;
     work();
     EXPECT_EQ(executed, 0U);
 }

@@ -11,12 +11,12 @@ namespace {
 class Rest : public ServerTest {
   protected:
     json::value get(std::string_view target, int status = 200) {
-        const HttpAnswer answer = http->request("GET", target);
-        EXPECT_EQ(answer.status, status) << target << answer.body;
-        return json::parse(answer.body);
+        const ReceivedResponse response = http->request("GET", target);
+        EXPECT_EQ(response.status, status) << target << response.body;
+        return json::parse(response.body);
     }
-    static std::string code_of(const json::value& answer) {
-        return std::string(answer.at("error").at("code").as_string());
+    static std::string code_of(const json::value& response) {
+        return std::string(response.at("error").at("code").as_string());
     }
 };
 
@@ -101,12 +101,12 @@ TEST_F(Rest, the_chain_its_blocks_and_accounts) {
 TEST_F(Rest, a_transaction_is_sent_and_followed) {
     const auto sent = led::make_transaction({.from = 0, .to = led::plain_address(1)});
     const std::string body = fmt::format(R"({{"raw":"{}"}})", to_hex0x(sent->raw));
-    const HttpAnswer admitted = http->request("POST", "/v1/transactions", body);
+    const ReceivedResponse admitted = http->request("POST", "/v1/transactions", body);
     EXPECT_EQ(admitted.status, 202);
     EXPECT_EQ(json::parse(admitted.body).at("hash"), json::value(json::string(hex(sent->hash))));
     const std::string target = "/v1/transactions/" + hex(sent->hash);
     EXPECT_EQ(get(target).at("status"), "pending");
-    const HttpAnswer again = http->request("POST", "/v1/transactions", body);
+    const ReceivedResponse again = http->request("POST", "/v1/transactions", body);
     EXPECT_EQ(again.status, 422);
     EXPECT_EQ(code_of(json::parse(again.body)), "transaction.already_known");
     backend.mine();
@@ -116,7 +116,7 @@ TEST_F(Rest, a_transaction_is_sent_and_followed) {
 
     backend.mines_at_once = true;
     const auto waited = led::make_transaction({.from = 0, .nonce = 1, .to = led::plain_address(1)});
-    const HttpAnswer executed =
+    const ReceivedResponse executed =
         http->request("POST", "/v1/transactions",
                       fmt::format(R"({{"raw":"{}","wait":true}})", to_hex0x(waited->raw)));
     EXPECT_EQ(executed.status, 200);
@@ -126,11 +126,11 @@ TEST_F(Rest, a_transaction_is_sent_and_followed) {
 TEST_F(Rest, bad_transactions_are_named) {
     for (const std::string_view body : {"", "5", "{}", R"({"raw":5})", R"({"raw":"zz"})",
                                         R"({"raw":"0x","wait":1})", R"({"raw":"0x","more":1})"}) {
-        const HttpAnswer answer = http->request("POST", "/v1/transactions", body);
-        EXPECT_EQ(answer.status, 400) << body;
-        EXPECT_EQ(code_of(json::parse(answer.body)), "api.bad_request");
+        const ReceivedResponse response = http->request("POST", "/v1/transactions", body);
+        EXPECT_EQ(response.status, 400) << body;
+        EXPECT_EQ(code_of(json::parse(response.body)), "api.bad_request");
     }
-    const HttpAnswer empty = http->request("POST", "/v1/transactions", R"({"raw":"0x"})");
+    const ReceivedResponse empty = http->request("POST", "/v1/transactions", R"({"raw":"0x"})");
     EXPECT_EQ(empty.status, 422);
     EXPECT_EQ(code_of(json::parse(empty.body)), "rlp.truncated");
 }
@@ -139,7 +139,7 @@ TEST_F(Rest, wrong_routes_and_methods_are_said) {
     EXPECT_EQ(code_of(get("/v2/chain", 404)), "api.no_such_route");
     EXPECT_EQ(code_of(get("/v1/blocks/", 404)), "api.no_such_route");
     EXPECT_EQ(code_of(get("/v1/blocks/1/2", 404)), "api.no_such_route");
-    const HttpAnswer wrong = http->request("DELETE", "/v1/chain");
+    const ReceivedResponse wrong = http->request("DELETE", "/v1/chain");
     EXPECT_EQ(wrong.status, 405);
     EXPECT_TRUE(wrong.has("Allow: GET, HEAD, OPTIONS\r\n"));
     EXPECT_EQ(get("/v1/chain?x=y").at("chainId"), 4242);
@@ -153,16 +153,16 @@ TEST_F(Rest, linearizable_reads_wait_for_their_point) {
     EXPECT_EQ(send_request().status, 200);
     EXPECT_EQ(backend.linearizable_calls, 1);
     backend.linearizable_error = Error{node::errc::no_leader, ""};
-    const HttpAnswer answer = send_request();
-    EXPECT_EQ(answer.status, 503);
-    EXPECT_EQ(code_of(json::parse(answer.body)), "node.no_leader");
+    const ReceivedResponse response = send_request();
+    EXPECT_EQ(response.status, 503);
+    EXPECT_EQ(code_of(json::parse(response.body)), "node.no_leader");
 }
 
 TEST_F(Rest, metrics_are_what_prometheus_reads) {
     rpc("eth_chainId");
     rpc("eth_nonsense");
-    const HttpAnswer answer = http->request("GET", "/metrics");
-    EXPECT_TRUE(answer.has("text/plain; version=0.0.4"));
+    const ReceivedResponse response = http->request("GET", "/metrics");
+    EXPECT_TRUE(response.has("text/plain; version=0.0.4"));
     for (const std::string_view line :
          {"holdfast_node_state{state=\"running\"} 1", "holdfast_head_height 0",
           "holdfast_queue_depth{queue=\"execute\"} 3",
@@ -173,13 +173,13 @@ TEST_F(Rest, metrics_are_what_prometheus_reads) {
           "holdfast_rpc_requests_total{method=\"unknown\",outcome=\"error\"} 1",
           "holdfast_rpc_duration_seconds_bucket{le=\"+Inf\"} 1",
           "holdfast_rpc_duration_seconds_count 1", "# TYPE holdfast_members gauge"})
-        EXPECT_NE(answer.body.find(std::string(line) + "\n"), std::string::npos) << line;
+        EXPECT_NE(response.body.find(std::string(line) + "\n"), std::string::npos) << line;
     for (const auto& name : {"HELP", "TYPE"}) {
         std::set<std::string> seen;
         for (size_t at = 0;
-             (at = answer.body.find(fmt::format("# {} ", name), at)) != std::string::npos; ++at)
+             (at = response.body.find(fmt::format("# {} ", name), at)) != std::string::npos; ++at)
             EXPECT_TRUE(
-                seen.insert(answer.body.substr(at, answer.body.find(' ', at + 7) - at)).second);
+                seen.insert(response.body.substr(at, response.body.find(' ', at + 7) - at)).second);
     }
 }
 

@@ -44,13 +44,13 @@ class BriefReads : public ::testing::Test {
         std::string body = "[" + one;
         for (size_t i = 1; i < times; ++i) body += "," + one;
         const size_t before = loop->for_workers;
-        size_t answered = 0;
+        size_t responded = 0;
         serve_rpc(*service, body + "]", {}, [&](const std::string& text) {
             for (size_t at = text.find("jsonrpc"); at != std::string::npos;
                  at = text.find("jsonrpc", at + 1))
-                ++answered;
+                ++responded;
         });
-        EXPECT_EQ(answered, times);
+        EXPECT_EQ(responded, times);
         return loop->for_workers - before;
     }
 

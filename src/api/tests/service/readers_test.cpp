@@ -37,15 +37,15 @@ class ReadersOnly : public ServerTest {
         return fmt::format("Authorization: Bearer {}\r\n", token);
     }
     /// The result, or the name of the error.
-    static std::string result_or_error(const json::value& answer) {
-        const json::value* result = answer.as_object().if_contains("result");
-        return result == nullptr ? answer.at("error").at("data").at("code").as_string().c_str()
+    static std::string result_or_error(const json::value& response) {
+        const json::value* result = response.as_object().if_contains("result");
+        return result == nullptr ? response.at("error").at("data").at("code").as_string().c_str()
                                  : json::serialize(*result);
     }
     std::string send_request(std::string_view headers, std::string_view target = "/") {
-        const HttpAnswer answer = http->request("POST", target, balance_call, headers);
-        EXPECT_EQ(answer.status, 200) << "clients retry others";
-        return result_or_error(json::parse(answer.body));
+        const ReceivedResponse response = http->request("POST", target, balance_call, headers);
+        EXPECT_EQ(response.status, 200) << "clients retry others";
+        return result_or_error(json::parse(response.body));
     }
     static constexpr std::string_view balance_call =
         R"({"jsonrpc":"2.0","id":1,"method":"eth_getBalance",)"
@@ -152,10 +152,11 @@ TEST_F(ReadersOnly, are_told_more_of_what_they_send) {
     EXPECT_EQ(outcome.at("status"), "0x1");
     EXPECT_EQ(outcome.as_object().size(), 4U) << json::serialize(outcome);
     const std::string body = fmt::format(R"({{"raw":"{}","wait":true}})", sent(2));
-    const HttpAnswer reported = http->request("POST", "/v1/transactions", body);
+    const ReceivedResponse reported = http->request("POST", "/v1/transactions", body);
     EXPECT_EQ(reported.status, 200) << reported.body;
     EXPECT_EQ(json::parse(reported.body).as_object().size(), 2U) << reported.body;
-    const HttpAnswer whole = http->request("POST", "/v1/transactions", body, bearer(token(reader)));
+    const ReceivedResponse whole =
+        http->request("POST", "/v1/transactions", body, bearer(token(reader)));
     EXPECT_TRUE(json::parse(whole.body).as_object().contains("receipt")) << whole.body;
 }
 
@@ -165,11 +166,11 @@ TEST_F(ReadersOnly, are_asked_for_by_rest) {
     };
     for (const std::string_view open : {"/", "/live", "/health", "/metrics", "/openapi.json"})
         EXPECT_EQ(get(open).status, 200) << open;
-    const HttpAnswer refusal = get("/v1/chain");
+    const ReceivedResponse refusal = get("/v1/chain");
     EXPECT_EQ(refusal.status, 401);
     EXPECT_TRUE(refusal.has("WWW-Authenticate: Bearer"));
     EXPECT_TRUE(refusal.body.contains(needed)) << refusal.body;
-    const HttpAnswer lacking = get("/v1/chain", bearer(token(led::stranger)));
+    const ReceivedResponse lacking = get("/v1/chain", bearer(token(led::stranger)));
     EXPECT_EQ(lacking.status, 403);
     EXPECT_TRUE(lacking.body.contains("the account lacks a role: reader")) << lacking.body;
     EXPECT_EQ(get("/v1/chain", bearer(token(reader))).status, 200);

@@ -165,21 +165,21 @@ TEST_F(Senders, WhatComesWhileAllAreBusyIsTakenByWhoeverIsDoneFirst) {
 }
 
 TEST_F(Senders, SoManyWaitAndTheNextIsToldAtOnce) {
-    size_t answers = 0;
+    size_t responses = 0;
     std::vector<Error> refusals;
     const auto done = [&](const Result<ledger::TransactionPtr>& recovered) {
-        ++answers;
+        ++responses;
         if (recovered.error().code == errc::overloaded) refusals.push_back(recovered.error());
     };
     for (size_t i = 0; i < worker_queue_max; ++i) senders->recover({}, done);
-    EXPECT_EQ(answers, 0U);
+    EXPECT_EQ(responses, 0U);
     senders->recover({}, done);
     EXPECT_EQ(refusals, (std::vector<Error>{{errc::overloaded, "transactions"}}));
     workers->work_once();
     senders->recover({}, done);
     EXPECT_EQ(refusals.size(), 1U);
     while (!workers->jobs.empty()) workers->work_once();
-    EXPECT_EQ(answers, worker_queue_max + 2);
+    EXPECT_EQ(responses, worker_queue_max + 2);
 }
 
 TEST_F(Senders, WhereNobodyWorksAnyMoreNobodyIsLeftWaiting) {

@@ -21,7 +21,7 @@ class Sending : public ServerTest {
             R"({{"jsonrpc":"2.0","id":1,"method":"eth_sendRawTransactionSync","params":["{}"]}})",
             to_hex0x(transaction->raw));
     }
-    HttpAnswer post_and_wait(const ledger::TransactionPtr& transaction) {
+    ReceivedResponse post_and_wait(const ledger::TransactionPtr& transaction) {
         return http->request(
             "POST", "/v1/transactions",
             fmt::format(R"({{"raw":"{}","wait":true}})", to_hex0x(transaction->raw)));
@@ -35,19 +35,19 @@ class Sending : public ServerTest {
         const size_t at = metrics.find(name) + name.size();
         return metrics.substr(at, metrics.find('\n', at) - at);
     }
-    static std::string code_of(const HttpAnswer& answer) {
-        return std::string(json::parse(answer.body).at("error").at("code").as_string());
+    static std::string code_of(const ReceivedResponse& response) {
+        return std::string(json::parse(response.body).at("error").at("code").as_string());
     }
 };
 
 // [EIP-7966]
 TEST_F(Sending, WhoWaitsBehindAGapLearnsTheNonceToUse) {
     const auto ahead = transfer(2);
-    const json::value answer = json::parse(post(sync(ahead)).body);
-    EXPECT_EQ(answer.at("error").at("code"), 6);
-    EXPECT_EQ(answer.at("error").at("data"), "0x0");
+    const json::value response = json::parse(post(sync(ahead)).body);
+    EXPECT_EQ(response.at("error").at("code"), 6);
+    EXPECT_EQ(response.at("error").at("data"), "0x0");
     EXPECT_EQ(reported_status(ahead).at("status"), "unknown");
-    const HttpAnswer rest = post_and_wait(ahead);
+    const ReceivedResponse rest = post_and_wait(ahead);
     EXPECT_EQ(rest.status, 422);
     EXPECT_EQ(code_of(rest), "transaction.nonce_gap");
     EXPECT_EQ(waiters(), "0");
@@ -61,16 +61,16 @@ TEST_F(Sending, AGapThatClosesMeanwhileIsNone) {
                            body.size(), body));
     while (backend.submitted == 0) std::this_thread::yield();
     EXPECT_EQ(json::parse(post(sync(transfer(0))).body).at("result").at("blockNumber"), "0x1");
-    EXPECT_EQ(json::parse(other.answer().body).at("result").at("blockNumber"), "0x2");
+    EXPECT_EQ(json::parse(other.read_response().body).at("result").at("blockNumber"), "0x2");
 }
 
 TEST_F(Sending, WhoWaitsWithoutPayingTheBaseFeeIsToldAtOnce) {
     const auto base_fee = U256::parse(result("eth_baseFee").as_string().c_str()).value();
     const auto poor = led::make_transaction(
         {.from = 3, .to = led::plain_address(5), .tip = U256(1), .cap = base_fee - U256(1)});
-    const json::value answer = json::parse(post(sync(poor)).body);
-    EXPECT_EQ(answer.at("error").at("code"), 5) << answer;
-    EXPECT_EQ(answer.at("error").at("data"), json::value(json::string(hex(poor->hash))));
+    const json::value response = json::parse(post(sync(poor)).body);
+    EXPECT_EQ(response.at("error").at("code"), 5) << response;
+    EXPECT_EQ(response.at("error").at("data"), json::value(json::string(hex(poor->hash))));
     EXPECT_EQ(reported_status(poor).at("status"), "unknown");
     EXPECT_EQ(waiters(), "0");
 }
@@ -86,7 +86,8 @@ TEST_F(Sending, WhatIsReplacedNamesItsSuccessorAndWhoWaitedForItIsTold) {
     const json::value reason = reported_status(first).at("reason");
     EXPECT_EQ(reason.at("code"), "transaction.replaced");
     EXPECT_EQ(reason.at("replacedBy"), json::value(json::string(hex(better->hash))));
-    EXPECT_TRUE(error_of(json::parse(other.answer().body)).ends_with(" transaction.replaced"));
+    EXPECT_TRUE(
+        error_of(json::parse(other.read_response().body)).ends_with(" transaction.replaced"));
     const json::value rest =
         json::parse(http->request("GET", "/v1/transactions/" + hex(first->hash)).body);
     EXPECT_EQ(rest.at("reason"), reason);
@@ -94,9 +95,9 @@ TEST_F(Sending, WhatIsReplacedNamesItsSuccessorAndWhoWaitedForItIsTold) {
 
 TEST_F(Sending, WhatWasExecutedIsAnsweredWithItsReceiptAgain) {
     backend.mines_at_once = true;
-    const HttpAnswer first = post_and_wait(transfer(0));
+    const ReceivedResponse first = post_and_wait(transfer(0));
     EXPECT_EQ(first.status, 200);
-    const HttpAnswer again = post_and_wait(transfer(0));
+    const ReceivedResponse again = post_and_wait(transfer(0));
     EXPECT_EQ(again.status, 200) << again.body;
     EXPECT_EQ(again.body, first.body);
     EXPECT_EQ(json::parse(first.body).at("receipt"),
@@ -116,9 +117,9 @@ TEST_F(Sending, WhatWasExecutedWhenGasWasCheaperIsAnsweredWithItsReceipt) {
     const auto own = Server::start({.listen = "127.0.0.1:0"}, dearer, {}).value();
     http = std::make_unique<Socket>(own->port());
     ASSERT_GT(U256::parse(result("eth_baseFee").as_string().c_str()).value(), cap);
-    const json::value answer = json::parse(post(sync(executed)).body);
-    ASSERT_TRUE(answer.as_object().contains("result")) << answer;
-    EXPECT_EQ(answer.at("result").at("blockNumber"), "0x1");
+    const json::value response = json::parse(post(sync(executed)).body);
+    ASSERT_TRUE(response.as_object().contains("result")) << response;
+    EXPECT_EQ(response.at("result").at("blockNumber"), "0x1");
     EXPECT_EQ(post_and_wait(executed).status, 200);
 }
 
@@ -140,9 +141,9 @@ TEST_F(Sending, ATransactionThatEntersABlockIsNeverUnknown) {
     const auto moving = transfer(0);
     backend.submit(moving, {});
     backend.before_finding = [&] { backend.mine(); };
-    const HttpAnswer answer = http->request("GET", "/v1/transactions/" + hex(moving->hash));
-    EXPECT_EQ(answer.status, 200) << answer.body;
-    EXPECT_EQ(json::parse(answer.body).at("status"), "executed");
+    const ReceivedResponse response = http->request("GET", "/v1/transactions/" + hex(moving->hash));
+    EXPECT_EQ(response.status, 200) << response.body;
+    EXPECT_EQ(json::parse(response.body).at("status"), "executed");
 }
 
 TEST_F(Sending, AFailedCallIsNoExecutedOneForRestEither) {
@@ -151,8 +152,8 @@ TEST_F(Sending, AFailedCallIsNoExecutedOneForRestEither) {
                                                 .to = ledger::validators_address(),
                                                 .data = {1, 2, 3, 4},
                                                 .gas_limit = 100'000});
-    const HttpAnswer answer = post_and_wait(failing);
-    EXPECT_EQ(json::parse(answer.body).at("status"), "reverted") << answer.body;
+    const ReceivedResponse response = post_and_wait(failing);
+    EXPECT_EQ(json::parse(response.body).at("status"), "reverted") << response.body;
 }
 
 TEST_F(Sending, RawBytesAreHadFromThePoolToo) {
@@ -176,7 +177,7 @@ TEST_F(Sending, AnOverloadedNodeDoesNotGuessWhatWaits) {
         {"holdfast_transactionFate", param(hash)}};
     for (const auto& [method, params] : calls)
         EXPECT_TRUE(error(method, params).ends_with(" node.overloaded")) << method;
-    const HttpAnswer rest = http->request("GET", "/v1/transactions/" + hash);
+    const ReceivedResponse rest = http->request("GET", "/v1/transactions/" + hash);
     EXPECT_EQ(rest.status, 503);
     EXPECT_EQ(code_of(rest), "node.overloaded");
     const json::value behind_a_gap = json::parse(post(sync(transfer(2))).body);

@@ -36,16 +36,16 @@ class PublicChain : public ::testing::Test {
         client_ = std::make_unique<api::testing::Socket>(server_->port());
     }
     json::object send_request(const json::object& request) {
-        const auto answer = client_->request("POST", "/", json::serialize(request));
-        EXPECT_EQ(answer.status, 200);
-        return json::parse(answer.body).as_object();
+        const auto response = client_->request("POST", "/", json::serialize(request));
+        EXPECT_EQ(response.status, 200);
+        return json::parse(response.body).as_object();
     }
 
     json::value result(std::string_view method, std::string_view params) {
-        const json::object answer = send_request(
+        const json::object response = send_request(
             {{"jsonrpc", "2.0"}, {"id", 1}, {"method", method}, {"params", json::parse(params)}});
-        EXPECT_TRUE(answer.contains("result")) << method << params << ": " << answer;
-        return answer.contains("result") ? answer.at("result") : json::value();
+        EXPECT_TRUE(response.contains("result")) << method << params << ": " << response;
+        return response.contains("result") ? response.at("result") : json::value();
     }
 
   private:

@@ -70,7 +70,7 @@ class TestMember {
     void submit(const std::string& label) {
         waiting_.push_back(label);
         submitted_.insert(label);
-        answer();
+        respond();
     }
     [[nodiscard]] bool was_submitted(const std::string& label) const {
         return submitted_.contains(label);
@@ -143,9 +143,9 @@ class TestMember {
             if (const auto* it = std::get_if<consensus::ReadAt>(&effect))
                 reads.emplace(it->id.value, it->height);
         }
-        answer();
+        respond();
     }
-    void answer() {
+    void respond() {
         if (!payload_request_ || waiting_.empty()) return;
         Writer out;
         out.u64(0);  // its time

@@ -103,8 +103,8 @@ class MemoryHost final : public Host {
         return ledger_.blocks()[number];
     }
     Result<std::vector<Post>> posts(const Place& after, uint64_t upto) override {
-        if (unanswered > 0) {
-            --unanswered;
+        if (failing_searches > 0) {
+            --failing_searches;
             return fail({"shared.unreachable"}, "test");
         }
         if (after.block < ledger_.pruned_below) return fail({"shared.pruned"}, "test");
@@ -162,8 +162,8 @@ class MemoryHost final : public Host {
     size_t behind = 0;
     size_t cut_off_after = SIZE_MAX;  ///< the number of the last block that this node gets
     int refusals = 0, syncs = 0;
-    int unanswered = 0;  ///< so many of the next searches for posts fail
-    int lost = 0;        ///< so many of the next transactions disappear
+    int failing_searches = 0;  ///< so many of the next searches for posts fail
+    int lost = 0;              ///< so many of the next transactions disappear
 
   private:
     [[nodiscard]] const SharedBlock& newest_here() const {
