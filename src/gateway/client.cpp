@@ -152,19 +152,20 @@ asio::awaitable<bool> Client::exchange(Connection& connection, const std::string
 }
 
 asio::awaitable<RpcResults> Client::query_on(std::unique_ptr<Connection> connection,
-                                             std::vector<Question> questions, CallOptions how) {
-    const std::string body =
-        questions.size() == 1 ? encode_request(questions[0], 0) : encode_batch(questions);
+                                             std::vector<UpstreamCall> upstream_calls,
+                                             CallOptions how) {
+    const std::string body = upstream_calls.size() == 1 ? encode_request(upstream_calls[0], 0)
+                                                        : encode_batch(upstream_calls);
     busy_.insert(connection.get());
     const bool got_response = co_await exchange(*connection, body, how);
     busy_.erase(connection.get());
-    if (!got_response) co_return RpcResults(questions.size(), std::unexpected(silence()));
+    if (!got_response) co_return RpcResults(upstream_calls.size(), std::unexpected(silence()));
     const auto& response = connection->response;
     RpcResults responses;
     if (response.result() == http::status::ok)
-        responses = results_in(response.body(), questions.size());
+        responses = results_in(response.body(), upstream_calls.size());
     else
-        responses.assign(questions.size(),
+        responses.assign(upstream_calls.size(),
                          api::rpc_fail({rpc_client::errc::rpc_refused,
                                         fmt::format("ledger {} at {}: HTTP {}", name_,
                                                     address_.endpoint, response.result_int())}));
@@ -178,17 +179,19 @@ asio::awaitable<RpcResults> Client::query_on(std::unique_ptr<Connection> connect
     co_return responses;
 }
 
-asio::awaitable<RpcResults> Client::query(std::vector<Question> questions, CallOptions how) {
-    if (!is_reachable_) co_return RpcResults(questions.size(), std::unexpected(silence()));
+asio::awaitable<RpcResults> Client::query(std::vector<UpstreamCall> upstream_calls,
+                                          CallOptions how) {
+    if (!is_reachable_) co_return RpcResults(upstream_calls.size(), std::unexpected(silence()));
     if (busy_.size() >= connections_max)
-        co_return RpcResults(questions.size(), api::rpc_fail({api::errc::overloaded, name_}));
+        co_return RpcResults(upstream_calls.size(), api::rpc_fail({api::errc::overloaded, name_}));
     auto connection = take();
-    co_return co_await query_on(std::move(connection), std::move(questions), how);
+    co_return co_await query_on(std::move(connection), std::move(upstream_calls), how);
 }
 
-asio::awaitable<RpcResults> Client::probe(std::vector<Question> questions, CallOptions how) {
+asio::awaitable<RpcResults> Client::probe(std::vector<UpstreamCall> upstream_calls,
+                                          CallOptions how) {
     auto connection = take();
-    RpcResults responses = co_await query_on(std::move(connection), std::move(questions), how);
+    RpcResults responses = co_await query_on(std::move(connection), std::move(upstream_calls), how);
     const bool is_silent =
         !responses.front() && responses.front().error().name == errc::ledger_silent;
     if (is_silent && is_reachable_) mark_silent();

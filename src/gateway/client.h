@@ -31,7 +31,7 @@ struct Endpoint {
     std::string name, url;
 };
 
-using Question = rpc_client::Request;
+using UpstreamCall = rpc_client::Request;
 using RpcResults = std::vector<api::RpcResult>;
 
 struct CallOptions {
@@ -52,9 +52,11 @@ class Client {
 
     /// Sends all questions in one request, and returns an answer for each. Errors of the node are
     /// passed on unchanged; others are errc::ledger_silent, errc::rpc_*, api::errc::overloaded.
-    boost::asio::awaitable<RpcResults> query(std::vector<Question> questions, CallOptions how);
+    boost::asio::awaitable<RpcResults> query(std::vector<UpstreamCall> upstream_calls,
+                                             CallOptions how);
     /// The same, even if the node did not answer before: this detects that it is back.
-    boost::asio::awaitable<RpcResults> probe(std::vector<Question> questions, CallOptions how);
+    boost::asio::awaitable<RpcResults> probe(std::vector<UpstreamCall> upstream_calls,
+                                             CallOptions how);
 
     /// Cancels pending requests, and refuses new ones.
     void close();
@@ -66,7 +68,8 @@ class Client {
     struct Connection;
     std::unique_ptr<Connection> take();
     boost::asio::awaitable<RpcResults> query_on(std::unique_ptr<Connection> connection,
-                                                std::vector<Question> questions, CallOptions how);
+                                                std::vector<UpstreamCall> upstream_calls,
+                                                CallOptions how);
     boost::asio::awaitable<bool> exchange(Connection& connection, const std::string& body,
                                           CallOptions how);
     boost::asio::awaitable<bool> secure(api::TlsStream& stream, const std::string& host);

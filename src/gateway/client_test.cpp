@@ -23,10 +23,10 @@ TEST(GatewayClient, ClosesWhileANameIsLookedUp) {
         asio::io_context io;
         Client client(io, {.name = "bank", .url = "the.first.node.of.another.ledger.example:8545"},
                       silent);
-        std::vector<Question> questions;
-        questions.push_back({"eth_blockNumber"});
+        std::vector<UpstreamCall> upstream_calls;
+        upstream_calls.push_back({"eth_blockNumber"});
         const CallOptions how{.timeout = std::chrono::hours(1)};
-        asio::co_spawn(io, client.query(std::move(questions), how),
+        asio::co_spawn(io, client.query(std::move(upstream_calls), how),
                        [&](std::exception_ptr, RpcResults got) { responses = std::move(got); });
         asio::post(io, [&] { client.close(); });
         io.run();

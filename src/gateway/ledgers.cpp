@@ -67,11 +67,11 @@ asio::awaitable<void> GatewayLedgers::known() {
 }
 
 asio::awaitable<api::RpcResult> GatewayLedgers::fetch_parts(Watched& watched) {
-    std::vector<Question> questions;
-    questions.push_back({.method = "holdfast_parts"});
-    questions.push_back({.method = "holdfast_home", .params = zero_address_json});
+    std::vector<UpstreamCall> upstream_calls;
+    upstream_calls.push_back({.method = "holdfast_parts"});
+    upstream_calls.push_back({.method = "holdfast_home", .params = zero_address_json});
     const CallOptions how;
-    RpcResults responses = co_await watched.client.probe(std::move(questions), how);
+    RpcResults responses = co_await watched.client.probe(std::move(upstream_calls), how);
     update_watched(watched, responses);
     co_return std::move(responses.front());
 }
@@ -132,11 +132,13 @@ api::RpcError GatewayLedgers::silence_of(const Hash32& ledger) const {
                                           to_hex0x(ledger.view()))});
 }
 
-asio::awaitable<RpcResults> GatewayLedgers::query(Hash32 ledger, std::vector<Question> questions,
+asio::awaitable<RpcResults> GatewayLedgers::query(Hash32 ledger,
+                                                  std::vector<UpstreamCall> upstream_calls,
                                                   CallOptions how) {
     Watched* way = node_of(ledger);
-    if (way == nullptr) co_return RpcResults(questions.size(), std::unexpected(silence_of(ledger)));
-    co_return co_await way->client.query(std::move(questions), how);
+    if (way == nullptr)
+        co_return RpcResults(upstream_calls.size(), std::unexpected(silence_of(ledger)));
+    co_return co_await way->client.query(std::move(upstream_calls), how);
 }
 
 }  // namespace holdfast::gateway

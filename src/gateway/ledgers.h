@@ -37,7 +37,8 @@ class GatewayLedgers {
     /// The error for a ledger that does not answer.
     [[nodiscard]] api::RpcError silence_of(const Hash32& ledger) const;
 
-    boost::asio::awaitable<RpcResults> query(Hash32 ledger, std::vector<Question> questions,
+    boost::asio::awaitable<RpcResults> query(Hash32 ledger,
+                                             std::vector<UpstreamCall> upstream_calls,
                                              CallOptions how);
 
   private:

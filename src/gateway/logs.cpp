@@ -31,7 +31,7 @@ json::array logs_in(const std::string& text) {
 boost::asio::awaitable<api::RpcResult> GatewayRouter::logs_at(RoutedCall routed, Hash32 ledger) {
     const json::value* filter = routed.call.params().at(0);
     if (filter == nullptr) co_return co_await forward(routed, ledger);
-    std::vector<Question> first;
+    std::vector<UpstreamCall> first;
     first.push_back({"eth_blockNumber"});
     const CallOptions how{.timeout = timeout_, .is_linearizable = is_linearizable(routed)};
     const RpcResults numbers = co_await ledgers_.query(ledger, std::move(first), how);
@@ -39,7 +39,7 @@ boost::asio::awaitable<api::RpcResult> GatewayRouter::logs_at(RoutedCall routed,
     const auto head = quantity_in(*numbers.front());
     const auto fitting = log_filter_at(filter->get_object(), head.value_or(0));
     if (!fitting) co_return "[]";
-    std::vector<Question> second;
+    std::vector<UpstreamCall> second;
     second.push_back({"eth_getLogs", "[" + json::serialize(*fitting) + "]"});
     const RpcResults found = co_await ledgers_.query(ledger, std::move(second), how);
     co_return found.front();
@@ -65,8 +65,8 @@ boost::asio::awaitable<api::RpcResult> GatewayRouter::logs(RoutedCall routed) {
     const auto filter = routed.call.params().log_filter(0);
     if (!filter) co_return std::unexpected(filter.error());
     if (filter->block_hash) {
-        Question question = question_about_block(*filter->block_hash);
-        co_return co_await forward_to_holder(routed, std::move(question));
+        UpstreamCall upstream_call = call_for_block(*filter->block_hash);
+        co_return co_await forward_to_holder(routed, std::move(upstream_call));
     }
     const auto ledgers = co_await ledgers_with_logs(filter->addresses, is_linearizable(routed));
     if (!ledgers) co_return std::unexpected(ledgers.error());
@@ -111,9 +111,9 @@ GatewayRouter::query_filter(RoutedCall routed) {
     std::vector<Awaitable<RpcResults>> steps;
     const CallOptions how{.timeout = timeout_, .is_linearizable = is_linearizable(routed)};
     for (const FilterAt& filter : *known) {
-        std::vector<Question> questions;
-        questions.push_back({std::string(routed.row->method), "[" + filter.id + "]"});
-        steps.push_back(ledgers_.query(filter.ledger, std::move(questions), how));
+        std::vector<UpstreamCall> upstream_calls;
+        upstream_calls.push_back({std::string(routed.row->method), "[" + filter.id + "]"});
+        steps.push_back(ledgers_.query(filter.ledger, std::move(upstream_calls), how));
     }
     const auto all = co_await together<RpcResults>(io_, std::move(steps));
     std::vector<RpcResult> responses;

@@ -138,15 +138,15 @@ void GatewayRouter::start(api::Service& service, const api::Call& call, const Ro
         if (const auto* run = std::get_if<api::AsyncMethod>(&own)) return (*run)(service, call);
         return call.reply(std::get<api::InstantMethod>(own)(service, call));
     }
-    if (questions_.fetch_add(1) >= questions_max) {
-        --questions_;
+    if (upstream_calls_.fetch_add(1) >= upstream_calls_max) {
+        --upstream_calls_;
         return call.reply(
             api::rpc_fail({api::errc::overloaded, "too many requests to other ledgers"}));
     }
     boost::asio::co_spawn(
         io_, respond({call, &row}),
         [this, call](const std::exception_ptr& broken, const RpcResult& response) {
-            --questions_;
+            --upstream_calls_;
             // The process is a member's too: no request may end it.
             if (broken)
                 call.reply(api::rpc_fail({errc::ledger_silent, "no answer"}));
@@ -188,7 +188,7 @@ GatewayRouter::Block GatewayRouter::block_of(const RoutedCall& routed) const {
     return is_old ? Block::numbered : Block::newest;
 }
 
-Question GatewayRouter::question_of(const RoutedCall& routed) const {
+UpstreamCall GatewayRouter::upstream_call_of(const RoutedCall& routed) const {
     const api::Params& params = routed.call.params();
     const size_t place = routed.row->place;
     const json::value* block = place == 0 ? nullptr : params.at(place);
@@ -207,20 +207,20 @@ Question GatewayRouter::question_of(const RoutedCall& routed) const {
 }
 
 boost::asio::awaitable<api::RpcResult> GatewayRouter::forward(RoutedCall routed, Hash32 ledger) {
-    std::vector<Question> questions;
-    questions.push_back(question_of(routed));
+    std::vector<UpstreamCall> upstream_calls;
+    upstream_calls.push_back(upstream_call_of(routed));
     const CallOptions how{.timeout = timeout_, .is_linearizable = is_linearizable(routed)};
-    RpcResults responses = co_await ledgers_.query(ledger, std::move(questions), how);
+    RpcResults responses = co_await ledgers_.query(ledger, std::move(upstream_calls), how);
     co_return std::move(responses.front());
 }
 
 boost::asio::awaitable<std::vector<GatewayRouter::LedgerResult>> GatewayRouter::query_all(
-    std::vector<Question> questions, CallOptions how, Enough is_enough) {
+    std::vector<UpstreamCall> upstream_calls, CallOptions how, Enough is_enough) {
     std::vector<LedgerResult> ledger_results;
     std::vector<Awaitable<RpcResults>> steps;
     for (const GatewayLedgers::Part& part : ledgers_.parts()) {
         ledger_results.push_back({.ledger = part.ledger, .responses = std::nullopt});
-        steps.push_back(ledgers_.query(part.ledger, questions, how));
+        steps.push_back(ledgers_.query(part.ledger, upstream_calls, how));
     }
     auto responses = co_await together<RpcResults>(io_, std::move(steps), std::move(is_enough));
     for (size_t i = 0; i < ledger_results.size(); ++i)
@@ -228,18 +228,18 @@ boost::asio::awaitable<std::vector<GatewayRouter::LedgerResult>> GatewayRouter::
     co_return ledger_results;
 }
 
-Question GatewayRouter::question_about_block(const Hash32& hash) {
+UpstreamCall GatewayRouter::call_for_block(const Hash32& hash) {
     return {"eth_getBlockTransactionCountByHash", fmt::format(R"(["{}"])", to_hex0x(hash.view()))};
 }
 
-boost::asio::awaitable<api::RpcResult> GatewayRouter::forward_to_holder(RoutedCall routed,
-                                                                        Question question) {
-    std::vector<Question> questions;
-    questions.push_back(std::move(question));
+boost::asio::awaitable<api::RpcResult> GatewayRouter::forward_to_holder(
+    RoutedCall routed, UpstreamCall upstream_call) {
+    std::vector<UpstreamCall> upstream_calls;
+    upstream_calls.push_back(std::move(upstream_call));
     const CallOptions how{.is_linearizable = is_linearizable(routed)};
     Enough is_enough = is_known;
     const std::vector<LedgerResult> all =
-        co_await query_all(std::move(questions), how, std::move(is_enough));
+        co_await query_all(std::move(upstream_calls), how, std::move(is_enough));
     std::optional<Hash32> silent;
     for (const LedgerResult& ledger_result : all) {
         if (ledger_result.responses && is_known(*ledger_result.responses))
@@ -254,12 +254,12 @@ boost::asio::awaitable<api::RpcResult> GatewayRouter::forward_to_holder(RoutedCa
 boost::asio::awaitable<GatewayRouter::View> GatewayRouter::look(Address address,
                                                                 bool is_linearizable) {
     const std::string name = to_hex0x(address.view());
-    std::vector<Question> questions;
-    questions.push_back({"holdfast_home", fmt::format(R"(["{}"])", name)});
-    questions.push_back({"eth_getCode", fmt::format(R"(["{}","latest"])", name)});
+    std::vector<UpstreamCall> upstream_calls;
+    upstream_calls.push_back({"holdfast_home", fmt::format(R"(["{}"])", name)});
+    upstream_calls.push_back({"eth_getCode", fmt::format(R"(["{}","latest"])", name)});
     const CallOptions how{.is_linearizable = is_linearizable};
     View view;
-    const std::vector<LedgerResult> all = co_await query_all(std::move(questions), how);
+    const std::vector<LedgerResult> all = co_await query_all(std::move(upstream_calls), how);
     for (const LedgerResult& ledger_result : all) {
         const auto sight = ledger_result.responses
                                ? sight_in(ledger_result.ledger, *ledger_result.responses)
@@ -313,11 +313,11 @@ boost::asio::awaitable<std::expected<Hash32, api::RpcError>> GatewayRouter::sett
 // --------------------------------------------------------------------------- what it answers
 
 boost::asio::awaitable<api::RpcResult> GatewayRouter::block_number(RoutedCall routed) {
-    std::vector<Question> questions;
-    questions.push_back({"eth_blockNumber"});
+    std::vector<UpstreamCall> upstream_calls;
+    upstream_calls.push_back({"eth_blockNumber"});
     const CallOptions how{.is_linearizable = is_linearizable(routed)};
     std::vector<uint64_t> numbers;
-    const std::vector<LedgerResult> all = co_await query_all(std::move(questions), how);
+    const std::vector<LedgerResult> all = co_await query_all(std::move(upstream_calls), how);
     for (const LedgerResult& ledger_result : all) {
         if (!ledger_result.responses || !ledger_result.responses->front()) continue;
         const auto number = quantity_in(*ledger_result.responses->front());
@@ -337,10 +337,10 @@ boost::asio::awaitable<api::RpcResult> GatewayRouter::balance(RoutedCall routed)
     if (block == Block::numbered) co_return co_await forward(routed, ledgers_.own());
     const auto home = co_await home_of(*address, is_linearizable(routed));
     if (!home) co_return std::unexpected(home.error());
-    std::vector<Question> questions;
-    questions.push_back(question_of(routed));
+    std::vector<UpstreamCall> upstream_calls;
+    upstream_calls.push_back(upstream_call_of(routed));
     const CallOptions how{.is_linearizable = is_linearizable(routed)};
-    const std::vector<LedgerResult> all = co_await query_all(std::move(questions), how);
+    const std::vector<LedgerResult> all = co_await query_all(std::move(upstream_calls), how);
     U256 sum;
     for (const LedgerResult& ledger_result : all) {
         const RpcResult& response = ledger_result.responses->front();
@@ -377,8 +377,8 @@ boost::asio::awaitable<api::RpcResult> GatewayRouter::home(RoutedCall routed) {
 boost::asio::awaitable<api::RpcResult> GatewayRouter::by_hash(RoutedCall routed) {
     const auto block = routed.call.params().block(routed.row->place);
     if (!block) co_return std::unexpected(block.error());
-    Question question = question_about_block(block->hash);
-    co_return co_await forward_to_holder(routed, std::move(question));
+    UpstreamCall upstream_call = call_for_block(block->hash);
+    co_return co_await forward_to_holder(routed, std::move(upstream_call));
 }
 
 boost::asio::awaitable<api::RpcResult> GatewayRouter::transaction_by_hash(RoutedCall routed) {
@@ -386,8 +386,9 @@ boost::asio::awaitable<api::RpcResult> GatewayRouter::transaction_by_hash(Routed
     if (!hash) co_return std::unexpected(hash.error());
     if (const Hash32* ledger = sent_to_.find(*hash)) co_return co_await forward(routed, *ledger);
     // A dropped transaction is only known by its status.
-    Question question{"holdfast_transactionFate", fmt::format(R"(["{}"])", to_hex0x(hash->view()))};
-    co_return co_await forward_to_holder(routed, std::move(question));
+    UpstreamCall upstream_call{"holdfast_transactionFate",
+                               fmt::format(R"(["{}"])", to_hex0x(hash->view()))};
+    co_return co_await forward_to_holder(routed, std::move(upstream_call));
 }
 
 boost::asio::awaitable<api::RpcResult> GatewayRouter::by_block(RoutedCall routed) {

@@ -19,7 +19,7 @@ inline constexpr Errc contract_elsewhere{"gateway.contract_elsewhere"};
 class GatewayRouter {
   public:
     /// Requests at once; further ones get the error api.overloaded.
-    static constexpr size_t questions_max = 4'096;
+    static constexpr size_t upstream_calls_max = 4'096;
 
     /// `bring_home` may be null: see Gateway::Places.
     GatewayRouter(boost::asio::io_context& io, GatewayLedgers& ledgers, uint64_t timeout_ms,
@@ -105,19 +105,19 @@ class GatewayRouter {
     };
     using Enough = std::function<bool(const RpcResults&)>;
     /// Asks all parts the same at once. The answers are in the order of the parts.
-    Awaitable<std::vector<LedgerResult>> query_all(std::vector<Question> questions, CallOptions how,
-                                                   Enough is_enough);
-    Awaitable<std::vector<LedgerResult>> query_all(std::vector<Question> questions,
+    Awaitable<std::vector<LedgerResult>> query_all(std::vector<UpstreamCall> upstream_calls,
+                                                   CallOptions how, Enough is_enough);
+    Awaitable<std::vector<LedgerResult>> query_all(std::vector<UpstreamCall> upstream_calls,
                                                    CallOptions how) {
-        return query_all(std::move(questions), how, nullptr);
+        return query_all(std::move(upstream_calls), how, nullptr);
     }
-    /// Forwards the call to the ledger that has an answer to `question`, or to this node's own if
-    /// none has.
-    Awaitable<RpcResult> forward_to_holder(RoutedCall routed, Question question);
-    static Question question_about_block(const Hash32& hash);
+    /// Forwards the call to the ledger that has an answer to `upstream_call`, or to this node's own
+    /// if none has.
+    Awaitable<RpcResult> forward_to_holder(RoutedCall routed, UpstreamCall upstream_call);
+    static UpstreamCall call_for_block(const Hash32& hash);
     /// Sends the same call to that ledger, and returns its answer unchanged.
     Awaitable<RpcResult> forward(RoutedCall routed, Hash32 ledger);
-    [[nodiscard]] Question question_of(const RoutedCall& routed) const;
+    [[nodiscard]] UpstreamCall upstream_call_of(const RoutedCall& routed) const;
     [[nodiscard]] static bool is_linearizable(const RoutedCall& routed);
     /// How the call names its block.
     enum class Block : uint8_t { newest, numbered, hashed };
@@ -127,7 +127,7 @@ class GatewayRouter {
     GatewayLedgers& ledgers_;
     std::chrono::milliseconds timeout_;
     std::function<void(const Address&)> bring_home_;
-    std::atomic<size_t> questions_ = 0;
+    std::atomic<size_t> upstream_calls_ = 0;
 
     using Clock = std::chrono::steady_clock;
     struct Contract {

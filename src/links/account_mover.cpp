@@ -219,7 +219,7 @@ Status AccountMover::begin(LinkedLedger& ledger, Side& side) {
             auto& there = code_queries[misplaced.home];
             if (there.size() == bundles_max) continue;
             there.push_back(empty);
-            there.back().moves = {ledger::code_question(misplaced.home, account), move};
+            there.back().moves = {ledger::code_query(misplaced.home, account), move};
             continue;
         }
         const auto last = with_capacity.find(misplaced.home);

@@ -10,13 +10,13 @@
 namespace holdfast::links {
 namespace {
 
-using testing::Questions;
+using testing::QueryCounts;
 
 class AccountMoverTest : public ledger::testing::HomesTest {
   protected:
-    AccountMoverTest() : questions(parts.size()) {
+    AccountMoverTest() : queries(parts.size()) {
         for (size_t i = 0; i < parts.size(); ++i)
-            places.push_back(testing::place_of(std::to_string(i), *parts[i], mover, questions[i]));
+            places.push_back(testing::place_of(std::to_string(i), *parts[i], mover, queries[i]));
     }
     size_t misplaced() {
         size_t count = 0;
@@ -24,7 +24,7 @@ class AccountMoverTest : public ledger::testing::HomesTest {
         return count;
     }
 
-    std::vector<Questions> questions;
+    std::vector<QueryCounts> queries;
     std::vector<Ledgers::Place> places;
     Instant now{1h};
 };
@@ -102,12 +102,12 @@ TEST_F(AccountMoverTest, ReportsAnAccountThatTwoPartsSendToEachOther) {
 TEST_F(AccountMoverTest, LeavesOthersTheirTimeAndWaitsForLedgersThatAreAway) {
     spread_all({1, 1, 1});
     const size_t all = misplaced();
-    for (size_t i = 1; i < questions.size(); ++i) questions[i].is_away = true;
+    for (size_t i = 1; i < queries.size(); ++i) queries[i].is_away = true;
     Ledgers between(places);
     AccountMover moves(between, seed(), 5s);
     EXPECT_EQ(moves.move(now).moved, 0U);
     EXPECT_EQ(moves.move(now += 6s).moved, 0U) << "no money is held for a ledger that is away";
-    for (Questions& one : questions) one.is_away = false;
+    for (QueryCounts& one : queries) one.is_away = false;
     EXPECT_EQ(moves.move(now += 1s).moved, all);
 }
 

@@ -114,17 +114,17 @@ TEST(LostMoves, MoneyReachesItsContractWhicheverCallGoesWrong) {
 }
 
 TEST(LostMoves, AccountsReachTheirLedgerWhicheverQuestionGetsNoAnswer) {
-    const auto play = [](size_t question) {
-        SCOPED_TRACE(fmt::format("question {}", question));
+    const auto play = [](size_t query) {
+        SCOPED_TRACE(fmt::format("question {}", query));
         Parts story;
         story.world.mishap_of = [](size_t one) { return one == 0 ? Mishap::lost : Mishap::none; };
-        story.world.loses_response = [&](size_t one) { return one == question; };
+        story.world.loses_response = [&](size_t one) { return one == query; };
         story.decide({1, 1});
         story.expect_all_at_home();
-        return story.world.questions;
+        return story.world.queries;
     };
-    const size_t questions = play(SIZE_MAX);
-    for (size_t question = 0; question < questions && !HasFailure(); ++question) play(question);
+    const size_t queries = play(SIZE_MAX);
+    for (size_t query = 0; query < queries && !HasFailure(); ++query) play(query);
 }
 
 TEST(LostMoves, AccountsReachTheirLedgerInStorms) {

@@ -174,13 +174,13 @@ TEST(LostSteps, APaymentArrivesOnceWhicheverQuestionGetsNoAnswer) {
     constexpr size_t at_once = 5;  // so many questions fail in one run, far apart
     Circle plain;
     plain.play();
-    const size_t part = plain.world.questions / at_once + 1;
-    for (size_t question = 0; question < part && !HasFailure(); ++question) {
-        SCOPED_TRACE(question);
+    const size_t part = plain.world.queries / at_once + 1;
+    for (size_t query = 0; query < part && !HasFailure(); ++query) {
+        SCOPED_TRACE(query);
         Circle story;
         story.timeout_s *= at_once;
         story.world.loses_response = [&](size_t one) {
-            return one < plain.world.questions && one % part == question;
+            return one < plain.world.queries && one % part == query;
         };
         story.play();
     }
@@ -240,8 +240,8 @@ class ManyPayments : public ::testing::Test {
 
 TEST_F(ManyPayments, AreAllListedOverSeveralPages) {
     begin(4200);
-    testing::Questions questions;
-    const auto ledger = testing::place_of("from", from, 0, questions).connect().value();
+    testing::QueryCounts queries;
+    const auto ledger = testing::place_of("from", from, 0, queries).connect().value();
     const auto is_known = [](const Hash32& name) { return name.bytes[0] < 64; };
     for (const bool knows_some : {false, true}) {
         std::set<Hash32> expected = names, found;

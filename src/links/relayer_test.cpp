@@ -24,7 +24,7 @@ std::string text_of(const std::vector<Problem>& problems) {
 
 class RelayerTest : public ::testing::Test {
   protected:
-    RelayerTest() : questions(2) {
+    RelayerTest() : queries(2) {
         for (uint64_t i = 0; i < 2; ++i)
             all.push_back(std::make_unique<TestLedger>(make_ledger(2000 + i)));
         EXPECT_EQ(all[0]->admit(*all[1]), "");
@@ -34,7 +34,7 @@ class RelayerTest : public ::testing::Test {
         std::vector<Ledgers::Place> places;
         for (size_t i = 0; i < all.size(); ++i)
             places.push_back(place_of(std::string(1, static_cast<char>('a' + i)), *all[i],
-                                      relayer_key, questions[i]));
+                                      relayer_key, queries[i]));
         return Ledgers(std::move(places), std::move(own));
     }
     static uint64_t time_of(TestLedger& ledger) {
@@ -66,7 +66,7 @@ class RelayerTest : public ::testing::Test {
     }
 
     std::vector<std::unique_ptr<TestLedger>> all;
-    std::vector<Questions> questions;
+    std::vector<QueryCounts> queries;
     Instant now{1h};
     uint64_t salt = 0;
 };
@@ -122,20 +122,20 @@ TEST_F(RelayerTest, AsksNothingAboutPaymentsThatOnlyWaitForTheirDeadline) {
     Relayer relayer(between);
     for (int i = 0; i < 20; ++i) begin_payment();
     relay(relayer, 8);
-    questions.assign(2, {});
+    queries.assign(2, {});
     EXPECT_EQ(relay(relayer, 120).open, 0U);
-    EXPECT_EQ(questions[0].reports + questions[1].reports, 0U);
+    EXPECT_EQ(queries[0].reports + queries[1].reports, 0U);
     begin_payment();
     relay(relayer, 5);
-    EXPECT_LT(questions[0].reports, 10U) << "only the new one is asked about";
+    EXPECT_LT(queries[0].reports, 10U) << "only the new one is asked about";
 
     // Another one that starts now reads each of them once.
     Ledgers again = ledgers();
     Relayer next(again);
     relay(next, 2);
-    questions.assign(2, {});
+    queries.assign(2, {});
     relay(next, 50);
-    EXPECT_EQ(questions[0].reports + questions[1].reports, 0U);
+    EXPECT_EQ(queries[0].reports + queries[1].reports, 0U);
 }
 
 TEST_F(RelayerTest, AsksEachLedgerAsOftenHoweverManyThereAre) {
@@ -146,13 +146,13 @@ TEST_F(RelayerTest, AsksEachLedgerAsOftenHoweverManyThereAre) {
             EXPECT_EQ(all[other]->admit(*all[i]), "");
         }
     }
-    questions.resize(all.size());
+    queries.resize(all.size());
     Ledgers between = ledgers();
     Relayer relayer(between);
     relay(relayer, 1);
-    questions.assign(all.size(), {});
+    queries.assign(all.size(), {});
     relay(relayer, 60);
-    for (const Questions& one : questions) EXPECT_LE(one.links, 4U);
+    for (const QueryCounts& one : queries) EXPECT_LE(one.links, 4U);
 }
 
 TEST_F(RelayerTest, LeavesOthersTheirTime) {
@@ -172,10 +172,10 @@ TEST_F(RelayerTest, ContinuesWhenALedgerIsBack) {
     Ledgers between = ledgers();
     Relayer relayer(between);
     relay(relayer, 1);
-    questions[1].is_away = true;
+    queries[1].is_away = true;
     const Hash32 bundle = begin_payment();
     for (int i = 0; i < 3; ++i) EXPECT_EQ(relayer.relay(now += 1s).problems.size(), 1U);
-    questions[1].is_away = false;
+    queries[1].is_away = false;
     now += 10s;  // by then it is tried again
     relay(relayer, 5);
     EXPECT_EQ(all[1]->status(bundle), BundleStatus::committed);
@@ -187,10 +187,10 @@ TEST_F(RelayerTest, ClearsABundleOnALedgerThatWasAwayWhileTheOthersForgotIt) {
     const Hash32 bundle = begin_payment(60);
     relay(relayer, 6);
     for (const auto& ledger : all) ledger->pass(100);
-    questions[1].is_away = true;
+    queries[1].is_away = true;
     for (int i = 0; i < 3; ++i) EXPECT_EQ(relayer.relay(now += 60s).open, 1U);
     ASSERT_EQ(all[0]->status(bundle), BundleStatus::unknown);
-    questions[1].is_away = false;
+    queries[1].is_away = false;
     now += 60s;
     relay(relayer, 5);
     EXPECT_EQ(all[1]->slot(ledger::open_count_slot()), U256{});
@@ -200,10 +200,10 @@ TEST_F(RelayerTest, WakesWhatWaitedForALedgerWhateverElseIsDone) {
     Ledgers between = ledgers();
     Relayer relayer(between);
     const Hash32 bundle = begin_payment();
-    questions[1].is_away = true;
+    queries[1].is_away = true;
     relayer.relay(now += 1s);
     relayer.relay(now += 11s);  // there is no step to take, so it sleeps
-    questions[1].is_away = false;
+    queries[1].is_away = false;
     now += 10s;
     relay(relayer, 5);
     EXPECT_EQ(all[1]->status(bundle), BundleStatus::committed);

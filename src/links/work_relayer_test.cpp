@@ -48,13 +48,13 @@ class WorkRelayerTest : public ::testing::Test {
     }
     Ledgers ledgers() {
         std::vector<Ledgers::Place> places;
-        places.push_back(place_of("signing", signing, relayer_key, questions));
+        places.push_back(place_of("signing", signing, relayer_key, queries));
         places.push_back(place_of(
             "mined", mined.chain.genesis(), [this] { return mined.chain.reader(); },
             [this](Bytes call) {
                 return mined.call(relayer_key, std::move(call)) ? "" : "it was refused";
             },
-            questions));
+            queries));
         return Ledgers(std::move(places));
     }
     chain::Bundle payment(const Hash32& from, const Hash32& to) const {
@@ -70,7 +70,7 @@ class WorkRelayerTest : public ::testing::Test {
 
     TestLedger signing{make_with(chain::EngineKind::raft)};
     ledger::testing::MinedLedger mined{make_with(chain::EngineKind::pow)};
-    Questions questions;
+    QueryCounts queries;
     Instant now{1h};
 };
 

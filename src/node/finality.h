@@ -30,7 +30,7 @@ struct Parts {
     Readiness& readiness;
     SyncServer& sync_server;
     Archive& archive;
-    std::function<void(const consensus::Check& question)> check;
+    std::function<void(const consensus::Check& request)> check;
     std::function<void(const Error& reason)> stop;
 };
 

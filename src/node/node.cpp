@@ -121,20 +121,19 @@ Node::Node(Config config, const Ports& ports, const chain::Genesis& genesis,
       archive_(
           context_, payer_, [this](Height keep_from) { ledger_->prune(keep_from); },
           [this] { return finality_->is_fetching(); }),
-      finality_(
-          make_finality({.context = context_,
-                         .ledger = *ledger_,
-                         .host = host_,
-                         .intake = intake_,
-                         .proposer = proposer_,
-                         .pipeline = pipeline_,
-                         .reads = reads_,
-                         .peers = peers_,
-                         .readiness = readiness_,
-                         .sync_server = sync_server_,
-                         .archive = archive_,
-                         .check = [this](const consensus::Check& question) { check(question); },
-                         .stop = [this](const Error& reason) { stop(reason); }})) {}
+      finality_(make_finality({.context = context_,
+                               .ledger = *ledger_,
+                               .host = host_,
+                               .intake = intake_,
+                               .proposer = proposer_,
+                               .pipeline = pipeline_,
+                               .reads = reads_,
+                               .peers = peers_,
+                               .readiness = readiness_,
+                               .sync_server = sync_server_,
+                               .archive = archive_,
+                               .check = [this](const consensus::Check& request) { check(request); },
+                               .stop = [this](const Error& reason) { stop(reason); }})) {}
 
 void Node::start(const journal::Recovered& recovered) {
     is_newborn_ = recovered.birth == journal::Birth::newborn;
@@ -218,7 +217,7 @@ void Node::dispatch(NodeId from, Message& message) {
                    [&](Kept& it) { archive_.on_kept(from, it); },
                    [&](PieceRequest& it) { archive_.on_request(from, it); },
                    [&](PieceReply& it) { archive_.on_reply(from, it); },
-                   [&](PieceQuestion& it) { archive_.on_question(from, it); },
+                   [&](PieceChallenge& it) { archive_.on_challenge(from, it); },
                    [&](ChallengeReply& it) { archive_.on_response(from, it); },
                    [&](EarlierRequest& it) { sync_server_.on_earlier_request(from, it); },
                    [&](EarlierReply& it) { archive_.on_earlier(from, it); },
@@ -267,12 +266,12 @@ void Node::on_effect(const consensus::Effect& effect) {
 
 // The check does not execute the payload. An unsigned transaction is always the proposer's fault,
 // since it was unsigned from the start. A transaction that no longer fits the state may not be.
-void Node::check(const consensus::Check& question) {
-    if (!finality_->may_check(question)) return;
+void Node::check(const consensus::Check& request) {
+    if (!finality_->may_check(request)) return;
     const bool names_parent = context_.traits.payload_names_parent;
     const auto find = [this](const Hash32& hash) { return intake_.pool().find(hash); };
-    const auto payload = payloads_.know(question.payload, find);
-    const auto respond = [this, request_id = question.request_id,
+    const auto payload = payloads_.know(request.payload, find);
+    const auto respond = [this, request_id = request.request_id,
                           time_ms =
                               names_parent ? payload->time_ms : 0](consensus::Verdict verdict) {
         host_.step(
@@ -301,23 +300,23 @@ void Node::check(const consensus::Check& question) {
 
 // A few good signatures take less time than two changes of threads, and far less than the wait
 // behind a list of transactions on the workers.
-void Node::verify(const consensus::Verify& question) {
+void Node::verify(const consensus::Verify& request) {
     constexpr size_t at_once_max = 4;
     const auto valid = std::make_shared<std::vector<bool>>();
-    const auto respond = [this, valid, request_id = question.request_id] {
+    const auto respond = [this, valid, request_id = request.request_id] {
         context_.counters.signatures_verified += valid->size();
         host_.step(consensus::Verified{.request_id = request_id, .valid = *valid});
     };
     const auto is_confirmed = [this](const consensus::VerifyItem& item) {
         return context_.voting_keys->confirms(item.key, item.message, item.signature);
     };
-    if (question.items.size() <= at_once_max && std::ranges::all_of(question.items, is_confirmed)) {
-        valid->assign(question.items.size(), true);
+    if (request.items.size() <= at_once_max && std::ranges::all_of(request.items, is_confirmed)) {
+        valid->assign(request.items.size(), true);
         return respond();
     }
     context_.ports.lanes.run(
         env::Lane::verify,
-        [valid, items = question.items, keys = context_.voting_keys] {
+        [valid, items = request.items, keys = context_.voting_keys] {
             for (const auto& item : items)
                 valid->push_back(keys->verify(item.key, item.message, item.signature));
         },

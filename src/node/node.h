@@ -77,8 +77,8 @@ class Node final : private EngineClient {
     void start(const journal::Recovered& recovered);
 
     void on_effect(const consensus::Effect& effect) override;
-    void check(const consensus::Check& question);
-    void verify(const consensus::Verify& question);
+    void check(const consensus::Check& request);
+    void verify(const consensus::Verify& request);
     void dispatch(NodeId from, Message& message);
     [[nodiscard]] NodeState state() const;
 

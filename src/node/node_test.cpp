@@ -265,14 +265,14 @@ TEST_F(NodeTest, AnEngineGetsAVerdictForEachSignature) {
                                      .message = {1},
                                      .signature = key.sign(is_good ? Bytes{1} : Bytes{2})};
     };
-    const std::vector<std::vector<consensus::VerifyItem>> questions{
+    const std::vector<std::vector<consensus::VerifyItem>> queries{
         {item(1, true)},
         {item(1, true), item(2, true)},
         {item(1, true), item(2, false), item(2, true)},
         {item(7, true), item(7, false)}};
     std::vector<std::vector<bool>> responses;
     machine(1).restore = [&](const RestoreArguments& arguments) {
-        for (const auto& items : questions)
+        for (const auto& items : queries)
             arguments.effects.emplace_back(consensus::Verify{.items = items});
         return std::make_unique<ScriptedEngine>([&](const auto& input, consensus::Effects&) {
             if (const auto* verified = std::get_if<consensus::Verified>(&input))

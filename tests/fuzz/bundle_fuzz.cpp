@@ -134,7 +134,7 @@ class Caller {
                              .to = fuzz::LinkedWorld::person(who >> 2 & 3),
                              .asset = ledgers[where >> 4 & 3],
                              .amount = U256(amount) << ((who >> 4) * 8)};
-            if ((where >> 4) == 15) move = ledger::code_question(move.to_ledger, move.from);
+            if ((where >> 4) == 15) move = ledger::code_query(move.to_ledger, move.from);
             bundle.moves.push_back(move);
         }
         bundles_.push_back(std::move(bundle));

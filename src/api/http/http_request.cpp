@@ -29,9 +29,9 @@ Target target_of(const RequestHead& head) {
         target.host = authority.substr(0, end);
         rest = authority.substr(end);
     }
-    const size_t question = std::min(rest.find('?'), rest.size());
-    target.path = question == 0 ? "/" : rest.substr(0, question);
-    if (question < rest.size()) target.query = rest.substr(question + 1);
+    const size_t query_start = std::min(rest.find('?'), rest.size());
+    target.path = query_start == 0 ? "/" : rest.substr(0, query_start);
+    if (query_start < rest.size()) target.query = rest.substr(query_start + 1);
     return target;
 }
 

@@ -335,12 +335,12 @@ void HttpSession::serve_options() {
     // Some browsers ask before a public page may access a private address.
     if (request_.count("Access-Control-Request-Private-Network") > 0)
         response.set("Access-Control-Allow-Private-Network", "true");
-    RestRequest question;
-    question.method = "OPTIONS";
-    question.path = target_of(request_).path;
-    question.caller.trust = trust_;
+    RestRequest rest_request;
+    rest_request.method = "OPTIONS";
+    rest_request.path = target_of(request_).path;
+    rest_request.caller.trust = trust_;
     // No route has this method, so the reply comes at once, with the methods that exist.
-    serve_rest(*service_, std::move(question), [&](const RestResponse& refusal) {
+    serve_rest(*service_, std::move(rest_request), [&](const RestResponse& refusal) {
         response.set("Allow", allow_header(target_of(request_).path, refusal.allow));
     });
     send(std::move(response));

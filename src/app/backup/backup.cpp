@@ -160,10 +160,10 @@ Result<Manifest> write_parts(const fs::path& folder, BackupOrigin& origin,
 
 Config without_passes(Config config) {
     const auto remove_pass = [](std::string& ledger) {
-        const size_t question = std::min(ledger.find('?'), ledger.size());
-        std::string kept = ledger.substr(0, question);
+        const size_t query_start = std::min(ledger.find('?'), ledger.size());
+        std::string kept = ledger.substr(0, query_start);
         char sign = '?';
-        for (size_t at = question; at < ledger.size();) {
+        for (size_t at = query_start; at < ledger.size();) {
             const size_t end = std::min(ledger.find('&', at + 1), ledger.size());
             const std::string_view part = std::string_view(ledger).substr(at + 1, end - at - 1);
             if (!part.starts_with("pass=")) kept += std::exchange(sign, '&') + std::string(part);

@@ -38,7 +38,7 @@ struct ProofArguments {
 };
 
 /// The requested proof, parsed from the command line.
-struct ProofQuestion {
+struct ProofQuery {
     Address address;
     Hash32 slot;
     Hash32 transaction;
@@ -51,29 +51,28 @@ std::string hex_number(uint64_t number) {
 }
 
 /// Null if an argument is invalid. Then prints the reason on standard error.
-std::optional<ProofQuestion> question_from(const ProofArguments& options,
-                                           ProofQuestion::Kind kind) {
-    ProofQuestion question{.kind = kind};
+std::optional<ProofQuery> query_from(const ProofArguments& options, ProofQuery::Kind kind) {
+    ProofQuery query{.kind = kind};
     const auto refuse = [](std::string_view what, const std::string& text) {
         fmt::print(stderr, "holdfast: {} is not a {}\n", text, what);
         return std::nullopt;
     };
-    if (options.block) question.height = Height(*options.block);
-    if (kind == ProofQuestion::Kind::receipt) {
+    if (options.block) query.height = Height(*options.block);
+    if (kind == ProofQuery::Kind::receipt) {
         const auto hash = fixed_from_hex<Hash32>(options.transaction);
         if (!hash)
             return refuse("transaction hash: use 0x and 64 hexadecimal digits",
                           options.transaction);
-        question.transaction = *hash;
-        return question;
+        query.transaction = *hash;
+        return query;
     }
     if (!options.ledger.empty()) {
         const auto ledger = fixed_from_hex<Hash32>(options.ledger);
         if (!ledger)
             return refuse("genesis hash: use 0x and 64 hexadecimal digits", options.ledger);
-        question.address = ledger::links_address();
-        question.slot = ledger::link_members_slot(*ledger);
-        return question;
+        query.address = ledger::links_address();
+        query.slot = ledger::link_members_slot(*ledger);
+        return query;
     }
     // A mistyped address would give a proof that the account does not exist.
     const auto address = crypto::typed_address(options.address);
@@ -81,35 +80,35 @@ std::optional<ProofQuestion> question_from(const ProofArguments& options,
         report(address.error());
         return std::nullopt;
     }
-    question.address = *address;
-    if (kind == ProofQuestion::Kind::slot) {
+    query.address = *address;
+    if (kind == ProofQuery::Kind::slot) {
         const auto slot = U256::parse(options.slot);
         if (!slot) return refuse("slot: use a number, or 0x and hexadecimal digits", options.slot);
-        question.slot = Hash32::from(slot->to_big_endian()).value_or(Hash32{});
+        query.slot = Hash32::from(slot->to_big_endian()).value_or(Hash32{});
     }
-    return question;
+    return query;
 }
 
-RpcResponse fetch_evidence(RpcClient& client, const ProofQuestion& question) {
+RpcResponse fetch_evidence(RpcClient& client, const ProofQuery& query) {
     const json::value block =
-        question.height ? json::value(hex_number(question.height->value)) : json::value();
-    switch (question.kind) {
-        case ProofQuestion::Kind::account:
-            return client.call("holdfast_accountProof", {to_hex0x(question.address.view()), block});
-        case ProofQuestion::Kind::slot:
-            return client.call("holdfast_slotProof", {to_hex0x(question.address.view()),
-                                                      to_hex0x(question.slot.view()), block});
-        case ProofQuestion::Kind::receipt:
-            return client.call("holdfast_receiptProof", {to_hex0x(question.transaction.view())});
+        query.height ? json::value(hex_number(query.height->value)) : json::value();
+    switch (query.kind) {
+        case ProofQuery::Kind::account:
+            return client.call("holdfast_accountProof", {to_hex0x(query.address.view()), block});
+        case ProofQuery::Kind::slot:
+            return client.call("holdfast_slotProof", {to_hex0x(query.address.view()),
+                                                      to_hex0x(query.slot.view()), block});
+        case ProofQuery::Kind::receipt:
+            return client.call("holdfast_receiptProof", {to_hex0x(query.transaction.view())});
     }
     return fail(errc::rpc_malformed);
 }
 
 /// Waits for the certificate: blocks are executed before they are certified.
-RpcResponse wait_evidence(RpcClient& client, const ProofQuestion& question, uint64_t wait_ms) {
+RpcResponse wait_evidence(RpcClient& client, const ProofQuery& query, uint64_t wait_ms) {
     const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(wait_ms);
     while (true) {
-        auto response = fetch_evidence(client, question);
+        auto response = fetch_evidence(client, query);
         if (response || !response.error().is(ledger::errc::not_certified) ||
             std::chrono::steady_clock::now() >= deadline)
             return response;
@@ -144,12 +143,12 @@ Result<json::array> fetch_history(std::vector<std::unique_ptr<RpcClient>>& clien
     return newest_first;
 }
 
-Result<chain::Proof> from_nodes(const ProofArguments& options, const ProofQuestion& question) {
+Result<chain::Proof> from_nodes(const ProofArguments& options, const ProofQuery& query) {
     std::vector<std::unique_ptr<RpcClient>> clients;
     for (const std::string& url : endpoints_of({.rpc = options.rpc, .cluster = {}}))
         clients.push_back(std::make_unique<RpcClient>(url));
     const auto genesis = TRY(clients[0]->call("holdfast_genesis"));
-    const auto evidence = TRY(wait_evidence(*clients[0], question, options.wait_ms));
+    const auto evidence = TRY(wait_evidence(*clients[0], query, options.wait_ms));
     const json::object* found = evidence.if_object();
     const json::object* response = genesis.if_object();
     if (found == nullptr || response == nullptr || !found->contains("block") ||
@@ -172,7 +171,7 @@ Result<chain::Proof> from_nodes(const ProofArguments& options, const ProofQuesti
     return chain::parse_proof(json::serialize(file), chain::Form::any);
 }
 
-Result<chain::Proof> from_data(const ProofArguments& options, const ProofQuestion& question) {
+Result<chain::Proof> from_data(const ProofArguments& options, const ProofQuery& query) {
     const auto config = TRY(read_config(options.config));
     auto genesis = TRY(read_genesis(config.path(config.genesis)));
     const auto data = config.path(config.data);
@@ -180,15 +179,15 @@ Result<chain::Proof> from_data(const ProofArguments& options, const ProofQuestio
     const auto store = TRY(storage::open_rocks_store(store_folder(data), {.read_only = true}));
     const ledger::Reader reader(store->snapshot());
     const auto evidence = TRY([&] {
-        switch (question.kind) {
-            case ProofQuestion::Kind::account:
-                return ledger::prove_account(reader, question.address, question.height);
-            case ProofQuestion::Kind::slot:
-                return ledger::prove_slot(reader, question.address, question.slot, question.height);
-            case ProofQuestion::Kind::receipt:
+        switch (query.kind) {
+            case ProofQuery::Kind::account:
+                return ledger::prove_account(reader, query.address, query.height);
+            case ProofQuery::Kind::slot:
+                return ledger::prove_slot(reader, query.address, query.slot, query.height);
+            case ProofQuery::Kind::receipt:
                 break;
         }
-        return ledger::prove_receipt(reader, question.transaction);
+        return ledger::prove_receipt(reader, query.transaction);
     }());
     chain::Proof proof{.genesis = std::move(genesis),
                        .history = {},
@@ -210,32 +209,31 @@ Result<chain::Proof> from_data(const ProofArguments& options, const ProofQuestio
 }
 
 /// A node may return a proof of something else.
-bool is_about(const chain::Proof& proof, const ProofQuestion& question) {
-    if (question.height && proof.block.header.number != *question.height) return false;
-    switch (question.kind) {
-        case ProofQuestion::Kind::account: {
+bool is_about(const chain::Proof& proof, const ProofQuery& query) {
+    if (query.height && proof.block.header.number != *query.height) return false;
+    switch (query.kind) {
+        case ProofQuery::Kind::account: {
             const auto* claim = std::get_if<chain::AccountClaim>(&proof.claim);
-            return claim != nullptr && claim->address == question.address;
+            return claim != nullptr && claim->address == query.address;
         }
-        case ProofQuestion::Kind::slot: {
+        case ProofQuery::Kind::slot: {
             const auto* claim = std::get_if<chain::SlotClaim>(&proof.claim);
-            return claim != nullptr && claim->address == question.address &&
-                   claim->slot == question.slot;
+            return claim != nullptr && claim->address == query.address && claim->slot == query.slot;
         }
-        case ProofQuestion::Kind::receipt: {
+        case ProofQuery::Kind::receipt: {
             const auto* claim = std::get_if<chain::ReceiptClaim>(&proof.claim);
-            return claim != nullptr && claim->transaction == question.transaction;
+            return claim != nullptr && claim->transaction == query.transaction;
         }
     }
     return false;
 }
 
-Result<ExitCode> write_proof(const ProofArguments& options, ProofQuestion::Kind kind) {
-    const auto question = question_from(options, kind);
-    if (!question) return ExitCode::usage;
-    const auto proof = TRY(options.config.empty() ? from_nodes(options, *question)
-                                                  : from_data(options, *question));
-    if (!is_about(proof, *question))
+Result<ExitCode> write_proof(const ProofArguments& options, ProofQuery::Kind kind) {
+    const auto query = query_from(options, kind);
+    if (!query) return ExitCode::usage;
+    const auto proof =
+        TRY(options.config.empty() ? from_nodes(options, *query) : from_data(options, *query));
+    if (!is_about(proof, *query))
         return fail(errc::rpc_malformed, "the node returned a proof of something else");
     // The nodes are not trusted, so check the proof in the same way as its reader will.
     const Hash32 genesis = chain::genesis_hash(proof.genesis);
@@ -290,15 +288,15 @@ void add_proof_command(CLI::App& app, Run& chosen) {
             ->capture_default_str();
         verb->add_flag("--json", options->json, "Print JSON");
     }
-    const auto run = [options, &chosen](ProofQuestion::Kind kind) {
+    const auto run = [options, &chosen](ProofQuery::Kind kind) {
         return [options, kind, &chosen] {
             chosen = [options, kind] { return write_proof(*options, kind); };
         };
     };
-    account->callback(run(ProofQuestion::Kind::account));
-    slot->callback(run(ProofQuestion::Kind::slot));
-    anchor->callback(run(ProofQuestion::Kind::slot));
-    receipt->callback(run(ProofQuestion::Kind::receipt));
+    account->callback(run(ProofQuery::Kind::account));
+    slot->callback(run(ProofQuery::Kind::slot));
+    anchor->callback(run(ProofQuery::Kind::slot));
+    receipt->callback(run(ProofQuery::Kind::receipt));
 }
 
 }  // namespace holdfast::app

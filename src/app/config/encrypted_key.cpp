@@ -153,7 +153,7 @@ std::string as_ethers_has_it(std::string_view passphrase) {
 
 }  // namespace
 
-Result<std::string> typed_secret(const std::string& question) {
+Result<std::string> typed_secret(const std::string& prompt) {
     // The other threads belong to a running node, which must never wait.
     if (::isatty(STDIN_FILENO) == 0 || ::syscall(SYS_gettid) != ::getpid())
         return fail(errc::key_locked);
@@ -162,7 +162,7 @@ Result<std::string> typed_secret(const std::string& question) {
     termios silent = before;
     silent.c_lflag &= ~static_cast<tcflag_t>(ECHO | ISIG);  // a node blocks the signals of Ctrl-C
     ::tcsetattr(STDIN_FILENO, TCSAFLUSH, &silent);
-    fmt::print(stderr, "{}: ", question);
+    fmt::print(stderr, "{}: ", prompt);
     constexpr char ctrl_c = 3;
     std::string line;
     char c = ctrl_c;

@@ -31,7 +31,7 @@ Result<Bytes> open_key(const std::filesystem::path& file, std::string_view text)
 /// From the same places, for an encrypted file of another kind. Errors: errc::key_locked.
 Result<std::string> passphrase_of(const std::filesystem::path& file);
 /// What the user types in a terminal, unseen. Errors: errc::key_locked without a terminal.
-Result<std::string> typed_secret(const std::string& question);
+Result<std::string> typed_secret(const std::string& prompt);
 /// From the same places, to encrypt a key with: never empty, and typed twice. Errors:
 /// errc::key_locked.
 Result<std::string> new_passphrase();

@@ -23,12 +23,12 @@ void Audit::acknowledge(const Hash32& hash, uint64_t height, uint64_t now_ms, ui
     ++first_;
 }
 
-Audit::Questions Audit::questions(uint64_t member, uint64_t height) const {
+Audit::Queries Audit::queries(uint64_t member, uint64_t height) const {
     const MutexLock lock(mutex_);
-    Questions requested{.first = std::max(progress_.at(member).next, first_), .transfers = {}};
+    Queries requested{.first = std::max(progress_.at(member).next, first_), .transfers = {}};
     for (size_t i = requested.first - first_; i < remembered_.size(); ++i) {
         const Transfer& transfer = remembered_[i].transfer;
-        if (transfer.height > height || requested.transfers.size() == questions_max) break;
+        if (transfer.height > height || requested.transfers.size() == queries_max) break;
         requested.transfers.push_back(transfer);
     }
     return requested;

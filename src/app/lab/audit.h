@@ -16,7 +16,7 @@ class Audit {
   public:
     /// An hour of the lab's load. A member that is away for longer is not asked for older ones.
     static constexpr size_t remembered_max = 250'000;
-    static constexpr size_t questions_max = 200;  ///< for one member at once
+    static constexpr size_t queries_max = 200;  ///< for one member at once
 
     explicit Audit(const std::vector<uint64_t>& members, size_t remembered = remembered_max);
 
@@ -27,12 +27,12 @@ class Audit {
         Hash32 hash;
         uint64_t height = 0;
     };
-    struct Questions {
+    struct Queries {
         uint64_t first = 0;  ///< number of the first transfer
         std::vector<Transfer> transfers;
     };
     /// What to ask a member next, whose blocks up to `height` are final.
-    Questions questions(uint64_t member, uint64_t height) const;
+    Queries queries(uint64_t member, uint64_t height) const;
     enum class Finding : uint8_t { found, missing, block_deleted };
     /// One for each question. Ignored if `recheck` came in between.
     void record_findings(uint64_t member, uint64_t first, const std::vector<Finding>& findings);

@@ -17,12 +17,12 @@ void acknowledge_some(Audit& audit, uint64_t count) {
 TEST(Audit, AsksAMemberOnlyForBlocksThatItHas) {
     Audit audit({1, 2, 3});
     acknowledge_some(audit, 300);
-    EXPECT_EQ(audit.questions(1, 0).transfers.size(), 0U);
-    EXPECT_EQ(audit.questions(1, 2).transfers.size(), 2U);
-    EXPECT_EQ(audit.questions(1, 300).transfers.size(), Audit::questions_max);
+    EXPECT_EQ(audit.queries(1, 0).transfers.size(), 0U);
+    EXPECT_EQ(audit.queries(1, 2).transfers.size(), 2U);
+    EXPECT_EQ(audit.queries(1, 300).transfers.size(), Audit::queries_max);
     audit.record_findings(1, 0, {found, found});
-    EXPECT_EQ(audit.questions(1, 3).transfers.at(0).height, 3U);
-    EXPECT_EQ(audit.questions(2, 3).first, 0U);
+    EXPECT_EQ(audit.queries(1, 3).transfers.at(0).height, 3U);
+    EXPECT_EQ(audit.queries(2, 3).first, 0U);
 }
 
 TEST(Audit, ATransferIsCheckedByMoreThanHalfOfTheMembers) {
@@ -47,7 +47,7 @@ TEST(Audit, ATransferThatAMemberMissesAfterItsRestartIsLostOnce) {
     for (const uint64_t member : {1U, 2U}) audit.record_findings(member, 0, {found, found});
     audit.recheck(2);
     audit.record_findings(2, 2, {found});  // asked before the restart
-    EXPECT_EQ(audit.questions(2, 3).first, 0U);
+    EXPECT_EQ(audit.queries(2, 3).first, 0U);
     for (const uint64_t member : {2U, 3U}) audit.record_findings(member, 0, {found, missing});
     EXPECT_EQ(audit.totals().lost, 1U);
     EXPECT_EQ(audit.totals().checked, 1U);
@@ -56,7 +56,7 @@ TEST(Audit, ATransferThatAMemberMissesAfterItsRestartIsLostOnce) {
 TEST(Audit, RemembersNoMoreThanItsLimit) {
     Audit audit({1}, 2);
     acknowledge_some(audit, 5);
-    const auto requested = audit.questions(1, 9);
+    const auto requested = audit.queries(1, 9);
     EXPECT_EQ(requested.first, 3U);
     EXPECT_EQ(requested.transfers.size(), 2U);
     audit.acknowledge({}, 6, 60, 1);

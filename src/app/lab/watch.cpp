@@ -228,7 +228,7 @@ Status Watch::check_transfers(RpcClient& client, uint64_t id, uint64_t head) {
         const auto final = TRY(client.call("eth_getBlockByNumber", {"finalized", false}));
         head = quantity_at(final, "/number");
     }
-    const Audit::Questions requested = audit_->questions(id, head);
+    const Audit::Queries requested = audit_->queries(id, head);
     std::vector<boost::json::array> params;
     params.reserve(requested.transfers.size());
     for (const auto& one : requested.transfers) params.push_back({to_hex0x(one.hash.view())});

@@ -53,7 +53,7 @@ class SlowWorkers : public testing::Test {
         return vote.signed_statement.statement;
     }
     static const Statement& statement_of(const Certified& one) { return one.certificate.statement; }
-    [[nodiscard]] size_t questions() { return cluster.machine(slow).responses.size(); }
+    [[nodiscard]] size_t queries() { return cluster.machine(slow).responses.size(); }
     [[nodiscard]] uint64_t view() { return cluster.machine(slow).engine->status().view; }
 
     consensus::Cluster cluster;
@@ -62,14 +62,14 @@ class SlowWorkers : public testing::Test {
 
 TEST_F(SlowWorkers, CheckOneCertificateOfMany) {
     EXPECT_GE(hand_over<Vote>(StatementKind::notarize), 3U);
-    ASSERT_EQ(questions(), 1U);
+    ASSERT_EQ(queries(), 1U);
     EXPECT_GE(hand_over<Certified>(StatementKind::notarize), 3U);
-    EXPECT_EQ(questions(), 1U);
+    EXPECT_EQ(queries(), 1U);
     EXPECT_GE(hand_over<Certified>(StatementKind::finalize), 3U);
-    EXPECT_EQ(questions(), 2U);
+    EXPECT_EQ(queries(), 2U);
     // Votes are not checked either if a certificate is about to show the same.
     EXPECT_GE(hand_over<Vote>(StatementKind::finalize), 3U);
-    EXPECT_EQ(questions(), 2U);
+    EXPECT_EQ(queries(), 2U);
     EXPECT_EQ(view(), 1U);
     cluster.respond(slow, 2);
     EXPECT_EQ(view(), 2U);
@@ -87,7 +87,7 @@ TEST_F(SlowWorkers, GoOnWithTheCertificatesIfAVoteIsBad) {
     });
     // The votes, the bad certificate, a good one.
     for (const uint64_t expected : {1U, 1U, 2U}) {
-        ASSERT_EQ(questions(), 1U);
+        ASSERT_EQ(queries(), 1U);
         cluster.respond(slow, 1);
         EXPECT_EQ(view(), expected);
     }

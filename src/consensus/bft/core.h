@@ -137,7 +137,7 @@ class Core final : public consensus::Engine {
     void expire_reads();
     void remember();
     void resume_from(Place floor);
-    void on_recollect(NodeId from, const Recollect& question);
+    void on_recollect(NodeId from, const Recollect& request);
     void on_recollected(NodeId from, const Recollected& response);
     void recollect();
     [[nodiscard]] Place seen() const;

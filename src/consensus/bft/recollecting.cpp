@@ -35,12 +35,12 @@ std::optional<Hash32> notarized_by_all(const std::map<NodeId, Recollected>& repo
 
 }  // namespace
 
-void Core::on_recollect(NodeId from, const Recollect& question) {
+void Core::on_recollect(NodeId from, const Recollect& request) {
     if (!may_participate() || is_closed() || epoch_.voter(from) == nullptr) return;
     // Where a quorum does not need all, a node that lost its own journal may not know what it has
     // notarized in views where its gate is closed.
     const bool is_unanimous = epoch_.is_unanimous();
-    Recollected response{.number = question.number,
+    Recollected response{.number = request.number,
                          .floor = is_unanimous ? gate_.floor() : gate_.closed(),
                          .highest_signed = gate_.highest().view,
                          .notarized = {}};

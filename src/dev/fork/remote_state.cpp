@@ -211,8 +211,8 @@ Status RemoteState::fetch_block_hash(uint64_t number, const Hash32& slot) {
 // --------------------------------------------------------------------------------------- answers
 
 RemoteResult RemoteState::query(std::string_view method, json::array params) {
-    const std::string question = std::string(method) + json::serialize(params);
-    std::string key = key_of(responses, crypto::sha256(view_of(question)).view());
+    const std::string request_key = std::string(method) + json::serialize(params);
+    std::string key = key_of(responses, crypto::sha256(view_of(request_key)).view());
     if (const auto known = find(key); known && *known) return json::parse(text_of(**known));
     auto response = node_->query(std::string(method), std::move(params));
     if (!response) {

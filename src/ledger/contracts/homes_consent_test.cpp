@@ -28,7 +28,7 @@ TEST_F(HomesTest, MoneyComesToTheContractThatItIsFor) {
         Bundle bundle = homeward_bundle(from, {.account = what, .balance = ether, .home = to.id});
         const std::string why = "somebody does not agree";
         EXPECT_EQ(from.call(mover, encode_begin(bundle)), why);
-        bundle.moves.push_back(code_question(to.id, what));
+        bundle.moves.push_back(code_query(to.id, what));
         EXPECT_EQ(from.call(mover, encode_begin(bundle)), why)
             << "otherwise any account could hold it here";
         std::ranges::reverse(bundle.moves);
@@ -94,7 +94,7 @@ TEST_F(HomesTest, ALedgerThatIsNoPartMovesNobody) {
     Bundle takes = homeward_bundle(
         *parts[0], {.account = account_address(who), .balance = ether, .home = parts[1]->id});
     takes.moves.insert(takes.moves.begin(), nothing);
-    takes.moves.push_back(code_question(parts[1]->id, account_address(who)));
+    takes.moves.push_back(code_query(parts[1]->id, account_address(who)));
     ASSERT_EQ(stranger.call(mover, encode_begin(takes)), "");
     EXPECT_EQ(parts[0]->call(mover, encode_prepare(takes, stranger.proof(takes.name()))),
               "somebody does not agree");

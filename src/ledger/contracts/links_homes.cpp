@@ -24,7 +24,7 @@ uint64_t nonce_after(LinksStore& store, const Rules& rules, const chain::Move& m
 }
 
 /// No ledger has this name, so no money does.
-Hash32 code_question_asset() {
+Hash32 code_query_asset() {
     Hash32 name;
     name.bytes.back() = 2;
     return name;
@@ -76,17 +76,17 @@ Reason decide_spread(LinksStore& store, LinkAccounts& accounts, const Rules& rul
     return homes.put_spread(*spread, numbers, rules.set);
 }
 
-chain::Move code_question(const Hash32& part, const Address& contract) {
+chain::Move code_query(const Hash32& part, const Address& contract) {
     return {.from_ledger = part,
             .from = contract,
             .to_ledger = part,
             .to = contract,
-            .asset = code_question_asset(),
+            .asset = code_query_asset(),
             .amount = {}};
 }
 
 std::optional<bool> resolve_code_query(LinksStore& store, const chain::Move& move) {
-    if (move != code_question(move.to_ledger, move.from)) return std::nullopt;
+    if (move != code_query(move.to_ledger, move.from)) return std::nullopt;
     return is_own_code(store.host().code(move.from));
 }
 
@@ -103,12 +103,12 @@ bool only_moves_home(LinksStore& store, const LinkAccounts& accounts, const Rule
     const auto is_at_home = [&](const chain::Move& move) {
         if (!is_for_code) return belongs_to(read, move.from) == move.to_ledger;
         return move.to_ledger == decides &&
-               std::ranges::find(bundle.moves, code_question(decides, move.from)) !=
+               std::ranges::find(bundle.moves, code_query(decides, move.from)) !=
                    bundle.moves.end();
     };
     return bundle.deadline <= store.host().block().timestamp + home_seconds_max &&
            std::ranges::all_of(bundle.moves, [&](const chain::Move& move) {
-               if (is_for_code && move == code_question(decides, move.from)) return true;
+               if (is_for_code && move == code_query(decides, move.from)) return true;
                return move.from_ledger == rules.ledger && move.to_ledger != rules.ledger &&
                       move.from == move.to && !move.amount.is_zero() &&
                       move.asset == accounts.money() && is_at_home(move) &&
@@ -131,9 +131,9 @@ void record_move(LinksStore& store, const Rules& rules, const chain::Move& move)
     if (move.from != move.to || !is_part(read, move.from_ledger) || !is_part(read, move.to_ledger))
         return;
     // The same address can have a contract on each of two parts.
-    const bool is_question =
-        rules.set.moves_money_to_code() && move == code_question(move.to_ledger, move.from);
-    if (is_question && !store.host().code(move.from).empty()) return;
+    const bool is_code_query =
+        rules.set.moves_money_to_code() && move == code_query(move.to_ledger, move.from);
+    if (is_code_query && !store.host().code(move.from).empty()) return;
     const bool skips = rules.set.skips_nonces_on_moves();
     const uint64_t nonce = skips ? nonce_after(store, rules, move) : 0;
     const auto is_leaving = [&] {
@@ -149,7 +149,7 @@ void record_move(LinksStore& store, const Rules& rules, const chain::Move& move)
     else if (is_leaving())
         is_new = homes.move_away(move.from);
     // Contracts skip none: they have no key, and can be created only at an address with nonce 0.
-    if (!skips || !is_new || is_question || is_own_code(store.host().code(move.from))) return;
+    if (!skips || !is_new || is_code_query || is_own_code(store.host().code(move.from))) return;
     store.storage().meter().charge(contract_gas::slot_write);
     store.host().set_nonce(move.from, nonce);
 }

@@ -26,7 +26,7 @@ bool only_moves_home(LinksStore& store, const LinkAccounts& accounts, const Rule
 
 /// A move of nothing that asks whether `contract` has code on `part`. The part accepts the bundle
 /// only if it has. Then all parts in the bundle know that the address belongs there.
-chain::Move code_question(const Hash32& part, const Address& contract);
+chain::Move code_query(const Hash32& part, const Address& contract);
 /// Null: the move is no such question. Otherwise whether the answer is yes here.
 std::optional<bool> resolve_code_query(LinksStore& store, const chain::Move& move);
 

@@ -250,9 +250,9 @@ TEST(LinkSources, AConsentIsForWhatWasReallyPaid) {
                          Three::move(three.shop, ben, three.shop, ann, three.shop.id, {}),
                          Three::move(three.shop, ben, three.bank, ann, three.shop.id, 1)});
         const auto status_of = [&] {
-            abi::Encoder question;
-            question.raw(abi::selector("fateOf(bytes32)"));
-            return three.shop.call_view(question.hash(bundle.name()).take());
+            abi::Encoder query;
+            query.raw(abi::selector("fateOf(bytes32)"));
+            return three.shop.call_view(query.hash(bundle.name()).take());
         };
         const auto claim = [&] {
             const auto response = simulate(three.shop.chain.reader(), three.shop.chain.genesis(),
@@ -307,9 +307,9 @@ TEST(LinkSources, AConsentWhereItIsDecidedWaitsForThePayer) {
         Three three;
         const Bundle bundle = three.begin_payment();
         const auto status_of = [&] {
-            abi::Encoder question;
-            question.raw(abi::selector("fateOf(bytes32)"));
-            return three.judge.call_view(question.hash(bundle.name()).take());
+            abi::Encoder query;
+            query.raw(abi::selector("fateOf(bytes32)"));
+            return three.judge.call_view(query.hash(bundle.name()).take());
         };
         three.hold(bundle);
         const auto backup = env::copy_of(*three.bank.chain.store);

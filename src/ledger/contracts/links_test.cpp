@@ -231,7 +231,7 @@ TEST_F(LinksTest, AStrangersLedgerTakesNothing) {
     bundle.moves[0].to_ledger = {};
     bundle.moves[0].to = account_address(alice);
     bundle.moves.insert(bundle.moves.begin(),
-                        code_question(dishonest_ledger.id, account_address(relayer)));
+                        code_query(dishonest_ledger.id, account_address(relayer)));
     EXPECT_EQ(dishonest_ledger.call(relayer, encode_begin(bundle)), "somebody does not agree")
         << "no code";
     bundle.moves[0].asset = dishonest_ledger.id;

@@ -55,9 +55,9 @@ struct Side {
     [[nodiscard]] U256 balance(const Address& account) const {
         return now().account_at_head(account).balance;
     }
-    [[nodiscard]] U256 call_view(Bytes question) const {
+    [[nodiscard]] U256 call_view(Bytes query) const {
         const auto response = simulate(now(), chain->genesis(), now().head(),
-                                       {.to = links_address(), .data = std::move(question)});
+                                       {.to = links_address(), .data = std::move(query)});
         return U256::from_big_endian(ByteView(response->output).first(abi::word_bytes)).value();
     }
 

@@ -53,8 +53,8 @@ inline constexpr std::string_view imported = "imported";
 inline constexpr std::string_view import_piece = "import/";  ///< staged pieces of a snapshot
 inline constexpr std::string_view import_change = "import_change/";  ///< staged changes of members
 inline constexpr std::string_view members_prefix = "members/";
-/// number of a range -> questions to its keepers, see node/archive/piece_questions.h
-inline constexpr std::string_view questions = "questions/";
+/// number of a range -> challenges to its keepers, see node/archive/piece_questions.h
+inline constexpr std::string_view challenges = "questions/";
 inline constexpr std::string_view manifest = "manifest/";  ///< number of a range -> its manifest
 /// Where journals ended, this node's own and those of others: see node/members/stale_copy.h.
 inline constexpr std::string_view journal_ending = "journal_ending";
@@ -107,8 +107,8 @@ inline Bytes import_change_at(uint64_t number) {
 inline Bytes manifest_at(uint64_t number) {
     return numbered(manifest, number);
 }
-inline Bytes questions_at(uint64_t number) {
-    return numbered(questions, number);
+inline Bytes challenges_at(uint64_t number) {
+    return numbered(challenges, number);
 }
 inline Bytes peer_journals_of(NodeId node) {
     return numbered(peer_journals, node.value);

@@ -77,9 +77,9 @@ class LinkedLedger {
     }
     [[nodiscard]] U256 balance(const Address& address) { return chain.account(address).balance; }
     /// The first word that a view function returns.
-    [[nodiscard]] U256 call_view(Bytes question) {
+    [[nodiscard]] U256 call_view(Bytes query) {
         const auto response = simulate(chain.reader(), chain.genesis(), chain.ledger().head(),
-                                       {.to = links_address(), .data = std::move(question)});
+                                       {.to = links_address(), .data = std::move(query)});
         CHECK(response && response->success, "a view function answers");
         return U256::from_big_endian(ByteView(response->output).first(abi::word_bytes)).value();
     }

@@ -89,9 +89,9 @@ class LossyLedgers {
     }
 
     std::function<Mishap(size_t call)> mishap_of = [](size_t) { return Mishap::none; };
-    std::function<bool(size_t question)> loses_response = [](size_t) { return false; };
+    std::function<bool(size_t query)> loses_response = [](size_t) { return false; };
     std::function<void()> each_second;
-    size_t calls = 0, questions = 0;  ///< so far
+    size_t calls = 0, queries = 0;  ///< so far
     size_t worker_count = 1;
     bool has_movers = false, is_to_restart = false;
     std::set<Address> sending;  ///< accounts with transactions in a pool
@@ -112,7 +112,7 @@ class LossyLedgers {
     };
 
     std::optional<ledger::Reader> read(Side& side) {
-        if (loses_response(questions++)) return std::nullopt;
+        if (loses_response(queries++)) return std::nullopt;
         const Height head = side.chain->ledger().head();
         if (!side.chain->genesis().is_pow() && std::exchange(side.certified, head) != head)
             side.chain->certify_head();

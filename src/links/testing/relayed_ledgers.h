@@ -23,7 +23,7 @@ inline chain::Genesis make_ledger(uint64_t chain_id) {
 }
 
 /// What was asked of one ledger.
-struct Questions {
+struct QueryCounts {
     size_t reports = 0;  ///< bundles
     size_t links = 0;    ///< its own list of others, and its members
     bool is_away = false;
@@ -32,36 +32,36 @@ struct Questions {
 class CountedLedger final : public LocalLedger {
   public:
     CountedLedger(std::string name, const chain::Genesis& genesis, Access access,
-                  Questions& questions)
-        : LocalLedger(std::move(name), genesis, std::move(access)), questions_(questions) {}
+                  QueryCounts& queries)
+        : LocalLedger(std::move(name), genesis, std::move(access)), queries_(queries) {}
 
     Result<std::vector<Report>> reports(const std::vector<Hash32>& bundles,
                                         std::optional<Height> height) override {
-        questions_.reports += bundles.size();
+        queries_.reports += bundles.size();
         return LocalLedger::reports(bundles, height);
     }
     Result<std::map<Hash32, Followed>> followed() override {
-        ++questions_.links;
+        ++queries_.links;
         return LocalLedger::followed();
     }
     Result<chain::MemberSet> members() override {
-        ++questions_.links;
+        ++queries_.links;
         return LocalLedger::members();
     }
 
   private:
-    Questions& questions_;
+    QueryCounts& queries_;
 };
 
 /// As relayers reach the chain that `read` and `call` belong to.
 inline Ledgers::Place place_of(std::string name, const chain::Genesis& genesis,
                                std::function<ledger::Reader()> read,
-                               std::function<std::string(Bytes call)> call, Questions& questions) {
-    const auto connect = [=, &questions]() -> Result<std::unique_ptr<LinkedLedger>> {
-        if (questions.is_away) return fail(errc::no_response);
+                               std::function<std::string(Bytes call)> call, QueryCounts& queries) {
+    const auto connect = [=, &queries]() -> Result<std::unique_ptr<LinkedLedger>> {
+        if (queries.is_away) return fail(errc::no_response);
         LocalLedger::Access access{
-            .read = [=, &questions]() -> std::optional<ledger::Reader> {
-                if (questions.is_away) return std::nullopt;
+            .read = [=, &queries]() -> std::optional<ledger::Reader> {
+                if (queries.is_away) return std::nullopt;
                 return read();
             },
             .whole_genesis = [=]() -> Result<chain::Genesis> { return genesis; },
@@ -77,21 +77,21 @@ inline Ledgers::Place place_of(std::string name, const chain::Genesis& genesis,
             .are_sending = [](const std::vector<Address>& accounts) -> Result<std::vector<bool>> {
                 return std::vector<bool>(accounts.size());
             }};
-        return std::make_unique<CountedLedger>(name, genesis, std::move(access), questions);
+        return std::make_unique<CountedLedger>(name, genesis, std::move(access), queries);
     };
     return {.name = name, .connect = connect};
 }
 
 /// Its transactions are paid by `payer`.
 inline Ledgers::Place place_of(std::string name, TestLedger& ledger, uint64_t payer,
-                               Questions& questions) {
+                               QueryCounts& queries) {
     return place_of(
         std::move(name), ledger.chain.genesis(),
         [&ledger] {
             ledger.chain.certify_head();
             return ledger.chain.reader();
         },
-        [&ledger, payer](Bytes call) { return ledger.call(payer, std::move(call)); }, questions);
+        [&ledger, payer](Bytes call) { return ledger.call(payer, std::move(call)); }, queries);
 }
 
 }  // namespace holdfast::links::testing

@@ -144,11 +144,11 @@ class RestartingWorld {
                 [one](Bytes call) {
                     return one->call(relayer_key, std::move(call)) ? "" : "reverted";
                 },
-                questions_));
+                queries_));
         return found;
     }
 
-    Questions questions_;
+    QueryCounts queries_;
     Ledgers ledgers_;
     Relayer relayer_;
     Instant now_{1h};

@@ -16,9 +16,9 @@ Archive::Archive(const Context& context, Payer& payer, PieceKeeper::Forget forge
       map_(context.ports.store),
       fetch_(context),
       gather_(context, map_, fetch_),
-      questions_(context, map_, gather_),
+      challenges_(context, map_, gather_),
       sealer_(context, payer, map_),
-      keeper_(context, map_, fetch_, gather_, questions_, std::move(forget)),
+      keeper_(context, map_, fetch_, gather_, challenges_, std::move(forget)),
       places_(context, map_, gather_),
       earlier_(context, map_, std::move(is_fetching)) {}
 
@@ -40,7 +40,7 @@ void Archive::on_tick() {
 
 void Archive::look() {
     fetch_.on_tick();
-    questions_.on_tick();
+    challenges_.on_tick();
     keeper_.on_tick();
     places_.on_tick();
     if (context_.now() < next_look()) return;
@@ -62,7 +62,7 @@ std::optional<Instant> Archive::deadline() const {
     Instant earliest = next_look();
     if (const auto at = earlier_.deadline(); at && is_followed_) earliest = std::min(earliest, *at);
     for (const auto& at :
-         {fetch_.deadline(), questions_.deadline(), keeper_.deadline(), places_.deadline()})
+         {fetch_.deadline(), challenges_.deadline(), keeper_.deadline(), places_.deadline()})
         if (at && *at < earliest) earliest = *at;
     return earliest;
 }
@@ -113,7 +113,7 @@ ArchiveStatus Archive::status() const {
     }
     keeper_.describe(status);
     status.unread = places_.left();
-    status.suspected = questions_.suspect_count();
+    status.suspected = challenges_.suspect_count();
     return status;
 }
 

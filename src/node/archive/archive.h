@@ -19,8 +19,8 @@ class Archive {
     void on_kept(NodeId from, Kept& inventory) { keeper_.on_kept(from, inventory); }
     void on_request(NodeId from, const PieceRequest& it) { keeper_.on_request(from, it); }
     void on_reply(NodeId from, PieceReply& reply) { fetch_.on_reply(from, reply); }
-    void on_question(NodeId from, const PieceQuestion& it) { keeper_.on_question(from, it); }
-    void on_response(NodeId from, const ChallengeReply& it) { questions_.on_response(from, it); }
+    void on_challenge(NodeId from, const PieceChallenge& it) { keeper_.on_challenge(from, it); }
+    void on_response(NodeId from, const ChallengeReply& it) { challenges_.on_response(from, it); }
     void on_earlier(NodeId from, EarlierReply& reply) { earlier_.on_reply(from, reply); }
     void on_tick();
     [[nodiscard]] std::optional<Instant> deadline() const;
@@ -52,7 +52,7 @@ class Archive {
     ArchiveMap map_;
     PieceFetch fetch_;
     RangeGather gather_;
-    PieceQuestions questions_;
+    PieceChallenges challenges_;
     Sealer sealer_;
     PieceKeeper keeper_;
     OldPlaces places_;

@@ -177,7 +177,7 @@ TEST_F(ArchivedBlocks, WhoClaimsAPieceIsAskedForIt) {
         auto message = decode_message(*item.bytes);
         auto* response = message ? std::get_if<ChallengeReply>(&*message) : nullptr;
         if (response == nullptr || item.from != NodeId(3)) return;
-        response->hash = PieceQuestions::response_to({}, NodeId(4), {});
+        response->hash = PieceChallenges::response_to({}, NodeId(4), {});
         item.bytes = encode_message(*message);
     };
     for (int i = 0; i < 60 && suspected == 0; ++i) {

@@ -110,12 +110,12 @@ void PieceKeeper::on_request(NodeId from, const PieceRequest& request) {
     });
 }
 
-void PieceKeeper::on_question(NodeId from, const PieceQuestion& question) {
-    const auto respond = [self = context_.config.self, nonce = question.nonce](ChallengeReply& to,
-                                                                               const Bytes& piece) {
-        to.hash = PieceQuestions::response_to(nonce, self, piece);
+void PieceKeeper::on_challenge(NodeId from, const PieceChallenge& challenge) {
+    const auto respond = [self = context_.config.self, nonce = challenge.nonce](
+                             ChallengeReply& to, const Bytes& piece) {
+        to.hash = PieceChallenges::response_to(nonce, self, piece);
     };
-    serve(from, ChallengeReply{.id = question.id, .hash = {}}, respond);
+    serve(from, ChallengeReply{.id = challenge.id, .hash = {}}, respond);
 }
 
 }  // namespace holdfast::node

@@ -41,7 +41,7 @@ void PieceKeeper::on_look() {
     let_go();
     forget_blocks();
     look_at_files();
-    questions_.challenge_one();
+    challenges_.challenge_one();
     count_losses();
 }
 
@@ -174,7 +174,7 @@ bool PieceKeeper::is_kept(uint64_t range, NodeId by) const {
     if (by == context_.config.self) return keeps(range);
     const auto place = inventories_.find(by);
     return place != inventories_.end() && place->second.placement == placement_ &&
-           place->second.has(range) && !questions_.is_suspected(range, by);
+           place->second.has(range) && !challenges_.is_suspected(range, by);
 }
 
 NodeId PieceKeeper::waits_for(const ArchiveMap::Range& range) const {
@@ -326,7 +326,7 @@ PieceKeeper::Saving PieceKeeper::saving(Height below) {
                 }
                 cut = archive::Cut{.manifest = *manifest,
                                    .pieces = archive::cut(*whole, manifest->code())};
-                questions_.prepare(one.id.range, keepers.at(one.id.range), cut->pieces);
+                challenges_.prepare(one.id.range, keepers.at(one.id.range), cut->pieces);
             }
             write(one.name, cut->pieces.at(one.id.piece));
         }

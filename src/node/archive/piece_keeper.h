@@ -23,12 +23,12 @@ class PieceKeeper {
     using Forget = std::function<void(Height keep_from)>;
 
     PieceKeeper(const Context& context, ArchiveMap& map, PieceFetch& fetch, RangeGather& gather,
-                PieceQuestions& questions, Forget forget)
+                PieceChallenges& challenges, Forget forget)
         : context_(context),
           map_(map),
           fetch_(fetch),
           gather_(gather),
-          questions_(questions),
+          challenges_(challenges),
           forget_(std::move(forget)) {}
 
     /// Call it again when files or blocks may have been added or deleted.
@@ -37,7 +37,7 @@ class PieceKeeper {
         inventories_.insert_or_assign(from, std::move(inventory));
     }
     void on_request(NodeId from, const PieceRequest& request);
-    void on_question(NodeId from, const PieceQuestion& question);
+    void on_challenge(NodeId from, const PieceChallenge& challenge);
     /// The map is up to date.
     void on_look();
 
@@ -109,7 +109,7 @@ class PieceKeeper {
     ArchiveMap& map_;
     PieceFetch& fetch_;
     RangeGather& gather_;
-    PieceQuestions& questions_;
+    PieceChallenges& challenges_;
     Forget forget_;
     Height lowest_;
     Height leaving_;  ///< blocks below are being deleted; 0: none are

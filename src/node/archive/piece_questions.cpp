@@ -1,5 +1,5 @@
-// The store has, for each piece of a range, its keeper, the number of questions so far, and the
-// right answers. No question is repeated, since the keeper could repeat its answer.
+// The store has, for each piece of a range, its keeper, the number of challenges so far, and the
+// right answers. No challenge is repeated, since the keeper could repeat its answer.
 #include "node/archive/piece_questions.h"
 
 #include "base/sometimes.h"
@@ -11,18 +11,18 @@ namespace {
 
 namespace keys = ledger::keys;
 
-constexpr uint64_t questions_for_each = 8;
-constexpr Duration between_questions = 5s;
+constexpr uint64_t challenges_for_each = 8;
+constexpr Duration challenge_interval = 5s;
 /// Over most connections, this is too short to fetch other pieces and rebuild the own one.
 constexpr Duration challenge_timeout = 1s;
 
 struct Prepared {
     NodeId keeper;
     uint64_t used = 0,
-             from = 0;  ///< numbers of questions: used up to, and of the first that is here
-    std::array<Hash32, questions_for_each> right{};
+             from = 0;  ///< numbers of challenges: used up to, and of the first that is here
+    std::array<Hash32, challenges_for_each> right{};
 
-    [[nodiscard]] bool is_used_up() const { return used - from >= questions_for_each; }
+    [[nodiscard]] bool is_used_up() const { return used - from >= challenges_for_each; }
 };
 
 void fields(auto& codec, Like<Prepared> auto& it) {
@@ -44,7 +44,7 @@ std::vector<Prepared> decode(ByteView bytes) {
 
 }  // namespace
 
-Hash32 PieceQuestions::response_to(const Hash32& nonce, NodeId self, ByteView piece) {
+Hash32 PieceChallenges::response_to(const Hash32& nonce, NodeId self, ByteView piece) {
     Writer preimage(Hash32::size_bytes + sizeof(uint64_t) + piece.size());
     preimage.fixed(nonce);
     preimage.ordinal(self);
@@ -53,7 +53,7 @@ Hash32 PieceQuestions::response_to(const Hash32& nonce, NodeId self, ByteView pi
 }
 
 /// Not predictable by others.
-Hash32 PieceQuestions::nonce(const PieceId& id, NodeId keeper, uint64_t number) const {
+Hash32 PieceChallenges::nonce(const PieceId& id, NodeId keeper, uint64_t number) const {
     Writer preimage;
     preimage.u64(id.range);
     preimage.u8(id.piece);
@@ -62,9 +62,9 @@ Hash32 PieceQuestions::nonce(const PieceId& id, NodeId keeper, uint64_t number) 
     return context_.config.private_hash("holdfast/question", preimage.take());
 }
 
-void PieceQuestions::prepare(uint64_t range, const std::vector<NodeId>& keepers,
-                             const std::vector<Bytes>& pieces) const {
-    const auto record = context_.ports.store.get(env::Column::meta, keys::questions_at(range));
+void PieceChallenges::prepare(uint64_t range, const std::vector<NodeId>& keepers,
+                              const std::vector<Bytes>& pieces) const {
+    const auto record = context_.ports.store.get(env::Column::meta, keys::challenges_at(range));
     const auto before = record ? decode(*record) : std::vector<Prepared>{};
     std::vector<Prepared> all;
     for (size_t i = 0; i < std::min(pieces.size(), keepers.size()); ++i) {
@@ -72,15 +72,15 @@ void PieceQuestions::prepare(uint64_t range, const std::vector<NodeId>& keepers,
         Prepared& one =
             all.emplace_back(Prepared{.keeper = keepers[i], .used = from, .from = from});
         const PieceId id{.range = range, .piece = static_cast<uint8_t>(i)};
-        for (uint64_t j = 0; j < questions_for_each && one.keeper != context_.config.self; ++j)
+        for (uint64_t j = 0; j < challenges_for_each && one.keeper != context_.config.self; ++j)
             one.right.at(j) = response_to(nonce(id, one.keeper, from + j), one.keeper, pieces[i]);
     }
-    context_.ports.store.write({{env::Column::meta, keys::questions_at(range), encode(all)}});
+    context_.ports.store.write({{env::Column::meta, keys::challenges_at(range), encode(all)}});
 }
 
-std::optional<PieceQuestions::OpenChallenge> PieceQuestions::next_question(uint64_t range,
-                                                                           NodeId keeper) {
-    const auto record = context_.ports.store.get(env::Column::meta, keys::questions_at(range));
+std::optional<PieceChallenges::OpenChallenge> PieceChallenges::next_challenge(uint64_t range,
+                                                                              NodeId keeper) {
+    const auto record = context_.ports.store.get(env::Column::meta, keys::challenges_at(range));
     auto all = record ? decode(*record) : std::vector<Prepared>{};
     const auto& keepers = map_.ranges()[range].keepers;
     for (size_t i = 0; i < all.size(); ++i) {
@@ -98,13 +98,13 @@ std::optional<PieceQuestions::OpenChallenge> PieceQuestions::next_question(uint6
                                    .right = one.right.at(one.used - one.from),
                                    .due = context_.now() + challenge_timeout};
         ++one.used;
-        context_.ports.store.write({{env::Column::meta, keys::questions_at(range), encode(all)}});
+        context_.ports.store.write({{env::Column::meta, keys::challenges_at(range), encode(all)}});
         return issued;
     }
     return std::nullopt;
 }
 
-void PieceQuestions::challenge_one() {
+void PieceChallenges::challenge_one() {
     if (issued_ || context_.now() < next_ || map_.ranges().empty()) return;
     std::erase_if(suspected_, [this](const auto& suspect) {
         const auto& keepers = map_.ranges()[suspect.first].keepers;
@@ -115,17 +115,17 @@ void PieceQuestions::challenge_one() {
     const auto [range, keeper] = suspected_.empty()
                                      ? std::pair(turn_ % map_.ranges().size(), NodeId{})
                                      : *suspected_.begin();
-    next_ = context_.now() + (suspected_.empty() ? between_questions : Duration(1s));
-    issued_ = next_question(range, keeper);
+    next_ = context_.now() + (suspected_.empty() ? challenge_interval : Duration(1s));
+    issued_ = next_challenge(range, keeper);
     if (issued_)
         context_.send(issued_->keeper, env::Priority::bulk,
-                      PieceQuestion{.id = issued_->id, .nonce = issued_->nonce});
+                      PieceChallenge{.id = issued_->id, .nonce = issued_->nonce});
     else if (!suspected_.empty())
         renew(range);
 }
 
-// Then a suspected keeper gets new questions, or another keeper has replaced it.
-void PieceQuestions::renew(uint64_t range) {
+// Then a suspected keeper gets new challenges, or another keeper has replaced it.
+void PieceChallenges::renew(uint64_t range) {
     if (is_renewing_) return;
     is_renewing_ = true;
     gather_.begin(range, [this, range](const Buffer& whole) {
@@ -143,12 +143,12 @@ void PieceQuestions::renew(uint64_t range) {
     });
 }
 
-void PieceQuestions::on_response(NodeId from, const ChallengeReply& response) {
+void PieceChallenges::on_response(NodeId from, const ChallengeReply& response) {
     if (issued_ && issued_->keeper == from && issued_->id == response.id)
         judge(response.hash == issued_->right);
 }
 
-void PieceQuestions::judge(bool is_right) {
+void PieceChallenges::judge(bool is_right) {
     const std::pair suspect(issued_->id.range, issued_->keeper);
     if (is_right) {
         suspected_.erase(suspect);
@@ -160,11 +160,11 @@ void PieceQuestions::judge(bool is_right) {
     issued_.reset();
 }
 
-void PieceQuestions::on_tick() {
+void PieceChallenges::on_tick() {
     if (issued_ && context_.now() >= issued_->due) judge(false);
 }
 
-std::optional<Instant> PieceQuestions::deadline() const {
+std::optional<Instant> PieceChallenges::deadline() const {
     return issued_ ? std::optional(issued_->due) : std::nullopt;
 }
 

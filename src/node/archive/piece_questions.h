@@ -9,12 +9,12 @@
 
 namespace holdfast::node {
 
-class PieceQuestions {
+class PieceChallenges {
   public:
-    PieceQuestions(const Context& context, const ArchiveMap& map, RangeGather& gather)
+    PieceChallenges(const Context& context, const ArchiveMap& map, RangeGather& gather)
         : context_(context), map_(map), gather_(gather) {}
 
-    /// On a lane, while all pieces of a range are here: prepares a few questions for each.
+    /// On a lane, while all pieces of a range are here: prepares a few challenges for each.
     void prepare(uint64_t range, const std::vector<NodeId>& keepers,
                  const std::vector<Bytes>& pieces) const;
 
@@ -40,9 +40,9 @@ class PieceQuestions {
     };
     [[nodiscard]] Hash32 nonce(const PieceId& id, NodeId keeper, uint64_t number) const;
     /// For this keeper; null id: for any one.
-    [[nodiscard]] std::optional<OpenChallenge> next_question(uint64_t range, NodeId keeper);
+    [[nodiscard]] std::optional<OpenChallenge> next_challenge(uint64_t range, NodeId keeper);
     void judge(bool is_right);
-    /// Prepares new questions, with pieces from other members.
+    /// Prepares new challenges, with pieces from other members.
     void renew(uint64_t range);
 
     const Context& context_;

@@ -90,7 +90,7 @@ void fields(auto& codec, Like<PieceReply> auto& it) {
     codec(it.id, it.offset, it.total);
     codec.bytes(it.bytes, chunk_bytes);
 }
-void fields(auto& codec, Like<PieceQuestion> auto& it) {
+void fields(auto& codec, Like<PieceChallenge> auto& it) {
     codec(it.id, it.nonce);
 }
 void fields(auto& codec, Like<ChallengeReply> auto& it) {

@@ -136,7 +136,7 @@ struct PieceReply {
 };
 
 /// Whether a keeper has a piece, and its answer: see node/archive/piece_questions.h.
-struct PieceQuestion {
+struct PieceChallenge {
     PieceId id;
     Hash32 nonce;
 };
@@ -174,7 +174,7 @@ using Message =
                  BlocksReply, SnapshotRequest, SnapshotOffer, ChunkRequest, ChunkReply,
                  AttestationAgain, CertificatesRequest, Certificates, HistoryRequest, HistoryReply,
                  RulesKnown, health::Heartbeat, FaultVote, ArrivalNotice, SealVote, Kept,
-                 PieceRequest, PieceReply, PieceQuestion, ChallengeReply, EarlierRequest,
+                 PieceRequest, PieceReply, PieceChallenge, ChallengeReply, EarlierRequest,
                  EarlierReply, JournalNotice, Echo>;
 
 /// The sender repeats this message, or asks another peer. So it is dropped first under load.

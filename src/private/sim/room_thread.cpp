@@ -68,12 +68,12 @@ void GroupClientThread::begin() {
 
 void GroupClientThread::confirm() {
     is_waiting_ = true;
-    const uint64_t question = ++question_;
-    const auto proceed = [self = weak_from_this(), question](bool is_confirmed, Duration when) {
+    const uint64_t query = ++query_;
+    const auto proceed = [self = weak_from_this(), query](bool is_confirmed, Duration when) {
         const auto it = self.lock();
-        if (!it || it->question_ != question || !it->is_waiting_) return;
-        it->at(when, [question, is_confirmed](GroupClientThread& thread) {
-            if (thread.question_ != question || !thread.is_waiting_) return;
+        if (!it || it->query_ != query || !it->is_waiting_) return;
+        it->at(when, [query, is_confirmed](GroupClientThread& thread) {
+            if (thread.query_ != query || !thread.is_waiting_) return;
             thread.is_waiting_ = false;
             thread.shared_.set_confirmed(is_confirmed);
             thread.work();

@@ -44,7 +44,7 @@ class GroupClientThread : public std::enable_shared_from_this<GroupClientThread>
     std::optional<Duration> next_;  ///< the next round
     Duration busy_until_{};
     bool is_waiting_ = false;  ///< for the shared ledger to confirm how far it is
-    uint64_t question_ = 0;    ///< the last one of those
+    uint64_t query_ = 0;       ///< the last one of those
     bool has_reads_ = false;
 };
 

@@ -127,10 +127,10 @@ U256 LedgerImage::sum_of_balances() const {
     return sum;
 }
 
-U256 LedgerImage::call_view(const Bytes& question) const {
+U256 LedgerImage::call_view(const Bytes& query) const {
     const ledger::Reader now = reader();
     const auto response = ledger::simulate(now, *genesis_, now.head(),
-                                           {.to = ledger::links_address(), .data = question});
+                                           {.to = ledger::links_address(), .data = query});
     CHECK(response && response->success, "a view function of the links contract answers");
     return ledger::abi::Decoder(response->output).number();
 }

@@ -30,7 +30,7 @@ class LedgerImage {
     [[nodiscard]] U256 balance(const Address& owner) const;
     [[nodiscard]] U256 sum_of_balances() const;
     /// The answer of a view function of the links contract.
-    [[nodiscard]] U256 call_view(const Bytes& question) const;
+    [[nodiscard]] U256 call_view(const Bytes& query) const;
     /// The proof of the bundle's slot, as a relayer gets it.
     [[nodiscard]] chain::StorageProof statement(const Hash32& bundle) const;
     /// A hash of the time, all balances and all slots of the links contract, without the heights at

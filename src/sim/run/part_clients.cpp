@@ -232,7 +232,7 @@ void PartClients::bring_home_from(size_t at) {
                                      .asset = parts_.front()->id(),
                                      .amount = here.balance}}};
         const bool queries_code = with_code && home != ledger::belongs_to(slots, who);
-        if (queries_code) way.moves.insert(way.moves.begin(), ledger::code_question(home, who));
+        if (queries_code) way.moves.insert(way.moves.begin(), ledger::code_query(home, who));
         parts_[queries_code ? *with_code : at]->call_links(ledger::encode_begin(way));
     }
 }

@@ -13,7 +13,7 @@
 namespace holdfast::api::testing {
 namespace {
 
-std::string question(std::string_view method, std::string_view params) {
+std::string request_body(std::string_view method, std::string_view params) {
     return fmt::format(R"({{"jsonrpc":"2.0","id":1,"method":"{}","params":{}}})", method, params);
 }
 
@@ -64,15 +64,16 @@ class ReadAccess : public PopulatedLedger {
         reader.emplace(server->port(), pass());
         stranger.emplace(server->port(), "");
         const std::string id =
-            reader->over_websocket(question("eth_subscribe", R"(["newHeads"])")).response;
+            reader->over_websocket(request_body("eth_subscribe", R"(["newHeads"])")).response;
         placeholders["subscription"] = json::parse(id).at("result").as_string().c_str();
     }
     /// Calls a method over both connections, each time with the present values of $placeholders.
     std::string send_request(Visitor& visitor, std::string_view name, std::string_view what) {
         const size_t blank = name.find(' ');
         if (blank == std::string_view::npos) {
-            const std::string response = visitor.over_http("POST", "/", question(name, fill(what)));
-            return response + visitor.over_websocket(question(name, fill(what))).response;
+            const std::string response =
+                visitor.over_http("POST", "/", request_body(name, fill(what)));
+            return response + visitor.over_websocket(request_body(name, fill(what))).response;
         }
         const size_t end = std::min(what.find(' '), what.size());
         return visitor.over_http(name.substr(0, blank), fill(what.substr(0, end)),
@@ -132,11 +133,11 @@ TEST_F(ReadAccess, OfOperatorsAreShutToAllOthers) {
 TEST_F(ReadAccess, SendNoticesToReadersOnly) {
     // When its receipt arrives, all notifications about it have been sent.
     const auto received_by = [&](Visitor& visitor, const GuardedCall& entry) {
-        visitor.over_websocket(question("eth_subscribe", fill(entry.params)));
+        visitor.over_websocket(request_body("eth_subscribe", fill(entry.params)));
         const std::string receipt =
             send_request(*reader, "eth_sendRawTransactionSync", R"(["$signed"])");
         EXPECT_TRUE(reveals(receipt, fill("$kept"))) << receipt;
-        return visitor.over_websocket(question("eth_chainId", "[]")).notices;
+        return visitor.over_websocket(request_body("eth_chainId", "[]")).notices;
     };
     for (const GuardedCall& entry : subscriptions) {
         Visitor subscriber(server->port(), pass());
@@ -189,7 +190,7 @@ TEST(ReadAccessWithPow, TellReadersOnly) {
         sign_pass(backend.genesis_hash(), UINT32_MAX, led::secret_key(led::administrator));
     Visitor reader((*server)->port(), to_token(*pass)), stranger((*server)->port(), "");
     for (const GuardedCall& entry : mined_calls) {
-        const std::string body = question(entry.name, entry.params);
+        const std::string body = request_body(entry.name, entry.params);
         const std::string to_reader = reader.over_http("POST", "/", body);
         EXPECT_TRUE(reveals(to_reader, std::string(entry.reader_marker)))
             << entry.name << ": " << to_reader;
