@@ -50,7 +50,7 @@ class InterruptedBackups : public StoppedNodes {
         constexpr size_t value_bytes = 600 << 10;  // so each ends a chunk
         std::vector<Bytes> records;
         for (uint64_t i = 0; i < count; ++i) {
-            Writer out;
+            ByteWriter out;
             out.u8(static_cast<uint8_t>(env::Column::code));
             out.bytes(Bytes{static_cast<uint8_t>(i)});
             const bool differs = i == version % count;

@@ -12,7 +12,7 @@ constexpr std::string_view format = "holdfast/range/1";
 }  // namespace
 
 Bytes encode(const Manifest& manifest) {
-    Writer out(manifest_bytes_max);
+    ByteWriter out(manifest_bytes_max);
     out.raw(view_of(format));
     out.u64(manifest.number);
     out.ordinal(manifest.from);
@@ -25,7 +25,7 @@ Bytes encode(const Manifest& manifest) {
 }
 
 std::optional<Manifest> decode_manifest(ByteView bytes) {
-    Reader in(bytes);
+    ByteReader in(bytes);
     if (text_of(in.raw(format.size())) != format) return std::nullopt;
     Manifest manifest{.number = in.u64()};
     manifest.from = in.ordinal<Height>();

@@ -18,7 +18,7 @@ constexpr size_t record_bytes_max = 1 << 30;
 static_assert(record_bytes_max >= ledger::block_records_bytes_max);
 
 /// False: a part of it is missing, and nothing was added.
-bool append_block(const ledger::Reader& reader, Height height, Bytes& bytes) {
+bool append_block(const ledger::LedgerView& reader, Height height, Bytes& bytes) {
     const size_t size_before = bytes.size();
     for (const BlockPart part : parts) {
         const auto record =
@@ -35,20 +35,20 @@ bool append_block(const ledger::Reader& reader, Height height, Bytes& bytes) {
 
 }  // namespace
 
-bool RangeBuilder::add(const ledger::Reader& reader, Height upto) {
+bool RangeBuilder::add(const ledger::LedgerView& reader, Height upto) {
     if (next_ < reader.lowest_block()) return false;
     for (; next_ <= upto && !is_full(); ++next_)
         if (!append_block(reader, next_, bytes_)) return false;
     return true;
 }
 
-std::optional<Bytes> read_range(const ledger::Reader& reader, Height from, Height upto) {
+std::optional<Bytes> read_range(const ledger::LedgerView& reader, Height from, Height upto) {
     RangeBuilder builder(0, from, SIZE_MAX);
     if (!builder.add(reader, upto)) return std::nullopt;
     return builder.bytes();
 }
 
-Bytes read_backwards(const ledger::Reader& reader, Height upto, size_t bytes_max) {
+Bytes read_backwards(const ledger::LedgerView& reader, Height upto, size_t bytes_max) {
     const Height lowest = std::max(reader.lowest_block(), Height(1));
     std::vector<Bytes> blocks;
     size_t size = 0;
@@ -77,7 +77,7 @@ Cut cut_range(uint64_t number, Height from, Height upto, ByteView bytes, const C
     return result;
 }
 
-std::optional<Cut> cut_as_sealed(const ledger::Reader& reader, const chain::SealedRange& sealed,
+std::optional<Cut> cut_as_sealed(const ledger::LedgerView& reader, const chain::SealedRange& sealed,
                                  Height seen_at, chain::EngineKind engine) {
     const auto whole = read_range(reader, sealed.from, sealed.upto);
     std::optional<Code> tried;
@@ -93,7 +93,7 @@ std::optional<Cut> cut_as_sealed(const ledger::Reader& reader, const chain::Seal
 }
 
 std::optional<std::map<Height, ledger::BlockRecords>> decode_range(ByteView bytes) {
-    Reader in(bytes);
+    ByteReader in(bytes);
     std::map<Height, ledger::BlockRecords> blocks;
     while (in.left() > 0 && !in.failed()) {
         ledger::BlockRecords records{.header = in.bytes_copy(record_bytes_max),

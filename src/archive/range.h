@@ -19,7 +19,7 @@ class RangeBuilder {
         : number_(number), from_(from), next_(from), bytes_wanted_(bytes_wanted) {}
 
     /// Adds the reader's blocks up to `upto`. False: a block is missing.
-    bool add(const ledger::Reader& reader, Height upto);
+    bool add(const ledger::LedgerView& reader, Height upto);
     [[nodiscard]] bool is_full() const { return bytes_.size() >= bytes_wanted_; }
 
     [[nodiscard]] uint64_t number() const { return number_; }
@@ -35,11 +35,11 @@ class RangeBuilder {
 };
 
 /// The same for a range with known bounds. Null: a block is missing.
-std::optional<Bytes> read_range(const ledger::Reader& reader, Height from, Height upto);
+std::optional<Bytes> read_range(const ledger::LedgerView& reader, Height from, Height upto);
 
 /// The blocks that end with `upto`, as many as fit into `bytes_max`, but at least one. Empty: it is
 /// missing.
-Bytes read_backwards(const ledger::Reader& reader, Height upto, size_t bytes_max);
+Bytes read_backwards(const ledger::LedgerView& reader, Height upto, size_t bytes_max);
 
 struct Cut {
     Manifest manifest;
@@ -49,7 +49,7 @@ Cut cut_range(uint64_t number, Height from, Height upto, ByteView bytes, const C
 
 /// The same for a range in the ledger whose manifest is not known here: it was cut for the members
 /// of some block between its last one and `seen_at`. Null: a block is missing, or no set fits.
-std::optional<Cut> cut_as_sealed(const ledger::Reader& reader, const chain::SealedRange& sealed,
+std::optional<Cut> cut_as_sealed(const ledger::LedgerView& reader, const chain::SealedRange& sealed,
                                  Height seen_at, chain::EngineKind engine);
 
 /// By height, without gaps. Null: it is no range.

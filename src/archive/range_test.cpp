@@ -40,7 +40,7 @@ TEST_F(ArchiveRange, HoldsWhatTheStoreHeld) {
     ASSERT_EQ(blocks.size(), 6U);
     EXPECT_EQ(blocks.begin()->first, Height(4));
     EXPECT_FALSE(decode_range(ByteView(bytes).first(bytes.size() - 1)));
-    const ledger::Reader reader = chain.reader();
+    const ledger::LedgerView reader = chain.reader();
     for (const auto& [height, records] : blocks)
         EXPECT_EQ(records.body, reader.view().get(env::Column::blocks,
                                                   ledger::keys::block_part(
@@ -69,7 +69,7 @@ TEST(ArchiveRangeOfMembers, IsCutAgainAsItWasSealed) {
     TestChain chain(make_genesis(8, 5));
     for (uint64_t nonce = 0; nonce < 9; ++nonce)
         chain.execute({make_transaction({.nonce = nonce, .to = plain_address(nonce)})});
-    const ledger::Reader reader = chain.reader();
+    const ledger::LedgerView reader = chain.reader();
     const auto code = code_for(*reader.members(Height(7)), chain::EngineKind::raft).value();
     const Cut cut =
         cut_range(2, Height(4), Height(7), *read_range(reader, Height(4), Height(7)), code);

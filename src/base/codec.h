@@ -29,13 +29,13 @@ void fields(auto& codec, auto& ordinal)
 
 /// The whole encoding of a value, and back.
 Bytes encoded(const auto& value) {
-    Writer out;
+    ByteWriter out;
     out(value);
     return out.take();
 }
 template <class T>
 Result<T> decoded(ByteView bytes) {
-    Reader in(bytes);
+    ByteReader in(bytes);
     T value = in.read<T>();
     if (const Status status = in.finish(); !status) return std::unexpected(status.error());
     return value;

@@ -9,7 +9,7 @@ namespace {
 TEST(Codec, ReadsBackWhatItWrote) {
     const auto hash = fixed_from_hex<Hash32>(std::string(64, '7'));
     ASSERT_TRUE(hash);
-    Writer out;
+    ByteWriter out;
     out.u8(0xab);
     out.u16(0x1234);
     out.u32(0xdeadbeef);
@@ -23,7 +23,7 @@ TEST(Codec, ReadsBackWhatItWrote) {
     out.raw(Bytes{9, 8});
 
     const Bytes bytes = out.take();
-    Reader in(bytes);
+    ByteReader in(bytes);
     EXPECT_EQ(in.u8(), 0xab);
     EXPECT_EQ(in.u16(), 0x1234);
     EXPECT_EQ(in.u32(), 0xdeadbeef);
@@ -39,18 +39,18 @@ TEST(Codec, ReadsBackWhatItWrote) {
 }
 
 TEST(Codec, NumbersAreLittleEndian) {
-    Writer out;
+    ByteWriter out;
     out.u32(0x01020304);
     EXPECT_EQ(out.take(), (Bytes{4, 3, 2, 1}));
 }
 
 TEST(Codec, TruncationAnywhereIsNamed) {
-    Writer out;
+    ByteWriter out;
     out.u64(1);
     out.bytes(Bytes{1, 2, 3});
     const Bytes whole = out.take();
     for (size_t size = 0; size < whole.size(); ++size) {
-        Reader in(ByteView(whole).first(size));
+        ByteReader in(ByteView(whole).first(size));
         in.u64();
         in.bytes(16);
         const auto status = in.finish();
@@ -61,38 +61,38 @@ TEST(Codec, TruncationAnywhereIsNamed) {
 
 TEST(Codec, TrailingBytesAreAnError) {
     const Bytes bytes{1, 2};
-    Reader in(bytes);
+    ByteReader in(bytes);
     in.u8();
     EXPECT_EQ(in.left(), 1U);
     EXPECT_EQ(in.finish().error().code, codec_errc::trailing);
 }
 
 TEST(Codec, LengthsAndCountsOverTheirBoundAreRefused) {
-    Writer out;
+    ByteWriter out;
     out.bytes(Bytes(5));
     const Bytes bytes = out.take();
-    Reader in(bytes);
+    ByteReader in(bytes);
     EXPECT_TRUE(in.bytes(4).empty());
     EXPECT_EQ(in.finish().error().code, codec_errc::too_long);
 
-    Writer counted;
+    ByteWriter counted;
     counted.count(5);
     const Bytes count = counted.take();
-    Reader count_in(count);
+    ByteReader count_in(count);
     EXPECT_EQ(count_in.count(4), 0U);
     EXPECT_EQ(count_in.finish().error().code, codec_errc::too_long);
 }
 
 TEST(Codec, ABooleanIsZeroOrOne) {
     const Bytes bytes{2};
-    Reader in(bytes);
+    ByteReader in(bytes);
     in.boolean();
     EXPECT_EQ(in.finish().error().code, codec_errc::bad_value);
 }
 
 TEST(Codec, TheFirstFailureSticks) {
     const Bytes bytes{2, 0, 0, 0, 9};
-    Reader in(bytes);
+    ByteReader in(bytes);
     in.boolean();
     EXPECT_EQ(in.u64(), 0U);  // would be truncated
     EXPECT_EQ(in.count(100), 0U);

@@ -23,12 +23,12 @@ inline constexpr Errc bad_value{"codec.bad_value"};  ///< an enumerator or flag 
 
 namespace holdfast {
 
-/// Reads what Writer wrote. After the first failure, all reads return zeros, and `finish` returns
-/// that failure. So a decoder needs one check, at the end. Loops are safe, because `count` returns
-/// 0 after a failure.
-class Reader {
+/// Reads what ByteWriter wrote. After the first failure, all reads return zeros, and `finish`
+/// returns that failure. So a decoder needs one check, at the end. Loops are safe, because `count`
+/// returns 0 after a failure.
+class ByteReader {
   public:
-    explicit Reader(ByteView in) : in_(in) {}
+    explicit ByteReader(ByteView in) : in_(in) {}
 
     template <std::unsigned_integral T>
     T number() {

@@ -16,10 +16,10 @@
 
 namespace holdfast {
 
-class Writer {
+class ByteWriter {
   public:
-    Writer() = default;
-    explicit Writer(size_t reserve_bytes) { out_.reserve(reserve_bytes); }
+    ByteWriter() = default;
+    explicit ByteWriter(size_t reserve_bytes) { out_.reserve(reserve_bytes); }
 
     template <std::unsigned_integral T>
     void number(T value) {

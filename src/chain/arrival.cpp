@@ -4,7 +4,7 @@
 namespace holdfast::chain {
 
 Bytes bytes_to_sign(const Arrival& arrival, const Hash32& instance) {
-    Writer body;
+    ByteWriter body;
     body.ordinal(arrival.id);
     body.fixed(arrival.block);
     return crypto::signing_bytes("arrival", instance, arrival.height.value, body.take());

@@ -30,7 +30,7 @@ Bytes encode_payload(const RawPayload& payload) {
     size_t size = payload_overhead_bytes;
     for (const ByteView transaction : payload.transactions)
         size += payload_transaction_overhead_bytes + transaction.size();
-    Writer out(size);
+    ByteWriter out(size);
     out.u64(payload.time_ms);
     out.fixed(payload.fee_recipient);
     out.count(payload.transactions.size());
@@ -42,7 +42,7 @@ Result<RawPayload> decode_payload(ByteView bytes) {
     if (bytes.size() > payload_bytes_max)
         return fail(errc::payload_too_large, std::to_string(bytes.size()) + " bytes, at most " +
                                                  std::to_string(payload_bytes_max));
-    Reader in(bytes);
+    ByteReader in(bytes);
     RawPayload payload;
     payload.time_ms = in.u64();
     payload.fee_recipient = in.fixed<Address>();
@@ -65,7 +65,7 @@ bool is_all_ordered(const Header& header, std::vector<ByteView> transactions) {
 }
 
 void put_extra(Header& header, const Extra& extra, RuleSet rules) {
-    Writer out(104);
+    ByteWriter out(104);
     first_fields(out, extra);
     if (!rules.hashes_extra()) {
         header.extra_data = out.take();
@@ -79,7 +79,7 @@ void put_extra(Header& header, const Extra& extra, RuleSet rules) {
 
 Result<Extra> extra_of(const Header& header) {
     const bool is_hashed = !header.extra_preimage.empty();
-    Reader in(is_hashed ? header.extra_preimage : header.extra_data);
+    ByteReader in(is_hashed ? header.extra_preimage : header.extra_data);
     Extra extra;
     first_fields(in, extra);
     if (is_hashed) in(extra.next_rules.number);

@@ -103,8 +103,8 @@ Result<Header> decode_header(ByteView rlp);
 /// Longest accepted header.
 inline constexpr size_t header_bytes_max = 2048;
 /// The same bytes inside of another encoding.
-void fields(Writer& out, const Header& header);
-void fields(Reader& in, Header& header);
+void fields(ByteWriter& out, const Header& header);
+void fields(ByteReader& in, Header& header);
 /// In Ethereum's form, from which the hash is computed.
 Bytes ethereum_header(const Header& header);
 Hash32 header_hash(const Header& header);

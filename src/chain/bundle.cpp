@@ -35,14 +35,14 @@ void fields(auto& codec, Like<Bundle> auto& it) {
 }
 
 Bytes encode(const Bundle& bundle) {
-    Writer out;
+    ByteWriter out;
     out.text(bundle_tag);
     out(bundle);
     return out.take();
 }
 
 Result<Bundle> decode_bundle(ByteView bytes) {
-    Reader in(bytes);
+    ByteReader in(bytes);
     if (in.text(bundle_tag.size()) != bundle_tag) in.fail_with(codec_errc::bad_value);
     auto bundle = in.read<Bundle>();
     TRY(in.finish());

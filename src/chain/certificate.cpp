@@ -20,7 +20,7 @@ bool is_quorum(uint64_t weight, uint64_t total, QuorumRule rule) {
 }
 
 Bytes attestation_bytes(const Hash32& genesis, uint64_t epoch, Height height, const Hash32& block) {
-    Writer body(sizeof(uint64_t) + Hash32::size_bytes);
+    ByteWriter body(sizeof(uint64_t) + Hash32::size_bytes);
     body.ordinal(height);
     body.fixed(block);
     return crypto::signing_bytes("attestation", genesis, epoch, body.take());

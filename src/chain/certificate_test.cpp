@@ -109,21 +109,21 @@ TEST(Certificate, RefusesRepeatedUnknownAndForged) {
 }
 
 TEST(Certificate, ReadsBack) {
-    Writer out;
+    ByteWriter out;
     out(certificate_of({1, 3}));
     out(attestation_of(2));
     const Bytes bytes = out.take();
-    Reader in(bytes);
+    ByteReader in(bytes);
     EXPECT_EQ(in.read<Certificate>(), certificate_of({1, 3}));
     EXPECT_EQ(in.read<Attestation>(), attestation_of(2));
     EXPECT_TRUE(in.finish());
 }
 
 TEST(Certificate, DecodingRefusesUnsortedSigners) {
-    Writer out;
+    ByteWriter out;
     out(certificate_of({3, 1}));
     const Bytes bytes = out.take();
-    Reader in(bytes);
+    ByteReader in(bytes);
     in.read<Certificate>();
     EXPECT_EQ(in.finish().error().code, errc::certificate_malformed);
 }

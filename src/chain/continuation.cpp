@@ -38,7 +38,7 @@ const char* validation_error(const Recovery& it) {
 }  // namespace
 
 Hash32 Recovery::name() const {
-    Writer out;
+    ByteWriter out;
     out.text("holdfast/continuation");
     terms(out, *this);
     return crypto::sha256(out.take());
@@ -110,13 +110,13 @@ Recoveries before(const Recoveries& all, Height height) {
 }
 
 Bytes encode_recoveries(const Recoveries& all) {
-    Writer out;
+    ByteWriter out;
     out.list(all, recoveries_max);
     return out.take();
 }
 
 Result<Recoveries> decode_recoveries(ByteView bytes) {
-    Reader in(bytes);
+    ByteReader in(bytes);
     Recoveries all;
     in.list(all, recoveries_max);
     TRY(in.finish());

@@ -60,13 +60,13 @@ void check_bft(const Genesis& genesis, GenesisDiagnostics& diagnostics) {
         check_founding_stakes(genesis, diagnostics);
 }
 
-void encode(Writer& out, const BftParameters& bft) {
+void encode(ByteWriter& out, const BftParameters& bft) {
     out.u8(static_cast<uint8_t>(bft.policy));
     visit_bft(bft, GenesisEncoder{out});
     if (bft.policy != Policy::poa) visit_stakes(bft, GenesisEncoder{out});
 }
 
-void skip_bft(Reader& in) {
+void skip_bft(ByteReader& in) {
     const auto policy = static_cast<Policy>(in.u8());
     visit_bft(BftParameters{}, GenesisSkipper{in});
     if (policy != Policy::poa) visit_stakes(BftParameters{}, GenesisSkipper{in});

@@ -8,7 +8,7 @@ namespace holdfast::chain {
 
 void check_bft(const Genesis& genesis, GenesisDiagnostics& diagnostics);
 /// Contains only what counts under the policy.
-void encode(Writer& out, const BftParameters& bft);
-void skip_bft(Reader& in);
+void encode(ByteWriter& out, const BftParameters& bft);
+void skip_bft(ByteReader& in);
 
 }  // namespace holdfast::chain

@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::string_view format_tag = "holdfast/genesis/v1";
 
-void encode_account(Writer& out, const Address& address, const GenesisAccount& account) {
+void encode_account(ByteWriter& out, const Address& address, const GenesisAccount& account) {
     out.fixed(address);
     out.raw(account.balance.to_big_endian());
     out.u64(account.nonce);
@@ -25,7 +25,7 @@ void encode_account(Writer& out, const Address& address, const GenesisAccount& a
 
 /// After the members: the later parameters of a genesis. One with `part` also has the number of its
 /// rules, which comes first.
-uint64_t decode_part(Reader in) {
+uint64_t decode_part(ByteReader in) {
     constexpr size_t name_bytes_max = 32;
     in.u64();
     while (!in.failed() && in.left() > 0) {
@@ -38,7 +38,7 @@ uint64_t decode_part(Reader in) {
 
 /// Up to the end of the accounts, in the order of `encode_genesis`. `visit` gets the address and
 /// the balance of each. Returns the timestamp.
-uint64_t decode_accounts(Reader& in, const auto& visit) {
+uint64_t decode_accounts(ByteReader& in, const auto& visit) {
     const size_t bytes_max = in.left();
     if (in.text(format_tag.size()) != format_tag) in.fail_with(codec_errc::bad_value);
     in.u64();
@@ -74,7 +74,7 @@ std::vector<NamedNumber> changed_parameters(const Parameters& parameters) {
 }
 
 Bytes encode_genesis(const Genesis& genesis) {
-    Writer out;
+    ByteWriter out;
     out.text(format_tag);
     out.u64(genesis.chain_id);
     out.u64(genesis.timestamp);
@@ -126,7 +126,7 @@ Hash32 genesis_hash(const Genesis& genesis) {
 }
 
 Result<Founding> decode_founding(ByteView bytes) {
-    Reader in(bytes);
+    ByteReader in(bytes);
     Founding found;
     found.timestamp = decode_accounts(in, [](ByteView, ByteView) {});
     found.engine = static_cast<EngineKind>(in.u8());
@@ -145,7 +145,7 @@ Result<Founding> decode_founding(ByteView bytes) {
 }
 
 Result<U256> decode_first_balance(ByteView bytes, const Address& account) {
-    Reader in(bytes);
+    ByteReader in(bytes);
     U256 found;
     decode_accounts(in, [&](ByteView address, ByteView balance) {
         if (equal(address, account.view())) found = U256::from_big_endian(balance).value_or(U256{});

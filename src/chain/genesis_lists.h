@@ -103,7 +103,7 @@ struct RangeCheck {
 
 /// Appends each value to what is hashed.
 struct GenesisEncoder {
-    Writer& out;
+    ByteWriter& out;
     void number(std::string_view, uint64_t value, uint64_t, uint64_t) const { out.u64(value); }
     void amount(std::string_view, const U256& value, uint64_t, unsigned) const {
         out.raw(value.to_big_endian());
@@ -113,7 +113,7 @@ struct GenesisEncoder {
 
 /// Skips what GenesisEncoder wrote.
 struct GenesisSkipper {
-    Reader& in;
+    ByteReader& in;
     void number(std::string_view, uint64_t, uint64_t, uint64_t) const { in.raw(sizeof(uint64_t)); }
     void amount(std::string_view, const U256&, uint64_t, unsigned) const {
         in.raw(Hash32::size_bytes);

@@ -16,7 +16,7 @@ bool are_in_range(const PowParameters& pow, GenesisDiagnostics& diagnostics) {
 }
 
 struct Decoder {
-    Reader& in;
+    ByteReader& in;
     void number(std::string_view, uint64_t& value, uint64_t, uint64_t) const { value = in.u64(); }
     void amount(std::string_view, U256& value, uint64_t, unsigned) const {
         value = U256::from_big_endian(in.raw(Hash32::size_bytes)).value_or(U256{});
@@ -34,11 +34,11 @@ void check_pow(const Genesis& genesis, GenesisDiagnostics& diagnostics) {
                             "the balances of all accounts leave no room for rewards");
 }
 
-void encode(Writer& out, const PowParameters& pow) {
+void encode(ByteWriter& out, const PowParameters& pow) {
     visit_pow(pow, GenesisEncoder{out});
 }
 
-PowParameters decode_pow(Reader& in) {
+PowParameters decode_pow(ByteReader& in) {
     PowParameters pow;
     visit_pow(pow, Decoder{in});
     GenesisDiagnostics diagnostics;

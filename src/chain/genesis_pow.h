@@ -7,8 +7,8 @@
 namespace holdfast::chain {
 
 void check_pow(const Genesis& genesis, GenesisDiagnostics& diagnostics);
-void encode(Writer& out, const PowParameters& pow);
+void encode(ByteWriter& out, const PowParameters& pow);
 /// Marks the reader as failed if no genesis may have these parameters.
-PowParameters decode_pow(Reader& in);
+PowParameters decode_pow(ByteReader& in);
 
 }  // namespace holdfast::chain

@@ -90,11 +90,11 @@ Result<Header> decode_header(ByteView rlp) {
     return header;
 }
 
-void fields(Writer& out, const Header& header) {
+void fields(ByteWriter& out, const Header& header) {
     out.bytes(encode_header(header));
 }
 
-void fields(Reader& in, Header& header) {
+void fields(ByteReader& in, Header& header) {
     auto decoded = decode_header(in.bytes(header_bytes_max));
     if (!decoded) in.fail_with(decoded.error().code);
     header = std::move(decoded).value_or(Header{});

@@ -9,7 +9,7 @@ namespace holdfast::chain {
 namespace {
 
 Bytes bytes_to_sign(const KeyChange& change) {
-    Writer body;
+    ByteWriter body;
     body.ordinal(change.id);
     body.fixed(change.voting_key);
     body.fixed(change.transport_key);

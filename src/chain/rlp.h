@@ -44,8 +44,8 @@ void append_string_start(Bytes& out, size_t content_bytes);
 void append_string(Bytes& out, ByteView bytes);
 
 /// Reads items in order. After the first failure, later reads return empty values, as with
-/// holdfast::Reader. Refuses numbers with leading zeros, lengths in a longer form than needed, and
-/// a prefix before a byte that needs none.
+/// holdfast::ByteReader. Refuses numbers with leading zeros, lengths in a longer form than needed,
+/// and a prefix before a byte that needs none.
 class Decoder {
   public:
     explicit Decoder(ByteView in) : in_(in) {}

@@ -19,7 +19,7 @@ void fields(auto& codec, Like<NextBlock> auto& it) {
 }
 
 Bytes encode(const StorageProof& proof) {
-    Writer out;
+    ByteWriter out;
     out(proof.members, proof.block);
     path(out, proof.account_proof);
     path(out, proof.slot_proof);
@@ -28,7 +28,7 @@ Bytes encode(const StorageProof& proof) {
 }
 
 Result<StorageProof> decode_storage_proof(ByteView bytes) {
-    Reader in(bytes);
+    ByteReader in(bytes);
     StorageProof proof;
     in(proof.members, proof.block);
     path(in, proof.account_proof);

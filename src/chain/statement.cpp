@@ -4,7 +4,7 @@
 namespace holdfast::chain {
 
 Bytes statement_bytes(const Hash32& genesis, const Statement& statement) {
-    Writer body(1 + sizeof(uint64_t) + Hash32::size_bytes);
+    ByteWriter body(1 + sizeof(uint64_t) + Hash32::size_bytes);
     body.u8(static_cast<uint8_t>(statement.kind));
     body.u64(statement.view);
     body.fixed(statement.digest);

@@ -4,14 +4,14 @@
 namespace holdfast::chain {
 
 Bytes encode_member_signatures(std::span<const MemberSignature> signatures) {
-    Writer out(signatures.size() * member_signature_bytes);
+    ByteWriter out(signatures.size() * member_signature_bytes);
     for (const MemberSignature& member_signature : signatures) out(member_signature);
     return out.take();
 }
 
 std::vector<MemberSignature> decode_member_signatures(ByteView bytes) {
     std::vector<MemberSignature> signatures;
-    Reader in(bytes);
+    ByteReader in(bytes);
     while (in.left() >= member_signature_bytes) in(signatures.emplace_back());
     return signatures;
 }

@@ -12,7 +12,7 @@
 namespace holdfast::consensus {
 
 struct Digest {
-    Writer out;
+    ByteWriter out;
     /// False if the engine never restarts: then what only its journal would get is left out.
     bool may_restart = true;
     /// False if CatchUp is never answered: then it does not matter when it is repeated.

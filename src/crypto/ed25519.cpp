@@ -43,7 +43,7 @@ bool verify(const NodePublicKey& key, ByteView message, const NodeSignature& sig
 }
 
 Bytes signing_bytes(std::string_view kind, const Hash32& genesis, uint64_t epoch, ByteView body) {
-    Writer out(64 + kind.size() + body.size());
+    ByteWriter out(64 + kind.size() + body.size());
     // The length precedes the label, so that no kind is a prefix of another.
     out.text(std::string("holdfast/").append(kind).append("/v1"));
     out.fixed(genesis);

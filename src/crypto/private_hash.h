@@ -11,7 +11,7 @@ class PrivateHash {
   public:
     explicit PrivateHash(const NodeSeed& secret) : secret_(secret) {}
     [[nodiscard]] Hash32 operator()(std::string_view purpose, ByteView words) const {
-        Writer all;
+        ByteWriter all;
         all.text(purpose);
         all.fixed(secret_);
         all.raw(words);

@@ -99,8 +99,8 @@ Height Chain::first_height() const {
     return ledger::reader_at_head(store_).lowest_block();
 }
 
-ledger::Reader Chain::reader() const {
-    return ledger::Reader(ledger::with_given(store_.snapshot(), accounts_of(settings_)));
+ledger::LedgerView Chain::reader() const {
+    return ledger::LedgerView(ledger::with_given(store_.snapshot(), accounts_of(settings_)));
 }
 
 // ------------------------------------------------------------------------------------ settings

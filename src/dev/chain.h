@@ -59,7 +59,7 @@ class Chain {
     [[nodiscard]] const chain::Block& head() const { return ledger_->head_block(); }
     [[nodiscard]] mempool::Mempool& pool() { return *pool_; }
     /// Includes the state that the next block is given.
-    [[nodiscard]] ledger::Reader reader() const;
+    [[nodiscard]] ledger::LedgerView reader() const;
 
     /// The properties of the next block, if it is made now.
     [[nodiscard]] ledger::BlockOverride next_block() const;

@@ -61,7 +61,7 @@ TEST(DevChain, WhatIsGivenIsThereAtOnceAndInTheNextBlockForGood) {
     EXPECT_TRUE(
         test.chain->give({.address = someone, .code = reads_slot_0, .slots = {{slot, U256(9)}}}));
     for (const uint64_t height : {1U, 2U}) {
-        const ledger::Reader reader = test.chain->reader();
+        const ledger::LedgerView reader = test.chain->reader();
         ASSERT_EQ(reader.head(), Height(height));
         const auto account = reader.account(someone, reader.head()).value();
         EXPECT_EQ(account.balance, led::ether);
@@ -78,7 +78,7 @@ TEST(DevChain, WhatIsGivenIsThereAtOnceAndInTheNextBlockForGood) {
         if (height == 1) test.chain->mine();
     }
     // The newest block then is read as it was seen then: clients subtract its balances.
-    const ledger::Reader later = test.chain->reader();
+    const ledger::LedgerView later = test.chain->reader();
     EXPECT_EQ(later.account(someone, Height(1))->balance, led::ether);
     const auto called =
         ledger::simulate(later, test.genesis, Height(1), {.from = {}, .to = someone});
@@ -120,7 +120,7 @@ TEST(DevChain, StorageAloneIsKept) {
     test.chain->mine();
     EXPECT_TRUE(test.chain->give({.address = someone, .slots = {{Hash32{}, U256(2)}}}));
     test.chain->mine();
-    const ledger::Reader reader = test.chain->reader();
+    const ledger::LedgerView reader = test.chain->reader();
     EXPECT_EQ(reader.slot(someone, Hash32{}, reader.head()).value(), U256(2));
     const auto proof = reader.proof(someone, {Hash32{}}, reader.head());
     ASSERT_TRUE(proof);
@@ -206,7 +206,7 @@ TEST(DevChain, ManyEmptyBlocksAreThereAtOnce) {
     EXPECT_TRUE(test.chain->mine_many({.count = count, .interval_s = 12}));
     EXPECT_EQ(test.chain->head().header.number, Height(count));
     EXPECT_EQ(test.chain->head().header.timestamp, start + (count - 1) * 12);
-    const ledger::Reader reader = test.chain->reader();
+    const ledger::LedgerView reader = test.chain->reader();
     for (const uint64_t height :
          {uint64_t{2}, uint64_t{3}, uint64_t{4}, count / 2, count - 256, count - 255, count}) {
         SCOPED_TRACE(height);
@@ -242,7 +242,7 @@ TEST(DevChain, ThePendingBlockLeavesNoTrace) {
         const Chain::Preview next = test.chain->preview();
         EXPECT_EQ(next.executed->block.header.number, Height(2));
         EXPECT_EQ(next.executed->block.transactions.size(), 1U);
-        EXPECT_EQ(ledger::Reader(next.view).account_at_head(someone).balance, U256(6));
+        EXPECT_EQ(ledger::LedgerView(next.view).account_at_head(someone).balance, U256(6));
         EXPECT_EQ(test.balance(someone), U256(5));
         EXPECT_EQ(test.chain->head().header.number, Height(1));
     }

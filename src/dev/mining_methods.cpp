@@ -103,7 +103,7 @@ RpcResult mine_detailed(const Request& request) {
         return api::bad_param(0, fmt::format("more than {} blocks", blocks_shown_max));
     const auto mined = mine_wanted(request, *wanted);
     if (!mined) return std::unexpected(mined.error());
-    const ledger::Reader reader = request.context.network.reader();
+    const ledger::LedgerView reader = request.context.network.reader();
     api::JsonOut out;
     out.array();
     for (Height height = Height(reader.head().value - wanted->count + 1); height <= reader.head();

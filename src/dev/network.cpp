@@ -37,7 +37,7 @@ Result<std::unique_ptr<Network>> Network::start(env::StateStore& store,
     if (!chain) return std::unexpected(chain.error());
     const MutexLock lock(network->mutex_);
     network->chain_ = std::move(*chain);
-    const ledger::Reader reader = network->chain_->reader();
+    const ledger::LedgerView reader = network->chain_->reader();
     for (Height height = reader.lowest_block(); height <= reader.head(); ++height)
         if (const auto header = reader.header(height)) network->log_blocks_.add(*header);
     network->clock_thread_ =
@@ -132,7 +132,7 @@ void Network::restart(const std::function<void()>& create) {
 
 // ------------------------------------------------------------------------------------- backend
 
-ledger::Reader Network::reader() const {
+ledger::LedgerView Network::reader() const {
     const MutexLock lock(mutex_);
     return chain_->reader();
 }

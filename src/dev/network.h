@@ -51,7 +51,7 @@ class Network final : public api::Backend {
     /// release began says otherwise.
     [[nodiscard]] const chain::Genesis& genesis() const override { return genesis_; }
     [[nodiscard]] Hash32 genesis_hash() const override { return genesis_hash_; }
-    [[nodiscard]] ledger::Reader reader() const override;
+    [[nodiscard]] ledger::LedgerView reader() const override;
     [[nodiscard]] std::optional<Error> take_read_failure() override { return fork::take_failure(); }
     [[nodiscard]] ledger::BlockOverride next_block() const override;
     void submit(ledger::TransactionPtr transaction, std::function<void(Status)> done) override;

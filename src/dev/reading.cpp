@@ -45,28 +45,29 @@ bool is_pending(Network& network, const api::Call& call, const StateRead& read) 
            network.with_chain([](Chain& chain) { return chain.pool().ready() > 0; });
 }
 
-ledger::Reader reader_for(Network& network, const api::Call& call, const StateRead& read) {
+ledger::LedgerView reader_for(Network& network, const api::Call& call, const StateRead& read) {
     if (!is_pending(network, call, read)) return network.reader();
-    return ledger::Reader(network.with_chain([](Chain& chain) { return chain.preview().view; }));
+    return ledger::LedgerView(
+        network.with_chain([](Chain& chain) { return chain.preview().view; }));
 }
 
 /// An estimate may send more than the sender has, as with anvil and Hardhat: test suites ask what a
 /// contract will need before they pay it.
-ledger::Reader with_money(ledger::Reader reader, const api::Call& call, uint64_t chain_id) {
+ledger::LedgerView with_money(ledger::LedgerView reader, const api::Call& call, uint64_t chain_id) {
     const auto requested = call.params().call(0, chain_id);
     if (!requested || requested->call.value.bit_length() > balance_bits_max) return reader;
     const Address& from = requested->call.from;
     const U256& value = requested->call.value;
     if (reader.account_at_head(from).balance >= value) return reader;
-    const auto held = std::make_shared<const ledger::Reader>(std::move(reader));
-    return ledger::Reader(
+    const auto held = std::make_shared<const ledger::LedgerView>(std::move(reader));
+    return ledger::LedgerView(
         ledger::with_given({held, &held->view()}, {{.address = from, .balance = value}}));
 }
 
 /// Runs the call again to see what it logs, and why it fails. The parameters were read once, so
 /// they are good.
 void report_call(Network& network, const api::Call& call, const StateRead& read,
-                 const ledger::Reader& reader, const RpcResult& response) {
+                 const ledger::LedgerView& reader, const RpcResult& response) {
     Report& report = network.report();
     auto requested = call.params().call(0, network.genesis().chain_id);
     auto overrides = call.params().overrides(2);
@@ -139,7 +140,7 @@ RpcResult failing_lines(const Request& request) {
     Network& network = request.context.network;
     const auto requested = request.params.call(0, network.genesis().chain_id);
     if (!requested) return std::unexpected(requested.error());
-    const ledger::Reader reader = network.reader();
+    const ledger::LedgerView reader = network.reader();
     ConsoleTracer tracer(network.report().compilations);
     const auto done =
         ledger::simulate(reader, network.genesis(), reader.head(), requested->call, &tracer);
@@ -160,7 +161,7 @@ void add_reads(api::OwnMethods& methods, DevContext& context) {
     for (const StateRead& read : state_reads)
         add(read.name, [&network, read, run = api::read_method(*api::find_method(read.name))](
                            api::Service& service, const api::Call& call) {
-            ledger::Reader reader = reader_for(network, call, read);
+            ledger::LedgerView reader = reader_for(network, call, read);
             if (read.name == estimate_name)
                 reader = with_money(std::move(reader), call, network.genesis().chain_id);
             RpcResult response = run(service, call, reader);

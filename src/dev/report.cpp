@@ -131,7 +131,7 @@ void Report::request(std::string_view method) {
     write(method);
 }
 
-void Report::block(const ledger::Reader& reader, const chain::Genesis& genesis,
+void Report::block(const ledger::LedgerView& reader, const chain::Genesis& genesis,
                    const ledger::Executed& executed) {
     const auto& transactions = executed.block.transactions;
     for (const ledger::TransactionPtr& transaction : transactions)

@@ -33,7 +33,7 @@ class Report {
     /// The same method is named once, however often it is called in a row.
     void request(std::string_view method);
     /// `reader` has the state before the block, and the block.
-    void block(const ledger::Reader& reader, const chain::Genesis& genesis,
+    void block(const ledger::LedgerView& reader, const chain::Genesis& genesis,
                const ledger::Executed& executed);
     /// A call that changes nothing. `failure` is empty if there was none.
     void call(const std::vector<std::string>& logged, std::string_view failure);

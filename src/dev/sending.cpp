@@ -70,7 +70,7 @@ std::optional<RpcError> failure_of(const Request& request, const ledger::Execute
     const auto found = std::ranges::find(transactions, hash, &chain::RecoveredTransaction::hash);
     const auto index = static_cast<size_t>(found - transactions.begin());
     if (found == transactions.end() || executed.receipts[index].success) return std::nullopt;
-    const ledger::Reader reader = request.context.network.reader();
+    const ledger::LedgerView reader = request.context.network.reader();
     const auto replay = ledger::Replay::begin(reader, request.context.network.genesis(),
                                               executed.block.header.number);
     ConsoleTracer tracer;

@@ -47,7 +47,7 @@ Places places_of(const Chain& chain) {
         auto& slots = places[address];
         for (const auto& [slot, value] : account.storage) slots.insert(slot);
     }
-    const ledger::Reader reader = chain.reader();
+    const ledger::LedgerView reader = chain.reader();
     const Bytes no_transactions = ledger::encode_body({});
     for (Height height(1); height <= reader.head(); ++height) {
         for (const auto& given : ledger::overrides_at(reader.view(), height))
@@ -67,7 +67,7 @@ Places places_of(const Chain& chain) {
     return places;
 }
 
-void write_account(api::JsonOut& out, const ledger::Reader& reader, const Address& address,
+void write_account(api::JsonOut& out, const ledger::LedgerView& reader, const Address& address,
                    const std::set<Hash32>& slots) {
     const Height head = reader.head();
     const auto account = reader.account(address, head);
@@ -129,7 +129,7 @@ std::string read_account(const json::value& value, ledger::AccountOverride& into
 }  // namespace
 
 Bytes dump_state(const Chain& chain) {
-    const ledger::Reader reader = chain.reader();
+    const ledger::LedgerView reader = chain.reader();
     api::JsonOut out;
     out.object();
     write_block(out.key("block"), chain.head().header);

@@ -28,7 +28,7 @@ TEST(DevStateDump, AllAccountsComeAlong) {
     TestChain other;
     for (const ledger::AccountOverride& account : dump->accounts)
         EXPECT_TRUE(other.chain->give(account, Nonce::any));
-    const ledger::Reader reader = other.chain->reader();
+    const ledger::LedgerView reader = other.chain->reader();
     const Height head = reader.head();
     EXPECT_EQ(reader.account(payee, head)->balance, U256(5));
     EXPECT_EQ(reader.account(led::account_address(0), head)->nonce, 1U);

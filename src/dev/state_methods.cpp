@@ -133,7 +133,7 @@ RpcResult load_state(const Request& request) {
     const auto dump = read_dump(*data);
     if (!dump) return api::bad_param(0, dump.error());
     const Status done = request.context.network.with_chain([&](Chain& chain) -> Status {
-        const ledger::Reader before = chain.reader();
+        const ledger::LedgerView before = chain.reader();
         for (ledger::AccountOverride account : dump->accounts) {
             const uint64_t nonce = before.account_at_head(account.address).nonce;
             account.nonce = std::max(account.nonce.value_or(0), nonce);

@@ -9,7 +9,7 @@ namespace {
 
 /// The slot that decides what the call returns: with `value` in it, the call returns `value`. Null:
 /// no slot that the call reads does.
-std::optional<ledger::AccountOverride> slot_behind(const ledger::Reader& reader,
+std::optional<ledger::AccountOverride> slot_behind(const ledger::LedgerView& reader,
                                                    const chain::Genesis& genesis, ledger::Call call,
                                                    const U256& value) {
     const auto run = [&] { return ledger::simulate(reader, genesis, reader.head(), call); };

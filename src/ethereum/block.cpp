@@ -175,7 +175,7 @@ Hash32 withdrawals_root(const std::vector<Withdrawal>& withdrawals) {
 }
 
 Bytes encode_rest(const BlockRest& rest) {
-    Writer out;
+    ByteWriter out;
     out.count(rest.header_fields);
     out.count(rest.ommers.size());
     for (const Bytes& ommer : rest.ommers) out.bytes(ommer);
@@ -194,7 +194,7 @@ Bytes encode_rest(const BlockRest& rest) {
 }
 
 std::optional<BlockRest> decode_rest(ByteView bytes) {
-    Reader in(bytes);
+    ByteReader in(bytes);
     BlockRest rest;
     rest.header_fields = in.count(fields_of_prague);
     rest.ommers.resize(in.count(ommers_max));

@@ -12,7 +12,7 @@ using chain::Revision;
 
 constexpr size_t forks_max = 64;
 
-void write(Writer& out, const std::vector<Fork>& forks) {
+void write(ByteWriter& out, const std::vector<Fork>& forks) {
     out.count(forks.size());
     for (const Fork& fork : forks) {
         out.u64(fork.since);
@@ -23,7 +23,7 @@ void write(Writer& out, const std::vector<Fork>& forks) {
     }
 }
 
-std::vector<Fork> read_forks(Reader& in) {
+std::vector<Fork> read_forks(ByteReader& in) {
     std::vector<Fork> forks(in.count(forks_max));
     for (Fork& fork : forks) {
         fork.since = in.u64();
@@ -78,7 +78,7 @@ std::array<uint8_t, 4> Forks::id(const Hash32& genesis, uint64_t genesis_time,
 }
 
 Bytes encode_forks(const Forks& forks) {
-    Writer out;
+    ByteWriter out;
     out.u64(forks.chain_id);
     write(out, forks.by_number);
     write(out, forks.by_time);
@@ -91,7 +91,7 @@ Bytes encode_forks(const Forks& forks) {
 }
 
 std::optional<Forks> decode_forks(ByteView bytes) {
-    Reader in(bytes);
+    ByteReader in(bytes);
     Forks forks;
     forks.chain_id = in.u64();
     forks.by_number = read_forks(in);

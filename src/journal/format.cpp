@@ -24,7 +24,7 @@ size_t padding_bytes(size_t size) {
 
 std::optional<Superblock> read_slot(ByteView slot) {
     if (slot.size() < superblock_body_bytes) return std::nullopt;
-    Reader in(slot.first(superblock_body_bytes));
+    ByteReader in(slot.first(superblock_body_bytes));
     const uint64_t magic = in.u64();
     const uint32_t crc = in.u32();
     if (magic != superblock_magic || crc != crc32c(slot.subspan(12, superblock_body_bytes - 12)))
@@ -49,7 +49,7 @@ uint32_t crc32c(ByteView bytes, uint32_t crc) {
 
 void append_header(Bytes& out, const SegmentHeader& header) {
     const size_t start = out.size();
-    Writer writer(header_size_bytes);
+    ByteWriter writer(header_size_bytes);
     writer.u64(header_magic);
     writer.u32(0);
     writer.u32(header.version);
@@ -66,7 +66,7 @@ void append_header(Bytes& out, const SegmentHeader& header) {
 
 std::optional<SegmentHeader> read_header(ByteView file) {
     if (file.size() < header_size_bytes) return std::nullopt;
-    Reader in(file.first(header_size_bytes));
+    ByteReader in(file.first(header_size_bytes));
     const uint64_t magic = in.u64();
     const uint32_t crc = in.u32();
     if (magic != header_magic || crc != crc32c(file.subspan(12, header_size_bytes - 12)))
@@ -85,7 +85,7 @@ std::optional<SegmentHeader> read_header(ByteView file) {
 }
 
 uint32_t record_seed(uint64_t incarnation) {
-    Writer writer(8);
+    ByteWriter writer(8);
     writer.u64(incarnation);
     return crc32c(writer.take());
 }
@@ -99,7 +99,7 @@ void append_record(Bytes& out, uint32_t seed, consensus::Token token, consensus:
                    ByteView bytes) {
     CHECK(bytes.size() <= record_bytes_max, "a record is bounded");
     const size_t start = out.size();
-    Writer head(record_overhead_bytes);
+    ByteWriter head(record_overhead_bytes);
     // The length counts the bytes after the checksum. So it is never zero, not even for an empty
     // record: a zero length means that nothing was written yet.
     head.u32(static_cast<uint32_t>(bytes.size() + record_overhead_bytes - 8));
@@ -116,7 +116,7 @@ void append_record(Bytes& out, uint32_t seed, consensus::Token token, consensus:
 
 std::optional<RecordView> read_record(ByteView in, uint32_t seed) {
     if (in.size() < record_overhead_bytes) return std::nullopt;
-    Reader head(in.first(record_overhead_bytes));
+    ByteReader head(in.first(record_overhead_bytes));
     const size_t length = head.u32();
     const uint32_t crc = head.u32();
     if (length < record_overhead_bytes - 8 || length > record_bytes_max + record_overhead_bytes - 8)
@@ -140,7 +140,7 @@ std::optional<RecordView> read_record(ByteView in, uint32_t seed) {
 
 void put_superblock(Bytes& file, const Superblock& superblock) {
     file.resize(2 * superblock_slot_bytes);
-    Writer writer(superblock_body_bytes);
+    ByteWriter writer(superblock_body_bytes);
     writer.u64(superblock_magic);
     writer.u32(0);
     writer.u64(superblock.incarnation);

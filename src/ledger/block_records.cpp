@@ -51,7 +51,7 @@ std::optional<HeaderRecord> decode_header_record(ByteView record) {
 Bytes encode_body(const std::vector<std::shared_ptr<const chain::RecoveredTransaction>>& body) {
     size_t size = 4;
     for (const auto& item : body) size += Address::size_bytes + 4 + item->raw.size();
-    Writer out(size);
+    ByteWriter out(size);
     out.count(body.size());
     for (const auto& item : body) {
         out.fixed(item->sender);
@@ -62,7 +62,7 @@ Bytes encode_body(const std::vector<std::shared_ptr<const chain::RecoveredTransa
 
 std::optional<std::vector<std::shared_ptr<const chain::RecoveredTransaction>>> decode_body(
     ByteView record) {
-    holdfast::Reader in(record);
+    ByteReader in(record);
     std::vector<std::shared_ptr<const chain::RecoveredTransaction>> body;
     const size_t count = in.count(chain::payload_transactions_max);
     for (size_t i = 0; i < count && !in.failed(); ++i) {
@@ -80,7 +80,7 @@ std::optional<std::vector<std::shared_ptr<const chain::RecoveredTransaction>>> d
 }
 
 std::optional<std::vector<ByteView>> body_transactions(ByteView record) {
-    holdfast::Reader in(record);
+    ByteReader in(record);
     std::vector<ByteView> transactions;
     const size_t count = in.count(chain::payload_transactions_max);
     for (size_t i = 0; i < count && !in.failed(); ++i) {
@@ -115,13 +115,13 @@ Bytes encode_receipts(const std::vector<chain::Receipt>& receipts) {
         for (const chain::Log& log : receipt.logs)
             size += 28 + log.topics.size() * Hash32::size_bytes + log.data.size();
     }
-    Writer out(size);
+    ByteWriter out(size);
     out.list(receipts, 0, [&](const chain::Receipt& receipt) { fields(out, receipt); });
     return out.take();
 }
 
 std::optional<std::vector<chain::Receipt>> decode_receipts(ByteView record) {
-    holdfast::Reader in(record);
+    ByteReader in(record);
     std::vector<chain::Receipt> receipts;
     in.list(receipts, chain::payload_transactions_max,
             [&](chain::Receipt& receipt) { fields(in, receipt); });
@@ -131,28 +131,28 @@ std::optional<std::vector<chain::Receipt>> decode_receipts(ByteView record) {
 }
 
 Bytes encode_place(const TransactionPlace& place) {
-    Writer out(12);
+    ByteWriter out(12);
     out.ordinal(place.height);
     out.u32(place.index);
     return out.take();
 }
 
 std::optional<TransactionPlace> decode_place(ByteView record) {
-    holdfast::Reader in(record);
+    ByteReader in(record);
     const TransactionPlace place{.height = in.ordinal<Height>(), .index = in.u32()};
     if (!in.finish()) return std::nullopt;
     return place;
 }
 
 Bytes encode_head(const Head& head) {
-    Writer out(40);
+    ByteWriter out(40);
     out.ordinal(head.height);
     out.fixed(head.hash);
     return out.take();
 }
 
 std::optional<Head> decode_head(ByteView record) {
-    holdfast::Reader in(record);
+    ByteReader in(record);
     const Head head{.height = in.ordinal<Height>(), .hash = in.fixed<Hash32>()};
     if (!in.finish()) return std::nullopt;
     return head;

@@ -23,7 +23,7 @@ Bytes key_of(const Hash32& name) {
 
 /// Includes all blocks in [from, end) in which an open bundle began. Reads the shorter list: that
 /// of the blocks, or that of the bundles, which is only valid if the head is final.
-std::set<Height> blocks_to_read(const Reader& reader, Height from, Height end) {
+std::set<Height> blocks_to_read(const LedgerView& reader, Height from, Height end) {
     const ReadSlot read = links_slots(reader);
     const uint64_t open = read(open_count_slot()).low64();
     std::set<Height> heights;
@@ -40,7 +40,7 @@ std::set<Height> blocks_to_read(const Reader& reader, Height from, Height end) {
 }
 
 /// Also if the block that cleared it can be rolled back.
-bool is_open(const Reader& reader, const Hash32& name) {
+bool is_open(const LedgerView& reader, const Hash32& name) {
     return std::ranges::any_of(std::array{reader.head(), reader.finalized()}, [&](Height height) {
         const StatusRecord record =
             decode_status(reader.slot(links_address(), status_slot(name), height).value_or(U256{}));
@@ -49,7 +49,8 @@ bool is_open(const Reader& reader, const Hash32& name) {
 }
 
 /// Checks the names from `start` on, and then those before it.
-void drop_cleared(const Reader& reader, const Hash32& start, size_t count_max, env::Batch& batch) {
+void drop_cleared(const LedgerView& reader, const Hash32& start, size_t count_max,
+                  env::Batch& batch) {
     std::set<Hash32> names;
     for (const Hash32& from : {start, Hash32{}})
         reader.view().scan(env::Column::meta, key_of(from), [&](ByteView key, ByteView) {
@@ -64,7 +65,8 @@ void drop_cleared(const Reader& reader, const Hash32& start, size_t count_max, e
 
 }  // namespace
 
-std::vector<chain::Log> links_logs(const Reader& reader, Height height, std::string_view event) {
+std::vector<chain::Log> links_logs(const LedgerView& reader, Height height,
+                                   std::string_view event) {
     const Hash32 topic = abi::topic(event);
     std::vector<chain::Log> found;
     for (const chain::Receipt& receipt :
@@ -84,7 +86,7 @@ std::optional<chain::Bundle> bundle_in(ByteView log_data) {
 
 void keep_open_bundles(env::StateStore& store, Height keep_from) {
     if (!store.get(env::Column::meta, view_of(keys::head))) return;  // no block yet
-    const Reader reader = reader_at_head(store);
+    const LedgerView reader = reader_at_head(store);
     const Height from = reader.lowest_block(), end = std::min(keep_from, reader.head().next());
     if (end <= from) return;
     env::Batch batch;
@@ -98,7 +100,7 @@ void keep_open_bundles(env::StateStore& store, Height keep_from) {
     if (!batch.empty()) store.write(std::move(batch));
 }
 
-std::optional<chain::Bundle> kept_bundle(const Reader& reader, const Hash32& name) {
+std::optional<chain::Bundle> kept_bundle(const LedgerView& reader, const Hash32& name) {
     const auto data = reader.view().get(env::Column::meta, key_of(name));
     return data ? bundle_in(*data) : std::nullopt;
 }

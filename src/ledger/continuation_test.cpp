@@ -23,7 +23,7 @@ class RecoveryTest : public ::testing::Test {
     /// A recovery after the newest block of `chain`, without the members in `lost`.
     static chain::Recovery after(const TestChain& chain, std::vector<uint64_t> lost,
                                  const std::vector<uint64_t>& approving) {
-        const Reader reader = chain.reader();
+        const LedgerView reader = chain.reader();
         const chain::Recoveries all = recoveries(reader.view());
         const chain::MemberSet before = *reader.members(reader.head());
         chain::Recovery next{.instance = all.empty() ? reader.genesis() : all.back().name(),
@@ -226,7 +226,7 @@ class ProofsAfterRecovery : public RecoveryTest {
         certify(survivor_, 5, 6);
     }
     static Status prove(const TestChain& chain) {
-        const Reader reader = chain.reader();
+        const LedgerView reader = chain.reader();
         const auto found = prove_account(reader, plain_address(7), {});
         if (!found) return std::unexpected(found.error());
         auto history = member_changes(reader, found->block.header.number.previous());
@@ -286,7 +286,7 @@ TEST_F(ProofsAfterRecovery, ASnapshotOfThatBlockKeepsWhatItBrought) {
     certify(source, 1, 4);
     ASSERT_TRUE(source.ledger().adopt(decided_));
     ASSERT_TRUE(late_.ledger().adopt(decided_));
-    const Reader reader = source.reader();
+    const LedgerView reader = source.reader();
     late_.ledger().begin_import();
     const auto changes = member_changes_after(reader, Height(0), Height(4)).value();
     ASSERT_EQ(changes.size(), 1U);

@@ -59,7 +59,7 @@ std::string way_to_keep(const chain::Recovery& other) {
 
 }  // namespace
 
-Status check_way(const Reader& reader, const chain::Recoveries& all) {
+Status check_way(const LedgerView& reader, const chain::Recoveries& all) {
     const auto both_ways = [](const std::string& what) {
         return fail(errc::histories_conflict,
                     what +

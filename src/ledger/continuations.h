@@ -28,7 +28,7 @@ Buffer greeting(const env::StateView& view);
 bool follows(const chain::Recoveries& all, const chain::Recoveries& known);
 /// Checks that a store can follow `all`, and has not followed other ones. Errors:
 /// errc::histories_conflict.
-Status check_way(const Reader& reader, const chain::Recoveries& all);
+Status check_way(const LedgerView& reader, const chain::Recoveries& all);
 
 /// In force in the state after `height`, until the next set.
 void put_members(env::Batch& batch, Height height, const chain::MemberSet& members);

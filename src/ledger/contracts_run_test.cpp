@@ -27,7 +27,7 @@ class ContractsRunTest : public ::testing::Test {
         return contract;
     }
     U256 slot(const Address& contract, uint64_t key) {
-        const Reader reader = chain.reader();
+        const LedgerView reader = chain.reader();
         return reader.slot(contract, {U256(key).to_big_endian()}, reader.head()).value();
     }
     TestChain chain{genesis_with_contracts()};

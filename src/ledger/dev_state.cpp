@@ -15,15 +15,15 @@ using env::Column;
 constexpr size_t count_max = 1 << 24;
 constexpr size_t code_bytes_max = 1 << 24;
 
-void put_word(Writer& out, const U256& value) {
+void put_word(ByteWriter& out, const U256& value) {
     out.raw(value.to_big_endian());
 }
 
-U256 take_word(holdfast::Reader& in) {
+U256 take_word(ByteReader& in) {
     return U256::from_big_endian(in.raw(Hash32::size_bytes)).value_or(U256{});
 }
 
-void put_account(Writer& out, const AccountOverride& account) {
+void put_account(ByteWriter& out, const AccountOverride& account) {
     out.fixed(account.address);
     out.boolean(account.balance.has_value());
     if (account.balance) put_word(out, *account.balance);
@@ -38,7 +38,7 @@ void put_account(Writer& out, const AccountOverride& account) {
     }
 }
 
-AccountOverride take_account(holdfast::Reader& in) {
+AccountOverride take_account(ByteReader& in) {
     AccountOverride account{.address = in.fixed<Address>()};
     if (in.boolean()) account.balance = take_word(in);
     if (in.boolean()) account.nonce = in.u64();
@@ -56,7 +56,7 @@ class WithGiven final : public env::StateView {
   public:
     WithGiven(std::shared_ptr<const env::StateView> view, const std::vector<AccountOverride>& given)
         : view_(std::move(view)) {
-        const Height head = Reader(view_).head();
+        const Height head = LedgerView(view_).head();
         PastState truth(*view_, head, head);
         JournaledState state(truth, {});
         give(state, given);
@@ -137,7 +137,7 @@ void give(chain::Header& header, const BlockOverride& block) {
 
 void put_given(env::Batch& batch, Height height, const std::vector<AccountOverride>& accounts) {
     if (accounts.empty()) return;
-    Writer out;
+    ByteWriter out;
     out.count(accounts.size());
     for (const AccountOverride& account : accounts) put_account(out, account);
     batch.push_back({Column::blocks, keys::block_part(keys::BlockPart::given, height), out.take()});
@@ -147,7 +147,7 @@ std::vector<AccountOverride> overrides_at(const env::StateView& view, Height hei
     const auto record = view.get(Column::blocks, keys::block_part(keys::BlockPart::given, height));
     std::vector<AccountOverride> accounts;
     if (!record) return accounts;
-    holdfast::Reader in(*record);
+    ByteReader in(*record);
     const size_t count = in.count(count_max);
     for (size_t i = 0; i < count && !in.failed(); ++i) accounts.push_back(take_account(in));
     return accounts;

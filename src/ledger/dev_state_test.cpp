@@ -13,7 +13,7 @@ TEST(Given, IsPartOfItsBlock) {
     const Hash32 slot{};
     const AccountOverride account{
         .address = someone, .nonce = 3, .code = Bytes{0x5f}, .slots = {{slot, U256(9)}}};
-    const auto foreseen = Reader(with_given(chain.store->snapshot(), {account}));
+    const auto foreseen = LedgerView(with_given(chain.store->snapshot(), {account}));
     EXPECT_EQ(foreseen.slot(someone, slot, Height(0)).value(), U256(9));
     EXPECT_EQ(chain.reader().slot(someone, slot, Height(0)).value(), U256());
 
@@ -23,7 +23,7 @@ TEST(Given, IsPartOfItsBlock) {
     EXPECT_EQ(chain.ledger().execute(payload).block.header.gas_limit, 7'000'000U);
     chain.execute({});
     chain.expect_sound();
-    const Reader reader = chain.reader();
+    const LedgerView reader = chain.reader();
     EXPECT_EQ(reader.slot(someone, slot, Height(1)).value(), U256(9));
     EXPECT_EQ(reader.account(someone, Height(1))->nonce, 3U);
     // The state that it was added to shows it from then on, but has another root.

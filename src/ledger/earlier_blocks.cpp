@@ -45,7 +45,7 @@ bool are_signed_by_senders(const std::vector<TransactionPtr>& body) {
 }
 
 /// The hash of the block right below the lowest one.
-std::optional<Hash32> hash_below(const Reader& reader) {
+std::optional<Hash32> hash_below(const LedgerView& reader) {
     const Height lowest = reader.lowest_block();
     if (const auto above = reader.header(lowest)) return above->parent_hash;
     return reader.block_hash(lowest.previous());  // a snapshot's block, with none after it
@@ -53,7 +53,7 @@ std::optional<Hash32> hash_below(const Reader& reader) {
 
 }  // namespace
 
-Result<EarlierBlocks> check_earlier_blocks(const Reader& reader,
+Result<EarlierBlocks> check_earlier_blocks(const LedgerView& reader,
                                            const std::map<Height, BlockRecords>& blocks) {
     const auto wrong = [](Height height, std::string_view what) {
         return fail(errc::bad_earlier_blocks, fmt::format("block {} {}", height, what));

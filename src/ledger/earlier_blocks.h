@@ -18,7 +18,7 @@ struct EarlierBlocks {
 };
 /// Checks that `blocks` are consecutive and end where the store begins, and returns all records
 /// that the ledger keeps of them. Errors: errc::bad_earlier_blocks.
-Result<EarlierBlocks> check_earlier_blocks(const Reader& reader,
+Result<EarlierBlocks> check_earlier_blocks(const LedgerView& reader,
                                            const std::map<Height, BlockRecords>& blocks);
 /// Only for the thread that also erases blocks. False: the store now begins at another block, and
 /// nothing was written.

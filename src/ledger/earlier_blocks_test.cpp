@@ -17,7 +17,7 @@ class EarlierBlocksTest : public ::testing::Test {
             chain.execute({make_transaction({.nonce = nonce, .to = plain_address(nonce)})});
     }
     std::map<Height, BlockRecords> read(Height from, Height upto) {
-        const Reader reader = chain.reader();
+        const LedgerView reader = chain.reader();
         const auto part = [&](BlockPart one, Height height) {
             return reader.view().get(env::Column::blocks, keys::block_part(one, height)).value();
         };

@@ -22,7 +22,7 @@ inline constexpr Errc already_exists{"ledger.already_exists"};  ///< `create` on
 inline constexpr Errc unknown_rules{"ledger.unknown_rules"};    ///< newer than this program
 inline constexpr Errc bad_snapshot{"ledger.bad_snapshot"};  ///< does not hash to the certified root
 inline constexpr Errc unknown_height{"ledger.unknown_height"};  ///< never existed here, or pruned
-inline constexpr Errc already_final{"ledger.already_final"};    ///< see Reader::final
+inline constexpr Errc already_final{"ledger.already_final"};    ///< see LedgerView::final
 inline constexpr Errc out_of_reach{
     "ledger.out_of_reach"};  ///< the data to go back that far is deleted
 inline constexpr Errc override_too_large{"ledger.override_too_large"};  ///< more than 256 bits

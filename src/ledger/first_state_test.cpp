@@ -25,7 +25,7 @@ TEST(FirstState, IsSound) {
     const chain::Genesis genesis = large_genesis();
     env::MemoryStore store;
     ASSERT_TRUE(Ledger::create(store, genesis));
-    const VerifyReport report = verify(Reader(store.snapshot()), genesis, {});
+    const VerifyReport report = verify(LedgerView(store.snapshot()), genesis, {});
     EXPECT_EQ(report.problems, std::vector<std::string>{});
 }
 

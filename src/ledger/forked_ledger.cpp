@@ -15,7 +15,7 @@ using env::Column;
 using keys::BlockPart;
 
 Bytes encode_forked_from(const ForkPoint& point) {
-    Writer out;
+    ByteWriter out;
     out.u64(point.chain_id);
     out.u64(point.header.number.value);
     out.fixed(point.hash);
@@ -94,7 +94,7 @@ void create_forked(env::StateStore& store, const chain::Genesis& genesis, const 
 std::optional<ForkedFrom> forked_from(const env::StateView& view) {
     const auto record = view.get(Column::meta, view_of(keys::forked_from));
     if (!record) return std::nullopt;
-    holdfast::Reader in(*record);
+    ByteReader in(*record);
     ForkedFrom from;
     from.chain_id = in.u64();
     from.height = Height(in.u64());

@@ -62,7 +62,7 @@ std::optional<Height> Ledger::awaited() const {
 // A node that returns late may have executed more blocks alone. Those without a quorum's
 // certificate can be discarded.
 Status Ledger::adopt(const chain::Recoveries& all) {
-    const Reader reader = reader_at_head(store_);
+    const LedgerView reader = reader_at_head(store_);
     TRY(check_way(reader, all));
     const size_t known = recoveries(store_).size();
     if (all.size() <= known) return {};

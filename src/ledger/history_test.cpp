@@ -54,7 +54,7 @@ std::vector<Address> watched() {
     return result;
 }
 
-void expect_proof(const Reader& reader, const Address& address, Height height) {
+void expect_proof(const LedgerView& reader, const Address& address, Height height) {
     const chain::Header header = reader.header(height).value();
     Hash32 epoch_slot;
     const auto proof = reader.proof(address, {epoch_slot}, height);
@@ -100,7 +100,7 @@ TEST(History, EqualsWhatWasTrueThenAndIsProved) {
         record();
         if (i % 10 == 9) chain.reopen();  // cold caches must not matter
     }
-    const Reader reader = chain.reader();
+    const LedgerView reader = chain.reader();
     for (Height height; height <= reader.head(); ++height) {
         for (const auto& [address, account] : then[height.value]) {
             EXPECT_EQ(reader.account(address, height).value(), account) << height.value;
@@ -152,7 +152,7 @@ TEST(History, IsBounded) {
         chain.execute({make_transaction({.nonce = i, .to = plain_address(1), .value = gwei})});
         certify(chain, i + 1, {1, 2});
     }
-    const Reader reader = chain.reader();
+    const LedgerView reader = chain.reader();
     const Height oldest = reader.head() - history_blocks;
     EXPECT_EQ(reader.account(plain_address(1), oldest)->balance, gwei * U256(oldest.value));
     expect_proof(reader, account_address(0), oldest);
@@ -202,7 +202,7 @@ TEST(History, ReachesBackToTheNewestCertifiedBlock) {
 TEST(History, AViewStaysConsistentWhileBlocksPass) {
     TestChain chain;
     chain.execute({make_transaction({.nonce = 0, .to = plain_address(1), .value = gwei})});
-    const Reader before = chain.reader();
+    const LedgerView before = chain.reader();
     chain.execute({make_transaction({.nonce = 1, .to = plain_address(1), .value = gwei})});
     EXPECT_EQ(before.head(), Height(1));
     EXPECT_EQ(before.account(plain_address(1), Height(1))->balance, gwei);
@@ -229,7 +229,7 @@ TEST(Blocks, AreReadBackAsTheyWereMade) {
     Workload workload(3);
     for (int i = 0; i < 20; ++i) {
         const Executed executed = chain.execute(workload.next_block());
-        const Reader reader = chain.reader();
+        const LedgerView reader = chain.reader();
         const Height height = executed.block.header.number;
         const auto block = reader.block(height);
         ASSERT_TRUE(block);

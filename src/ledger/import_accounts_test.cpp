@@ -43,13 +43,13 @@ TEST(ImportAccounts, GivesTheStateThatAListWouldGive) {
     chain::Genesis genesis = make_genesis(0);
     genesis.imported = *imported;
     ASSERT_TRUE(Ledger::create(store, genesis));
-    const auto report = verify(Reader(store.snapshot()), genesis, {});
+    const auto report = verify(LedgerView(store.snapshot()), genesis, {});
     EXPECT_EQ(report.problems, std::vector<std::string>{});
 
     env::MemoryStore other;
     ASSERT_TRUE(Ledger::create(other, listed(count)));
-    EXPECT_EQ(Reader(store.snapshot()).header(Height(0))->state_root,
-              Reader(other.snapshot()).header(Height(0))->state_root);
+    EXPECT_EQ(LedgerView(store.snapshot()).header(Height(0))->state_root,
+              LedgerView(other.snapshot()).header(Height(0))->state_root);
     EXPECT_TRUE(Ledger::open(store, genesis));
 }
 

@@ -206,7 +206,7 @@ Result<std::unique_ptr<Ledger>> Ledger::open(env::StateStore& store, const chain
 }
 
 Status Ledger::load_head() {
-    const Reader reader = reader_at_head(store_);
+    const LedgerView reader = reader_at_head(store_);
     const Height height = reader.head();
     const auto header = reader.header(height);
     const auto members = reader.members(height);
@@ -422,7 +422,7 @@ void Ledger::prune(Height keep_from) {
 // Starts at the newest certified block: later ones were executed here, but their certificates are
 // missing.
 void Ledger::begin_import() {
-    const Reader reader = reader_at_head(store_);
+    const LedgerView reader = reader_at_head(store_);
     const Height trusted = reader.certified();
     auto members = reader.members(trusted);
     CHECK(members.has_value(), "the members of every height here are known");

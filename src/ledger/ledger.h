@@ -70,7 +70,7 @@ struct Executed {
     bool is_at_turn = false;                             ///< see Ledger::is_at_turn
 };
 
-/// Not thread-safe: one owner executes. Others read with `Reader` from a snapshot.
+/// Not thread-safe: one owner executes. Others read with `LedgerView` from a snapshot.
 class Ledger {
   public:
     ~Ledger();

@@ -82,7 +82,7 @@ TEST(Ledger, TheFeeRecipientMayBeSenderOrReceiver) {
 
 TEST(Simulate, PretendsOtherBalancesAndNonces) {
     TestChain chain;
-    const Reader reader = chain.reader();
+    const LedgerView reader = chain.reader();
     const Address rich = account_address(0), poor = plain_address(1), to = plain_address(2);
     const auto run = [&](Call call) {
         return simulate(reader, chain.genesis(), Height(0), std::move(call));
@@ -118,7 +118,7 @@ TEST(Simulate, PretendsOtherBalancesAndNonces) {
 
 TEST(Simulate, AnswersWithoutChangingAnything) {
     TestChain chain;
-    const Reader reader = chain.reader();
+    const LedgerView reader = chain.reader();
     const auto run = [&](const Call& call) {
         return simulate(reader, chain.genesis(), Height(0), call);
     };

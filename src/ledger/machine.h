@@ -10,7 +10,7 @@ namespace holdfast::ledger {
 /// The blocks of an imported Ethereum chain up to `newest`. Its state does not have all of their
 /// hashes.
 struct PastBlocks {
-    const Reader& reader;
+    const LedgerView& reader;
     Height newest;
 };
 

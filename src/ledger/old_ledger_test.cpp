@@ -70,7 +70,7 @@ struct Original {
         }
     }
 
-    void expect_past(const Reader& reader, Height height) const {
+    void expect_past(const LedgerView& reader, Height height) const {
         SCOPED_TRACE(fmt::format("state {} at head {}", height, reader.head()));
         for (uint64_t i = 0; i < busy_cells; ++i) {
             const auto account = reader.account(plain_address(i), height);
@@ -149,7 +149,7 @@ class Twin {
     }
 
     void check() {
-        const Reader now = reader();
+        const LedgerView now = reader();
         const Height head = now.head(), oldest = now.oldest_state();
         ASSERT_EQ(now.block_hash(head), original_.chain.reader().block_hash(head));
         for (const Height height :
@@ -162,7 +162,7 @@ class Twin {
             for (const TransactionPtr& one : original_.payloads[height.value].transactions)
                 EXPECT_EQ(now.place_of(one->hash).value_or(TransactionPlace{}).height, height);
     }
-    [[nodiscard]] Reader reader() const { return Reader(store_.snapshot()); }
+    [[nodiscard]] LedgerView reader() const { return LedgerView(store_.snapshot()); }
 
   private:
     /// Reads from `memory`, and writes to both.
@@ -266,7 +266,7 @@ TEST(OldLedger, ContractsSeeTheRightBlockHashesAfterTheirRingIsFull) {
     TestChain chain(genesis);
     for (const uint64_t head : {300U, 8190U, 8191U, 8192U, 8193U, 8191U + 255, 8191U + 300}) {
         while (chain.ledger().head().value < head) chain.execute({});
-        const Reader reader = chain.reader();
+        const LedgerView reader = chain.reader();
         const auto call_view = [&](const Address& to, uint64_t number) {
             const auto response = simulate(reader, genesis, reader.head(),
                                            {.to = to, .data = to_bytes(key_of(number).view())});

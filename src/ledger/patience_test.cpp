@@ -23,7 +23,7 @@ chain::Genesis grace_genesis(chain::Policy policy) {
 
 /// The arrival of candidate `id` for the block before the head, signed with the key `by`.
 Bytes arrival_of(EpochChain& chain, uint64_t id, const crypto::NodeKey& by) {
-    const Reader reader = chain.chain.reader();
+    const LedgerView reader = chain.chain.reader();
     const Height height = reader.head().previous();
     const chain::Arrival arrival{
         .id = NodeId(id), .height = height, .block = *reader.block_hash(height)};

@@ -23,8 +23,9 @@ namespace {
 
 /// The head, if `height` is not too far back. Otherwise an error that says which blocks have
 /// `what`.
-Result<Height> head_for(const Reader& reader, Height height, Height (Reader::*oldest)() const,
-                        std::string_view what, std::string_view advice = {}) {
+Result<Height> head_for(const LedgerView& reader, Height height,
+                        Height (LedgerView::*oldest)() const, std::string_view what,
+                        std::string_view advice = {}) {
     const Height head = reader.head();
     if (height == head) return head;
     const Height from = (reader.*oldest)();
@@ -33,53 +34,53 @@ Result<Height> head_for(const Reader& reader, Height height, Height (Reader::*ol
                                                       height < from ? advice : std::string_view()));
     return head;
 }
-Result<Height> head_for_state(const Reader& reader, Height height) {
-    return head_for(reader, height, &Reader::oldest_state, "state is kept",
+Result<Height> head_for_state(const LedgerView& reader, Height height) {
+    return head_for(reader, height, &LedgerView::oldest_state, "state is kept",
                     "; nodes with store.old_states keep more");
 }
-Result<Height> head_for_proof(const Reader& reader, Height height) {
-    return head_for(reader, height, &Reader::oldest_proof, "proofs can be had");
+Result<Height> head_for_proof(const LedgerView& reader, Height height) {
+    return head_for(reader, height, &LedgerView::oldest_proof, "proofs can be had");
 }
 
 }  // namespace
 
-Hash32 Reader::genesis() const {
+Hash32 LedgerView::genesis() const {
     return Hash32::from(view_->get(Column::meta, view_of(keys::genesis)).value_or(Bytes{}))
         .value_or(Hash32{});
 }
 
-U256 Reader::burnt() const {
+U256 LedgerView::burnt() const {
     return meta_amount(*view_, keys::burnt).value_or(U256{});
 }
 
-U256 Reader::issued() const {
+U256 LedgerView::issued() const {
     return meta_amount(*view_, keys::issued).value_or(U256{});
 }
 
-Height Reader::head() const {
+Height LedgerView::head() const {
     const auto record = view_->get(Column::meta, view_of(keys::head));
     const auto head = record ? decode_head(*record) : std::nullopt;
     return head ? head->height : Height(0);
 }
 
-Height Reader::lowest_block() const {
+Height LedgerView::lowest_block() const {
     return Height(meta_number(*view_, keys::lowest_block).value_or(0));
 }
 
-std::optional<chain::Header> Reader::header(Height height) const {
+std::optional<chain::Header> LedgerView::header(Height height) const {
     const auto record = view_->get(Column::blocks, keys::block_part(BlockPart::header, height));
     auto decoded = record ? decode_header_record(*record) : std::nullopt;
     if (!decoded) return std::nullopt;
     return std::move(decoded->header);
 }
 
-std::optional<Hash32> Reader::block_hash(Height height) const {
+std::optional<Hash32> LedgerView::block_hash(Height height) const {
     const auto record = view_->get(Column::blocks, keys::block_part(BlockPart::header, height));
     if (!record || record->size() < Hash32::size_bytes) return std::nullopt;
     return Hash32::from(ByteView(*record).first(Hash32::size_bytes));
 }
 
-std::optional<chain::Block> Reader::block(Height height) const {
+std::optional<chain::Block> LedgerView::block(Height height) const {
     if (height < lowest_block()) return std::nullopt;
     const auto body = view_->get(Column::blocks, keys::block_part(BlockPart::body, height));
     const auto record = view_->get(Column::blocks, keys::block_part(BlockPart::header, height));
@@ -92,58 +93,58 @@ std::optional<chain::Block> Reader::block(Height height) const {
                         .transactions = std::move(*transactions)};
 }
 
-std::optional<std::vector<chain::Receipt>> Reader::receipts(Height height) const {
+std::optional<std::vector<chain::Receipt>> LedgerView::receipts(Height height) const {
     if (height < lowest_block()) return std::nullopt;
     const auto record = view_->get(Column::blocks, keys::block_part(BlockPart::receipts, height));
     return record ? decode_receipts(*record) : std::nullopt;
 }
 
-std::optional<Bytes> Reader::checkpoint(Height height) const {
+std::optional<Bytes> LedgerView::checkpoint(Height height) const {
     return view_->get(Column::blocks, keys::block_part(BlockPart::checkpoint, height));
 }
 
-std::optional<Height> Reader::height_of(const Hash32& block_hash) const {
+std::optional<Height> LedgerView::height_of(const Hash32& block_hash) const {
     const auto record = view_->get(Column::hashes, block_hash.view());
     if (!record || record->size() != sizeof(uint64_t)) return std::nullopt;
-    return Height(holdfast::Reader(*record).u64());
+    return Height(ByteReader(*record).u64());
 }
 
-std::optional<TransactionPlace> Reader::place_of(const Hash32& transaction_hash) const {
+std::optional<TransactionPlace> LedgerView::place_of(const Hash32& transaction_hash) const {
     const auto record = view_->get(Column::hashes, transaction_hash.view());
     const auto place = record ? decode_place(*record) : std::nullopt;
     if (!place || place->height < lowest_block()) return std::nullopt;
     return place;
 }
 
-std::optional<chain::Certificate> Reader::certificate(Height height) const {
+std::optional<chain::Certificate> LedgerView::certificate(Height height) const {
     const auto record = view_->get(Column::certificates, keys::of_height(height));
     if (!record || record->empty()) return std::nullopt;
     auto certificate = decoded<chain::Certificate>(*record);
     return certificate ? std::optional(std::move(*certificate)) : std::nullopt;
 }
 
-Height Reader::certified() const {
+Height LedgerView::certified() const {
     return std::min(head(), certified_upto(*view_));
 }
 
-Height Reader::finalized() const {
+Height LedgerView::finalized() const {
     return is_final_by_work() ? final() : head();
 }
 
-bool Reader::is_final_by_work() const {
+bool LedgerView::is_final_by_work() const {
     return meta_number(*view_, keys::final).has_value();
 }
 
-Height Reader::final() const {
+Height LedgerView::final() const {
     return std::min(head(), Height(meta_number(*view_, keys::final).value_or(0)));
 }
 
-Height Reader::oldest_state() const {
+Height LedgerView::oldest_state() const {
     const Height proof = oldest_proof();
     return std::min(proof, past_from(*view_).value_or(proof));
 }
 
-Height Reader::oldest_proof() const {
+Height LedgerView::oldest_proof() const {
     const Height from(meta_number(*view_, keys::state_from).value_or(0));
     const Height newest = head();
     const Height undo_from(meta_number(*view_, keys::undo_from).value_or(newest.value + 1));
@@ -151,7 +152,7 @@ Height Reader::oldest_proof() const {
     return std::max({from, undo_from.previous(), std::min(back, settled())});
 }
 
-std::optional<chain::MemberSet> Reader::members(Height height) const {
+std::optional<chain::MemberSet> LedgerView::members(Height height) const {
     if (height > head()) return std::nullopt;
     std::optional<chain::MemberSet> found;
     view_->scan(Column::meta, keys::members_at(height), [&](ByteView key, ByteView value) {
@@ -162,7 +163,7 @@ std::optional<chain::MemberSet> Reader::members(Height height) const {
     return found;
 }
 
-Height Reader::members_since(Height height) const {
+Height LedgerView::members_since(Height height) const {
     Height since;
     view_->scan(Column::meta, keys::members_at(height), [&](ByteView key, ByteView) {
         if (text_of(key).starts_with(keys::members_prefix))
@@ -172,7 +173,7 @@ Height Reader::members_since(Height height) const {
     return since;
 }
 
-chain::MemberSet Reader::members_and(std::span<const NodeId> also) const {
+chain::MemberSet LedgerView::members_and(std::span<const NodeId> also) const {
     chain::MemberSet all = members(head()).value_or(chain::MemberSet{});
     const auto missing = [&all](NodeId id) { return all.find(id) == nullptr; };
     if (std::ranges::none_of(also, missing)) return all;
@@ -195,13 +196,13 @@ chain::MemberSet Reader::members_and(std::span<const NodeId> also) const {
     return all;
 }
 
-std::shared_ptr<const Reader> Reader::back_at(Height height) const {
+std::shared_ptr<const LedgerView> LedgerView::back_at(Height height) const {
     const auto head = head_for_proof(*this, height);
     if (!head) return nullptr;
-    return std::make_shared<const Reader>(flat_state_at(view_, height, *head));
+    return std::make_shared<const LedgerView>(flat_state_at(view_, height, *head));
 }
 
-Result<chain::Account> Reader::account(const Address& address, Height height) const {
+Result<chain::Account> LedgerView::account(const Address& address, Height height) const {
     const auto head = TRY(head_for_state(*this, height));
     view_->prepare_account(address);
     PastState past(*view_, height, head);
@@ -212,13 +213,13 @@ Result<chain::Account> Reader::account(const Address& address, Height height) co
     return state.account(address);
 }
 
-chain::Account Reader::account_at_head(const Address& address) const {
+chain::Account LedgerView::account_at_head(const Address& address) const {
     view_->prepare_account(address);
     const auto stored = view_->get(Column::accounts, crypto::keccak256(address.view()).view());
     return account_from(stored);
 }
 
-Result<U256> Reader::slot(const Address& address, const Hash32& key, Height height) const {
+Result<U256> LedgerView::slot(const Address& address, const Hash32& key, Height height) const {
     const auto head = TRY(head_for_state(*this, height));
     view_->prepare_slot(address, key);
     PastState past(*view_, height, head);
@@ -230,13 +231,13 @@ Result<U256> Reader::slot(const Address& address, const Hash32& key, Height heig
     return state.storage(address, key);
 }
 
-Result<Bytes> Reader::code(const Address& address, Height height) const {
+Result<Bytes> LedgerView::code(const Address& address, Height height) const {
     const auto found = TRY(account(address, height));
     return view_->get(Column::code, found.code_hash.view()).value_or(Bytes{});
 }
 
-Result<AccountProof> Reader::proof(const Address& address, const std::vector<Hash32>& slots,
-                                   Height height) const {
+Result<AccountProof> LedgerView::proof(const Address& address, const std::vector<Hash32>& slots,
+                                       Height height) const {
     if (is_forked(*view_))
         return fail(errc::forked,
                     "a fork has no state root that includes the other network's "
@@ -265,11 +266,11 @@ Result<AccountProof> Reader::proof(const Address& address, const std::vector<Has
     return proof;
 }
 
-Reader reader_at_head(const env::StateView& store) {
-    return Reader(std::shared_ptr<const env::StateView>(&store, [](const env::StateView*) {}));
+LedgerView reader_at_head(const env::StateView& store) {
+    return LedgerView(std::shared_ptr<const env::StateView>(&store, [](const env::StateView*) {}));
 }
 
-bool Reader::vouched_for(Height height) const {
+bool LedgerView::vouched_for(Height height) const {
     const auto record = view_->get(Column::certificates, keys::of_height(height));
     return record && record->empty();
 }

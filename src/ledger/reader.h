@@ -38,9 +38,9 @@ struct AccountProof {
 };
 
 /// Thread-safe, cheap to create. Null means unknown here: never existed, or pruned.
-class Reader {
+class LedgerView {
   public:
-    explicit Reader(std::shared_ptr<const env::StateView> view) : view_(std::move(view)) {}
+    explicit LedgerView(std::shared_ptr<const env::StateView> view) : view_(std::move(view)) {}
 
     /// The hash of the genesis object.
     [[nodiscard]] Hash32 genesis() const;
@@ -100,7 +100,7 @@ class Reader {
                                              const std::vector<Hash32>& slots, Height height) const;
     /// The same ledger, with the flat state as of `height`, for `export_chunk`. Null below
     /// `oldest_proof`.
-    [[nodiscard]] std::shared_ptr<const Reader> back_at(Height height) const;
+    [[nodiscard]] std::shared_ptr<const LedgerView> back_at(Height height) const;
     [[nodiscard]] const env::StateView& view() const { return *view_; }
 
   private:
@@ -109,6 +109,6 @@ class Reader {
 
 /// Reads the store itself, not a snapshot. Only for the one thread that writes it. The store must
 /// outlive the result.
-Reader reader_at_head(const env::StateView& store);
+LedgerView reader_at_head(const env::StateView& store);
 
 }  // namespace holdfast::ledger

@@ -51,7 +51,7 @@ std::vector<ByteView> raw_of(const chain::Block& block) {
 
 /// The payloads above a block, as far as they can be rebuilt from blocks. That fails for one with a
 /// left-out transaction: no block contains it, and other rules may accept it.
-std::vector<OrderedPayload> payloads_above(const Reader& reader, Height height) {
+std::vector<OrderedPayload> payloads_above(const LedgerView& reader, Height height) {
     std::vector<OrderedPayload> payloads;
     while (height < reader.head()) {
         ++height;
@@ -75,7 +75,7 @@ std::vector<OrderedPayload> payloads_above(const Reader& reader, Height height) 
 }  // namespace
 
 Status Ledger::check_reach(Height above) const {
-    const Reader reader = reader_at_head(store_);
+    const LedgerView reader = reader_at_head(store_);
     if (above < reader.final())
         return fail(errc::already_final,
                     fmt::format("back to block {}, but {} is final", above, reader.final()));
@@ -96,7 +96,7 @@ Result<RolledBack> Ledger::roll_back(Height above) {
     // An import trusts members from blocks that may be removed.
     import_.reset();
     RolledBack taken;
-    const Reader reader = reader_at_head(store_);
+    const LedgerView reader = reader_at_head(store_);
     for (Height height = head(); height > above; height = height.previous()) {
         auto block = reader.block(height);
         auto receipts = reader.receipts(height);
@@ -125,7 +125,7 @@ Result<RolledBack> Ledger::roll_back(Height above) {
 Status Ledger::roll_back_old_rules() {
     const bool is_of_first = head_.header.extra_preimage.empty();
     if (newest_ == chain::RuleSet{} || !is_of_first || genesis_.traits().may_roll_back) return {};
-    const Reader reader = reader_at_head(store_);
+    const LedgerView reader = reader_at_head(store_);
     const Address votes = rules_address();
     Height decided = head();
     for (uint64_t back = 1; back < history_blocks && back < head().value; ++back) {

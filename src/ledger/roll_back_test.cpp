@@ -224,7 +224,7 @@ TEST(TakeBack, WhatWasForgottenStaysForgotten) {
     EXPECT_EQ(difference(now, then), "");
 
     for (const bool again : {false, true}) {
-        const Reader reader = chain.reader();
+        const LedgerView reader = chain.reader();
         EXPECT_EQ(reader.oldest_state(), Height(head - history_blocks));
         for (Height at = reader.oldest_state(); at <= reader.head(); ++at)
             EXPECT_EQ(reader.account(plain_address(1), at)->balance, gwei * U256(at.value));
@@ -351,7 +351,7 @@ TEST(TakeBack, CertificatesOfBlocksThatAreGoneGo) {
     EXPECT_EQ(chain.reader().certified(), Height(5));
     ASSERT_TRUE(chain.ledger().roll_back(Height(3)));
     pay(chain, 5, 2);
-    const Reader reader = chain.reader();
+    const LedgerView reader = chain.reader();
     EXPECT_EQ(reader.certified(), Height(3));
     EXPECT_TRUE(reader.certificate(Height(3)));
     for (uint64_t height = 4; height <= 8; ++height)
@@ -365,7 +365,7 @@ TEST(TakeBack, CertificatesOfBlocksThatAreGoneGo) {
 TEST(TakeBack, ReadersSeeOneOrTheOther) {
     TestChain chain;
     pay(chain, 4);
-    const Reader before = chain.reader();
+    const LedgerView before = chain.reader();
     ASSERT_TRUE(chain.ledger().roll_back(Height(2)));
     pay(chain, 3, 2);
     EXPECT_EQ(before.head(), Height(4));

@@ -7,7 +7,7 @@
 
 namespace holdfast::ledger {
 
-std::vector<Decision> decisions(const Reader& reader) {
+std::vector<Decision> decisions(const LedgerView& reader) {
     // A development network that continues another ledger is none of its members.
     if (is_forked(reader.view())) return {};
     return read_decisions([&reader, head = reader.head()](const Hash32& key) {
@@ -15,16 +15,16 @@ std::vector<Decision> decisions(const Reader& reader) {
     });
 }
 
-chain::Terms terms_at(const Reader& reader, const chain::Genesis& genesis, Height height) {
+chain::Terms terms_at(const LedgerView& reader, const chain::Genesis& genesis, Height height) {
     return terms_at(chain::first_terms(genesis), decisions(reader), height, genesis.engine);
 }
 
-chain::Genesis genesis_at(const Reader& reader, const chain::Genesis& genesis, Height height) {
+chain::Genesis genesis_at(const LedgerView& reader, const chain::Genesis& genesis, Height height) {
     const chain::Terms terms = terms_at(reader, genesis, height);
     return terms == chain::terms_of(genesis) ? genesis : chain::with_terms(genesis, terms);
 }
 
-Rules rules_at(const Reader& reader, const chain::Genesis& genesis, Height height) {
+Rules rules_at(const LedgerView& reader, const chain::Genesis& genesis, Height height) {
     Rules rules = rules_of(genesis, reader.genesis());
     rules.genesis = chain::instance_at(recoveries(reader.view()), height, reader.genesis());
     rules.set = rules_after(height.previous(), reader, genesis);

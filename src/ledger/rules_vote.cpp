@@ -26,7 +26,7 @@ chain::RuleSet signalled_by(WallMillis time_ms, chain::RuleSet now) {
 }
 
 /// The rules that enough of the blocks up to `newest` ask for.
-chain::RuleSet rules_of_work(Height newest, chain::RuleSet now, const Reader& reader,
+chain::RuleSet rules_of_work(Height newest, chain::RuleSet now, const LedgerView& reader,
                              const chain::Genesis& genesis) {
     const WorkVote vote = work_vote(genesis);
     std::vector<chain::RuleSet> signalled;
@@ -41,10 +41,10 @@ chain::RuleSet rules_of_work(Height newest, chain::RuleSet now, const Reader& re
 }
 
 /// For a block that came as a snapshot. Without a record, it had no vote.
-chain::RuleSet recorded_after(Height height, const Reader& reader) {
+chain::RuleSet recorded_after(Height height, const LedgerView& reader) {
     const auto record = reader.view().get(env::Column::meta, view_of(keys::rules_after));
     if (!record) return {};
-    holdfast::Reader in(*record);
+    ByteReader in(*record);
     const Height recorded(in.u64());
     const chain::RuleSet rules{.number = in.u64()};
     return in.finish() && recorded == height ? rules : chain::RuleSet{};
@@ -115,7 +115,7 @@ WallMillis signalling_time(WallMillis at, chain::RuleSet rules) {
 }
 
 chain::RuleSet rules_after(const chain::Block& block, chain::RuleSet now,
-                           const chain::MemberSet& members, const Reader& reader,
+                           const chain::MemberSet& members, const LedgerView& reader,
                            const chain::Genesis& genesis) {
     const Height height = block.header.number;
     if (!genesis.traits().has_operators) {
@@ -137,13 +137,13 @@ chain::RuleSet rules_after(const chain::Block& block, chain::RuleSet now,
 }
 
 void put_rules_after(env::StateStore& store, Height height, chain::RuleSet rules) {
-    Writer out;
+    ByteWriter out;
     out.u64(height.value);
     out.u64(rules.number);
     store.write({{env::Column::meta, to_bytes(keys::rules_after), out.take()}});
 }
 
-chain::RuleSet rules_after(Height height, const Reader& reader, const chain::Genesis& genesis) {
+chain::RuleSet rules_after(Height height, const LedgerView& reader, const chain::Genesis& genesis) {
     const auto header = reader.header(height);
     const auto extra = chain::extra_of(header.value_or(chain::Header{}));
     if (!extra || !header->extra_preimage.empty() || height.value == 0)

@@ -62,10 +62,10 @@ WallMillis signalling_time(WallMillis at, chain::RuleSet rules);
 
 /// The rules of the next block. `now` are those of `block`, and `members` are those before it.
 chain::RuleSet rules_after(const chain::Block& block, chain::RuleSet now,
-                           const chain::MemberSet& members, const Reader& reader,
+                           const chain::MemberSet& members, const LedgerView& reader,
                            const chain::Genesis& genesis);
 /// The same for a block that the reader has.
-chain::RuleSet rules_after(Height height, const Reader& reader, const chain::Genesis& genesis);
+chain::RuleSet rules_after(Height height, const LedgerView& reader, const chain::Genesis& genesis);
 /// For a block from a snapshot, which comes without its transactions.
 void put_rules_after(env::StateStore& store, Height height, chain::RuleSet rules);
 

@@ -132,7 +132,7 @@ TransactionPtr random_transaction(Random& random, Model& model) {
     return make_transaction(fields);
 }
 
-void expect_as_model(const Reader& reader, Height height, const Model& model) {
+void expect_as_model(const LedgerView& reader, Height height, const Model& model) {
     for (uint64_t salt = 0; salt < salts; ++salt) {
         const Child& child = model.children[salt];
         const Address at = child_at(salt);

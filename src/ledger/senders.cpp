@@ -52,7 +52,7 @@ uint64_t next_nonce(const chain::Account& account, const chain::Parameters& para
     return account.nonce == 0 ? parameters.first_nonce() : account.nonce;
 }
 
-uint64_t next_nonce(const Reader& reader, const Address& account,
+uint64_t next_nonce(const LedgerView& reader, const Address& account,
                     const chain::Parameters& parameters) {
     return next_nonce(links_slots(reader), account, reader.account_at_head(account), parameters);
 }
@@ -81,7 +81,7 @@ Status check_home(const ReadSlot& links, const Rules& rules,
     return fail(errc::home_elsewhere, "on ledger " + to_hex0x(home.ledger.view()));
 }
 
-bool is_signed_ahead(const Reader& reader, const chain::RecoveredTransaction& recovered,
+bool is_signed_ahead(const LedgerView& reader, const chain::RecoveredTransaction& recovered,
                      const chain::Parameters& parameters) {
     const uint64_t next = next_nonce(reader, recovered.sender, parameters);
     const uint64_t nonce = recovered.transaction.nonce;
@@ -89,7 +89,7 @@ bool is_signed_ahead(const Reader& reader, const chain::RecoveredTransaction& re
            nonce < end_of_nonces(parameters);  // others are for another part
 }
 
-RightsView rights_view(const Reader& reader) {
+RightsView rights_view(const LedgerView& reader) {
     const Height head = reader.head();
     return {
         .rights =
@@ -105,7 +105,7 @@ Status check_roles(const RightsView& view, const Rules& rules, const Address& se
     return check_demanded(view, rules, read_rights_rules(view.rights).demanded, sender, to);
 }
 
-Status may_send(const Reader& reader, const chain::Genesis& genesis, const Address& sender,
+Status may_send(const LedgerView& reader, const chain::Genesis& genesis, const Address& sender,
                 const std::optional<Address>& to) {
     const Rules rules = rules_at(reader, genesis, reader.head().next());
     chain::RecoveredTransaction requested;

@@ -9,7 +9,7 @@
 
 namespace holdfast::ledger {
 
-class Reader;
+class LedgerView;
 
 namespace errc {
 inline constexpr Errc role_missing{"transaction.role_missing"};  ///< the detail has the role
@@ -21,7 +21,7 @@ inline constexpr Errc quota_used_up{"transaction.quota_used_up"};
 /// account that has not sent anything starts at the first nonce of its part.
 uint64_t next_nonce(const chain::Account& account, const chain::Parameters& parameters);
 /// At the reader's head. Works for spread accounts too.
-uint64_t next_nonce(const Reader& reader, const Address& account,
+uint64_t next_nonce(const LedgerView& reader, const Address& account,
                     const chain::Parameters& parameters);
 /// Call it before the transaction is executed.
 void record_nonces(Host& host, const Rules& rules, const chain::RecoveredTransaction& recovered);
@@ -33,7 +33,7 @@ Status check_home(const ReadSlot& links, const Rules& rules,
 
 /// Where accounts are spread: the nonce is one that the account gets only in later blocks. So its
 /// sender knows a newer state than `reader` has, and this one cannot tell where the account is.
-bool is_signed_ahead(const Reader& reader, const chain::RecoveredTransaction& recovered,
+bool is_signed_ahead(const LedgerView& reader, const chain::RecoveredTransaction& recovered,
                      const chain::Parameters& parameters);
 
 /// Reads the state about rights.
@@ -42,7 +42,7 @@ struct RightsView {
     std::function<chain::MemberSet()> members;
 };
 /// At the reader's head. The reader must outlive the result.
-RightsView rights_view(const Reader& reader);
+RightsView rights_view(const LedgerView& reader);
 
 /// Without `to`, the transaction creates a contract. A contract can create others without this
 /// check: its deployer is responsible for them. Operators and administrators may always call native
@@ -51,7 +51,7 @@ RightsView rights_view(const Reader& reader);
 Status check_roles(const RightsView& view, const Rules& rules, const Address& sender,
                    const std::optional<Address>& to);
 /// Checks home and roles at the reader's head, before a transaction is signed.
-Status may_send(const Reader& reader, const chain::Genesis& genesis, const Address& sender,
+Status may_send(const LedgerView& reader, const chain::Genesis& genesis, const Address& sender,
                 const std::optional<Address>& to);
 
 /// When the transaction runs, and how much gas the sender's earlier ones can use at most.

@@ -30,14 +30,14 @@ class PieceWriter {
         ++count_;
     }
     Bytes take() {
-        Writer out(4 + items_.size());
+        ByteWriter out(4 + items_.size());
         out.count(count_);
         out.raw(items_.take());
         return out.take();
     }
 
   private:
-    Writer items_;
+    ByteWriter items_;
     size_t count_ = 0;
     size_t bytes_max_;
 };
@@ -122,7 +122,7 @@ bool ascends(std::optional<Hash32>& last, const Hash32& next) {
 
 }  // namespace
 
-Bytes export_chunk(const Reader& reader, Bytes& cursor, size_t bytes_max) {
+Bytes export_chunk(const LedgerView& reader, Bytes& cursor, size_t bytes_max) {
     Exporter out(reader.view(), std::min(bytes_max, snapshot_piece_bytes_max / 2));
     const auto kind = cursor.empty() ? SnapshotItemKind::account : SnapshotItemKind(cursor[0]);
     const ByteView key = cursor.empty() ? ByteView{} : ByteView(cursor).subspan(1);
@@ -156,7 +156,7 @@ SnapshotStream::SnapshotStream(Sinks sinks, KeptNodes of_accounts, KeptNodes of_
       }) {}
 
 Status SnapshotStream::add(ByteView piece) {
-    holdfast::Reader in(piece);
+    ByteReader in(piece);
     const size_t count = in.count(items_max);
     for (size_t i = 0; i < count; ++i) {
         SnapshotItem item;

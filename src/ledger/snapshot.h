@@ -66,7 +66,7 @@ class SnapshotStream {
 
 /// The next piece of the reader's flat state, for `import_chunk`. Starts after `cursor` (empty: at
 /// the beginning) and sets it to the end of this piece, or to empty after the last one.
-Bytes export_chunk(const Reader& reader, Bytes& cursor, size_t bytes_max);
+Bytes export_chunk(const LedgerView& reader, Bytes& cursor, size_t bytes_max);
 
 class SnapshotImport {
   public:

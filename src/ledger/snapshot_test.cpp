@@ -18,7 +18,7 @@ using namespace testing;
 using env::Column;
 
 void expect_sound(const env::StateStore& store, const chain::Genesis& genesis) {
-    const auto report = verify(Reader(store.snapshot()), genesis, {});
+    const auto report = verify(LedgerView(store.snapshot()), genesis, {});
     for (const std::string& problem : report.problems) ADD_FAILURE() << problem;
 }
 
@@ -36,7 +36,7 @@ void grow(TestChain& chain, uint64_t blocks) {
     }
 }
 
-std::vector<Bytes> pieces_of(const Reader& reader, size_t bytes_max) {
+std::vector<Bytes> pieces_of(const LedgerView& reader, size_t bytes_max) {
     std::vector<Bytes> pieces;
     Bytes cursor;
     do {
@@ -72,7 +72,7 @@ TEST(Prune, KeepsHeadersAndState) {
     const Hash32 old_transaction = chain.reader().block(Height(3))->transactions[0]->hash;
     const size_t before = chain.store->size();
     chain.ledger().prune(Height(6));
-    const Reader reader = chain.reader();
+    const LedgerView reader = chain.reader();
     EXPECT_EQ(reader.lowest_block(), Height(6));
     EXPECT_LT(chain.store->size(), before);
     EXPECT_FALSE(reader.block(Height(5)));
@@ -94,7 +94,7 @@ TEST(Prune, KeepsHeadersAndState) {
 TEST(Prune, LeavesThePlacesOfWhatTheArchiveHas) {
     TestChain chain;
     grow(chain, 10);
-    const Reader before = chain.reader();
+    const LedgerView before = chain.reader();
     const auto is_placed = [&](uint64_t height) {
         const Hash32 hash = before.block(Height(height))->transactions.at(0)->hash;
         return chain.store->get(env::Column::hashes, hash.view()).has_value();
@@ -118,7 +118,7 @@ TEST(Prune, SurvivesACrashBetweenAnyTwoWrites) {
         auto again = std::move(*Ledger::open(*store, chain.genesis()));
         again->prune(Height(5));
         expect_sound(*store, chain.genesis());
-        const Reader reader(store->snapshot());
+        const LedgerView reader(store->snapshot());
         EXPECT_FALSE(reader.block(Height(4)));
         size_t bodies = 0;
         reader.view().scan(Column::blocks, Bytes{2}, [&](ByteView key, ByteView) {
@@ -164,7 +164,7 @@ TEST(Snapshot, BringsAnEmptyLedgerToTheHead) {
             collect(*fresh.store, ours);
             EXPECT_EQ(theirs, ours);
         }
-        const Reader reader = fresh.reader();
+        const LedgerView reader = fresh.reader();
         EXPECT_EQ(reader.lowest_block(), Height(13));
         EXPECT_EQ(reader.certified(), Height(12));
         EXPECT_EQ(reader.checkpoint(Height(12)), (Bytes{9, 9}));
@@ -194,7 +194,7 @@ TEST(Snapshot, OfAnEarlierBlockIsTheStateOfThen) {
         then.push_back(pieces_of(chain.reader(), 400));
         blocks.push_back(chain.attested(chain.ledger().head()));
     }
-    const Reader reader = chain.reader();
+    const LedgerView reader = chain.reader();
     for (uint64_t height = 1; height <= 12; ++height) {
         const auto back = reader.back_at(Height(height));
         ASSERT_TRUE(back);
@@ -309,7 +309,7 @@ TEST(Snapshot, SurvivesACrashBetweenAnyTwoWrites) {
         EXPECT_TRUE(head == Height(2) || head == Height(8));
         (head == Height(2) ? old_state_seen : new_state_seen) = true;
         expect_sound(*store, target.genesis());
-        const auto known = member_changes(Reader(store->snapshot()), head);
+        const auto known = member_changes(LedgerView(store->snapshot()), head);
         ASSERT_TRUE(known);
         EXPECT_EQ(known->size(), head == Height(8) ? 1U : 0U);
         if (!crashing.crashed()) {

@@ -72,7 +72,7 @@ class StorageTries : public ::testing::Test {
         chain.reopen();
     }
     static void expect_proofs_at_each_height(const TestChain& chain) {
-        const Reader reader = chain.reader();
+        const LedgerView reader = chain.reader();
         std::vector<Hash32> slots{word(3 * slots_count)};
         for (uint64_t slot = 0; slot < 20; ++slot) slots.push_back(word(slot));
         for (Height height(0); height <= reader.head(); ++height) {

@@ -5,7 +5,7 @@ namespace holdfast::ledger {
 
 namespace {
 
-ReadSlot slots_of(const Reader& reader, const Address& contract) {
+ReadSlot slots_of(const LedgerView& reader, const Address& contract) {
     return [&reader, contract, head = reader.head()](const Hash32& key) {
         return reader.slot(contract, key, head).value_or(U256{});
     };
@@ -13,11 +13,11 @@ ReadSlot slots_of(const Reader& reader, const Address& contract) {
 
 }  // namespace
 
-ReadSlot validators_slots(const Reader& reader) {
+ReadSlot validators_slots(const LedgerView& reader) {
     return slots_of(reader, validators_address());
 }
 
-ReadSlot links_slots(const Reader& reader) {
+ReadSlot links_slots(const LedgerView& reader) {
     return slots_of(reader, links_address());
 }
 

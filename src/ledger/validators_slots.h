@@ -7,7 +7,7 @@
 namespace holdfast::ledger {
 
 /// The contract's storage at the reader's head. The reader must outlive the result.
-ReadSlot validators_slots(const Reader& reader);
-ReadSlot links_slots(const Reader& reader);
+ReadSlot validators_slots(const LedgerView& reader);
+ReadSlot links_slots(const LedgerView& reader);
 
 }  // namespace holdfast::ledger

@@ -15,7 +15,7 @@
 namespace holdfast::links {
 namespace {
 
-Result<ledger::BundlePart> part_after(const ledger::Reader& reader, const Hash32& bundle,
+Result<ledger::BundlePart> part_after(const ledger::LedgerView& reader, const Hash32& bundle,
                                       Height height) {
     const auto slot =
         TRY(reader.slot(ledger::links_address(), ledger::status_slot(bundle), height));
@@ -24,7 +24,7 @@ Result<ledger::BundlePart> part_after(const ledger::Reader& reader, const Hash32
     return ledger::BundlePart{.record = ledger::decode_status(slot), .time = header->timestamp};
 }
 
-Result<Report> report_on_work(const ledger::Reader& reader, const Hash32& bundle,
+Result<Report> report_on_work(const ledger::LedgerView& reader, const Hash32& bundle,
                               std::optional<Height> requested) {
     const Height final = reader.final();
     const Height height = requested.value_or(final == Height{} ? final : final.previous());
@@ -38,7 +38,7 @@ Result<Report> report_on_work(const ledger::Reader& reader, const Hash32& bundle
 
 }  // namespace
 
-Result<Report> report_on(const ledger::Reader& reader, const Hash32& bundle,
+Result<Report> report_on(const ledger::LedgerView& reader, const Hash32& bundle,
                          std::optional<Height> height) {
     if (reader.is_final_by_work()) return report_on_work(reader, bundle, height);
     auto statement = TRY(ledger::link_proof(reader, bundle));
@@ -46,7 +46,7 @@ Result<Report> report_on(const ledger::Reader& reader, const Hash32& bundle,
     return Report{.part = part, .statement = std::move(statement), .newest = part};
 }
 
-std::map<Hash32, Followed> followed_by(const ledger::Reader& reader) {
+std::map<Hash32, Followed> followed_by(const ledger::LedgerView& reader) {
     const ledger::ReadSlot slots = ledger::links_slots(reader);
     const auto newest = reader.header(reader.head());
     std::map<Hash32, Followed> all;
@@ -71,7 +71,7 @@ LocalLedger::LocalLedger(std::string name, const chain::Genesis& genesis, Access
       id_(chain::genesis_hash(genesis)),
       access_(std::move(access)) {}
 
-Result<ledger::Reader> LocalLedger::read() const {
+Result<ledger::LedgerView> LocalLedger::read() const {
     auto reader = access_.read();
     if (!reader) return fail(errc::no_response);
     return std::move(*reader);

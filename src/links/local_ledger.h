@@ -8,11 +8,11 @@ namespace holdfast::links {
 
 /// As the API returns it too. With proof of work and no `height`: after the newest block that can
 /// be proven; its statement is empty for a block that is not final. Errors: those of link_proof,
-/// pow_link_proof and Reader::slot.
-Result<Report> report_on(const ledger::Reader& reader, const Hash32& bundle,
+/// pow_link_proof and LedgerView::slot.
+Result<Report> report_on(const ledger::LedgerView& reader, const Hash32& bundle,
                          std::optional<Height> height = {});
 /// The other ledgers that this one knows, as of its newest block.
-std::map<Hash32, Followed> followed_by(const ledger::Reader& reader);
+std::map<Hash32, Followed> followed_by(const ledger::LedgerView& reader);
 
 struct PaidCall {
     Bytes data;  ///< for the links contract
@@ -23,7 +23,7 @@ class LocalLedger : public LinkedLedger {
   public:
     struct Access {
         /// The newest state; null: it cannot be read now.
-        std::function<std::optional<ledger::Reader>()> read;
+        std::function<std::optional<ledger::LedgerView>()> read;
         std::function<Result<chain::Genesis>()> whole_genesis;  ///< with its accounts
         Address payer;
         std::function<Result<std::vector<Status>>(std::vector<PaidCall>)> pay;
@@ -59,7 +59,7 @@ class LocalLedger : public LinkedLedger {
 
   private:
     /// Errors: errc::no_response.
-    [[nodiscard]] Result<ledger::Reader> read() const;
+    [[nodiscard]] Result<ledger::LedgerView> read() const;
 
     std::string name_;
     chain::Genesis genesis_;

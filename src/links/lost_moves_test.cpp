@@ -36,7 +36,8 @@ struct Parts : ledger::testing::HomesTest {
 
     size_t misplaced() {
         size_t count = 0;
-        const ledger::Reader first = parts[0]->chain.reader(), second = parts[1]->chain.reader();
+        const ledger::LedgerView first = parts[0]->chain.reader(),
+                                 second = parts[1]->chain.reader();
         for (const auto& [address, amount] : owned) {
             const bool is_second =
                 address == contract ||

@@ -219,7 +219,7 @@ TEST_F(RelayerTest, KeepsLedgersInformedAboutEachOthersMembers) {
     const auto known = [&] {
         return followed_by(all[1]->chain.reader()).at(all[0]->id).link.members;
     };
-    const ledger::Reader reader = all[0]->chain.reader();
+    const ledger::LedgerView reader = all[0]->chain.reader();
     const Hash32 now_there = reader.members(reader.head())->hash();
     ASSERT_NE(known(), now_there);
     relay(relayer, 65);

@@ -94,7 +94,7 @@ TEST_F(WorkRelayerTest, APaymentToWorkArrives) {
     ASSERT_EQ(signing.call(payer, ledger::encode_begin(bundle)), "");
     relay(relayer, 40);
     EXPECT_EQ(signing.status(bundle.name()), BundleStatus::committed);
-    const ledger::Reader reader = mined.chain.reader();
+    const ledger::LedgerView reader = mined.chain.reader();
     const U256 slot =
         reader.slot(ledger::links_address(), ledger::status_slot(bundle.name()), reader.head())
             .value();

@@ -13,7 +13,7 @@ constexpr int modest = 10;
 
 }  // namespace
 
-Follower::Follower(LogIndex& index, std::function<ledger::Reader()> read, Logger logger)
+Follower::Follower(LogIndex& index, std::function<ledger::LedgerView()> read, Logger logger)
     : index_(index), read_(std::move(read)), logger_(std::move(logger)) {
     thread_ = std::jthread([this](const std::stop_token& stop) { run(stop); });
     ::pthread_setname_np(thread_.native_handle(), "log index");

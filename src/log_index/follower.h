@@ -14,14 +14,14 @@ namespace holdfast::log_index {
 class Follower {
   public:
     /// `read` returns the present ledger, on any thread. `index` and `read` outlive this.
-    Follower(LogIndex& index, std::function<ledger::Reader()> read, Logger logger);
+    Follower(LogIndex& index, std::function<ledger::LedgerView()> read, Logger logger);
 
   private:
     void run(const std::stop_token& stop);
     Status follow(const std::stop_token& stop);
 
     LogIndex& index_;
-    std::function<ledger::Reader()> read_;
+    std::function<ledger::LedgerView()> read_;
     Logger logger_;
     Mutex mutex_;  ///< guards nothing: a wait needs one
     std::condition_variable_any waiting_;

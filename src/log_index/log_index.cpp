@@ -25,7 +25,7 @@ void sort_unique(std::vector<uint64_t>& entries) {
 }
 
 /// Null: a block is missing.
-std::optional<IndexedRange> read(const ledger::Reader& reader, Height from, Height upto) {
+std::optional<IndexedRange> read(const ledger::LedgerView& reader, Height from, Height upto) {
     IndexedRange stretch{.from = from, .upto = upto, .last = {}, .entries = {}};
     for (Height height = from; height <= upto; ++height) {
         const auto receipts = reader.receipts(height);
@@ -67,7 +67,7 @@ std::filesystem::path LogIndex::file_of(Height from) const {
     return folder_ / (fmt::format("{:016x}", from.value) + std::string(extension));
 }
 
-Status LogIndex::open(const ledger::Reader& reader) {
+Status LogIndex::open(const ledger::LedgerView& reader) {
     std::error_code error;
     std::filesystem::create_directories(folder_, error);
     if (error) return fail(storage::errc::cannot_write, folder_.string() + ": " + error.message());
@@ -92,7 +92,7 @@ Status LogIndex::open(const ledger::Reader& reader) {
     return {};
 }
 
-Result<bool> LogIndex::index_next(const ledger::Reader& reader) {
+Result<bool> LogIndex::index_next(const ledger::LedgerView& reader) {
     const SectionPtr last = newest();
     const Height next = last == nullptr ? Height(1) : last->upto().next();
     const Height from = std::max(next, reader.lowest_block());

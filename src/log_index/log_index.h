@@ -23,9 +23,9 @@ class LogIndex final : public api::LogPlaces, public ledger::AccountIndex {
         : folder_(std::move(folder)), limits_(limits) {}
 
     /// Opens the files of this ledger, and removes all others. Errors: storage::errc::cannot_write.
-    Status open(const ledger::Reader& reader);
+    Status open(const ledger::LedgerView& reader);
     /// Adds the next few final blocks. False: there are not enough yet. Errors: those of `open`.
-    Result<bool> index_next(const ledger::Reader& reader);
+    Result<bool> index_next(const ledger::LedgerView& reader);
 
     // LogPlaces
     [[nodiscard]] std::optional<LogPlaces::Found> find(const api::LogFilter& filter,

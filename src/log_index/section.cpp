@@ -34,7 +34,7 @@ Hash32 sum_of(ByteView head, ByteView entries) {
 uint64_t fingerprint_of(size_t place, ByteView value) {
     Bytes named{static_cast<uint8_t>(place)};
     append(named, value);
-    return Reader(crypto::sha256(named).view()).u64() >> place_bits;
+    return ByteReader(crypto::sha256(named).view()).u64() >> place_bits;
 }
 
 uint64_t fingerprint_of(const Address& account) {
@@ -47,7 +47,7 @@ uint64_t fingerprint_of(const Address& account) {
 }
 
 Status Section::write(const std::filesystem::path& file, const IndexedRange& stretch) {
-    Writer out;
+    ByteWriter out;
     out.raw(view_of(magic));
     out.ordinal(stretch.from);
     out.ordinal(stretch.upto);
@@ -75,7 +75,7 @@ Result<std::shared_ptr<const Section>> Section::open(const std::filesystem::path
     std::shared_ptr<Section> section(new Section);
     section->mapped_ = {static_cast<const uint8_t*>(mapped), size};
     const ByteView entries = section->mapped_.subspan(first_entry);
-    Reader in(section->mapped_.first(first_entry));
+    ByteReader in(section->mapped_.first(first_entry));
     const std::string_view version = text_of(in.raw(magic.size()));
     section->has_accounts_ = version == magic;
     const bool is_one = version == magic || version == magic_without_accounts;

@@ -46,7 +46,7 @@ Attestor::Attestor(const Context& context, Hooks hooks)
       certified_(context.reader().certified()),
       next_repeat_(context.now()) {
     // Needed before the engine starts, since its first block depends on it.
-    const ledger::Reader reader = context_.reader();
+    const ledger::LedgerView reader = context_.reader();
     for (const Height height : open_heights(reader)) {
         const auto hash = reader.block_hash(height);
         const auto attesting = reader.members(height.previous());
@@ -58,7 +58,7 @@ Attestor::Attestor(const Context& context, Hooks hooks)
     }
 }
 
-std::vector<Height> Attestor::open_heights(const ledger::Reader& reader) const {
+std::vector<Height> Attestor::open_heights(const ledger::LedgerView& reader) const {
     const Height head = context_.head.number;
     const bool is_limited = !context_.traits.members_vote && head - certified_ > waiting_max;
     const Height from = is_limited ? head - waiting_max : certified_;
@@ -373,7 +373,7 @@ void Attestor::request_certificates() {
 
 void Attestor::on_certificates_request(NodeId from, const CertificatesRequest& request) {
     Certificates reply;
-    const ledger::Reader reader = context_.reader();
+    const ledger::LedgerView reader = context_.reader();
     for (Height height = request.from; height <= certified_; ++height) {
         auto certificate = reader.certificate(height);
         if (!certificate || reply.certificates.size() == portion(certificates_max, 4)) break;

@@ -70,7 +70,7 @@ class Attestor {
 
     void claim(NodeId from, const chain::Attestation& attestation);
     /// Blocks that may still get a certificate, by ascending height.
-    [[nodiscard]] std::vector<Height> open_heights(const ledger::Reader& reader) const;
+    [[nodiscard]] std::vector<Height> open_heights(const ledger::LedgerView& reader) const;
     void limit_slots();
     void try_certify(Height height, Slot& slot);
     void verify_due();

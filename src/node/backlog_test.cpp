@@ -21,7 +21,9 @@ class Backlog : public NodeTest {
         execute_each(seen, seen + blocks);
         cut_.clear();
     }
-    ledger::Reader reader(uint64_t id) { return ledger::Reader(machine(id).store.snapshot()); }
+    ledger::LedgerView reader(uint64_t id) {
+        return ledger::LedgerView(machine(id).store.snapshot());
+    }
     void expect_all_blocks_and_sound() {
         expect_same_heads();
         EXPECT_EQ(machine(3).status().certified, machine(1).status().certified);

@@ -33,7 +33,7 @@ CertifiedFinality::CertifiedFinality(Parts parts)
              .saving = [this](Height below) { return parts_.archive.saving(below); }}) {}
 
 consensus::Base CertifiedFinality::base() {
-    const ledger::Reader reader = context_.reader();
+    const ledger::LedgerView reader = context_.reader();
     const Height applied = head_for_engine();
     if (applied < context_.head.number)
         members_ahead_ = {.boundary = context_.head.number,
@@ -183,7 +183,7 @@ void CertifiedFinality::on_caught_up() {
     const Height position = head_for_engine();
     if (position.value == 0) return;
     context_.once_flushed([this, position] {
-        const ledger::Reader reader = context_.reader();
+        const ledger::LedgerView reader = context_.reader();
         const auto checkpoint = reader.checkpoint(position);
         const auto members = reader.members(position);
         CHECK(checkpoint && members, "node: the block just synced is not in the store");

@@ -30,7 +30,7 @@ constexpr Duration company_wait = 3ms;
 /// Recovering a longer list of senders is no cheaper.
 constexpr size_t full_list = 64;
 
-ledger::Rules rules_now(const Context& context, const ledger::Reader& head) {
+ledger::Rules rules_now(const Context& context, const ledger::LedgerView& head) {
     ledger::Rules rules = ledger::rules_of(context.genesis, head.genesis());
     rules.set = context.rules;
     return rules;
@@ -38,7 +38,7 @@ ledger::Rules rules_now(const Context& context, const ledger::Reader& head) {
 
 // Waiting transactions count against the quota. Otherwise only blocks would limit a flood, and
 // would be full of transactions that they leave out.
-Status check_rights(const Context& context, const ledger::Reader& head,
+Status check_rights(const Context& context, const ledger::LedgerView& head,
                     const ledger::RightsRules& now, const mempool::Mempool& pool,
                     const chain::RecoveredTransaction& transaction) {
     const ledger::RightsView view = ledger::rights_view(head);

@@ -59,7 +59,7 @@ class Intake {
 
     const Context& context_;
     std::function<void()> admitted_;
-    ledger::Reader head_reader_;  ///< at the head, for admission
+    ledger::LedgerView head_reader_;  ///< at the head, for admission
     // What the ledger requires of senders at the head; on most ledgers nothing.
     uint64_t decision_ = 0;  ///< the newest one about the ledgers over which accounts are spread
     ledger::RightsRules rights_;

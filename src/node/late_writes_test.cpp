@@ -209,7 +209,7 @@ class LateResponses : public NodeTest {
         EXPECT_GE(machine(3).status().certified, target);
         EXPECT_EQ(machine(3).balance(account(9)), U256(nonce_));
         EXPECT_EQ(
-            ledger::verify(ledger::Reader(machine(3).store.snapshot()), genesis_, {}).problems,
+            ledger::verify(ledger::LedgerView(machine(3).store.snapshot()), genesis_, {}).problems,
             std::vector<std::string>{});
     }
 
@@ -228,7 +228,7 @@ TEST_F(LateResponses, ANodeTakesOneSnapshotOfSeveralPiecesAfterAnother) {
         leave_behind(90);
         const Height before = machine(3).status().head;
         catch_up(times % 2 == 0 ? 10'000 : 60);
-        EXPECT_GT(ledger::Reader(machine(3).store.snapshot()).lowest_block(), before);
+        EXPECT_GT(ledger::LedgerView(machine(3).store.snapshot()).lowest_block(), before);
     }
 }
 
@@ -239,7 +239,7 @@ TEST_F(LateResponses, ANodeFetchesManyAnswersOfBlocksTwice) {
         leave_behind(600);
         catch_up(1000);
     }
-    const ledger::Reader reader(machine(3).store.snapshot());
+    const ledger::LedgerView reader(machine(3).store.snapshot());
     EXPECT_EQ(reader.lowest_block(), Height(0));
 }
 

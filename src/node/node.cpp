@@ -54,7 +54,7 @@ Result<std::unique_ptr<Node>> Node::open(Config config, const Ports& ports,
          .node = config.self},
         config.fresh_incarnation,
         genesis.traits().members_vote ? journal::Salvage::nothing : journal::Salvage::records,
-        known_ending(ledger::Reader(ports.store.snapshot()))));
+        known_ending(ledger::LedgerView(ports.store.snapshot()))));
     if (!recovered.note.empty()) ports.logger.warn("journal", "{}", recovered.note);
 
     if (ledger->awaited()) config.engine = reader_engine(comes_after);

@@ -96,7 +96,7 @@ TEST_F(UntrustedSource, WhatOneAloneHasExecutedIsNot) {
 TEST_F(UntrustedSource, AHeightThatALiarNamesIsNotWaitedFor) {
     execute_each(0, 5);
     cut_.clear();
-    Writer far;
+    ByteWriter far;
     far.ordinal(Height(1000));
     machine(4).node->on_message(NodeId(2), encode_message(EngineMessage{far.take()}));
     pass(20s);

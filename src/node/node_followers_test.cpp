@@ -124,7 +124,7 @@ TEST_F(FollowerTest, BringsTransactionsOfItsClients) {
 
 TEST_F(FollowerTest, HasNoVoice) {
     bond(1);
-    Writer writer;
+    ByteWriter writer;
     writer.ordinal(machine(2).engine->next() + 100);
     const Buffer message = encode_message(EngineMessage{writer.take()});
     const uint64_t refused = machine(2).status().counters.messages_refused;
@@ -197,7 +197,7 @@ TEST_F(FollowerTest, TakesPartAsSoonAsTheLastBlockBeforeItsSeatIsCertified) {
     end_epoch();
     ASSERT_EQ(machine(1).status().head, boundary);
     ASSERT_LT(machine(4).status().head, boundary.previous());
-    Writer writer;
+    ByteWriter writer;
     writer.ordinal(boundary);
     machine(4).node->on_message(NodeId(1), encode_message(EngineMessage{writer.take()}));
     run_and_deliver();
@@ -235,7 +235,7 @@ TEST_F(FollowerTest, TakesASnapshotAndWhoTheMembersWere) {
     ASSERT_EQ(ids(machine(1).node->members().members), (Ids{1, 2, 4}));
     const Height known = machine(3).status().head;
     execute_each(nonce_, nonce_ + 150);
-    ASSERT_GT(ledger::Reader(machine(1).store.snapshot()).lowest_block(), known.next());
+    ASSERT_GT(ledger::LedgerView(machine(1).store.snapshot()).lowest_block(), known.next());
     deaf_to_engine_ = 3;
     cut_.clear();
     pass(20s);

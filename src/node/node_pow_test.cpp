@@ -76,8 +76,8 @@ class OpenNodeTest : public NodeTest {
             settle();
         }
     }
-    [[nodiscard]] ledger::Reader reader(uint64_t id) {
-        return ledger::Reader(machine(id).store.snapshot());
+    [[nodiscard]] ledger::LedgerView reader(uint64_t id) {
+        return ledger::LedgerView(machine(id).store.snapshot());
     }
 };
 

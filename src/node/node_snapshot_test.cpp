@@ -38,7 +38,9 @@ class SnapshotTest : public NodeTest, public ::testing::WithParamInterface<chain
                                  ledger::encode_remove_member(NodeId(id)))));
         settle();
     }
-    ledger::Reader reader(uint64_t id) { return ledger::Reader(machine(id).store.snapshot()); }
+    ledger::LedgerView reader(uint64_t id) {
+        return ledger::LedgerView(machine(id).store.snapshot());
+    }
     std::vector<chain::MemberChange> changes(uint64_t id) {
         const auto found = ledger::member_changes(reader(id), reader(id).head());
         EXPECT_TRUE(found) << describe(found.error());

@@ -126,7 +126,7 @@ TEST_F(NodeTest, ASnapshotIsToBeHadFromWhoHasNothingElse) {
     pass(10s);
     ASSERT_EQ(machine(2).status().counters.snapshots_synced, 1U);
     const Height head = machine(2).status().head;
-    ASSERT_FALSE(ledger::Reader(machine(2).store.snapshot()).checkpoint(head.previous()));
+    ASSERT_FALSE(ledger::LedgerView(machine(2).store.snapshot()).checkpoint(head.previous()));
     // Node 3 comes back without anything.
     machine(1).crash();
     machine(3).crash();
@@ -144,7 +144,7 @@ TEST_F(NodeTest, BlocksThatNobodyCertifiedAreKept) {
     cut_.insert(3);
     execute_each(0, 130);
     EXPECT_EQ(machine(1).status().certified, Height(0));
-    EXPECT_EQ(ledger::Reader(machine(1).store.snapshot()).lowest_block(), Height(0));
+    EXPECT_EQ(ledger::LedgerView(machine(1).store.snapshot()).lowest_block(), Height(0));
     machine(3).start();
     cut_.clear();
     pass(10s);

@@ -43,7 +43,7 @@ size_t bytes_in_reply(const SyncBlock& block) {
 
 /// The first block from which a peer can continue. Old blocks that were fetched later have no
 /// checkpoint.
-Height lowest_served(const ledger::Reader& reader) {
+Height lowest_served(const ledger::LedgerView& reader) {
     Height lowest = reader.head().next();
     const Bytes from = keys::block_part(keys::BlockPart::checkpoint, reader.lowest_block());
     reader.view().scan(env::Column::blocks, from, [&](ByteView key, ByteView /*checkpoint*/) {
@@ -54,7 +54,7 @@ Height lowest_served(const ledger::Reader& reader) {
 }
 
 /// All that a peer needs to execute the block again.
-std::optional<SyncBlock> read_sync_block(const ledger::Reader& reader, Height height) {
+std::optional<SyncBlock> read_sync_block(const ledger::LedgerView& reader, Height height) {
     const Bytes key = keys::block_part(keys::BlockPart::body, height);
     const auto body = reader.view().get(env::Column::blocks, key);
     const auto transactions = body ? ledger::body_transactions(*body) : std::nullopt;
@@ -68,7 +68,7 @@ std::optional<SyncBlock> read_sync_block(const ledger::Reader& reader, Height he
     return result;
 }
 
-BlocksReply read_blocks(const ledger::Reader& reader, Height from) {
+BlocksReply read_blocks(const ledger::LedgerView& reader, Height from) {
     BlocksReply reply{.lowest = lowest_served(reader), .head = reader.head()};
     size_t bytes = framing_bytes;
     for (Height height = from; height <= reply.head; ++height) {
@@ -94,7 +94,7 @@ BlocksReply read_blocks(const ledger::Reader& reader, Height from) {
 
 // Of the newest certified block. The head is nearly always above it, and may stay uncertified until
 // the requesting peer has executed it too.
-SnapshotOffer make_offer(const ledger::Reader& reader, const chain::Genesis& genesis,
+SnapshotOffer make_offer(const ledger::LedgerView& reader, const chain::Genesis& genesis,
                          chain::RuleSet newest) {
     SnapshotOffer offer;
     const Height height = reader.certified();
@@ -135,7 +135,7 @@ void SyncServer::respond(NodeId from, std::function<Buffer()> read) {
 
 void SyncServer::on_blocks_request(NodeId from, const BlocksRequest& request) {
     respond(from, [this, from_height = request.from] {
-        const ledger::Reader reader(context_.ports.store.snapshot());
+        const ledger::LedgerView reader(context_.ports.store.snapshot());
         return encode_message(read_blocks(reader, from_height));
     });
 }
@@ -161,7 +161,7 @@ void SyncServer::on_snapshot_request(NodeId from) {
     context_.ports.lanes.run(
         env::Lane::bulk,
         [this, held, genesis = context_.genesis] {
-            const ledger::Reader reader(context_.ports.store.snapshot());
+            const ledger::LedgerView reader(context_.ports.store.snapshot());
             held->offer = make_offer(reader, genesis, context_.config.newest_rules);
             if (!held->offer.block) return;
             held->reader = reader.back_at(held->offer.block->header.number);
@@ -181,7 +181,7 @@ void SyncServer::on_snapshot_request(NodeId from) {
 // If changes are missing here, the peer asks another node.
 void SyncServer::on_history_request(NodeId from, const HistoryRequest& request) {
     respond(from, [this, request] {
-        const ledger::Reader reader(context_.ports.store.snapshot());
+        const ledger::LedgerView reader(context_.ports.store.snapshot());
         auto changes = ledger::member_changes_after(reader, request.after,
                                                     std::min(request.upto, reader.certified()));
         HistoryReply history{.after = request.after, .changes = {}};
@@ -198,7 +198,7 @@ void SyncServer::on_chunk_request(NodeId from, const ChunkRequest& request) {
     place->second.expires = context_.now() + held_for;
     ++jobs_;
     struct Job {
-        std::shared_ptr<const ledger::Reader> reader;
+        std::shared_ptr<const ledger::LedgerView> reader;
         ChunkReply reply;
         Buffer message;
     };

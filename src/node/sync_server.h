@@ -24,7 +24,7 @@ class SyncServer {
     /// The offer to one peer, and the view from which it is served.
     struct Held {
         SnapshotOffer offer;
-        std::shared_ptr<const ledger::Reader> reader;
+        std::shared_ptr<const ledger::LedgerView> reader;
         Instant expires;
         bool is_sent = false;  ///< it stays until it expires, since the last chunk may be lost
     };

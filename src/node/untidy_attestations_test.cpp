@@ -124,7 +124,8 @@ class Meeting : public NodeTest {
     void expect_no_harm() {
         for (const uint64_t id : {1U, 2U}) {
             ASSERT_FALSE(machine(id).stopped) << describe(*machine(id).stopped);
-            const auto stored = ledger::Reader(machine(id).store.snapshot()).certificate(Height(1));
+            const auto stored =
+                ledger::LedgerView(machine(id).store.snapshot()).certificate(Height(1));
             if (!stored) continue;
             EXPECT_GT(3 * weight_of(valid_senders_[id]), 2 * total());
             EXPECT_EQ(stored->block_hash, right_);

@@ -18,7 +18,7 @@ WorkFinality::WorkFinality(Parts parts)
            .resume = [this] { resume_engine(); }}) {}
 
 consensus::Base WorkFinality::base() {
-    const ledger::Reader reader = context_.reader();
+    const ledger::LedgerView reader = context_.reader();
     const Height applied = context_.head.number;
     return {.applied = applied,
             .checkpoint = reader.checkpoint(applied).value_or(Bytes{}),
@@ -100,7 +100,7 @@ void WorkFinality::on_rolled_back(PipelineItem& item) {
                             .detail = item.taken.error().detail +
                                       "; run `holdfast verify`, and `holdfast init --rejoin` if it "
                                       "finds anything wrong"});
-    const ledger::Reader reader = context_.reader();
+    const ledger::LedgerView reader = context_.reader();
     const Height head = item.ordered.height;
     const auto header = reader.header(head);
     const auto hash = reader.block_hash(head);
@@ -120,7 +120,7 @@ void WorkFinality::on_rolled_back(PipelineItem& item) {
 /// The checkpoints of all blocks that may be rolled back, and of the one below them.
 std::vector<Bytes> WorkFinality::earlier_checkpoints() const {
     std::vector<Bytes> checkpoints;
-    const ledger::Reader reader = context_.reader();
+    const ledger::LedgerView reader = context_.reader();
     for (Height height = std::max(reader.final(), Height(1)); height < context_.head.number;
          ++height) {
         auto checkpoint = reader.checkpoint(height);

@@ -39,7 +39,7 @@ void WorkSync::on_catch_up(const consensus::CatchUp& wanted) {
 
 // From the newest final block on: the peer may have other blocks above it.
 void WorkSync::begin() {
-    const ledger::Reader reader = context_.reader();
+    const ledger::LedgerView reader = context_.reader();
     const Height base = from_.previous();
     const auto hash = reader.block_hash(base);
     const auto checkpoint = reader.checkpoint(base);
@@ -83,7 +83,7 @@ bool WorkSync::step_back() {
     if (from_ == first_) give_up_at_ = context_.now() + parted_timeout;
     const uint64_t distance = first_ - from_ + 1;  // twice as far each time
     const Height from(from_.value > distance ? from_.value - distance : 1);
-    const ledger::Reader reader = context_.reader();
+    const ledger::LedgerView reader = context_.reader();
     const Height base = from.previous();
     if (from == from_ || !reader.block_hash(base) || !reader.checkpoint(base)) return false;
     from_ = from;
@@ -151,7 +151,7 @@ std::string_view WorkSync::take(SyncBlock& block) {
 
 // From the store: the lane may be rolling back the block that is still the node's head.
 U256 WorkSync::work_here() const {
-    const ledger::Reader reader = context_.reader();
+    const ledger::LedgerView reader = context_.reader();
     const Height head = reader.head();
     if (head.value == 0) return {};
     const auto parent = reader.checkpoint(head.previous());
@@ -182,7 +182,7 @@ void WorkSync::on_level() {
 
 // The engine is paused meanwhile: it would move the ledger to another block.
 void WorkSync::replace() {
-    const ledger::Reader reader = context_.reader();
+    const ledger::LedgerView reader = context_.reader();
     const Height base = chain_.front().block.header.number.previous();
     if (!is_worth_more() || reader.block_hash(base) != chain_.front().block.header.parent_hash)
         return finish("the ledger has moved on meanwhile");

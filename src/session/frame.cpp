@@ -38,7 +38,7 @@ Result<Frame> malformed(const char* what) {
     return fail(errc::frame_malformed, what);
 }
 
-Result<Frame> read_hello(Reader in) {
+Result<Frame> read_hello(ByteReader in) {
     // The version comes first and is checked first: the rest may differ between versions.
     const uint16_t version = in.u16();
     if (!in.failed() && version != protocol_version)
@@ -59,7 +59,7 @@ Result<Frame> read_hello(Reader in) {
     return hello;
 }
 
-Result<Frame> read_fragment(Reader in) {
+Result<Frame> read_fragment(ByteReader in) {
     const uint8_t flags = in.u8();
     Fragment fragment;
     fragment.priority = env::Priority{static_cast<uint8_t>(flags & priority_mask)};
@@ -81,7 +81,7 @@ Result<Frame> read_fragment(Reader in) {
 }
 
 template <class Short>
-Result<Frame> read_short(Reader in) {
+Result<Frame> read_short(ByteReader in) {
     Short frame;
     frame.ack = in.u64();
     if (!in.finish()) return malformed("acknowledgement");
@@ -128,7 +128,7 @@ void write_frame(Bytes& to, const Keepalive& keepalive) {
 }
 
 Result<Frame> read_frame(ByteView body) {
-    Reader in(body);
+    ByteReader in(body);
     switch (Kind{in.u8()}) {
         case Kind::hello:
             return read_hello(in);
@@ -146,7 +146,7 @@ Result<Frame> read_frame(ByteView body) {
 
 /// The length before a body, if it is valid.
 Result<size_t> FrameSplitter::body_bytes(ByteView header) const {
-    const size_t size = Reader(header.first(length_bytes)).u32();
+    const size_t size = ByteReader(header.first(length_bytes)).u32();
     if (size > (is_greeting_ ? recovery_notice_bytes_max : frame_bytes_max - length_bytes))
         return fail(errc::frame_too_large, fmt::format("a frame of {} bytes", size));
     if (size == 0) return fail(errc::frame_malformed, "an empty frame");

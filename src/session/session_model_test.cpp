@@ -18,7 +18,7 @@ constexpr size_t index_of(env::Priority priority) {
 /// A message has its sender's incarnation, its number within its priority, and then meaningless
 /// bytes.
 Buffer numbered(uint64_t incarnation, uint64_t number, size_t size) {
-    Writer out;
+    ByteWriter out;
     out.u64(incarnation);
     out.u64(number);
     Bytes bytes = out.take();
@@ -186,7 +186,7 @@ class Model {
     }
 
     void take(Side& side, const Bytes& message) {
-        Reader in(message);
+        ByteReader in(message);
         const uint64_t incarnation = in.u64();
         const uint64_t number = in.u64();
         ASSERT_EQ(message, *numbered(incarnation, number, message.size()));

@@ -214,7 +214,7 @@ class RocksSnapshot final : public env::StateView {
 };
 
 Status note_flushed(const std::filesystem::path& folder, uint64_t sequence) {
-    Writer writer;
+    ByteWriter writer;
     writer.u64(sequence);
     writer.u64(~sequence);
     return write_file(folder / flushed_name, writer.take(), 0600);
@@ -222,7 +222,7 @@ Status note_flushed(const std::filesystem::path& folder, uint64_t sequence) {
 
 Result<uint64_t> read_flushed(const std::filesystem::path& folder) {
     auto bytes = TRY(read_file(folder / flushed_name, flushed_bytes_max));
-    Reader in(bytes);
+    ByteReader in(bytes);
     const uint64_t sequence = in.u64();
     const uint64_t inverse = in.u64();
     if (!in.finish() || inverse != ~sequence)

@@ -62,7 +62,7 @@ class TableCopy final : public StoreCopy {
           options_(table_options()) {}
 
     Status add(ByteView piece) override {
-        Reader in(piece);
+        ByteReader in(piece);
         while (in.left() > 0) {
             const size_t column = in.u8();
             const ByteView key = in.bytes(key_bytes_max);
@@ -152,7 +152,7 @@ class TableCopy final : public StoreCopy {
 }  // namespace
 
 Bytes read_records(const env::StateView& view, Bytes& cursor, size_t bytes_max) {
-    Writer out(bytes_max + bytes_max / 8);
+    ByteWriter out(bytes_max + bytes_max / 8);
     size_t column = cursor.empty() ? 0 : cursor.front();
     Bytes from = cursor.empty() ? Bytes{} : to_bytes(ByteView(cursor).subspan(1));
     cursor.clear();

@@ -85,7 +85,7 @@ TEST(TableLayout, AFirstLookReadsPartsOfFilterAndIndex) {
     const auto state = folder.path() / "state";
     const auto copy = StoreCopy::begin(state);
     ASSERT_TRUE(copy);
-    Writer piece;
+    ByteWriter piece;
     for (size_t i = 0; i < key_count; ++i) {
         piece.u8(static_cast<uint8_t>(Column::accounts));
         piece.bytes(key_at(i));

@@ -104,7 +104,7 @@ class StoredLedger {
     ledger::Ledger& ledger() { return *ledger_; }
     [[nodiscard]] uint64_t accounts() const { return genesis_.alloc.size(); }
     [[nodiscard]] ledger::VerifyReport verify() const {
-        return ledger::verify(ledger::Reader(store_->snapshot()), genesis_, {});
+        return ledger::verify(ledger::LedgerView(store_->snapshot()), genesis_, {});
     }
     [[nodiscard]] double stored_bytes() const {
         double bytes = 0;

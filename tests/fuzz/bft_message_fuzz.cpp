@@ -133,7 +133,7 @@ class Boot {
         step(consensus::Verified{verify.request_id, std::move(valid)});
     }
     [[nodiscard]] bool is_signed(const consensus::VerifyItem& item) {
-        Reader in(item.message);
+        ByteReader in(item.message);
         in.text(item.message.size());
         in.fixed<Hash32>();
         Statement statement{.epoch = in.u64()};
@@ -270,7 +270,7 @@ class Maker {
 };
 
 /// What happens next to the engine.
-void take_step(Boot& boot, Reader& in) {
+void take_step(Boot& boot, ByteReader& in) {
     const uint8_t what = in.u8();
     const NodeId from(fuzz::tested.value + what % 4);
     const bool is_made = (what & 4) != 0, is_host_slow = (what & 8) != 0;
@@ -298,7 +298,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     const ByteView input(data, size);
     check_decoder(input);
     Boot boot;
-    Reader in(input);
+    ByteReader in(input);
     constexpr int steps_max = 300;
     for (int i = 0; i < steps_max && in.left() > 0; ++i) take_step(boot, in);
     boot.settle();

@@ -51,7 +51,7 @@ void check_decoders(ByteView input) {
 /// Calls of the contract by few bytes each: chance finds no proof, and no name of a bundle.
 class Caller {
   public:
-    Caller(fuzz::LinkedWorld& world, Reader& in) : world_(world), in_(in) {}
+    Caller(fuzz::LinkedWorld& world, ByteReader& in) : world_(world), in_(in) {}
 
     void next() {
         const uint8_t what = in_.u8(), which = in_.u8();
@@ -141,7 +141,7 @@ class Caller {
     }
 
     fuzz::LinkedWorld& world_;
-    Reader& in_;
+    ByteReader& in_;
     std::vector<Bundle> bundles_;
     size_t by_ = 0, other_ = 0;
     uint64_t others_ahead_s_ = 0;
@@ -154,7 +154,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size);
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     const ByteView input(data, size);
     check_decoders(input);
-    Reader in(input);
+    ByteReader in(input);
     const uint8_t kind = in.u8();
     if (kind / 8 != 0xf0 / 8) return 0;  // it was for the decoders alone
     static std::array<std::optional<fuzz::LinkedWorld>, 8> begun;

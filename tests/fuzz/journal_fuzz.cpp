@@ -33,7 +33,7 @@ consensus::Persist record(uint64_t token) {
     return {Token(token), make_buffer(Bytes(token * 7 % 60, static_cast<uint8_t>(token)))};
 }
 
-void open_raw(Reader in) {
+void open_raw(ByteReader in) {
     const size_t superblock_size = in.u16();
     const size_t first_size = in.u16();
     MemoryDevice device;
@@ -54,7 +54,7 @@ void open_raw(Reader in) {
     CHECK(second->records.size() == opened->records.size() + 1, "and holds what was added");
 }
 
-void open_harmed(Reader in) {
+void open_harmed(ByteReader in) {
     MemoryDevice device;
     CHECK(Journal::create(device, identity(), journal::Birth::newborn, 7), "an empty device");
     {
@@ -93,7 +93,7 @@ void open_harmed(Reader in) {
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size);
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
-    Reader in(ByteView(data, size));
+    ByteReader in(ByteView(data, size));
     const uint8_t kind = in.u8();
     if (kind == 'r') open_raw(in);
     if (kind == 'h') open_harmed(in);

@@ -55,8 +55,8 @@ class TinyBackend : public api::Backend {
     }
     [[nodiscard]] const chain::Genesis& genesis() const override { return genesis_; }
     [[nodiscard]] Hash32 genesis_hash() const override { return chain::genesis_hash(genesis_); }
-    [[nodiscard]] ledger::Reader reader() const override {
-        return ledger::Reader(store_.snapshot());
+    [[nodiscard]] ledger::LedgerView reader() const override {
+        return ledger::LedgerView(store_.snapshot());
     }
     void submit(ledger::TransactionPtr, std::function<void(Status)> done) override { done({}); }
     void submit_ready(ledger::TransactionPtr, std::function<void(Status)> done) override {

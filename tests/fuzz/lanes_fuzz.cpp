@@ -15,9 +15,9 @@ using namespace holdfast;
 constexpr size_t signatures_max = 70;  // more than lanes take at once
 constexpr size_t messages_max = 20;
 
-class Reader {
+class FuzzOperands {
   public:
-    explicit Reader(ByteView bytes) : rest_(bytes) {}
+    explicit FuzzOperands(ByteView bytes) : rest_(bytes) {}
     [[nodiscard]] bool is_empty() const { return rest_.empty(); }
     uint8_t byte() { return take<FixedBytes<1, struct ByteTag>>().bytes[0]; }
     /// Zeros after the end.
@@ -35,7 +35,7 @@ class Reader {
 };
 
 /// +-n * 2^i, or that times lambda.
-U256 take_factor(Reader& reader, bool is_minus, bool is_of_lambda) {
+U256 take_factor(FuzzOperands& reader, bool is_minus, bool is_of_lambda) {
     const U256 lambda{0x5363ad4cc05c30e0, 0xa5261c028812645a, 0x122e22ea20816678,
                       0xdf02967c1b23bd72};
     const uint8_t small = reader.byte();
@@ -45,7 +45,7 @@ U256 take_factor(Reader& reader, bool is_minus, bool is_of_lambda) {
     return is_minus ? crypto::minus_modulo_order(factor) : factor;
 }
 
-crypto::SignedDigest take_signature(Reader& reader) {
+crypto::SignedDigest take_signature(FuzzOperands& reader) {
     const uint8_t kind = reader.byte();
     const auto has = [&](int bit) { return (kind >> bit & 1) != 0; };
     if (has(0)) {
@@ -62,7 +62,7 @@ crypto::SignedDigest take_signature(Reader& reader) {
 }
 
 void check_recovery(ByteView input) {
-    Reader reader(input);
+    FuzzOperands reader(input);
     std::vector<crypto::SignedDigest> items;
     while (!reader.is_empty() && items.size() < signatures_max)
         items.push_back(take_signature(reader));

@@ -54,10 +54,10 @@ void read_all(ByteView post) {
 Bytes payload_post_with(Bytes text) {
     const KeyInForce now = sealing::testing::former_key();
     const auto draft = draft_payload_post(now, {}, {}).value();
-    Reader in(text);
+    ByteReader in(text);
     in.raw(crypto::NodeSignature::size_bytes);
     const ByteView rest = in.rest();
-    Reader inner(rest);
+    ByteReader inner(rest);
     const auto member = inner.ordinal<NodeId>();
     const auto type = static_cast<ContentType>(inner.u8());
     const Bytes bytes = inner.bytes_copy(content_bytes_max);

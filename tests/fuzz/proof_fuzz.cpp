@@ -10,7 +10,7 @@
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size);
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     using holdfast::Bytes;
-    holdfast::Reader in({data, size});
+    holdfast::ByteReader in({data, size});
     const auto key = in.fixed<holdfast::Hash32>();
     std::vector<Bytes> proof;
     while (!in.failed() && in.left() > 0) proof.push_back(holdfast::to_bytes(in.raw(in.u16())));

@@ -10,7 +10,7 @@ namespace {
 
 /// Null: no such block, which is not an error.
 std::expected<BlockPtr, RpcError> named_block(Service& service, const Call& call,
-                                              const ledger::Reader& reader) {
+                                              const ledger::LedgerView& reader) {
     if (call.params().absent(0))
         return rpc_fail(rpc_code::invalid_params, "missing value for required argument 0");
     const auto block = call.params().block(0);
@@ -29,7 +29,7 @@ RpcResult block_number(Service& service, const Call&) {
     return json_quantity(service.backend().reader().head().value);
 }
 
-RpcResult get_block(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_block(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto whole = call.params().boolean(1, false);
     if (!whole) return std::unexpected(whole.error());
     const auto block = named_block(service, call, reader);
@@ -38,7 +38,7 @@ RpcResult get_block(Service& service, const Call& call, const ledger::Reader& re
     return block_json((*block)->block, *whole ? Transactions::whole : Transactions::hashes);
 }
 
-RpcResult get_header(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult get_header(Service&, const Call& call, const ledger::LedgerView& reader) {
     if (call.params().absent(0))
         return rpc_fail(rpc_code::invalid_params, "missing value for required argument 0");
     const auto block = call.params().block(0);
@@ -52,21 +52,21 @@ RpcResult get_header(Service&, const Call& call, const ledger::Reader& reader) {
 }
 
 RpcResult get_block_transaction_count(Service& service, const Call& call,
-                                      const ledger::Reader& reader) {
+                                      const ledger::LedgerView& reader) {
     const auto block = named_block(service, call, reader);
     if (!block) return std::unexpected(block.error());
     if (*block == nullptr) return std::string(null_json);
     return json_quantity((*block)->block.transactions.size());
 }
 
-RpcResult get_uncle_count(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_uncle_count(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto block = named_block(service, call, reader);
     if (!block) return std::unexpected(block.error());
     if (*block == nullptr) return std::string(null_json);
     return json_quantity(uint64_t{0});
 }
 
-RpcResult get_uncle(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_uncle(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto block = named_block(service, call, reader);
     if (!block) return std::unexpected(block.error());
     const auto index = call.params().quantity(1);
@@ -74,7 +74,7 @@ RpcResult get_uncle(Service& service, const Call& call, const ledger::Reader& re
     return std::string(null_json);
 }
 
-RpcResult get_block_receipts(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_block_receipts(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto block = named_block(service, call, reader);
     if (!block) return std::unexpected(block.error());
     if (*block == nullptr) return std::string(null_json);
@@ -85,7 +85,7 @@ namespace {
 
 /// The transaction at a place in a block, as parameters 0 and 1 name it. Null block: there is none.
 std::expected<PlacedTransaction, RpcError> transaction_at(Service& service, const Call& call,
-                                                          const ledger::Reader& reader) {
+                                                          const ledger::LedgerView& reader) {
     const auto index = call.params().quantity(1);
     if (!index) return std::unexpected(index.error());
     const auto block = named_block(service, call, reader);
@@ -98,14 +98,14 @@ std::expected<PlacedTransaction, RpcError> transaction_at(Service& service, cons
 }  // namespace
 
 RpcResult get_transaction_in_block(Service& service, const Call& call,
-                                   const ledger::Reader& reader) {
+                                   const ledger::LedgerView& reader) {
     const auto placed = transaction_at(service, call, reader);
     if (!placed) return std::unexpected(placed.error());
     return placed->block == nullptr ? std::string(null_json) : transaction_json(*placed);
 }
 
 RpcResult get_raw_transaction_in_block(Service& service, const Call& call,
-                                       const ledger::Reader& reader) {
+                                       const ledger::LedgerView& reader) {
     const auto placed = transaction_at(service, call, reader);
     if (!placed) return std::unexpected(placed.error());
     if (placed->block == nullptr) return std::string(null_json);
@@ -113,7 +113,7 @@ RpcResult get_raw_transaction_in_block(Service& service, const Call& call,
 }
 
 // For routers between clients and nodes: which blocks and states this node has.
-RpcResult capabilities(Service&, const Call&, const ledger::Reader& reader) {
+RpcResult capabilities(Service&, const Call&, const ledger::LedgerView& reader) {
     const Height head = reader.head();
     JsonOut out;
     out.object().key("head").object().key("number").quantity(head);
@@ -135,7 +135,7 @@ RpcResult capabilities(Service&, const Call&, const ledger::Reader& reader) {
     return out.end_object().take();
 }
 
-RpcResult get_raw_header(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult get_raw_header(Service&, const Call& call, const ledger::LedgerView& reader) {
     const auto height = state_height(call, 0, reader);
     if (!height) return std::unexpected(height.error());
     const auto header = reader.header(*height);
@@ -143,14 +143,14 @@ RpcResult get_raw_header(Service&, const Call& call, const ledger::Reader& reade
     return json_data(chain::ethereum_header(*header));
 }
 
-RpcResult get_raw_block(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_raw_block(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto block = named_block(service, call, reader);
     if (!block) return std::unexpected(block.error());
     if (*block == nullptr) return rpc_fail(rpc_code::server_error, "block not found");
     return json_data(encode_block((*block)->block));
 }
 
-RpcResult get_raw_receipts(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_raw_receipts(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto block = named_block(service, call, reader);
     if (!block) return std::unexpected(block.error());
     if (*block == nullptr) return rpc_fail(rpc_code::server_error, "block not found");
@@ -161,7 +161,7 @@ RpcResult get_raw_receipts(Service& service, const Call& call, const ledger::Rea
     return out.end_array().take();
 }
 
-RpcResult get_logs(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_logs(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto filter = call.params().log_filter(0);
     if (!filter) return std::unexpected(filter.error());
     return find_logs(service, reader, *filter);

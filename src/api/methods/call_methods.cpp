@@ -29,7 +29,7 @@ RpcError reverted(ByteView output, std::string reason) {
     return {rpc_code::execution_reverted, std::move(message), json_data(output)};
 }
 
-void set_price(CallRequest& request, const ledger::Reader& reader, Height height) {
+void set_price(CallRequest& request, const ledger::LedgerView& reader, Height height) {
     ledger::Call& call = request.call;
     if (!request.tip) return;
     const U256 base_fee = call.block.base_fee.value_or(
@@ -49,8 +49,8 @@ struct Simulation {
 
 /// Adds the parameters after the first. `otherwise`: the default block.
 std::expected<Simulation, RpcError> simulation_of(Service& service, const Call& call,
-                                                  const ledger::Reader& reader, CallRequest request,
-                                                  BlockRef::Kind otherwise) {
+                                                  const ledger::LedgerView& reader,
+                                                  CallRequest request, BlockRef::Kind otherwise) {
     auto overrides = call.params().overrides(2);
     if (!overrides) return std::unexpected(overrides.error());
     request.call.overrides = std::move(*overrides);
@@ -71,13 +71,13 @@ std::expected<Simulation, RpcError> simulation_of(Service& service, const Call& 
 }
 
 std::expected<Simulation, RpcError> read_simulation(Service& service, const Call& call,
-                                                    const ledger::Reader& reader) {
+                                                    const ledger::LedgerView& reader) {
     auto request = read_call_request(service, call.params(), reader);
     if (!request) return std::unexpected(request.error());
     return simulation_of(service, call, reader, std::move(*request), BlockRef::Kind::latest);
 }
 
-std::expected<ledger::CallResult, RpcError> run(Service& service, const ledger::Reader& reader,
+std::expected<ledger::CallResult, RpcError> run(Service& service, const ledger::LedgerView& reader,
                                                 const Simulation& simulation) {
     auto result =
         ledger::simulate(reader, service.backend().genesis(), simulation.height, simulation.call);
@@ -102,7 +102,7 @@ uint64_t next_time(Service& service, const chain::Header& newest) {
                                                              std::max<uint64_t>(age_s, 1));
 }
 
-bool is_plain_transfer(const ledger::Reader& reader, const Simulation& simulation) {
+bool is_plain_transfer(const ledger::LedgerView& reader, const Simulation& simulation) {
     const ledger::Call& call = simulation.call;
     // An override may have put code there, and each list has its own price.
     if (!call.to || !call.data.empty() || !call.overrides.empty() || !call.access_list.empty() ||
@@ -119,7 +119,7 @@ bool is_plain_transfer(const ledger::Reader& reader, const Simulation& simulatio
 
 }  // namespace
 
-RpcResult eth_call(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult eth_call(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto simulation = read_simulation(service, call, reader);
     if (!simulation) return std::unexpected(simulation.error());
     const auto result = run(service, reader, *simulation);
@@ -131,7 +131,7 @@ RpcResult eth_call(Service& service, const Call& call, const ledger::Reader& rea
 namespace {
 
 std::expected<uint64_t, RpcError> search_gas(Service& service, const Call& call,
-                                             const ledger::Reader& reader,
+                                             const ledger::LedgerView& reader,
                                              const CallRequest& request) {
     auto simulation = simulation_of(service, call, reader, request, BlockRef::Kind::pending);
     if (!simulation) return std::unexpected(simulation.error());
@@ -191,7 +191,7 @@ std::expected<uint64_t, RpcError> search_gas(Service& service, const Call& call,
 }  // namespace
 
 std::expected<uint64_t, RpcError> estimated_gas(Service& service, const Call& call,
-                                                const ledger::Reader& reader,
+                                                const ledger::LedgerView& reader,
                                                 const CallRequest& request) {
     const auto gas = search_gas(service, call, reader, request);
     // With overrides, or for an old block, the client asks about something else than sending.
@@ -204,7 +204,7 @@ std::expected<uint64_t, RpcError> estimated_gas(Service& service, const Call& ca
     return gas;
 }
 
-RpcResult estimate_gas(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult estimate_gas(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto request = read_call_request(service, call.params(), reader);
     if (!request) return std::unexpected(request.error());
     const auto gas = estimated_gas(service, call, reader, *request);
@@ -212,7 +212,7 @@ RpcResult estimate_gas(Service& service, const Call& call, const ledger::Reader&
 }
 
 // Addresses that are warm anyway would only add costs. [EIP-2930]
-RpcResult create_access_list(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult create_access_list(Service& service, const Call& call, const ledger::LedgerView& reader) {
     auto simulation = read_simulation(service, call, reader);
     if (!simulation) return std::unexpected(simulation.error());
     simulation->call.is_estimate = true;

@@ -34,7 +34,7 @@ constexpr std::array precompiles{Named{"BLAKE2F", 0x09},
                                  Named{"SHA256", 0x02}};
 
 /// From the hash of block 0, since all forks are active from there on. [EIP-6122]
-std::array<uint8_t, 4> fork_id(const ledger::Reader& reader) {
+std::array<uint8_t, 4> fork_id(const ledger::LedgerView& reader) {
     const Hash32 first = reader.block_hash(Height(0)).value_or(Hash32{});
     boost::crc_32_type crc;
     crc.process_bytes(first.bytes.data(), first.bytes.size());
@@ -61,7 +61,7 @@ void write_precompiles(JsonOut& out, chain::Revision revision) {
 
 namespace holdfast::api::method {
 
-RpcResult config(Service& service, const Call& /*call*/, const ledger::Reader& reader) {
+RpcResult config(Service& service, const Call& /*call*/, const ledger::LedgerView& reader) {
     const chain::Genesis& genesis = service.backend().genesis();
     const bool runs_contracts =
         ledger::rules_after(reader.head(), reader, genesis).runs_contracts();

@@ -11,8 +11,8 @@ namespace holdfast::api {
 namespace {
 
 /// Empty: these rules, or this engine, have no such function.
-Bytes query_contract(const ledger::Reader& reader, const chain::Genesis& genesis, const Address& to,
-                     Bytes call) {
+Bytes query_contract(const ledger::LedgerView& reader, const chain::Genesis& genesis,
+                     const Address& to, Bytes call) {
     auto response =
         ledger::simulate(reader, genesis, reader.head(), {.to = to, .data = std::move(call)});
     return response && response->success ? std::move(response->output) : Bytes{};
@@ -20,7 +20,7 @@ Bytes query_contract(const ledger::Reader& reader, const chain::Genesis& genesis
 
 }  // namespace
 
-std::map<NodeId, uint64_t> proven_lies(const ledger::Reader& reader,
+std::map<NodeId, uint64_t> proven_lies(const ledger::LedgerView& reader,
                                        const chain::Genesis& genesis) {
     std::map<NodeId, uint64_t> lies;
     const auto members = reader.members(reader.head()).value_or(chain::MemberSet{});
@@ -33,7 +33,7 @@ std::map<NodeId, uint64_t> proven_lies(const ledger::Reader& reader,
 }
 
 RpcResult method::faults(Service& service, const Call& /*call*/) {
-    const ledger::Reader reader = service.backend().reader();
+    const ledger::LedgerView reader = service.backend().reader();
     const chain::Genesis& genesis = service.backend().genesis();
     const auto all = ledger::read_faults(query_contract(
         reader, genesis, ledger::validators_address(), ledger::encode_faults_call()));

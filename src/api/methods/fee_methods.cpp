@@ -13,7 +13,7 @@ U256 suggested_tip(const chain::Genesis& genesis) {
     return fees.base_fee_fixed || fees.begins_free() ? U256() : U256(1'000'000'000);
 }
 
-std::optional<U256> upcoming_base_fee(Service& service, const ledger::Reader& reader,
+std::optional<U256> upcoming_base_fee(Service& service, const ledger::LedgerView& reader,
                                       Height height) {
     if (height < reader.head())
         if (const auto next = reader.header(height.next())) return next->base_fee_per_gas;
@@ -66,7 +66,7 @@ void write_rewards(JsonOut& out, const BlockPtr& block, const std::vector<double
 }
 
 /// Blobs are not supported, but an imported chain may have them.
-void write_blob_fees(JsonOut& out, const ledger::Reader& reader, Height oldest, Height newest) {
+void write_blob_fees(JsonOut& out, const ledger::LedgerView& reader, Height oldest, Height newest) {
     const auto forks = ledger::forks_in(reader.view());
     JsonOut fees, ratios;
     fees.array();
@@ -90,7 +90,7 @@ void write_blob_fees(JsonOut& out, const ledger::Reader& reader, Height oldest, 
 
 }  // namespace
 
-RpcResult gas_price(Service& service, const Call&, const ledger::Reader& reader) {
+RpcResult gas_price(Service& service, const Call&, const ledger::LedgerView& reader) {
     const auto fee = upcoming_base_fee(service, reader, reader.head());
     if (!fee) return rpc_fail(rpc_code::server_error, "header not found");
     return json_quantity(*fee + suggested_tip(service.backend().genesis()));
@@ -100,7 +100,7 @@ RpcResult max_priority_fee(Service& service, const Call&) {
     return json_quantity(suggested_tip(service.backend().genesis()));
 }
 
-RpcResult base_fee(Service& service, const Call&, const ledger::Reader& reader) {
+RpcResult base_fee(Service& service, const Call&, const ledger::LedgerView& reader) {
     const auto fee = upcoming_base_fee(service, reader, reader.head());
     if (!fee) return rpc_fail(rpc_code::server_error, "header not found");
     return json_quantity(*fee);
@@ -111,7 +111,7 @@ RpcResult blob_base_fee(Service& service, const Call&) {
     return json_quantity(service.backend().next_block().blob_base_fee.value_or(1));
 }
 
-RpcResult fee_history(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult fee_history(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto wanted = call.params().quantity(0);
     if (!wanted) return std::unexpected(wanted.error());
     const auto newest = state_height(call, 1, reader);

@@ -106,7 +106,8 @@ Bytes encode_unsigned(const chain::Transaction& transaction) {
     return out.take();
 }
 
-RpcResult filled(Service& service, const Call& call, const ledger::Reader& reader, ToFill fill) {
+RpcResult filled(Service& service, const Call& call, const ledger::LedgerView& reader,
+                 ToFill fill) {
     fill_fees(fill, upcoming_base_fee(service, reader, reader.head()).value_or(U256{}),
               suggested_tip(service.backend().genesis()));
     if (fill.transaction.gas_limit == 0) {
@@ -144,7 +145,7 @@ void fill_transaction(Service& service, const Call& call) {
             if (!next) return call.reply(rpc_fail(next.error()));
             fill.transaction.nonce = fill.nonce.value_or(*next);
             self->read(
-                [self, call, fill](const ledger::Reader& reader) -> Service::Completion {
+                [self, call, fill](const ledger::LedgerView& reader) -> Service::Completion {
                     if (call.is_over()) return [] {};
                     return [call, response = filled(*self, call, reader, fill)] {
                         call.reply(response);

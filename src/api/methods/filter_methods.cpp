@@ -27,7 +27,7 @@ std::unexpected<RpcError> no_filter() {
 
 /// The block up to which the filter reports. With "up to finalized", a log is reported once it is
 /// final.
-Height reported_up_to(const Filter& filter, const ledger::Reader& reader) {
+Height reported_up_to(const Filter& filter, const ledger::LedgerView& reader) {
     const auto& to = filter.logs.to;
     return to && to->kind == BlockRef::Kind::finalized ? reader.finalized() : reader.head();
 }
@@ -120,7 +120,7 @@ RpcResult uninstall_filter(Service& service, const Call& call) {
 
 namespace {
 
-RpcResult block_hashes(const ledger::Reader& reader, Height from, Height to) {
+RpcResult block_hashes(const ledger::LedgerView& reader, Height from, Height to) {
     JsonOut out;
     out.array();
     for (Height height = from; height <= to; ++height)
@@ -129,7 +129,7 @@ RpcResult block_hashes(const ledger::Reader& reader, Height from, Height to) {
 }
 
 /// The part of [from, to] that the filter's own range allows.
-RpcResult logs_since(Service& service, const ledger::Reader& reader, const LogFilter& filter,
+RpcResult logs_since(Service& service, const ledger::LedgerView& reader, const LogFilter& filter,
                      Height from, Height to) {
     constexpr auto number = BlockRef::Kind::number;
     if (filter.from && filter.from->kind == number) from = std::max(from, filter.from->height);
@@ -161,7 +161,7 @@ void get_filter_changes(Service& service, const Call& call) {
     const bool logs = filter->topic == Topic::logs;
     const bool accepted = service.run(Work::read, [self = service.shared_from_this(), call, from,
                                                    to, logs, wanted = filter->logs] {
-        const ledger::Reader reader = self->backend().reader();
+        const ledger::LedgerView reader = self->backend().reader();
         // If blocks were rolled back since then, those before them are still reported. The next
         // poll reports their replacements.
         const Height upto = std::min(to, reader.head());
@@ -180,7 +180,7 @@ void get_filter_logs(Service& service, const Call& call) {
     if (filter == nullptr || filter->topic != Topic::logs) return call.reply(no_filter());
     service.read(
         [self = service.shared_from_this(), call,
-         wanted = filter->logs](const ledger::Reader& reader) {
+         wanted = filter->logs](const ledger::LedgerView& reader) {
             return [call, response = find_logs(*self, reader, wanted)] { call.reply(response); };
         },
         [call](const Error& error) { call.reply(rpc_fail(error)); });

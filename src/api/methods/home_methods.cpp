@@ -11,7 +11,7 @@
 
 namespace holdfast::api::method {
 
-RpcResult parts(Service& service, const Call&, const ledger::Reader& reader) {
+RpcResult parts(Service& service, const Call&, const ledger::LedgerView& reader) {
     const ledger::ReadSlot slots = ledger::links_slots(reader);
     const ledger::Spread spread = ledger::read_spread(slots);
     JsonOut out;
@@ -37,7 +37,7 @@ RpcResult parts(Service& service, const Call&, const ledger::Reader& reader) {
     return out.end_array().end_object().take();
 }
 
-RpcResult home(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult home(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto address = call.params().address(0);
     if (!address) return std::unexpected(address.error());
     const Hash32 here = service.backend().genesis_hash();
@@ -61,7 +61,7 @@ RpcResult home(Service& service, const Call& call, const ledger::Reader& reader)
     return out.end_object().take();
 }
 
-RpcResult misplaced_accounts(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult misplaced_accounts(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto from = call.params().quantity_or(0, 0);
     if (!from) return std::unexpected(from.error());
     const ledger::MisplacedPage page = ledger::find_misplaced(

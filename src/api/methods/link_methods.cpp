@@ -78,7 +78,7 @@ void put_debts(JsonOut& out, const std::vector<links::Difference>& all, const Ha
 
 // With proof of work, the proof is for a block that the other ledger regards as final, so the
 // client names that block. Later changes may still be rolled back.
-RpcResult bundle(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult bundle(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto name = call.params().hash(0);
     if (!name) return std::unexpected(name.error());
     std::optional<Height> height;
@@ -103,7 +103,7 @@ RpcResult bundle(Service& service, const Call& call, const ledger::Reader& reade
     return out.end_object().end_object().take();
 }
 
-RpcResult open_bundles(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult open_bundles(Service&, const Call& call, const ledger::LedgerView& reader) {
     const auto from = call.params().quantity_or(0, 0);
     if (!from) return std::unexpected(from.error());
     const auto is_brief = call.params().boolean(1, false);
@@ -124,7 +124,7 @@ RpcResult open_bundles(Service&, const Call& call, const ledger::Reader& reader)
     return out.end_array().take();
 }
 
-RpcResult linked_ledgers(Service& service, const Call&, const ledger::Reader& reader) {
+RpcResult linked_ledgers(Service& service, const Call&, const ledger::LedgerView& reader) {
     const auto differences = service.backend().link_differences();
     const auto all = links::followed_by(reader);
     JsonOut out;
@@ -146,7 +146,7 @@ RpcResult linked_ledgers(Service& service, const Call&, const ledger::Reader& re
     return out.end_array().take();
 }
 
-RpcResult member_steps(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult member_steps(Service&, const Call& call, const ledger::LedgerView& reader) {
     const auto after = call.params().quantity(0);
     if (!after) return std::unexpected(after.error());
     const auto steps = ledger::member_steps(reader, Height(*after));
@@ -170,7 +170,7 @@ RpcResult encoded_genesis(Service& service, const Call&) {
     return out.data(ByteView(chain::encode_genesis(*genesis))).take();
 }
 
-RpcResult work_on_top(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult work_on_top(Service&, const Call& call, const ledger::LedgerView& reader) {
     const auto height = call.params().quantity(0);
     if (!height) return std::unexpected(height.error());
     const auto headers = call.params().quantity_or(1, pow::run_headers_max);

@@ -18,7 +18,7 @@ constexpr Trust operators = Trust::operators;
 /// Some methods take a number or a hash. Under a name with "ByHash", a number is a mistake of the
 /// client, which would go unnoticed.
 template <ReadMethod run>
-RpcResult by_hash(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult by_hash(Service& service, const Call& call, const ledger::LedgerView& reader) {
     if (const auto hash = call.params().hash(0); !hash) return std::unexpected(hash.error());
     return run(service, call, reader);
 }

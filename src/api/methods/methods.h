@@ -7,73 +7,75 @@
 namespace holdfast::api::method {
 
 // state_methods.cpp
-RpcResult get_balance(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult get_transaction_count(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult get_code(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult get_storage_at(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult get_storage_values(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult get_proof(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult get_account(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult get_account_info(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult get_balance(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult get_transaction_count(Service& service, const Call& call,
+                                const ledger::LedgerView& reader);
+RpcResult get_code(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult get_storage_at(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult get_storage_values(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult get_proof(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult get_account(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult get_account_info(Service& service, const Call& call, const ledger::LedgerView& reader);
 
 // call_methods.cpp
-RpcResult eth_call(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult estimate_gas(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult eth_call(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult estimate_gas(Service& service, const Call& call, const ledger::LedgerView& reader);
 std::expected<uint64_t, RpcError> estimated_gas(Service& service, const Call& call,
-                                                const ledger::Reader& reader,
+                                                const ledger::LedgerView& reader,
                                                 const CallRequest& request);
-RpcResult create_access_list(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult create_access_list(Service& service, const Call& call, const ledger::LedgerView& reader);
 
 // simulate_methods.cpp
-RpcResult simulate_blocks(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult simulate_blocks(Service& service, const Call& call, const ledger::LedgerView& reader);
 
 // fill_method.cpp
 void fill_transaction(Service& service, const Call& call);
 
 // otterscan_methods.cpp
 RpcResult otterscan_api_level(Service& service, const Call& call);
-RpcResult header_by_number(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult has_code(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult internal_operations(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult transaction_error(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult trace_calls(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult block_details(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult block_page(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult header_by_number(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult has_code(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult internal_operations(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult transaction_error(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult trace_calls(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult block_details(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult block_page(Service& service, const Call& call, const ledger::LedgerView& reader);
 
 // otterscan_search.cpp
-RpcResult search_before(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult search_after(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult transaction_by_nonce(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult search_before(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult search_after(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult transaction_by_nonce(Service& service, const Call& call,
+                               const ledger::LedgerView& reader);
 RpcResult whole_transaction_by_nonce(Service& service, const Call& call,
-                                     const ledger::Reader& reader);
-RpcResult contract_creator(Service& service, const Call& call, const ledger::Reader& reader);
+                                     const ledger::LedgerView& reader);
+RpcResult contract_creator(Service& service, const Call& call, const ledger::LedgerView& reader);
 
 // config_method.cpp
-RpcResult config(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult config(Service& service, const Call& call, const ledger::LedgerView& reader);
 
 // trace_methods.cpp
-RpcResult trace_transaction(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult trace_block(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult trace_call(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult trace_transaction(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult trace_block(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult trace_call(Service& service, const Call& call, const ledger::LedgerView& reader);
 
 // block_methods.cpp
 RpcResult block_number(Service& service, const Call& call);
-RpcResult get_block(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult get_header(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult get_block(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult get_header(Service& service, const Call& call, const ledger::LedgerView& reader);
 RpcResult get_block_transaction_count(Service& service, const Call& call,
-                                      const ledger::Reader& reader);
-RpcResult get_uncle_count(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult get_uncle(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult get_block_receipts(Service& service, const Call& call, const ledger::Reader& reader);
+                                      const ledger::LedgerView& reader);
+RpcResult get_uncle_count(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult get_uncle(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult get_block_receipts(Service& service, const Call& call, const ledger::LedgerView& reader);
 RpcResult get_transaction_in_block(Service& service, const Call& call,
-                                   const ledger::Reader& reader);
+                                   const ledger::LedgerView& reader);
 RpcResult get_raw_transaction_in_block(Service& service, const Call& call,
-                                       const ledger::Reader& reader);
-RpcResult capabilities(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult get_raw_header(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult get_raw_block(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult get_raw_receipts(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult get_logs(Service& service, const Call& call, const ledger::Reader& reader);
+                                       const ledger::LedgerView& reader);
+RpcResult capabilities(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult get_raw_header(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult get_raw_block(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult get_raw_receipts(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult get_logs(Service& service, const Call& call, const ledger::LedgerView& reader);
 
 // transaction_methods.cpp
 void get_transaction_count(Service& service, const Call& call);
@@ -91,11 +93,11 @@ void pool_inspect(Service& service, const Call& call);
 void pool_status(Service& service, const Call& call);
 
 // fee_methods.cpp
-RpcResult gas_price(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult gas_price(Service& service, const Call& call, const ledger::LedgerView& reader);
 RpcResult max_priority_fee(Service& service, const Call& call);
-RpcResult base_fee(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult base_fee(Service& service, const Call& call, const ledger::LedgerView& reader);
 RpcResult blob_base_fee(Service& service, const Call& call);
-RpcResult fee_history(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult fee_history(Service& service, const Call& call, const ledger::LedgerView& reader);
 
 // filter_methods.cpp
 RpcResult subscribe(Service& service, const Call& call);
@@ -123,8 +125,8 @@ void hashrate(Service& service, const Call& call);
 void syncing(Service& service, const Call& call);
 void status(Service& service, const Call& call);
 RpcResult peers(Service& service, const Call& call);
-RpcResult certificate(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult members(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult certificate(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult members(Service& service, const Call& call, const ledger::LedgerView& reader);
 void rules(Service& service, const Call& call);
 RpcResult faults(Service& service, const Call& call);
 RpcResult genesis(Service& service, const Call& call);
@@ -138,25 +140,25 @@ void backup(Service& service, const Call& call);
 void old_blocks(Service& service, const Call& call);
 
 // link_methods.cpp
-RpcResult bundle(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult member_steps(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult bundle(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult member_steps(Service& service, const Call& call, const ledger::LedgerView& reader);
 RpcResult encoded_genesis(Service& service, const Call& call);
-RpcResult open_bundles(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult linked_ledgers(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult work_on_top(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult parameters(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult parts(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult home(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult misplaced_accounts(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult open_bundles(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult linked_ledgers(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult work_on_top(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult parameters(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult parts(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult home(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult misplaced_accounts(Service& service, const Call& call, const ledger::LedgerView& reader);
 
 // source_method.cpp
-RpcResult keep_source(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult keep_source(Service& service, const Call& call, const ledger::LedgerView& reader);
 
 // proof_methods.cpp
-RpcResult account_proof(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult slot_proof(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult receipt_proof(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult member_history(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult account_proof(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult slot_proof(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult receipt_proof(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult member_history(Service& service, const Call& call, const ledger::LedgerView& reader);
 
 }  // namespace holdfast::api::method
 
@@ -172,10 +174,10 @@ struct NamedTopic {
 std::span<const NamedTopic> topics();
 /// The height of the block that parameter `index` names. Errors: -32602, "header not found".
 std::expected<Height, RpcError> state_height(const Call& call, size_t index,
-                                             const ledger::Reader& reader);
+                                             const ledger::LedgerView& reader);
 /// Sets the price that the code of a call sees: the base fee and the tip, at most what the client
 /// would pay. [EIP-1559]
-void set_price(CallRequest& request, const ledger::Reader& reader, Height height);
+void set_price(CallRequest& request, const ledger::LedgerView& reader, Height height);
 /// The error for a reverted call. If `reason` is empty, it is read from `output`.
 RpcError reverted(ByteView output, std::string reason);
 /// `tls`: as in ServerConfig.
@@ -188,14 +190,14 @@ void switch_mining(Service& service, std::optional<bool> on,
                    const std::function<void(Result<std::string>)>& done);
 std::string peers_json(const std::vector<PeerStatus>& peers);
 /// With the present statements of their operators.
-void write_members(JsonOut& out, const chain::MemberSet& set, const ledger::Reader& reader);
+void write_members(JsonOut& out, const chain::MemberSet& set, const ledger::LedgerView& reader);
 std::string_view to_string(node::NodeState state);
 /// Those that exist in a revision, each by its name. [EIP-7910]
 void write_precompiles(JsonOut& out, chain::Revision revision);
 /// The suggested tip for wallets: none if gas is free or has a fixed fee.
 U256 suggested_tip(const chain::Genesis& genesis);
 /// Of the block after `height`. Null: this block is unknown.
-std::optional<U256> upcoming_base_fee(Service& service, const ledger::Reader& reader,
+std::optional<U256> upcoming_base_fee(Service& service, const ledger::LedgerView& reader,
                                       Height height);
 
 }  // namespace holdfast::api

@@ -24,7 +24,7 @@ std::string_view to_string(node::NodeState state) {
     return "unknown";
 }
 
-void write_members(JsonOut& out, const chain::MemberSet& set, const ledger::Reader& reader) {
+void write_members(JsonOut& out, const chain::MemberSet& set, const ledger::LedgerView& reader) {
     out.object().key("epoch").number(set.epoch);
     out.key("hash").data(set.hash());
     out.key("totalWeight").number(set.total_weight());
@@ -328,7 +328,7 @@ RpcResult peers(Service& service, const Call&) {
 }
 
 // Null: the block is unknown, or has no certificate yet.
-RpcResult certificate(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult certificate(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto block = call.params().block(0);
     if (!block) return std::unexpected(block.error());
     const auto height = block->resolve(reader);
@@ -351,7 +351,7 @@ RpcResult certificate(Service& service, const Call& call, const ledger::Reader& 
     return out.end_array().end_object().take();
 }
 
-RpcResult members(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult members(Service&, const Call& call, const ledger::LedgerView& reader) {
     const auto height = state_height(call, 0, reader);
     if (!height) return std::unexpected(height.error());
     const auto set = reader.members(*height);

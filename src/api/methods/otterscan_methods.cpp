@@ -17,7 +17,7 @@ using CalledList = std::vector<CallTracer::Seen>;
 
 /// All calls in the transaction that parameter 0 names.
 std::expected<CalledList, RpcError> calls_within(Service& service, const Call& call,
-                                                 const ledger::Reader& reader,
+                                                 const ledger::LedgerView& reader,
                                                  CallTracerOptions options = {}) {
     const auto hash = call.params().hash(0);
     if (!hash) return std::unexpected(hash.error());
@@ -44,7 +44,7 @@ std::optional<uint64_t> operation_of(const CallTracer::Seen& call) {
 
 /// Null: no such block, which is not an error.
 std::expected<BlockPtr, RpcError> block_to_show(Service& service, const Call& call,
-                                                const ledger::Reader& reader) {
+                                                const ledger::LedgerView& reader) {
     const auto named = call.params().block(0);
     if (!named) return std::unexpected(named.error());
     const auto height = named->resolve(reader);
@@ -78,7 +78,7 @@ RpcResult otterscan_api_level(Service&, const Call&) {
 }
 
 // Without a response to this, an explorer regards the node as unsupported.
-RpcResult header_by_number(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult header_by_number(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto found = block_to_show(service, call, reader);
     if (!found) return std::unexpected(found.error());
     if (*found == nullptr) return "null";
@@ -88,7 +88,7 @@ RpcResult header_by_number(Service& service, const Call& call, const ledger::Rea
     return out.end_object().take();
 }
 
-RpcResult has_code(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult has_code(Service&, const Call& call, const ledger::LedgerView& reader) {
     const auto address = call.params().address(0);
     if (!address) return std::unexpected(address.error());
     const auto height = state_height(call, 1, reader);
@@ -98,7 +98,8 @@ RpcResult has_code(Service&, const Call& call, const ledger::Reader& reader) {
     return account->code_hash == chain::new_account().code_hash ? "false" : "true";
 }
 
-RpcResult internal_operations(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult internal_operations(Service& service, const Call& call,
+                              const ledger::LedgerView& reader) {
     const auto calls = calls_within(service, call, reader);
     if (!calls) return std::unexpected(calls.error());
     JsonOut out;
@@ -115,14 +116,14 @@ RpcResult internal_operations(Service& service, const Call& call, const ledger::
 }
 
 // The data of a revert. Other failures have no reason in the output.
-RpcResult transaction_error(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult transaction_error(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto calls = calls_within(service, call, reader, {.only_top_call = true});
     if (!calls) return std::unexpected(calls.error());
     const bool reverted = !calls->empty() && calls->front().exit == evm::Exit::revert;
     return json_data(reverted ? ByteView(calls->front().output) : ByteView());
 }
 
-RpcResult trace_calls(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult trace_calls(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto calls = calls_within(service, call, reader);
     if (!calls) return std::unexpected(calls.error());
     JsonOut out;
@@ -140,7 +141,7 @@ RpcResult trace_calls(Service& service, const Call& call, const ledger::Reader& 
     return out.end_array().take();
 }
 
-RpcResult block_details(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult block_details(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto found = block_to_show(service, call, reader);
     if (!found) return std::unexpected(found.error());
     if (*found == nullptr) return "null";
@@ -158,7 +159,7 @@ RpcResult block_details(Service& service, const Call& call, const ledger::Reader
 }
 
 // Pages start with the newest transactions, so the last page has the first ones.
-RpcResult block_page(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult block_page(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto page = call.params().quantity(1);
     if (!page) return std::unexpected(page.error());
     const auto size = call.params().quantity(2);

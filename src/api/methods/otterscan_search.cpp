@@ -22,7 +22,7 @@ const ledger::AccountIndex* index_of(const Service& service) {
 
 class BlockSearch {
   public:
-    BlockSearch(Service& service, const ledger::Reader& reader, const Address& account)
+    BlockSearch(Service& service, const ledger::LedgerView& reader, const Address& account)
         : blocks_(service.blocks()),
           reader_(reader),
           lowest_(service.backend().reader().lowest_block()),
@@ -49,7 +49,7 @@ class BlockSearch {
 
   private:
     BlockCache& blocks_;
-    const ledger::Reader& reader_;
+    const ledger::LedgerView& reader_;
     Height lowest_;
     ledger::AccountBlocks candidates_;
     uint64_t seen_ = 0;
@@ -128,7 +128,7 @@ std::string hash_and_creator(const Hash32& hash, const Address& creator) {
 }
 
 /// Finds the creation among all calls in the block.
-RpcResult creator_within(Service& service, const ledger::Reader& reader, Height height,
+RpcResult creator_within(Service& service, const ledger::LedgerView& reader, Height height,
                          const Address& contract) {
     const auto replay = ledger::Replay::begin(reader, service.backend().genesis(), height);
     if (!replay) return rpc_fail(replay.error());
@@ -145,7 +145,7 @@ RpcResult creator_within(Service& service, const ledger::Reader& reader, Height 
 // For the newest blocks, the state shows which one has it. Older blocks are searched one by one.
 // Null: no transaction has this sender and nonce.
 std::expected<std::optional<PlacedTransaction>, RpcError> find_by_nonce(
-    Service& service, const Call& call, const ledger::Reader& reader) {
+    Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto sender = call.params().address(0);
     if (!sender) return std::unexpected(sender.error());
     const auto nonce = call.params().quantity(1);
@@ -174,7 +174,7 @@ std::expected<std::optional<PlacedTransaction>, RpcError> find_by_nonce(
 
 }  // namespace
 
-RpcResult search_before(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult search_before(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto requested = read_search(call);
     if (!requested) return std::unexpected(requested.error());
     const Height head = reader.head();
@@ -191,7 +191,7 @@ RpcResult search_before(Service& service, const Call& call, const ledger::Reader
     return found_page(found, is_first, height.value == 0);
 }
 
-RpcResult search_after(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult search_after(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto requested = read_search(call);
     if (!requested) return std::unexpected(requested.error());
     const Height head = reader.head();
@@ -210,7 +210,8 @@ RpcResult search_after(Service& service, const Call& call, const ledger::Reader&
     return found_page(found, height > head, is_last);
 }
 
-RpcResult transaction_by_nonce(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult transaction_by_nonce(Service& service, const Call& call,
+                               const ledger::LedgerView& reader) {
     const auto found = find_by_nonce(service, call, reader);
     if (!found) return std::unexpected(found.error());
     if (!*found) return "null";
@@ -218,13 +219,13 @@ RpcResult transaction_by_nonce(Service& service, const Call& call, const ledger:
 }
 
 RpcResult whole_transaction_by_nonce(Service& service, const Call& call,
-                                     const ledger::Reader& reader) {
+                                     const ledger::LedgerView& reader) {
     const auto found = find_by_nonce(service, call, reader);
     if (!found) return std::unexpected(found.error());
     return *found ? transaction_json(**found) : "null";
 }
 
-RpcResult contract_creator(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult contract_creator(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto contract = call.params().address(0);
     if (!contract) return std::unexpected(contract.error());
     const auto is_there = [&](Height height) {

@@ -117,7 +117,8 @@ void method::overview(Service& service, const Call& call) {
     });
 }
 
-RpcResult method::history(Service& service, const Call& call, const ledger::Reader& /*reader*/) {
+RpcResult method::history(Service& service, const Call& call,
+                          const ledger::LedgerView& /*reader*/) {
     constexpr uint64_t hour_ms = 3'600'000, step_max_ms = 24 * hour_ms;
     const auto now = std::chrono::system_clock::now().time_since_epoch();
     const auto from = call.params().quantity_or(0, static_cast<uint64_t>(now / 1ms) - hour_ms);
@@ -139,7 +140,7 @@ RpcResult method::history(Service& service, const Call& call, const ledger::Read
     return out.end_array().end_object().take();
 }
 
-RpcResult method::events(Service& service, const Call& call, const ledger::Reader& /*reader*/) {
+RpcResult method::events(Service& service, const Call& call, const ledger::LedgerView& /*reader*/) {
     const auto after = call.params().quantity_or(0, 0);
     if (!after) return std::unexpected(after.error());
     const auto& telemetry = service.config().telemetry;

@@ -9,15 +9,16 @@ namespace holdfast::api {
 /// What this node knows of its peers and of itself.
 std::vector<console::Contact> contacts_of(Service& service);
 /// For each present member, how often it was proven dishonest.
-std::map<NodeId, uint64_t> proven_lies(const ledger::Reader& reader, const chain::Genesis& genesis);
+std::map<NodeId, uint64_t> proven_lies(const ledger::LedgerView& reader,
+                                       const chain::Genesis& genesis);
 
 /// The most steps in one answer of holdfast_history.
 inline constexpr size_t history_steps_max = 1000;
 
 namespace method {
 void overview(Service& service, const Call& call);
-RpcResult history(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult events(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult history(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult events(Service& service, const Call& call, const ledger::LedgerView& reader);
 }  // namespace method
 
 }  // namespace holdfast::api

@@ -28,7 +28,7 @@ void write_values(JsonOut& out, const std::vector<chain::NamedValue>& values,
 
 }  // namespace
 
-RpcResult parameters(Service& service, const Call&, const ledger::Reader& reader) {
+RpcResult parameters(Service& service, const Call&, const ledger::LedgerView& reader) {
     const chain::Genesis& genesis = service.backend().genesis();
     const chain::Terms first = chain::first_terms(genesis);
     const std::vector<ledger::Decision> decisions = ledger::decisions(reader);

@@ -96,7 +96,7 @@ class CallSearch {
 
 }  // namespace
 
-RpcResult parity_filter(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult parity_filter(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const json::value* requested = call.params().at(0);
     if (requested == nullptr || !requested->is_object())
         return bad_param(0, "expected a filter object");

@@ -36,7 +36,7 @@ constexpr std::string_view no_trace = "null";
 
 /// The calls of the transaction that parameter 0 names. False: there is no such transaction.
 std::expected<bool, RpcError> visit_transaction(
-    Service& service, const Call& call, const ledger::Reader& reader,
+    Service& service, const Call& call, const ledger::LedgerView& reader,
     const std::function<void(const FlatCall&, const TracedTransaction&)>& visit) {
     const auto hash = call.params().hash(0);
     if (!hash) return std::unexpected(hash.error());
@@ -127,7 +127,7 @@ class Look {
 /// Simulated calls, each on the state that the one before left.
 class CallsInARow {
   public:
-    CallsInARow(Service& service, const ledger::Reader& reader, Height height)
+    CallsInARow(Service& service, const ledger::LedgerView& reader, Height height)
         : service_(service), reader_(reader), height_(height) {}
 
     std::expected<void, RpcError> next(CallRequest request, const Wanted& wanted, JsonOut& out) {
@@ -176,7 +176,7 @@ class CallsInARow {
     }
 
     Service& service_;
-    const ledger::Reader& reader_;
+    const ledger::LedgerView& reader_;
     Height height_;
     uint64_t gas_left_ = call_gas_max;  ///< for all together
     std::map<Address, ledger::AccountOverride> changed_;
@@ -184,7 +184,7 @@ class CallsInARow {
 
 }  // namespace
 
-RpcResult parity_transaction(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult parity_transaction(Service& service, const Call& call, const ledger::LedgerView& reader) {
     JsonOut out;
     out.array();
     const auto is_there = visit_transaction(
@@ -196,7 +196,7 @@ RpcResult parity_transaction(Service& service, const Call& call, const ledger::R
     return *is_there ? out.end_array().take() : std::string(no_trace);
 }
 
-RpcResult parity_trace_at(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult parity_trace_at(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const json::value* named = call.params().at(1);
     if (named == nullptr || !named->is_array()) return bad_param(1, "expected an array of indices");
     std::vector<size_t> place;
@@ -214,7 +214,7 @@ RpcResult parity_trace_at(Service& service, const Call& call, const ledger::Read
     return out.size() > 0 ? out.take() : std::string(no_trace);
 }
 
-RpcResult parity_block(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult parity_block(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto named = call.params().block(0);
     if (!named) return std::unexpected(named.error());
     const auto height = named->resolve(reader);
@@ -232,7 +232,7 @@ RpcResult parity_block(Service& service, const Call& call, const ledger::Reader&
 }
 
 RpcResult parity_replay_transaction(Service& service, const Call& call,
-                                    const ledger::Reader& reader) {
+                                    const ledger::LedgerView& reader) {
     const auto hash = call.params().hash(0);
     if (!hash) return std::unexpected(hash.error());
     const auto wanted = wanted_in(call, 1);
@@ -246,7 +246,8 @@ RpcResult parity_replay_transaction(Service& service, const Call& call,
     return out.take();
 }
 
-RpcResult parity_replay_block(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult parity_replay_block(Service& service, const Call& call,
+                              const ledger::LedgerView& reader) {
     const auto height = state_height(call, 0, reader);
     if (!height) return std::unexpected(height.error());
     const auto wanted = wanted_in(call, 1);
@@ -264,7 +265,7 @@ RpcResult parity_replay_block(Service& service, const Call& call, const ledger::
     return out.end_array().take();
 }
 
-RpcResult parity_call(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult parity_call(Service& service, const Call& call, const ledger::LedgerView& reader) {
     auto request = read_call_request(service, call.params(), reader);
     if (!request) return std::unexpected(request.error());
     const auto wanted = wanted_in(call, 1);
@@ -277,7 +278,7 @@ RpcResult parity_call(Service& service, const Call& call, const ledger::Reader& 
     return out.take();
 }
 
-RpcResult parity_call_many(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult parity_call_many(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const json::value* requested = call.params().at(0);
     if (requested == nullptr || !requested->is_array())
         return bad_param(0, "expected an array of calls, each with its trace types");

@@ -7,14 +7,14 @@
 namespace holdfast::api::method {
 
 // parity_methods.cpp, parity_filter.cpp
-RpcResult parity_transaction(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult parity_trace_at(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult parity_block(Service& service, const Call& call, const ledger::Reader& reader);
+RpcResult parity_transaction(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult parity_trace_at(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult parity_block(Service& service, const Call& call, const ledger::LedgerView& reader);
 RpcResult parity_replay_transaction(Service& service, const Call& call,
-                                    const ledger::Reader& reader);
-RpcResult parity_replay_block(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult parity_call(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult parity_call_many(Service& service, const Call& call, const ledger::Reader& reader);
-RpcResult parity_filter(Service& service, const Call& call, const ledger::Reader& reader);
+                                    const ledger::LedgerView& reader);
+RpcResult parity_replay_block(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult parity_call(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult parity_call_many(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult parity_filter(Service& service, const Call& call, const ledger::LedgerView& reader);
 
 }  // namespace holdfast::api::method

@@ -19,7 +19,7 @@ RpcResult evidence_json(const Result<ledger::Evidence>& evidence) {
 
 /// Absent: null, which means the newest certified one.
 std::expected<std::optional<Height>, RpcError> block_or_newest(const Call& call, size_t index,
-                                                               const ledger::Reader& reader) {
+                                                               const ledger::LedgerView& reader) {
     if (call.params().absent(index)) return std::nullopt;
     const auto height = state_height(call, index, reader);
     if (!height) return std::unexpected(height.error());
@@ -28,7 +28,7 @@ std::expected<std::optional<Height>, RpcError> block_or_newest(const Call& call,
 
 }  // namespace
 
-RpcResult account_proof(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult account_proof(Service&, const Call& call, const ledger::LedgerView& reader) {
     const auto address = call.params().address(0);
     if (!address) return std::unexpected(address.error());
     const auto height = block_or_newest(call, 1, reader);
@@ -36,7 +36,7 @@ RpcResult account_proof(Service&, const Call& call, const ledger::Reader& reader
     return evidence_json(ledger::prove_account(reader, *address, *height));
 }
 
-RpcResult slot_proof(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult slot_proof(Service&, const Call& call, const ledger::LedgerView& reader) {
     const auto address = call.params().address(0);
     if (!address) return std::unexpected(address.error());
     const auto slot = call.params().slot_key(1);
@@ -46,13 +46,13 @@ RpcResult slot_proof(Service&, const Call& call, const ledger::Reader& reader) {
     return evidence_json(ledger::prove_slot(reader, *address, *slot, *height));
 }
 
-RpcResult receipt_proof(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult receipt_proof(Service&, const Call& call, const ledger::LedgerView& reader) {
     const auto hash = call.params().hash(0);
     if (!hash) return std::unexpected(hash.error());
     return evidence_json(ledger::prove_receipt(reader, *hash));
 }
 
-RpcResult member_history(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult member_history(Service&, const Call& call, const ledger::LedgerView& reader) {
     const auto upto = state_height(call, 0, reader);
     if (!upto) return std::unexpected(upto.error());
     const auto changes = ledger::member_changes(reader, *upto);

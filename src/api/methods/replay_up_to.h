@@ -16,7 +16,7 @@ struct BeforeTransaction {
 };
 /// Errors: "transaction not found", or its state is no longer stored.
 std::expected<BeforeTransaction, RpcError> replay_up_to(Service& service,
-                                                        const ledger::Reader& reader,
+                                                        const ledger::LedgerView& reader,
                                                         const Hash32& transaction);
 
 /// The error for a trace of more than trace_bytes_max.

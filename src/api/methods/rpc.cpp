@@ -229,11 +229,12 @@ void Exchange::run_one(size_t index) {
 // After the wait for a worker, the time may be up, or other responses may have used all the space.
 void Exchange::read(const Call& call, ReadMethod method, const Method& row) {
     const auto run = [self = shared_from_this(), call,
-                      method](const ledger::Reader& reader) -> RpcResult {
+                      method](const ledger::LedgerView& reader) -> RpcResult {
         if (self->is_full()) return rpc_fail(rpc_code::server_error, too_large);
         return method(*self->service_, call, reader);
     };
-    Service::Reading reading = [call, run](const ledger::Reader& reader) -> Service::Completion {
+    Service::Reading reading = [call,
+                                run](const ledger::LedgerView& reader) -> Service::Completion {
         if (call.is_over()) return [call] { call.reply(rpc_fail(abandoned_error())); };
         return [call, rpc_result = run(reader)] { call.reply(rpc_result); };
     };

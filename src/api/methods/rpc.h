@@ -53,7 +53,7 @@ class Call {
 /// Returns at once, on the loop's thread.
 using InstantMethod = RpcResult (*)(Service&, const Call&);
 /// Reads the ledger, on a worker.
-using ReadMethod = RpcResult (*)(Service&, const Call&, const ledger::Reader&);
+using ReadMethod = RpcResult (*)(Service&, const Call&, const ledger::LedgerView&);
 /// Reads only a few records: see Service::read_briefly.
 struct BriefRead {
     ReadMethod run;

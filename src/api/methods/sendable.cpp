@@ -28,7 +28,7 @@ chain::Transaction with_any_signature(const CallRequest& request, uint64_t gas, 
     return transaction;
 }
 
-Status check_payment(Service& service, const ledger::Reader& reader, const CallRequest& request,
+Status check_payment(Service& service, const ledger::LedgerView& reader, const CallRequest& request,
                      uint64_t gas) {
     const U256 base_fee = upcoming_base_fee(service, reader, reader.head()).value_or(U256{});
     TRY(mempool::check_fee_cap(request.fee_cap, base_fee));
@@ -43,21 +43,21 @@ Status check_payment(Service& service, const ledger::Reader& reader, const CallR
 
 }  // namespace
 
-std::optional<RpcError> refuse_blobs(const CallRequest& request, const ledger::Reader& reader) {
+std::optional<RpcError> refuse_blobs(const CallRequest& request, const ledger::LedgerView& reader) {
     if (!request.has_blobs || ledger::forks_in(reader.view())) return std::nullopt;
     return bad_param(0, no_blobs).error();
 }
 
 std::expected<CallRequest, RpcError> read_call_request(Service& service, const Params& params,
-                                                       const ledger::Reader& reader) {
+                                                       const ledger::LedgerView& reader) {
     auto request = params.call(0, service.tx_rules().chain_id);
     if (!request) return request;
     if (auto refused = refuse_blobs(*request, reader)) return std::unexpected(*refused);
     return request;
 }
 
-Status check_sendable(Service& service, const ledger::Reader& reader, const CallRequest& request,
-                      uint64_t gas) {
+Status check_sendable(Service& service, const ledger::LedgerView& reader,
+                      const CallRequest& request, uint64_t gas) {
     const chain::TxRules rules = service.tx_rules();
     const chain::Transaction transaction = with_any_signature(request, gas, rules.chain_id);
     if (const size_t bytes = chain::encode_transaction(transaction).size(); bytes > rules.bytes_max)

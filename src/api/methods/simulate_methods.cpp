@@ -200,7 +200,7 @@ void write_result(JsonOut& out, const ledger::SimulatedBlock& simulated, size_t 
 
 }  // namespace
 
-RpcResult simulate_blocks(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult simulate_blocks(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const chain::Genesis& genesis = service.backend().genesis();
     auto requested = read_simulation_of_blocks(
         call, {.id = genesis.chain_id, .has_blobs = ledger::forks_in(reader.view()).has_value()});

@@ -5,7 +5,8 @@
 
 namespace holdfast::api {
 
-RpcResult method::keep_source(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult method::keep_source(Service& service, const Call& call,
+                              const ledger::LedgerView& reader) {
     const auto address = call.params().address(0);
     if (!address) return std::unexpected(address.error());
     const auto text = call.params().text(1);

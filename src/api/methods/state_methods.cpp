@@ -7,7 +7,7 @@
 namespace holdfast::api {
 
 std::expected<Height, RpcError> state_height(const Call& call, size_t index,
-                                             const ledger::Reader& reader) {
+                                             const ledger::LedgerView& reader) {
     const auto block = call.params().block(index);
     if (!block) return std::unexpected(block.error());
     const auto height = block->resolve(reader);
@@ -26,7 +26,7 @@ struct Where {
 };
 
 std::expected<Where, RpcError> where(const Call& call, size_t block_index,
-                                     const ledger::Reader& reader) {
+                                     const ledger::LedgerView& reader) {
     const auto address = call.params().address(0);
     if (!address) return std::unexpected(address.error());
     const auto height = state_height(call, block_index, reader);
@@ -36,7 +36,7 @@ std::expected<Where, RpcError> where(const Call& call, size_t block_index,
 
 }  // namespace
 
-RpcResult get_balance(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult get_balance(Service&, const Call& call, const ledger::LedgerView& reader) {
     const auto at = where(call, 1, reader);
     if (!at) return std::unexpected(at.error());
     const auto account = reader.account(at->address, at->height);
@@ -44,7 +44,8 @@ RpcResult get_balance(Service&, const Call& call, const ledger::Reader& reader) 
     return json_quantity(account->balance);
 }
 
-RpcResult get_transaction_count(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_transaction_count(Service& service, const Call& call,
+                                const ledger::LedgerView& reader) {
     const auto at = where(call, 1, reader);
     if (!at) return std::unexpected(at.error());
     const auto account = reader.account(at->address, at->height);
@@ -56,7 +57,7 @@ RpcResult get_transaction_count(Service& service, const Call& call, const ledger
         ledger::next_nonce(links, at->address, *account, service.backend().genesis().parameters));
 }
 
-RpcResult get_code(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult get_code(Service&, const Call& call, const ledger::LedgerView& reader) {
     const auto at = where(call, 1, reader);
     if (!at) return std::unexpected(at.error());
     const auto code = reader.code(at->address, at->height);
@@ -64,7 +65,7 @@ RpcResult get_code(Service&, const Call& call, const ledger::Reader& reader) {
     return json_data(*code);
 }
 
-RpcResult get_storage_at(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult get_storage_at(Service&, const Call& call, const ledger::LedgerView& reader) {
     const auto key = call.params().slot_key(1);
     if (!key) return std::unexpected(key.error());
     const auto at = where(call, 2, reader);
@@ -74,7 +75,7 @@ RpcResult get_storage_at(Service&, const Call& call, const ledger::Reader& reade
     return json_data(value->to_big_endian());
 }
 
-RpcResult get_storage_values(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult get_storage_values(Service&, const Call& call, const ledger::LedgerView& reader) {
     const auto wanted = call.params().slots_wanted(0);
     if (!wanted) return std::unexpected(wanted.error());
     const auto height = state_height(call, 1, reader);
@@ -93,7 +94,7 @@ RpcResult get_storage_values(Service&, const Call& call, const ledger::Reader& r
     return out.end_object().take();
 }
 
-RpcResult get_account(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult get_account(Service&, const Call& call, const ledger::LedgerView& reader) {
     const auto at = where(call, 1, reader);
     if (!at) return std::unexpected(at.error());
     // Only a proof has the root of the storage.
@@ -105,7 +106,7 @@ RpcResult get_account(Service&, const Call& call, const ledger::Reader& reader) 
     return out.key("storageRoot").data(proof->account.storage_root).end_object().take();
 }
 
-RpcResult get_account_info(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult get_account_info(Service&, const Call& call, const ledger::LedgerView& reader) {
     const auto at = where(call, 1, reader);
     if (!at) return std::unexpected(at.error());
     const auto account = reader.account(at->address, at->height);
@@ -118,7 +119,7 @@ RpcResult get_account_info(Service&, const Call& call, const ledger::Reader& rea
 }
 
 // [EIP-1186]
-RpcResult get_proof(Service&, const Call& call, const ledger::Reader& reader) {
+RpcResult get_proof(Service&, const Call& call, const ledger::LedgerView& reader) {
     const auto keys = call.params().slot_keys(1);
     if (!keys) return std::unexpected(keys.error());
     const auto at = where(call, 2, reader);

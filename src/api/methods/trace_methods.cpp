@@ -8,7 +8,7 @@
 namespace holdfast::api {
 
 std::expected<BeforeTransaction, RpcError> replay_up_to(Service& service,
-                                                        const ledger::Reader& reader,
+                                                        const ledger::LedgerView& reader,
                                                         const Hash32& transaction) {
     const auto place = reader.place_of(transaction);
     if (!place) return rpc_fail(rpc_code::server_error, "transaction not found");
@@ -50,7 +50,7 @@ std::expected<size_t, RpcError> trace_next(ledger::Replay& replay, const TraceOp
 
 /// The block that parameter 0 names.
 std::expected<std::unique_ptr<ledger::Replay>, RpcError> begin_replay(
-    Service& service, const Call& call, const ledger::Reader& reader) {
+    Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto named = call.params().block(0);
     if (!named) return std::unexpected(named.error());
     const auto height = named->resolve(reader);
@@ -68,7 +68,7 @@ std::expected<std::unique_ptr<ledger::Replay>, RpcError> begin_replay(
 
 }  // namespace
 
-RpcResult trace_transaction(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult trace_transaction(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto hash = call.params().hash(0);
     if (!hash) return std::unexpected(hash.error());
     const auto options = call.params().trace_options(1);
@@ -82,7 +82,7 @@ RpcResult trace_transaction(Service& service, const Call& call, const ledger::Re
     return out.take();
 }
 
-RpcResult trace_block(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult trace_block(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto options = call.params().trace_options(1);
     if (!options) return std::unexpected(options.error());
     const auto replay = begin_replay(service, call, reader);
@@ -101,7 +101,7 @@ RpcResult trace_block(Service& service, const Call& call, const ledger::Reader& 
     return out.end_array().take();
 }
 
-RpcResult trace_call(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult trace_call(Service& service, const Call& call, const ledger::LedgerView& reader) {
     auto request = read_call_request(service, call.params(), reader);
     if (!request) return std::unexpected(request.error());
     const auto height = state_height(call, 1, reader);

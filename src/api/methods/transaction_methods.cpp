@@ -41,7 +41,7 @@ void get_transaction_receipt(Service& service, const Call& call) {
     if (const auto placed = service.blocks().recent_transaction(*hash))
         return call.reply(receipt_json(*placed));
     service.read(
-        [self = service.shared_from_this(), call, hash = *hash](const ledger::Reader& reader) {
+        [self = service.shared_from_this(), call, hash = *hash](const ledger::LedgerView& reader) {
             const auto placed = self->blocks().load_transaction(reader, hash);
             return [call, response = placed ? receipt_json(*placed) : std::string("null")] {
                 call.reply(response);
@@ -117,7 +117,7 @@ void get_transaction_count(Service& service, const Call& call) {
         });
     }
     service.read_briefly(
-        [self = service.shared_from_this(), call](const ledger::Reader& reader) {
+        [self = service.shared_from_this(), call](const ledger::LedgerView& reader) {
             return [call, response = get_transaction_count(*self, call, reader)] {
                 call.reply(response);
             };

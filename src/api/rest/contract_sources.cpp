@@ -5,7 +5,7 @@
 namespace holdfast::api {
 namespace {
 
-RestResponse contract_response(const solidity::Sources* sources, const ledger::Reader& reader,
+RestResponse contract_response(const solidity::Sources* sources, const ledger::LedgerView& reader,
                                const Address& address) {
     const Hash32 code = reader.account_at_head(address).code_hash;
     if (code == chain::new_account().code_hash)
@@ -25,7 +25,7 @@ void get_contract(Service& service, const RestRequest& /*request*/, std::string_
     const auto contract = fixed_from_hex<Address>(address);
     if (!contract) return reply(rest_error(400, "api.bad_request", "20 bytes as hex behind 0x"));
     service.read(
-        [sources = service.config().sources, contract, reply](const ledger::Reader& reader) {
+        [sources = service.config().sources, contract, reply](const ledger::LedgerView& reader) {
             return [reply, response = contract_response(sources, reader, *contract)] {
                 reply(response);
             };

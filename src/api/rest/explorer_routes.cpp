@@ -47,7 +47,7 @@ struct Visit {
 void write_page(Service& service, const Visit& visit, MakeExplorerPage make) {
     service.read(
         [self = service.shared_from_this(), visit,
-         make = std::move(make)](const ledger::Reader& reader) {
+         make = std::move(make)](const ledger::LedgerView& reader) {
             const LogPlaces* places = self->config().log_places;
             const explorer::Context context{
                 .reader = reader,

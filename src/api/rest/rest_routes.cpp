@@ -37,12 +37,12 @@ RestResponse from_error(const Error& error) {
     return from_error(status_of(error.code), error);
 }
 
-using ReadRoute = std::function<RestResponse(Service&, const ledger::Reader&)>;
+using ReadRoute = std::function<RestResponse(Service&, const ledger::LedgerView&)>;
 
 void read(Service& service, const RestReply& reply, ReadRoute route) {
     service.read(
         [self = service.shared_from_this(), reply,
-         route = std::move(route)](const ledger::Reader& reader) {
+         route = std::move(route)](const ledger::LedgerView& reader) {
             return [reply, response = route(*self, reader)] { reply(response); };
         },
         [reply](const Error& error) { reply(from_error(error)); });
@@ -88,7 +88,7 @@ void get_root(Service& service, const RestRequest& request, std::string_view,
 }
 
 void get_chain(Service& service, const RestRequest&, std::string_view, const RestReply& reply) {
-    read(service, reply, [](Service& self, const ledger::Reader& reader) {
+    read(service, reply, [](Service& self, const ledger::LedgerView& reader) {
         const chain::Genesis& genesis = self.backend().genesis();
         const Height head = reader.head();
         JsonOut out;
@@ -125,7 +125,7 @@ void get_block(Service& service, const RestRequest&, std::string_view argument,
     if (!block)
         return reply(
             rest_error(400, "api.bad_request", "a block number, a hash or a tag such as latest"));
-    read(service, reply, [block = *block](Service& self, const ledger::Reader& reader) {
+    read(service, reply, [block = *block](Service& self, const ledger::LedgerView& reader) {
         const auto height = block.resolve(reader);
         const BlockPtr found = height ? self.blocks().load(reader, *height) : nullptr;
         if (found == nullptr)
@@ -138,7 +138,7 @@ void get_account(Service& service, const RestRequest&, std::string_view argument
                  const RestReply& reply) {
     const auto address = fixed_from_hex<Address>(argument);
     if (!address) return reply(rest_error(400, "api.bad_request", "20 bytes as hex behind 0x"));
-    read(service, reply, [address = *address](Service&, const ledger::Reader& reader) {
+    read(service, reply, [address = *address](Service&, const ledger::LedgerView& reader) {
         const Height head = reader.head();
         const auto account = reader.account(address, head);
         if (!account) return from_error(404, account.error());

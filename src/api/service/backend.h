@@ -62,7 +62,7 @@ class Backend {  // NOLINTBEGIN(performance-unnecessary-value-param): others kee
     [[nodiscard]] virtual Result<chain::Genesis> whole_genesis() const { return genesis(); }
     [[nodiscard]] virtual Hash32 genesis_hash() const = 0;  ///< chain::genesis_hash, not block 0's
     /// A view at the latest executed block.
-    [[nodiscard]] virtual ledger::Reader reader() const = 0;
+    [[nodiscard]] virtual ledger::LedgerView reader() const = 0;
     /// Why state that this thread has read since the last call is missing. Only for a backend that
     /// fetches state from elsewhere.
     [[nodiscard]] virtual std::optional<Error> take_read_failure() { return std::nullopt; }

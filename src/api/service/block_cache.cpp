@@ -106,7 +106,7 @@ std::optional<PlacedTransaction> BlockCache::recent_transaction(const Hash32& ha
     return PlacedTransaction{recent_[height - recent_.front()->block.header.number], index};
 }
 
-BlockPtr BlockCache::load(const ledger::Reader& reader, Height height) {
+BlockPtr BlockCache::load(const ledger::LedgerView& reader, Height height) {
     if (BlockPtr block = recent(height)) return block;
     {
         const MutexLock lock(mutex_);
@@ -125,7 +125,7 @@ BlockPtr BlockCache::load(const ledger::Reader& reader, Height height) {
     return loaded;
 }
 
-std::optional<PlacedTransaction> BlockCache::load_transaction(const ledger::Reader& reader,
+std::optional<PlacedTransaction> BlockCache::load_transaction(const ledger::LedgerView& reader,
                                                               const Hash32& hash) {
     if (auto placed = recent_transaction(hash)) return placed;
     const auto place = reader.place_of(hash);

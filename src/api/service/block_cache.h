@@ -54,8 +54,8 @@ class BlockCache {
 
     /// From memory, or read through `reader`. Null: unknown, or pruned. A block that was read has
     /// neither `left_out` nor `members`.
-    BlockPtr load(const ledger::Reader& reader, Height height);
-    std::optional<PlacedTransaction> load_transaction(const ledger::Reader& reader,
+    BlockPtr load(const ledger::LedgerView& reader, Height height);
+    std::optional<PlacedTransaction> load_transaction(const ledger::LedgerView& reader,
                                                       const Hash32& hash);
 
   private:

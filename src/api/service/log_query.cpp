@@ -40,7 +40,7 @@ std::unexpected<RpcError> suggest_smaller_range(std::string_view why, const Bloc
 /// Collects matching logs.
 class LogSearch {
   public:
-    LogSearch(BlockCache& blocks, const ledger::Reader& reader, const LogFilter& filter,
+    LogSearch(BlockCache& blocks, const ledger::LedgerView& reader, const LogFilter& filter,
               Height from)
         : blocks_(blocks), reader_(reader), filter_(filter), query_(filter), from_(from) {
         out_.array();
@@ -52,7 +52,7 @@ class LogSearch {
 
   private:
     BlockCache& blocks_;
-    const ledger::Reader& reader_;
+    const ledger::LedgerView& reader_;
     const LogFilter& filter_;
     BloomQuery query_;
     Height from_;
@@ -87,8 +87,8 @@ std::unexpected<RpcError> range_too_large(std::string_view why, const BlockRange
     return suggest_smaller_range(fmt::format("block range too large: {}", why), fitting);
 }
 
-RpcResult find_logs_between(Service& service, const ledger::Reader& reader, const LogFilter& filter,
-                            Height from, Height to) {
+RpcResult find_logs_between(Service& service, const ledger::LedgerView& reader,
+                            const LogFilter& filter, Height from, Height to) {
     const LogPlaces* places = service.config().log_places;
     const bool is_any =
         filter.addresses.empty() &&
@@ -118,7 +118,7 @@ RpcResult find_logs_between(Service& service, const ledger::Reader& reader, cons
     return search.take();
 }
 
-RpcResult find_logs(Service& service, const ledger::Reader& reader, const LogFilter& filter) {
+RpcResult find_logs(Service& service, const ledger::LedgerView& reader, const LogFilter& filter) {
     if (filter.block_hash) {
         const auto height = reader.height_of(*filter.block_hash);
         if (!height) return rpc_fail(rpc_code::server_error, "unknown block");

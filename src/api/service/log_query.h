@@ -21,9 +21,9 @@ std::unexpected<RpcError> range_too_large(std::string_view why, const BlockRange
 
 /// The JSON array of matching logs. Errors: a reversed or too long range, one beyond the head, too
 /// many results.
-RpcResult find_logs(Service& service, const ledger::Reader& reader, const LogFilter& filter);
+RpcResult find_logs(Service& service, const ledger::LedgerView& reader, const LogFilter& filter);
 /// The same over [from, to], both of which exist.
-RpcResult find_logs_between(Service& service, const ledger::Reader& reader, const LogFilter& filter,
-                            Height from, Height to);
+RpcResult find_logs_between(Service& service, const ledger::LedgerView& reader,
+                            const LogFilter& filter, Height from, Height to);
 
 }  // namespace holdfast::api

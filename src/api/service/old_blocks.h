@@ -31,7 +31,7 @@ class OldBlocks {
 /// The ledger, as if the store also had all archived blocks.
 class WithOldBlocks final : public env::StateView {
   public:
-    WithOldBlocks(ledger::Reader store, const OldBlocks& old)
+    WithOldBlocks(ledger::LedgerView store, const OldBlocks& old)
         : store_(std::move(store)), old_(old) {}
 
     void prepare_account(const Address& account) const override {
@@ -49,7 +49,7 @@ class WithOldBlocks final : public env::StateView {
     [[nodiscard]] std::optional<Height> missing() const { return missing_; }
 
   private:
-    ledger::Reader store_;
+    ledger::LedgerView store_;
     const OldBlocks& old_;
     mutable std::optional<Height> missing_;
 };

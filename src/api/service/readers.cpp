@@ -36,7 +36,7 @@ void Readers::on_block(const chain::Header& header) {
 void Readers::look() {
     // Set first, so that later changes cause another look-up.
     seen_ = changes_;
-    const ledger::Reader reader = backend_.reader();
+    const ledger::LedgerView reader = backend_.reader();
     const ledger::Roles demanded =
         ledger::read_rights_rules(ledger::rights_view(reader).rights).demanded;
     are_required_ = (demanded & ledger::reader_role) != 0;
@@ -73,7 +73,7 @@ std::optional<Error> Readers::refuse(const Address& reader) {
 
 std::optional<Error> Readers::refuse(Account& account) {
     if (account.seen != seen_) {
-        const ledger::Reader reader = backend_.reader();
+        const ledger::LedgerView reader = backend_.reader();
         account.may_read = ledger::read_rights(ledger::rights_view(reader).rights, account.address)
                                .has(ledger::reader_role);
         account.seen = seen_;

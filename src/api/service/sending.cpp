@@ -273,7 +273,8 @@ void look_up(Service& service, const Hash32& hash, const Found& found,
             });
     };
     service.read(
-        [self, hash, found, look_into_pool](const ledger::Reader& reader) -> Service::Completion {
+        [self, hash, found,
+         look_into_pool](const ledger::LedgerView& reader) -> Service::Completion {
             const auto placed = self->blocks().load_transaction(reader, hash);
             if (!placed) return look_into_pool;
             return [found, placed] { found(placed, {}); };

@@ -29,7 +29,7 @@ Service::Service(ServerConfig config, Backend& backend, Logger logger,
           fmt::format("Holdfast/v0.2.0/{}/cpp23", chain::to_string(backend.genesis().engine))) {}
 
 void Service::start() {
-    const ledger::Reader reader = backend_.reader();
+    const ledger::LedgerView reader = backend_.reader();
     if (const auto head = reader.header(reader.head())) {
         head_time_ms_ = time_of(*head);
         readers_.on_block(*head);
@@ -150,7 +150,7 @@ void Service::read_briefly(Reading work, const Refuse& refuse) {
 
 void Service::read_once(const Reading& work, const Refuse& refuse, size_t fetched) {
     const auto view = std::make_shared<WithOldBlocks>(backend_.reader(), old_blocks_);
-    const Completion completion = work(ledger::Reader(view));
+    const Completion completion = work(ledger::LedgerView(view));
     if (const auto failure = backend_.take_read_failure()) return refuse(*failure);
     if (!view->missing()) return completion();
     if (fetched == OldBlocks::ranges_max)

@@ -58,7 +58,7 @@ class Service : public std::enable_shared_from_this<Service> {
     /// needed archived blocks, it is called again after they were fetched, and the first result is
     /// dropped. On an error, `refuse` is called, on any thread.
     using Completion = std::function<void()>;
-    using Reading = std::function<Completion(const ledger::Reader& reader)>;
+    using Reading = std::function<Completion(const ledger::LedgerView& reader)>;
     using Refuse = std::function<void(const Error& error)>;
     void read(Reading work, const Refuse& refuse, Work length = Work::read);
     /// The same at once, for a few records, since waking a worker takes longer. If such reads take

@@ -26,9 +26,9 @@ class TestBackend : public Backend {
     [[nodiscard]] Hash32 genesis_hash() const override {
         return chain::genesis_hash(chain_.genesis());
     }
-    [[nodiscard]] ledger::Reader reader() const override {
+    [[nodiscard]] ledger::LedgerView reader() const override {
         const std::scoped_lock lock(mutex_);
-        return ledger::Reader(std::make_shared<LockedView>(mutex_, chain_.store->snapshot()));
+        return ledger::LedgerView(std::make_shared<LockedView>(mutex_, chain_.store->snapshot()));
     }
     void submit(ledger::TransactionPtr transaction, std::function<void(Status)> done) override {
         admit(transaction, mempool::Admit::any, done);

@@ -165,7 +165,7 @@ class PopulatedLedger : public ServerTest {
         placeholders["newcomer"] = to_hex(newcomer.voting_key.view());
         for (const uint64_t by : {1U, 2U})
             run(by, ledger::validators_address(), ledger::encode_add_member(newcomer));
-        const ledger::Reader now = backend.reader();
+        const ledger::LedgerView now = backend.reader();
         const chain::Arrival arrival{
             .id = newcomer.id, .height = now.head(), .block = now.block_hash(now.head()).value()};
         run(payer, ledger::validators_address(),

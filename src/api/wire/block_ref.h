@@ -21,7 +21,7 @@ struct BlockRef {
     /// Null: no tag.
     static std::optional<BlockRef> of_tag(std::string_view text);
     /// Null: there is no such block.
-    [[nodiscard]] std::optional<Height> resolve(const ledger::Reader& reader) const;
+    [[nodiscard]] std::optional<Height> resolve(const ledger::LedgerView& reader) const;
 };
 
 }  // namespace holdfast::api

@@ -86,7 +86,7 @@ std::optional<BlockRef> BlockRef::of_tag(std::string_view text) {
     return std::nullopt;
 }
 
-std::optional<Height> BlockRef::resolve(const ledger::Reader& reader) const {
+std::optional<Height> BlockRef::resolve(const ledger::LedgerView& reader) const {
     if (kind == Kind::latest || kind == Kind::pending) return reader.head();
     if (kind == Kind::finalized) return reader.finalized();
     // Right after a snapshot, the node has only its header.

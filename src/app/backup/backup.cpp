@@ -74,7 +74,7 @@ Result<Manifest> settle(const fs::path& folder, BackupOrigin& origin, Config& co
     const auto store = TRY(storage::open_rocks_store(
         folder, {.cache_bytes = spare_bytes, .write_buffer_bytes = spare_bytes / 2}));
     auto ledger = TRY(ledger::Ledger::open(*store, origin.genesis));
-    const Height settled = ledger::Reader(store->snapshot()).settled();
+    const Height settled = ledger::LedgerView(store->snapshot()).settled();
     TRY(ledger->roll_back(settled));
     const uint64_t lacking = archived_ranges(*store).bytes_missing();
     TRY(check_free_space(folder, lacking, "more are"));

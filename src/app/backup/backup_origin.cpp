@@ -261,7 +261,7 @@ std::optional<int> rank_of(const Config& config) {
 Height settled_in(const Config& config) {
     const auto store =
         storage::open_rocks_store(store_folder(config.path(config.data)), {.read_only = true});
-    return store ? ledger::Reader((*store)->snapshot()).settled() : Height{};
+    return store ? ledger::LedgerView((*store)->snapshot()).settled() : Height{};
 }
 
 }  // namespace

@@ -170,7 +170,7 @@ TEST_F(EncryptedBackups, ContinueWhereAnInterruptedOneStopped) {
             origin.next = [&, at = size_t{0}]() mutable -> Result<std::optional<Bytes>> {
                 if (at == pieces && is_interrupted) return fail(errc::rpc_unreachable);
                 if (at == pieces) return std::optional<Bytes>();
-                Writer record;
+                ByteWriter record;
                 record.u8(1);
                 record.u32(8);
                 record.u64(at++);

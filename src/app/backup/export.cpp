@@ -29,14 +29,14 @@ class SecondExecution {
     SecondExecution(env::StateStore& store, const chain::Genesis& genesis)
         : store_(store), genesis_(genesis) {}
 
-    Status begin(const ledger::Reader& source) {
+    Status begin(const ledger::LedgerView& source) {
         TRY(open());
         if (ledger_->head_block().hash != source.block_hash(Height{}))
             return fail(errc::export_differs, "block 0");
         return ledger_->adopt(ledger::recoveries(source.view()));
     }
 
-    Result<ledger::Executed> follow(const ledger::Reader& source, Height height) {
+    Result<ledger::Executed> follow(const ledger::LedgerView& source, Height height) {
         auto block = source.block(height);
         if (!block) return fail(errc::export_lacks_blocks, fmt::format("block {}", height));
         const auto extra = TRY(chain::extra_of(block->header));
@@ -73,7 +73,7 @@ class SecondExecution {
 };
 
 /// Returns the last block.
-Result<chain::Block> write_history(const ledger::Reader& source, const chain::Genesis& genesis,
+Result<chain::Block> write_history(const ledger::LedgerView& source, const chain::Genesis& genesis,
                                    env::StateStore& copy, const ExportOptions& options) {
     SecondExecution second(copy, genesis);
     TRY(second.begin(source));
@@ -93,7 +93,7 @@ Result<chain::Block> write_history(const ledger::Reader& source, const chain::Ge
     return second.head();
 }
 
-Result<boost::json::object> write_export(const ledger::Reader& source,
+Result<boost::json::object> write_export(const ledger::LedgerView& source,
                                          const chain::Genesis& genesis, const fs::path& work,
                                          const ExportOptions& options) {
     TRY(create_store(work, genesis, options.state));
@@ -130,7 +130,7 @@ Result<boost::json::object> export_ledger(const Config& config, const ExportOpti
     const fs::path data = config.path(config.data);
     const auto lock = TRY(storage::FolderLock::take_to_read(data));
     const auto store = TRY(storage::open_rocks_store(store_folder(data), {.read_only = true}));
-    const ledger::Reader source(store->snapshot());
+    const ledger::LedgerView source(store->snapshot());
     if (source.genesis() != chain::genesis_hash(genesis))
         return fail(ledger::errc::wrong_genesis, "the store was made from another genesis");
     if (source.lowest_block() > Height(1))

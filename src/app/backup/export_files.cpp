@@ -70,7 +70,7 @@ Status write_foreign_slots(NewFile& out, ledger::ColumnCursor& slots, ByteView a
 
 }  // namespace
 
-std::string history_line(const ledger::Reader& source, const ledger::Executed& executed) {
+std::string history_line(const ledger::LedgerView& source, const ledger::Executed& executed) {
     namespace json = boost::json;
     const chain::Header& header = executed.block.header;
     json::object line{{"number", header.number.value},

@@ -8,7 +8,7 @@
 namespace holdfast::app {
 
 /// One line of history.jsonl. `source` has the block's signatures or work.
-std::string history_line(const ledger::Reader& source, const ledger::Executed& executed);
+std::string history_line(const ledger::LedgerView& source, const ledger::Executed& executed);
 
 /// Writes `state`, which is that after `last`, as a genesis of geth and Besu. Returns the number of
 /// accounts. Errors: errc::export_needs_state if a name is unknown, and those of NewFile.

@@ -17,7 +17,7 @@ namespace {
 namespace keys = ledger::keys;
 
 /// Adds the range below the lowest block. Returns its size, as the origin sent it.
-Result<uint64_t> put_next(env::StateStore& store, const ledger::Reader& reader,
+Result<uint64_t> put_next(env::StateStore& store, const ledger::LedgerView& reader,
                           const BackupOrigin& origin) {
     const Height lowest = reader.lowest_block();
     const auto bytes = TRY(origin.old_blocks(lowest.previous()));
@@ -34,7 +34,7 @@ Result<uint64_t> put_next(env::StateStore& store, const ledger::Reader& reader,
 }  // namespace
 
 void ArchivedRanges::look_at(ByteView key, ByteView value) {
-    if (equal(key, view_of(keys::lowest_block))) lowest_block_ = Height(Reader(value).u64());
+    if (equal(key, view_of(keys::lowest_block))) lowest_block_ = Height(ByteReader(value).u64());
     if (!text_of(key).starts_with(keys::manifest)) return;
     if (auto manifest = archive::decode_manifest(value)) {
         const Height from = manifest->from;
@@ -66,7 +66,7 @@ ArchivedRanges archived_ranges(const env::StateView& view) {
 
 void put_old_blocks(env::StateStore& store, BackupOrigin& origin,
                     const std::function<void(uint64_t)>& progress) {
-    const ledger::Reader reader = ledger::reader_at_head(store);
+    const ledger::LedgerView reader = ledger::reader_at_head(store);
     uint64_t put = 0;
     while (reader.lowest_block() > Height(1)) {
         const auto bytes = put_next(store, reader, origin);

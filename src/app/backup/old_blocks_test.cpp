@@ -97,7 +97,7 @@ TEST_F(OldBlocks, AreInTheBackup) {
     EXPECT_EQ(blocks_in(folder / "backup"), blocks_in(folder / "whole"));
     const auto store =
         storage::open_rocks_store(folder / "backup/data/store", {.read_only = true}).value();
-    const ledger::Reader reader(store->snapshot());
+    const ledger::LedgerView reader(store->snapshot());
     EXPECT_EQ(reader.lowest_block(), Height(0));
     EXPECT_EQ(reader.receipts(Height(1))->size(), 1U);
 }

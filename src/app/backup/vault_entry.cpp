@@ -106,7 +106,7 @@ std::optional<EncryptedBackup> read_public(const json::value& value,
 }  // namespace
 
 Bytes sealed_text(const EncryptedBackup& backup) {
-    Writer out;
+    ByteWriter out;
     out.count(backup.parts.size());
     for (const auto& [label, hash] : backup.parts) {
         out.fixed(label);

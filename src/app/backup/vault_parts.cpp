@@ -31,7 +31,7 @@ std::string name_of_part(const Hash32& hash) {
 bool ends_chunk(const Hash32& hash, size_t record_bytes) {
     constexpr unsigned scale = 63 - 19;
     static_assert(chunk_bytes_usual == 1 << 19);
-    const uint64_t roll = Reader(hash.view()).u64() / 2;
+    const uint64_t roll = ByteReader(hash.view()).u64() / 2;
     return roll < uint64_t{std::min(record_bytes, chunk_bytes_usual)} << scale;
 }
 
@@ -106,7 +106,7 @@ Hash32 VaultParts::key_name() const {
 }
 
 Status VaultParts::add(ByteView piece) {
-    Reader in(piece);
+    ByteReader in(piece);
     while (in.left() > 0) {
         const size_t before = in.left();
         const auto column = static_cast<env::Column>(in.u8());

@@ -70,7 +70,7 @@ Result<Verified> verify_data(const Config& config) {
     if (result.backup)
         if (const auto whole = storage::open_rocks_store(store_folder(data), options); !whole)
             return std::unexpected(of_backup(whole.error()));
-    const ledger::Reader reader((*store)->snapshot());
+    const ledger::LedgerView reader((*store)->snapshot());
     result.ledger = ledger::verify(reader, genesis, on_all_cores);
     if (result.backup && reader.block_hash(result.backup->height) != result.backup->hash)
         result.ledger.problems.push_back(fmt::format(

@@ -283,7 +283,7 @@ void Examination::look_at_store(const fs::path& data) {
     if (!store && store.error().code == storage::errc::damaged && can_fetch)
         return bad("store", store.error(), init("--rejoin --discard"));
     if (!store) return bad("store", store.error());
-    const ledger::Reader reader((*store)->snapshot());
+    const ledger::LedgerView reader((*store)->snapshot());
     if (genesis_ && reader.genesis() != chain::genesis_hash(*genesis_))
         return bad("store", {ledger::errc::wrong_genesis,
                              fmt::format("{} belongs to another ledger than {}", folder.string(),

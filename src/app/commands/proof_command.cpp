@@ -177,7 +177,7 @@ Result<chain::Proof> from_data(const ProofArguments& options, const ProofQuery& 
     const auto data = config.path(config.data);
     const auto lock = TRY(storage::FolderLock::take_to_read(data));
     const auto store = TRY(storage::open_rocks_store(store_folder(data), {.read_only = true}));
-    const ledger::Reader reader(store->snapshot());
+    const ledger::LedgerView reader(store->snapshot());
     const auto evidence = TRY([&] {
         switch (query.kind) {
             case ProofQuery::Kind::account:

@@ -211,13 +211,13 @@ class Tour {
             const auto config = TRY(read_config(node.config_file));
             auto store = TRY(storage::open_rocks_store(store_folder(config.path(config.data)),
                                                        {.read_only = true}));
-            const Height final = ledger::Reader(store->snapshot()).finalized();
+            const Height final = ledger::LedgerView(store->snapshot()).finalized();
             lowest = std::min(lowest.value_or(final), final);
             stores.push_back(std::move(store));
         }
         std::optional<Hash32> hash;
         for (size_t i = 0; i < stores.size(); ++i) {
-            const auto here = ledger::Reader(stores[i]->snapshot()).block_hash(*lowest);
+            const auto here = ledger::LedgerView(stores[i]->snapshot()).block_hash(*lowest);
             if (!here || (hash && *hash != *here))
                 return failed("node {} has another block {}", cluster_->nodes()[i].id, *lowest);
             hash = here;

@@ -31,7 +31,7 @@ Instant time_now();
 
 /// The node's own ledger, on the node's terms. Each call is thread-safe.
 struct OwnLedger {
-    std::function<ledger::Reader()> read;
+    std::function<ledger::LedgerView()> read;
     std::function<Result<chain::Genesis>()> whole_genesis;
     /// `done` is called on another thread, or never if the node ends.
     std::function<void(std::vector<links::PaidCall>, std::function<void(std::vector<Status>)> done)>

@@ -56,8 +56,8 @@ Result<chain::Genesis> NodeAdapter::whole_genesis() const {
     return genesis;
 }
 
-ledger::Reader NodeAdapter::reader() const {
-    return ledger::Reader(store_.snapshot());
+ledger::LedgerView NodeAdapter::reader() const {
+    return ledger::LedgerView(store_.snapshot());
 }
 
 thread_local std::vector<NodeAdapter::Submission>* NodeAdapter::gathered = nullptr;

@@ -28,7 +28,7 @@ class NodeAdapter final : public api::Backend, public node::Events {
     [[nodiscard]] const chain::Genesis& genesis() const override { return *genesis_; }
     [[nodiscard]] Result<chain::Genesis> whole_genesis() const override;
     [[nodiscard]] Hash32 genesis_hash() const override { return genesis_hash_; }
-    [[nodiscard]] ledger::Reader reader() const override;
+    [[nodiscard]] ledger::LedgerView reader() const override;
     void submit(ledger::TransactionPtr transaction, std::function<void(Status)> done) override;
     void submit_ready(ledger::TransactionPtr transaction,
                       std::function<void(Status)> done) override;

@@ -32,7 +32,7 @@ std::vector<Bytes> RingFile::read() {
         const size_t slots = got < 0 ? 0 : static_cast<size_t>(got) / slot_bytes();
         for (size_t i = 0; i < slots; ++i) {
             const ByteView slot = ByteView(part).subspan(i * slot_bytes(), slot_bytes());
-            Reader in(slot);
+            ByteReader in(slot);
             if (in.u32() != journal::crc32c(slot.subspan(sizeof(uint32_t)))) continue;
             const uint64_t number = in.u64();
             if (number % records_max_ == first + i) found.emplace_back(number, to_bytes(in.rest()));
@@ -57,7 +57,7 @@ Status RingFile::append(std::span<const Bytes> records) {
     int reason = fd < 0 ? errno : 0;
     for (size_t i = 0; i < records.size() && reason == 0; ++i) {
         CHECK(records[i].size() == record_bytes_, "all records of a ring have one size");
-        Writer rest, slot;
+        ByteWriter rest, slot;
         rest.u64(next_);
         rest.raw(records[i]);
         const Bytes checked = rest.take();

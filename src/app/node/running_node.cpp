@@ -239,7 +239,7 @@ void RunningNode::use_keys(const Result<NodeKeys>& keys, const chain::Member& se
 
 Status RunningNode::open_network() {
     const NodeId self(config_.id);
-    const ledger::Reader reader = adapter_->reader();
+    const ledger::LedgerView reader = adapter_->reader();
     // Node::open reports a store without a ledger; until then, the members of genesis will do.
     const auto members = reader.members(reader.head()).value_or(genesis_.members);
     const auto named = ledger::named_peer(reader, genesis_, self);

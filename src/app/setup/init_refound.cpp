@@ -164,7 +164,7 @@ std::optional<Refounded> is_done(const fs::path& file, const journal::Identity& 
     const auto plan = read_recovery_file(file);
     if (!plan || plan->decision().name() != identity.genesis) return std::nullopt;
     const auto store = storage::open_rocks_store(store_folder(data), {.read_only = true});
-    if (!store || ledger::Reader((*store)->snapshot()).head() != plan->decision().height)
+    if (!store || ledger::LedgerView((*store)->snapshot()).head() != plan->decision().height)
         return std::nullopt;
     return describe_restart(file, *plan, identity.node, {});
 }
@@ -183,7 +183,7 @@ Result<Planned> plan_here(const Config& config, const chain::Genesis& genesis, c
     const auto endpoints = TRY(typed_addresses(options.addresses));
     const auto store =
         TRY(storage::open_rocks_store(store_folder(config.path(config.data)), {.read_only = true}));
-    const ledger::Reader reader(store->snapshot());
+    const ledger::LedgerView reader(store->snapshot());
     const auto members = reader.members(reader.head());
     if (!members) return fail(ledger::errc::no_ledger, "the store lacks its head block");
     TRY(check_membership(member.self, keys.named_by(members->find(member.self)), *members));

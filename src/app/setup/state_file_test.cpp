@@ -170,7 +170,7 @@ TEST_F(StateFile, BeginsALedger) {
         const auto store =
             storage::open_rocks_store(store_folder(config.path(config.data)), {.read_only = true});
         ASSERT_TRUE(store);
-        const ledger::Reader reader((*store)->snapshot());
+        const ledger::LedgerView reader((*store)->snapshot());
         const auto contract =
             fixed_from_hex<Address>("00000000000000000000000000000000000000aa").value();
         EXPECT_EQ(reader.slot(contract, {U256(1).to_big_endian()}, Height(0)).value(), U256(0x2a));

@@ -11,14 +11,14 @@ constexpr std::array all_kinds{StatementKind::propose, StatementKind::notarize, 
                                StatementKind::finalize};
 
 // A signature follows from its signer and its statement.
-void put(Writer& out, const std::optional<Certificate>& certificate) {
+void put(ByteWriter& out, const std::optional<Certificate>& certificate) {
     out(certificate.has_value());
     if (!certificate) return;
     out(certificate->statement);
     out.list(certificate->signatures, SIZE_MAX, [&](const auto& one) { out(one.first); });
 }
 
-void put(Writer& out, const Slot& slot, const consensus::Members& members) {
+void put(ByteWriter& out, const Slot& slot, const consensus::Members& members) {
     for (const auto* one : {&slot.notarized, &slot.skipped, &slot.finalized}) put(out, *one);
     out.list(slot.proposed, SIZE_MAX);
     for (const consensus::Voter& voter : members.voters) {
@@ -32,7 +32,7 @@ void put(Writer& out, const Slot& slot, const consensus::Members& members) {
     }
 }
 
-void put(Writer& out, const Known& known) {
+void put(ByteWriter& out, const Known& known) {
     out(known.candidate.digest, static_cast<uint8_t>(known.signature),
         static_cast<uint8_t>(known.validity));
     put(out, known.certificate);
@@ -42,7 +42,7 @@ void put(Writer& out, const Known& known) {
 
 void Core::digest(consensus::Digest& digest) const {
     CHECK(verifying_.empty() && checking_.empty() && !round_, "no question or read is pending");
-    Writer& out = digest.out;
+    ByteWriter& out = digest.out;
     const auto is_recent = [this](Instant at) { return consensus::is_recent(at, now_); };
     out(config_.self, forgetful_, silenced_, epoch_.number, current_, final_view_, final_digest_,
         delivered_view_, delivered_digest_, delivered_, ledger_,

@@ -60,7 +60,7 @@ void fields(auto& codec, Like<Placed> auto& it) {
 }
 
 Buffer encode(const Body& body) {
-    Writer out;
+    ByteWriter out;
     out.u8(version);
     out.tag(body);
     out(body);
@@ -68,7 +68,7 @@ Buffer encode(const Body& body) {
 }
 
 Result<Body> decode(ByteView bytes) {
-    Reader in(bytes);
+    ByteReader in(bytes);
     if (in.u8() != version) in.fail_with(codec_errc::bad_value);
     Body body;
     in.tag(body);

@@ -69,7 +69,7 @@ std::vector<Record> split(Record record) {
 }
 
 Buffer encode(const Record& record) {
-    Writer out;
+    ByteWriter out;
     out.u8(static_cast<uint8_t>((record.incarnation ? has_incarnation : 0) |
                                 (record.forgetful ? is_forgetful : 0) |
                                 (record.floor ? has_floor : 0) | (record.closed ? has_closed : 0)));
@@ -81,7 +81,7 @@ Buffer encode(const Record& record) {
 }
 
 Result<Record> decode_record(ByteView bytes) {
-    Reader in(bytes);
+    ByteReader in(bytes);
     Record record;
     const uint8_t flags = in.u8();
     if (flags > (has_incarnation | is_forgetful | has_floor | has_closed))

@@ -6,26 +6,26 @@
 namespace holdfast::bft {
 
 Hash32 Proposal::digest() const {
-    Writer out;
+    ByteWriter out;
     out.text("holdfast/proposal/v1");
     out(*this);
     return crypto::sha256(out.take());
 }
 
 Hash32 root_digest(const Hash32& genesis, uint64_t epoch) {
-    Writer out;
+    ByteWriter out;
     out.text("holdfast/parent-of-epoch/v1");
     out.fixed(genesis);
     out.u64(epoch);
     return crypto::sha256(out.take());
 }
 
-void fields(Writer& out, const Candidate& candidate) {
+void fields(ByteWriter& out, const Candidate& candidate) {
     out(candidate.proposal, candidate.signature);
     out.bytes(*candidate.payload);
 }
 
-void fields(Reader& in, Candidate& candidate) {
+void fields(ByteReader& in, Candidate& candidate) {
     in(candidate.proposal, candidate.signature);
     in.bytes(candidate.payload, payload_bytes_max);
     candidate.digest = candidate.proposal.digest();

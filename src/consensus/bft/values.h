@@ -99,8 +99,8 @@ struct Checkpoint {
 };
 
 /// Refuses a payload that does not match the proposal.
-void fields(Reader& in, Candidate& candidate);
-void fields(Writer& out, const Candidate& candidate);
+void fields(ByteReader& in, Candidate& candidate);
+void fields(ByteWriter& out, const Candidate& candidate);
 /// Refuses unsorted or repeated signers, but does not check whether they are a quorum.
 void fields(auto& codec, Like<Certificate> auto& it) {
     codec(it.statement);

@@ -6,7 +6,7 @@
 namespace holdfast::consensus {
 
 // `boot` only names requests for reads, and `random` only draws how long a time-out takes.
-void ThisNode::digest(Writer& out) const {
+void ThisNode::digest(ByteWriter& out) const {
     out(id, identity, desired.epoch, static_cast<uint8_t>(role), leader,
         is_recent(leader_last_seen, now));
     out(is_recent(leads() ? leader_since : election_at, now));

@@ -75,7 +75,7 @@ struct ThisNode {
     [[nodiscard]] EngineStatus status(bool has_seat, bool is_seat_in_force) const;
 
     /// As consensus/digest.h describes.
-    void digest(Writer& out) const;
+    void digest(ByteWriter& out) const;
 
     NodeId id;
     SenderId identity;

@@ -39,7 +39,7 @@ std::unique_ptr<Core> Core::clone() const {
 }
 
 void Core::digest(consensus::Digest& digest) const {
-    Writer& out = digest.out;
+    ByteWriter& out = digest.out;
     self_.digest(out);
     out_.digest(digest);
     out(hard_state_.ballot, delivered_, round_seen_, slots_.start(), slots_.chosen(),

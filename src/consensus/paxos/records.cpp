@@ -80,7 +80,7 @@ void fields(auto& codec, Like<HardState> auto& it) {
 Buffer encode(const Record& record) {
     size_t reserve = 256;
     for (const Acceptance& one : record.accepted) reserve += size_of(one);
-    Writer out(reserve);
+    ByteWriter out(reserve);
     out.u8(static_cast<uint8_t>(
         (record.hard_state ? has_hard_state : 0) | (record.start ? has_start : 0) |
         (record.accepted.empty() ? 0 : has_accepted) | (record.leaps ? leaps : 0)));
@@ -92,7 +92,7 @@ Buffer encode(const Record& record) {
 }
 
 Result<Record> decode_record(ByteView bytes) {
-    Reader in(bytes);
+    ByteReader in(bytes);
     const uint8_t parts = in.u8();
     const bool leaps_nowhere = (parts & leaps) != 0 && (parts & has_start) == 0;
     if (parts == 0 || parts > all_parts || leaps_nowhere) in.fail_with(codec_errc::bad_value);

@@ -36,7 +36,7 @@ consensus::Family family() {
         return pow::restore(config, start.base, start.records, start.health, start.now, out);
     };
     const auto describe_header = [](ByteView bytes) {
-        const Header header = Reader(bytes).read<Header>();
+        const Header header = ByteReader(bytes).read<Header>();
         return fmt::format("a block {} by {}", header.height, header.miner);
     };
     return {.restore = restore_engine,

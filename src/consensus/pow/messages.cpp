@@ -53,7 +53,7 @@ void fields(auto& codec, Like<NoBody> auto& it) {
 }
 
 Buffer encode(const Message& message) {
-    Writer out(size_hint(message));
+    ByteWriter out(size_hint(message));
     out.u8(version);
     out.tag(message);
     out(message);
@@ -61,7 +61,7 @@ Buffer encode(const Message& message) {
 }
 
 Result<Message> decode(ByteView bytes) {
-    Reader in(bytes);
+    ByteReader in(bytes);
     if (in.u8() != version) in.fail_with(codec_errc::bad_value);
     Message message;
     in.tag(message);

@@ -39,7 +39,7 @@ bool Core::must_wait() {
         delivered_->height().value <= tree_.final().height().value + at_once)
         return false;
     HF_SOMETIMES("pow.lets_others_follow");
-    Writer preimage;
+    ByteWriter preimage;
     preimage.fixed(delivered_->hash);
     preimage.ordinal(config_.self);
     constexpr int64_t lots = 256;

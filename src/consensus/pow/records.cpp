@@ -50,7 +50,7 @@ std::optional<RestoredState> restore_from_store(const Rules& rules, Height appli
 }
 
 Buffer encode(const Record& record) {
-    Writer out(64 + header_bytes + (record.header ? record.payload->size() : 0));
+    ByteWriter out(64 + header_bytes + (record.header ? record.payload->size() : 0));
     out.u8(record.header ? with_block : without_block);
     out.fixed(record.final);
     if (record.header) {
@@ -61,7 +61,7 @@ Buffer encode(const Record& record) {
 }
 
 Result<Record> decode_record(ByteView bytes) {
-    Reader in(bytes);
+    ByteReader in(bytes);
     const uint8_t kind = in.u8();
     if (kind > with_block) in.fail_with(codec_errc::bad_value);
     Record record;

@@ -33,7 +33,7 @@ std::unique_ptr<Core> Core::clone() const {
 }
 
 void Core::digest(consensus::Digest& digest) const {
-    Writer& out = digest.out;
+    ByteWriter& out = digest.out;
     self_.digest(out);
     out_.digest(digest);
     out(hard_state_.term, hard_state_.vote, commit_, delivered_, log_.start(), log_.last_index(),

@@ -58,7 +58,7 @@ void fields(auto& codec, Like<Header> auto& it) {
 }
 
 Buffer encode(const Header& header, const Body& body) {
-    Writer out(size_hint(body));
+    ByteWriter out(size_hint(body));
     out.u8(version);
     out.tag(body);
     out(header, body);
@@ -66,7 +66,7 @@ Buffer encode(const Header& header, const Body& body) {
 }
 
 Result<Message> decode(ByteView bytes) {
-    Reader in(bytes);
+    ByteReader in(bytes);
     if (in.u8() != version) in.fail_with(codec_errc::bad_value);
     Message message;
     in.tag(message.body);

@@ -106,7 +106,7 @@ void entries(auto& codec, Like<Record> auto& it) {
 Buffer encode(const Record& record) {
     size_t reserve = 256;
     for (const Entry& entry : record.entries) reserve += entry_overhead_bytes + entry.data->size();
-    Writer out(reserve);
+    ByteWriter out(reserve);
     out.u8(static_cast<uint8_t>((record.hard_state ? has_hard_state : 0) |
                                 (record.start ? has_start : 0) |
                                 (record.entries.empty() ? 0 : has_entries)));
@@ -117,7 +117,7 @@ Buffer encode(const Record& record) {
 }
 
 Result<Record> decode_record(ByteView bytes) {
-    Reader in(bytes);
+    ByteReader in(bytes);
     const uint8_t parts = in.u8();
     if (parts == 0 || parts > (has_hard_state | has_start | has_entries))
         in.fail_with(codec_errc::bad_value);

@@ -31,7 +31,7 @@ std::string newest_panel(const Context& context) {
 
 std::string blocks_panel(const Context& context, Height top) {
     const Html html(context);
-    const ledger::Reader& reader = context.reader;
+    const ledger::LedgerView& reader = context.reader;
     // The first page must open even if the archive is out of reach.
     ArchiveBudget archive(context, top == reader.head() ? 0 : ArchiveBudget::ranges_max);
     std::string lines, links;

@@ -87,7 +87,7 @@ class Explorer : public ::testing::Test {
     }
 
     led::TestChain chain{led::genesis_with_contracts()};
-    ledger::Reader reader = chain.reader();
+    ledger::LedgerView reader = chain.reader();
     Links links{"lang=en"};
     std::optional<Context> made;
     const Address alice = led::account_address(0), bob = led::account_address(50);

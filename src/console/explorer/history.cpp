@@ -7,7 +7,7 @@
 namespace holdfast::console::explorer {
 namespace {
 
-std::optional<chain::SealedRange> range_with(const ledger::Reader& reader, Height height) {
+std::optional<chain::SealedRange> range_with(const ledger::LedgerView& reader, Height height) {
     const ledger::ReadSlot slots = ledger::validators_slots(reader);
     for (uint64_t low = 0, high = ledger::read_archive_counts(slots).ranges; low < high;) {
         const uint64_t middle = low + (high - low) / 2;

@@ -30,7 +30,7 @@ struct Unconfirmed {
 };
 
 struct Context {
-    const ledger::Reader& reader;  ///< may include the archive
+    const ledger::LedgerView& reader;  ///< may include the archive
     const chain::Genesis& genesis;
     const Texts& texts;
     const Links& links;

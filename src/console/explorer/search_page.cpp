@@ -75,7 +75,7 @@ class AccountSearch {
         : context_(context), pattern_(pattern) {}
 
     std::set<Address> run() {
-        const ledger::Reader& reader = context_.reader;
+        const ledger::LedgerView& reader = context_.reader;
         for (const ledger::NativeContract& native : ledger::native_contracts())
             if (!Names(context_).native(native.address).empty()) consider(native.address);
         for (const auto& member : reader.members_and({}).members) consider(member.operator_account);

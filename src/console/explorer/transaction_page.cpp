@@ -57,7 +57,7 @@ std::string request_rows(Names& names, const chain::RecoveredTransaction& recove
 
 /// Any account can propose any payments, if only to refuse them. A bundle that was cleared has no
 /// slot, but this transaction may have decided it.
-chain::BundleStatus status_of(const ledger::Reader& reader, const chain::Receipt& receipt,
+chain::BundleStatus status_of(const ledger::LedgerView& reader, const chain::Receipt& receipt,
                               const Hash32& bundle) {
     const chain::BundleStatus now =
         ledger::decode_status(ledger::links_slots(reader)(ledger::status_slot(bundle))).status;

@@ -15,7 +15,7 @@ constexpr size_t file_bytes_max = size_t{1} << 30;
 constexpr size_t record_bytes_max = 64 << 20;
 
 uint64_t checksum_of(ByteView record) {
-    return holdfast::Reader(crypto::sha256(record).view()).u64();
+    return holdfast::ByteReader(crypto::sha256(record).view()).u64();
 }
 
 }  // namespace
@@ -42,13 +42,13 @@ void CacheFile::load(const Take& take) {
     const bool has_title = all.size() >= title.size() && text_of(all.first(title.size())) == title;
     size_t good_bytes = has_title ? title.size() : 0;
     if (has_title) {
-        holdfast::Reader in(all.subspan(title.size()));
+        holdfast::ByteReader in(all.subspan(title.size()));
         while (in.left() > 0) {
             const size_t size = in.u32();
             const uint64_t checksum = in.u64();
             const ByteView record = in.raw(size);
             if (in.failed() || checksum_of(record) != checksum) break;
-            holdfast::Reader parts(record);
+            holdfast::ByteReader parts(record);
             std::string key = parts.text(record_bytes_max);
             std::optional<Bytes> value;
             if (parts.boolean()) value = parts.bytes_copy(record_bytes_max);
@@ -66,12 +66,12 @@ void CacheFile::load(const Take& take) {
 }
 
 void CacheFile::add(std::string_view key, const std::optional<Bytes>& value) {
-    Writer record;
+    ByteWriter record;
     record.text(key);
     record.boolean(value.has_value());
     if (value) record.bytes(*value);
     const Bytes content = record.take();
-    Writer out(content.size() + 12);
+    ByteWriter out(content.size() + 12);
     out.u32(static_cast<uint32_t>(content.size()));
     out.u64(checksum_of(content));
     out.raw(content);

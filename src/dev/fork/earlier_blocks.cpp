@@ -81,7 +81,7 @@ json::array copy_of(const api::Params& params) {
 /// The parameters for the other network. Null: this one has the answer, or reports the mistake.
 std::optional<json::array> to_pass_on(const Row& row, const Service& service, const Call& call,
                                       Height first) {
-    const ledger::Reader reader = service.backend().reader();
+    const ledger::LedgerView reader = service.backend().reader();
     json::array params = copy_of(call.params());
     if (row.names == Names::transaction) {
         const auto hash = call.params().hash(row.index);
@@ -152,7 +152,7 @@ void run_own(const api::Method& method, Service& service, const Call& call) {
     }
     const api::ReadMethod run = api::read_method(method);
     service.read(
-        [&service, call, run](const ledger::Reader& reader) {
+        [&service, call, run](const ledger::LedgerView& reader) {
             return [call, response = run(service, call, reader)] { call.reply(response); };
         },
         [call](const Error& error) { call.reply(api::rpc_fail(error)); });
@@ -162,7 +162,7 @@ void run_own(const api::Method& method, Service& service, const Call& call) {
 void get_logs(Service& service, const Call& call, const RemotePtr& remote) {
     const api::Method& own = *api::find_method("eth_getLogs");
     const Height first = remote->point().header.number;
-    const ledger::Reader reader = service.backend().reader();
+    const ledger::LedgerView reader = service.backend().reader();
     auto filter = call.params().log_filter(0);
     if (!filter) return run_own(own, service, call);
     json::array params = copy_of(call.params());
@@ -186,7 +186,8 @@ void get_logs(Service& service, const Call& call, const RemotePtr& remote) {
     auto logs = rpc_response(remote->query("eth_getLogs", std::move(params)));
     if (!logs || to <= first) return call.reply(std::move(logs));
     service.read(
-        [&service, call, first, to, filter = *filter, before = *logs](const ledger::Reader& now) {
+        [&service, call, first, to, filter = *filter,
+         before = *logs](const ledger::LedgerView& now) {
             api::RpcResult after = api::find_logs_between(service, now, filter, first.next(), to);
             if (after && before != "[]")
                 after = *after == "[]"

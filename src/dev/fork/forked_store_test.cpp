@@ -93,7 +93,7 @@ class ForkedStoreTest : public ::testing::Test {
                                 .checkpoint = {},
                                 .transactions = std::move(transactions)});
     }
-    [[nodiscard]] ledger::Reader reader() const { return ledger::Reader(store.snapshot()); }
+    [[nodiscard]] ledger::LedgerView reader() const { return ledger::LedgerView(store.snapshot()); }
     [[nodiscard]] U256 balance(const Address& address) const {
         return reader().account_at_head(address).balance;
     }

@@ -131,7 +131,7 @@ Status check_block(const Block& block, const chain::Header& parent, const Hash32
     return {};
 }
 
-Status check_ommers(const Block& block, const ledger::Reader& chain, const Forks& forks,
+Status check_ommers(const Block& block, const ledger::LedgerView& chain, const Forks& forks,
                     const WorkRules& work) {
     if (block.rest.ommers.empty()) return {};
     constexpr uint64_t generations = 7;

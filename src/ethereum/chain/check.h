@@ -18,7 +18,7 @@ Status check_block(const Block& block, const chain::Header& parent, const Hash32
 
 /// Ommers are blocks that came too late: each follows on one of the last blocks of the chain, and
 /// is in the chain only once. [YP §11.1] `chain` ends before `block`. Errors: errc::wrong_header.
-Status check_ommers(const Block& block, const ledger::Reader& chain, const Forks& forks,
+Status check_ommers(const Block& block, const ledger::LedgerView& chain, const Forks& forks,
                     const WorkRules& work);
 
 }  // namespace holdfast::ethereum

@@ -18,7 +18,7 @@ constexpr uint64_t transaction_gas_max = 16'777'216;  // [EIP-7825]
 
 class Execution {
   public:
-    Execution(const Block& block, const Forks& forks, const ledger::Reader& reader,
+    Execution(const Block& block, const Forks& forks, const ledger::LedgerView& reader,
               bool has_empty_accounts, ledger::OverriddenState& state)
         : block_(block),
           forks_(forks),
@@ -100,7 +100,7 @@ class Execution {
 
     const Block& block_;
     const Forks& forks_;
-    const ledger::Reader& reader_;
+    const ledger::LedgerView& reader_;
     ledger::PastBlocks past_;
     bool has_empty_accounts_;
     ledger::OverriddenState& state_;
@@ -141,8 +141,8 @@ Result<std::vector<TransactionPtr>> recover_transactions(const Block& block, con
 }
 
 Result<Executed> execute(const Block& block, const std::vector<TransactionPtr>& transactions,
-                         const Forks& forks, const ledger::Reader& reader, bool has_empty_accounts,
-                         ledger::OverriddenState& state) {
+                         const Forks& forks, const ledger::LedgerView& reader,
+                         bool has_empty_accounts, ledger::OverriddenState& state) {
     return Execution(block, forks, reader, has_empty_accounts, state).run(transactions);
 }
 

@@ -23,7 +23,7 @@ struct Executed {
 /// Writes the block's results over `state`, the state after the block before it.
 /// `has_empty_accounts`: that state may have empty accounts. Errors: errc::wrong_result.
 Result<Executed> execute(const Block& block, const std::vector<TransactionPtr>& transactions,
-                         const Forks& forks, const ledger::Reader& reader, bool has_empty_accounts,
-                         ledger::OverriddenState& state);
+                         const Forks& forks, const ledger::LedgerView& reader,
+                         bool has_empty_accounts, ledger::OverriddenState& state);
 
 }  // namespace holdfast::ethereum

@@ -144,7 +144,7 @@ Result<std::unique_ptr<Import>> Import::open(env::StateStore& store, const Genes
 
 // Future forks may be added once they are agreed on. Past ones must be the same.
 Status Import::resume(const Hash32& genesis) {
-    const ledger::Reader reader = ledger::reader_at_head(store_);
+    const ledger::LedgerView reader = ledger::reader_at_head(store_);
     const auto head = reader.header(reader.head());
     const auto hash = reader.block_hash(reader.head());
     const auto known = ledger::forks_in(store_);
@@ -171,7 +171,7 @@ Status Import::add(ByteView bytes) {
         return fail(errc::malformed, fmt::format("what should be block {}: {}", head().next(),
                                                  describe(block.error())));
     const chain::Header& header = block->header;
-    const ledger::Reader reader = ledger::reader_at_head(store_);
+    const ledger::LedgerView reader = ledger::reader_at_head(store_);
     if (header.number <= head() && reader.block_hash(header.number) == block->hash) return {};
     if (auto ok = check_block(*block, head_, head_hash_, forks_, work_); !ok) return ok;
     if (auto ok = check_ommers(*block, reader, forks_, work_); !ok) return ok;

@@ -188,7 +188,7 @@ TEST(Import, KeepsTheStateAfterEachBlock) {
     HOLDFAST_VECTORS_OR_SKIP(folder, "execution-apis-tests", "rpc-tests");
     const SuiteChain given = read_chain(*folder);
     Begun begun(given, given.each().size());
-    const ledger::Reader reader(begun.store.snapshot());
+    const ledger::LedgerView reader(begun.store.snapshot());
     const auto counter = fixed_from_hex<Address>("7dcd17433742f4c0ca53122ab541d0ba67fc27df");
     for (Height height; height <= reader.head(); ++height) {
         const auto proof = reader.proof(*counter, {Hash32{}}, height);

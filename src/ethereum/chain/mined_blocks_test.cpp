@@ -52,7 +52,7 @@ class Mine {
     using Change = std::function<void(Block& block)>;
     /// The next block, after a change that its results take into account.
     Mined next(const Change& change = {}, const std::vector<chain::Transaction>& calls = {}) {
-        const ledger::Reader reader = ledger::reader_at_head(store_);
+        const ledger::LedgerView reader = ledger::reader_at_head(store_);
         const chain::Header parent = reader.header(reader.head()).value();
         Mined mined{.block = {.header = {}, .hash = {}, .transactions = {}, .rest = {}},
                     .receipts = {}};
@@ -91,13 +91,13 @@ class Mine {
     }
     /// The header of a block that comes too late: one like the newest.
     Bytes late_block(const std::function<void(chain::Header& header)>& change = {}) {
-        const ledger::Reader reader = ledger::reader_at_head(store_);
+        const ledger::LedgerView reader = ledger::reader_at_head(store_);
         chain::Header header = reader.header(reader.head()).value();
         header.extra_data = to_bytes("late");
         if (change) change(header);
         return encode_header(header, 15);
     }
-    ledger::Reader reader() { return ledger::reader_at_head(store_); }
+    ledger::LedgerView reader() { return ledger::reader_at_head(store_); }
     bool exists(const Address& address) {
         return store_.get(env::Column::accounts, crypto::keccak256(address.view()).view())
             .has_value();
@@ -242,7 +242,7 @@ TEST(MinedBlocks, DeleteAnEmptyRipemdEvenIfTheCallToItFails) {
 }
 
 /// Simulates one block on the newest of the chain.
-Result<std::vector<ledger::SimulatedBlock>> simulate(const ledger::Reader& reader,
+Result<std::vector<ledger::SimulatedBlock>> simulate(const ledger::LedgerView& reader,
                                                      ledger::BlockToSimulate block,
                                                      const ledger::SimulationRules& rules) {
     chain::Genesis genesis;
@@ -255,7 +255,7 @@ Result<std::vector<ledger::SimulatedBlock>> simulate(const ledger::Reader& reade
 TEST(MinedBlocks, AreWhatASimulationShows) {
     for (const Revision revision : {Revision::homestead, Revision::byzantium, Revision::london}) {
         Mine mine(genesis_since(revision));
-        const ledger::Reader reader = mine.reader();
+        const ledger::LedgerView reader = mine.reader();
         const chain::Header header = mine.next().block.header;
         const ledger::BlockToSimulate same{
             .block = {.timestamp = header.timestamp}, .accounts = {}, .transactions = {}};
@@ -272,7 +272,7 @@ TEST(MinedBlocks, HaveTheStateAfterEachSimulatedCallInItsReceiptBeforeByzantium)
     const Address caller = address_at(0xcc);
     genesis.alloc[caller] = caller_of(address_at(0xaa), 0);
     Mine mine(genesis);
-    const ledger::Reader reader = mine.reader();
+    const ledger::LedgerView reader = mine.reader();
     const chain::Header header = mine.next({}, {call_to(caller, 0)}).block.header;
     ledger::BlockToSimulate same{
         .block = {.timestamp = header.timestamp}, .accounts = {}, .transactions = {}};
@@ -321,7 +321,7 @@ TEST(MinedBlocks, MayBeginWithADifficultyAfterTheMerge) {
         {.since = 0, .revision = Revision::cancun, .blobs = {3, 6, 3'338'477}}};
     env::MemoryStore store;
     const auto import = std::move(*Import::open(store, genesis));
-    const ledger::Reader reader = ledger::reader_at_head(store);
+    const ledger::LedgerView reader = ledger::reader_at_head(store);
     const chain::Header header = reader.header(Height{}).value();
     constexpr size_t fields_of_cancun = 20;
     EXPECT_EQ(import->head_hash(), header_hash(header, fields_of_cancun));

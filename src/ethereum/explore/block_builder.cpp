@@ -84,7 +84,8 @@ U256 value_of(const Block& block, const std::vector<TransactionPtr>& transaction
 
 }  // namespace
 
-Result<BuiltBlock> build_block(const ledger::Reader& reader, const Forks& forks, BlockWish wish) {
+Result<BuiltBlock> build_block(const ledger::LedgerView& reader, const Forks& forks,
+                               BlockWish wish) {
     const auto height = reader.height_of(wish.parent);
     const auto parent = height ? reader.header(*height) : std::nullopt;
     if (!parent || *height < reader.oldest_proof())

@@ -30,6 +30,7 @@ struct BuiltBlock {
 };
 
 /// Errors: errc::block_refused, ledger::errc::unknown_height.
-Result<BuiltBlock> build_block(const ledger::Reader& reader, const Forks& forks, BlockWish wish);
+Result<BuiltBlock> build_block(const ledger::LedgerView& reader, const Forks& forks,
+                               BlockWish wish);
 
 }  // namespace holdfast::ethereum

@@ -92,7 +92,7 @@ void write_payload(JsonOut& out, const Block& block) {
 }  // namespace
 
 api::RpcResult build_next_block(api::Service& /*service*/, const api::Call& call,
-                                const ledger::Reader& reader) {
+                                const ledger::LedgerView& reader) {
     auto wish = read_wish(call.params());
     if (!wish) return std::unexpected(wish.error());
     const Forks forks = ledger::forks_in(reader.view()).value_or(Forks{});

@@ -13,7 +13,7 @@ std::unexpected<Error> refuse_change() {
 
 }  // namespace
 
-Explorer::Explorer(ledger::Reader reader, Forks forks)
+Explorer::Explorer(ledger::LedgerView reader, Forks forks)
     : reader_(std::move(reader)),
       forks_(std::move(forks)),
       head_(reader_.header(reader_.head()).value_or(chain::Header{})),
@@ -34,7 +34,7 @@ Result<std::unique_ptr<Explorer>> Explorer::open(const env::StateStore& store) {
     auto forks = ledger::forks_in(store);
     if (!forks) return fail(errc::no_chain, "no chain was imported here");
     return std::unique_ptr<Explorer>(
-        new Explorer(ledger::Reader(store.snapshot()), std::move(*forks)));
+        new Explorer(ledger::LedgerView(store.snapshot()), std::move(*forks)));
 }
 
 void Explorer::submit(ledger::TransactionPtr /*transaction*/, std::function<void(Status)> done) {

@@ -20,7 +20,7 @@ class Explorer final : public api::Backend {
     // api::Backend
     [[nodiscard]] const chain::Genesis& genesis() const override { return genesis_; }
     [[nodiscard]] Hash32 genesis_hash() const override { return reader_.genesis(); }
-    [[nodiscard]] ledger::Reader reader() const override { return reader_; }
+    [[nodiscard]] ledger::LedgerView reader() const override { return reader_; }
     [[nodiscard]] ledger::BlockOverride next_block() const override { return next_block_; }
     void submit(ledger::TransactionPtr transaction, std::function<void(Status)> done) override;
     void submit_ready(ledger::TransactionPtr transaction,
@@ -28,9 +28,9 @@ class Explorer final : public api::Backend {
     void status(std::function<void(node::NodeStatus)> done) override;
 
   private:
-    Explorer(ledger::Reader reader, Forks forks);
+    Explorer(ledger::LedgerView reader, Forks forks);
 
-    ledger::Reader reader_;
+    ledger::LedgerView reader_;
     Forks forks_;
     chain::Header head_;
     Hash32 head_hash_;

@@ -11,7 +11,7 @@ namespace {
 using api::JsonOut;
 using chain::Revision;
 
-void write_fork(JsonOut& out, const Forks& forks, const ledger::Reader& reader,
+void write_fork(JsonOut& out, const Forks& forks, const ledger::LedgerView& reader,
                 const chain::Header& at) {
     const Fork fork = forks.at(at);
     const uint64_t genesis_time = reader.header(Height{}).value_or(chain::Header{}).timestamp;
@@ -36,7 +36,7 @@ void write_fork(JsonOut& out, const Forks& forks, const ledger::Reader& reader,
 }  // namespace
 
 api::RpcResult get_config(api::Service& /*service*/, const api::Call& /*call*/,
-                          const ledger::Reader& reader) {
+                          const ledger::LedgerView& reader) {
     const Forks forks = ledger::forks_in(reader.view()).value_or(Forks{});
     const chain::Header head = reader.header(reader.head()).value_or(chain::Header{});
     std::vector<uint64_t> to_come;

@@ -6,6 +6,6 @@
 namespace holdfast::ethereum {
 
 api::RpcResult get_config(api::Service& service, const api::Call& call,
-                          const ledger::Reader& reader);
+                          const ledger::LedgerView& reader);
 
 }  // namespace holdfast::ethereum

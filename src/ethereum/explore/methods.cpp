@@ -36,7 +36,8 @@ struct ImportedBlock {
     }
 };
 
-std::optional<ImportedBlock> load(Service& service, const ledger::Reader& reader, Height height) {
+std::optional<ImportedBlock> load(Service& service, const ledger::LedgerView& reader,
+                                  Height height) {
     auto executed = service.blocks().load(reader, height);
     const auto stored_rest = reader.checkpoint(height);
     auto rest = stored_rest ? decode_rest(*stored_rest) : std::nullopt;
@@ -46,7 +47,7 @@ std::optional<ImportedBlock> load(Service& service, const ledger::Reader& reader
 
 /// Null: there is no such block, which is a valid answer.
 std::expected<std::optional<ImportedBlock>, api::RpcError> named_block(
-    Service& service, const Call& call, const ledger::Reader& reader) {
+    Service& service, const Call& call, const ledger::LedgerView& reader) {
     if (call.params().absent(0))
         return api::rpc_fail(api::rpc_code::invalid_params,
                              "missing value for required argument 0");
@@ -62,7 +63,7 @@ std::unexpected<api::RpcError> not_found() {
 
 // -------------------------------------------------------------------------------------- blocks
 
-RpcResult get_block(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_block(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto whole = call.params().boolean(1, false);
     if (!whole) return std::unexpected(whole.error());
     const auto found = named_block(service, call, reader);
@@ -89,14 +90,14 @@ RpcResult get_block(Service& service, const Call& call, const ledger::Reader& re
     return out.end_array().end_object().take();
 }
 
-RpcResult get_uncle_count(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_uncle_count(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto found = named_block(service, call, reader);
     if (!found) return std::unexpected(found.error());
     if (!*found) return std::string(null_json);
     return api::json_quantity((*found)->rest.ommers.size());
 }
 
-RpcResult get_uncle(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_uncle(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto found = named_block(service, call, reader);
     if (!found) return std::unexpected(found.error());
     const auto index = call.params().quantity(1);
@@ -117,14 +118,14 @@ RpcResult get_uncle(Service& service, const Call& call, const ledger::Reader& re
     return out.key("uncles").array().end_array().end_object().take();
 }
 
-RpcResult get_raw_header(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_raw_header(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto found = named_block(service, call, reader);
     if (!found) return std::unexpected(found.error());
     if (!*found) return not_found();
     return api::json_data(encode_header((*found)->header(), (*found)->rest.header_fields));
 }
 
-RpcResult get_raw_block(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_raw_block(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto found = named_block(service, call, reader);
     if (!found) return std::unexpected(found.error());
     if (!*found) return not_found();
@@ -141,7 +142,7 @@ api::ReceiptRest rest_of(const ImportedBlock& shown, const Forks& forks, size_t 
     return rest;
 }
 
-RpcResult get_raw_receipts(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_raw_receipts(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto found = named_block(service, call, reader);
     if (!found) return std::unexpected(found.error());
     if (!*found) return not_found();
@@ -154,7 +155,7 @@ RpcResult get_raw_receipts(Service& service, const Call& call, const ledger::Rea
     return out.end_array().take();
 }
 
-RpcResult get_block_receipts(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_block_receipts(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto found = named_block(service, call, reader);
     if (!found) return std::unexpected(found.error());
     if (!*found) return std::string(null_json);
@@ -169,7 +170,7 @@ RpcResult get_block_receipts(Service& service, const Call& call, const ledger::R
     return out.end_array().take();
 }
 
-RpcResult get_receipt(Service& service, const Call& call, const ledger::Reader& reader) {
+RpcResult get_receipt(Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto hash = call.params().hash(0);
     if (!hash) return std::unexpected(hash.error());
     const auto place = reader.place_of(*hash);

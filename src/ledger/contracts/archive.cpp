@@ -35,7 +35,7 @@ ReadSlot reading(Storage& storage) {
 uint64_t number_of_zone(std::string_view name) {
     if (name.empty()) return 0;
     const Hash32 hash = crypto::sha256(view_of(name));
-    return std::max<uint64_t>(1, holdfast::Reader(hash.view()).u64());
+    return std::max<uint64_t>(1, ByteReader(hash.view()).u64());
 }
 
 /// If the operator has not set the capacity, it counts as a terabyte.

@@ -17,11 +17,11 @@ class ArchiveContractTest : public ::testing::Test {
                 .manifest = {{static_cast<uint8_t>(number + 7)}}};
     }
     ArchiveCounts counts() {
-        const Reader reader = chain_.reader();
+        const LedgerView reader = chain_.reader();
         return read_archive_counts(validators_slots(reader));
     }
     std::vector<placement::Keeper> keepers(uint64_t placement) {
-        const Reader reader = chain_.reader();
+        const LedgerView reader = chain_.reader();
         return read_keepers(validators_slots(reader), placement);
     }
     void pass_blocks(int count) {
@@ -41,7 +41,7 @@ TEST_F(ArchiveContractTest, AQuorumSealsOneRangeAfterTheOther) {
     EXPECT_FALSE(seal(range(1, 6, 9), {1, 2, 3})) << "leaves one out";
     ASSERT_TRUE(seal(range(1, 5, 9), {3, 4, 5}));
     EXPECT_EQ(counts(), (ArchiveCounts{.ranges = 2, .placements = 1}));
-    const Reader reader = chain_.reader();
+    const LedgerView reader = chain_.reader();
     const ArchivedRange second = read_archived_range(validators_slots(reader), 1);
     EXPECT_EQ(second.range, range(1, 5, 9));
     EXPECT_EQ(second.placement, 1U);

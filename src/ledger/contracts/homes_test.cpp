@@ -46,7 +46,7 @@ TEST_F(HomesTest, ATransactionThatWasSignedOnANewerStateIsRecognized) {
     spread_all({128, 128, 128});
     const uint64_t who = account_of_part(0);
     spread_all({0, 128, 0});
-    const Reader behind = parts[0]->chain.reader();
+    const LedgerView behind = parts[0]->chain.reader();
     const auto payment_now = payment(*parts[0], who);
     spread_all({128, 0, 0});
     const auto payment_later = payment(*parts[0], who);

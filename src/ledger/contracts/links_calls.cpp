@@ -43,7 +43,7 @@ Bytes encode_follow(const Hash32& ledger, const chain::MemberStep& step) {
         .take();
 }
 Bytes encode_follow_all(const Hash32& ledger, std::span<const chain::MemberStep> steps) {
-    Writer all;
+    ByteWriter all;
     all.count(steps.size());
     for (const chain::MemberStep& step : steps) all.bytes(chain::encode(step));
     return call_of(follow_all_signature)

@@ -96,7 +96,7 @@ Reason follow_ledger(LinksStore& store, const Rules& rules, const Hash32& ledger
 
 // Another relayer may have brought the first steps meanwhile.
 Reason follow_steps(LinksStore& store, const Rules& rules, const Hash32& ledger, ByteView steps) {
-    holdfast::Reader in(steps);
+    ByteReader in(steps);
     Reason why = other_members;
     for (size_t left = in.count(steps.size()); left > 0 && !in.failed(); --left) {
         const bool has_begun = !why;

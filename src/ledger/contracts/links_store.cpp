@@ -26,7 +26,7 @@ Hash32 hashed_slot(uint8_t area, const Hash32& hash, uint16_t field = 0) {
 
 template <class First, class Second>
 Hash32 slot_of_both(uint8_t area, const First& first, const Second& second, uint16_t field = 0) {
-    Writer both;
+    ByteWriter both;
     both.fixed(first);
     both.fixed(second);
     return hashed_slot(area, crypto::sha256(both.take()), field);

@@ -376,7 +376,7 @@ TEST_F(LinksTest, MembersAreFollowed) {
     for (uint64_t by = 1; by <= 2; ++by) first.validators(by, encode_remove_member(NodeId(3)));
     ASSERT_EQ(first.chain.ledger().members().members.size(), 2U);
     first.chain.certify_all();
-    const Reader reader = first.chain.reader();
+    const LedgerView reader = first.chain.reader();
     const auto changes = member_changes_after(reader, Height{}, reader.head()).value();
     ASSERT_EQ(changes.size(), 1U);
     first.chain.execute({});
@@ -399,7 +399,7 @@ TEST_F(LinksTest, ARestartIsFollowedFromRulesSixOn) {
     chain::StorageProof old_arrival = first.proof(discarded.name());
     first.chain.begin_again_from(backup);
     first.chain.certify_all();
-    const Reader before = first.chain.reader();
+    const LedgerView before = first.chain.reader();
     const chain::MemberSet members = first.chain.ledger().members();
     chain::Recovery restart{.instance = first.id,
                             .certified = before.head(),

@@ -39,7 +39,7 @@ struct Side {
     std::function<bool(uint64_t from, Bytes data)> call;
 
     /// A snapshot of the whole store is expensive, so there is one for each block.
-    [[nodiscard]] const Reader& now() const {
+    [[nodiscard]] const LedgerView& now() const {
         const Hash32 head = chain::header_hash(chain->ledger().head_block().header);
         if (!seen || head != seen_head) seen = chain->reader();
         seen_head = head;
@@ -61,7 +61,7 @@ struct Side {
         return U256::from_big_endian(ByteView(response->output).first(abi::word_bytes)).value();
     }
 
-    mutable std::optional<Reader> seen;
+    mutable std::optional<LedgerView> seen;
     mutable Hash32 seen_head;
 };
 
@@ -208,7 +208,7 @@ class MinedWorld {
                 parts.erase(informed.id);
                 const Trail known = trail(at);
                 const Height final = known.milestones[known.final].height;
-                const Reader reader = mined_.chain.reader();
+                const LedgerView reader = mined_.chain.reader();
                 if (final == Height{} || final.previous() < reader.oldest_state()) continue;
                 proofs[informed.id] = pow_link_proof(reader, name, final.previous()).value();
                 const U256 status =

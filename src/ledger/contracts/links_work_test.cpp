@@ -59,7 +59,7 @@ class LinksWorkTest : public ::testing::Test {
     }
     /// As the contract would read it now.
     Trail trail() {
-        const Reader reader = home.chain.reader();
+        const LedgerView reader = home.chain.reader();
         auto found = read_trail(
             [&](const Hash32& key) {
                 return reader.slot(links_address(), key, reader.head()).value();

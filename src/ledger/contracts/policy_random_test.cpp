@@ -44,7 +44,7 @@ class Crowd {
   private:
     // Old states stay the same and can be proved, also for the slots of the contracts.
     void look_back() {
-        const Reader reader = chain_.chain.reader();
+        const LedgerView reader = chain_.chain.reader();
         size_t looked = 0;
         for (const auto& [height, values] : past_) {
             if (height < reader.oldest_state()) continue;
@@ -94,7 +94,7 @@ class Crowd {
         epoch_before_ = set.epoch;
         set_before_ = set.members;
         if (executed.block.header.number.value % 13 == 0) {
-            const Reader reader = chain_.chain.reader();
+            const LedgerView reader = chain_.chain.reader();
             for (const Hash32& key : watched_slots())
                 past_[reader.head()].push_back(reader.slot(contract(), key, reader.head()).value());
         }
@@ -103,7 +103,7 @@ class Crowd {
     // stakes + unbonding + balances + burnt - issued = genesis supply. The first two are the
     // contract's balance.
     void check_money() {
-        const Reader reader = chain_.chain.reader();
+        const LedgerView reader = chain_.chain.reader();
         U256 sum, supply;
         reader.view().scan(env::Column::accounts, {}, [&](ByteView, ByteView value) {
             sum += chain::decode_account(value)->balance;
@@ -132,7 +132,7 @@ class Crowd {
     }
     void replay() {
         TestChain again(chain_.chain.genesis());
-        const Reader reader = chain_.chain.reader();
+        const LedgerView reader = chain_.chain.reader();
         for (Height height(1); height <= reader.head(); ++height) {
             const auto block = reader.block(height);
             const auto extra = chain::extra_of(block->header);

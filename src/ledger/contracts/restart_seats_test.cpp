@@ -17,7 +17,7 @@ constexpr std::string_view new_endpoint = "10.1.1.2:8546";
 /// without that member.
 void restart(EpochChain& chain, NodeId lost = {}) {
     chain.chain.certify_all();
-    const Reader reader = chain.chain.reader();
+    const LedgerView reader = chain.chain.reader();
     chain::MemberSet members = chain.chain.ledger().members();
     ++members.epoch;
     for (chain::Member& one : members.members)

@@ -35,7 +35,7 @@ constexpr unsigned silent_bits = 16;
 constexpr uint64_t silent_max = (uint64_t{1} << silent_bits) - 1;
 
 Hash32 used_key_slot(const crypto::NodePublicKey& key) {
-    Writer out;
+    ByteWriter out;
     out.text("holdfast/staking/key");
     out.fixed(key);
     return crypto::sha256(out.take());

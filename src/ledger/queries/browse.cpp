@@ -5,15 +5,15 @@
 
 namespace holdfast::ledger {
 
-std::optional<size_t> transaction_count(const Reader& reader, Height height) {
+std::optional<size_t> transaction_count(const LedgerView& reader, Height height) {
     if (height < reader.lowest_block()) return std::nullopt;
     const auto body =
         reader.view().get(env::Column::blocks, keys::block_part(keys::BlockPart::body, height));
     if (!body) return std::nullopt;
-    return holdfast::Reader(*body).count(chain::payload_transactions_max);
+    return ByteReader(*body).count(chain::payload_transactions_max);
 }
 
-std::vector<Hash32> hashes_starting_with(const Reader& reader, std::string_view digits,
+std::vector<Hash32> hashes_starting_with(const LedgerView& reader, std::string_view digits,
                                          size_t count_max) {
     std::string lowest(digits);
     lowest.resize(2 * Hash32::size_bytes, '0');

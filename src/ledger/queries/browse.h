@@ -6,10 +6,10 @@
 namespace holdfast::ledger {
 
 /// Null: the block is not here.
-std::optional<size_t> transaction_count(const Reader& reader, Height height);
+std::optional<size_t> transaction_count(const LedgerView& reader, Height height);
 
 /// Hashes of blocks and transactions whose lower-case hex starts with `digits`, ascending.
-std::vector<Hash32> hashes_starting_with(const Reader& reader, std::string_view digits,
+std::vector<Hash32> hashes_starting_with(const LedgerView& reader, std::string_view digits,
                                          size_t count_max);
 
 }  // namespace holdfast::ledger

@@ -5,7 +5,7 @@
 
 namespace holdfast::ledger {
 
-bool was_proven(const Reader& reader, const chain::Evidence& evidence) {
+bool was_proven(const LedgerView& reader, const chain::Evidence& evidence) {
     const chain::Statement& offence = evidence.first.statement;
     const auto slot =
         reader.slot(faults_address(), offence_slot(evidence.offender, offence.epoch, offence.view),

@@ -7,6 +7,6 @@
 namespace holdfast::ledger {
 
 /// An accusation of the same lie has been executed, so another one would only cost gas.
-bool was_proven(const Reader& reader, const chain::Evidence& evidence);
+bool was_proven(const LedgerView& reader, const chain::Evidence& evidence);
 
 }  // namespace holdfast::ledger

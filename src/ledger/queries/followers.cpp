@@ -17,7 +17,7 @@ namespace {
 
 /// State for the contracts' own code, outside execution.
 struct StateAtHead {
-    explicit StateAtHead(const Reader& reader)
+    explicit StateAtHead(const LedgerView& reader)
         : past(reader.view(), reader.head(), reader.head()),
           state(past, {.number = reader.head()}) {}
     PastState past;
@@ -26,7 +26,7 @@ struct StateAtHead {
 };
 
 /// Members that a recovery gave up. They may have been only cut off.
-std::vector<chain::Member> given_up(const Reader& reader) {
+std::vector<chain::Member> given_up(const LedgerView& reader) {
     std::vector<chain::Member> result;
     for (const chain::Recovery& one : recoveries(reader.view()))
         for (const chain::Member& member : one.lost)
@@ -35,7 +35,7 @@ std::vector<chain::Member> given_up(const Reader& reader) {
 }
 
 /// In force from the end of the epoch on.
-std::vector<chain::Member> joining_members(const Reader& reader) {
+std::vector<chain::Member> joining_members(const LedgerView& reader) {
     StateAtHead at_head(reader);
     std::vector<chain::Member> result;
     for (const PendingChange& change : ValidatorsStore(at_head.state, at_head.meter).pending())
@@ -45,14 +45,14 @@ std::vector<chain::Member> joining_members(const Reader& reader) {
 
 }  // namespace
 
-std::vector<chain::Member> expected_members(const Reader& reader) {
+std::vector<chain::Member> expected_members(const LedgerView& reader) {
     StateAtHead at_head(reader);
     Storage storage(at_head.state, at_head.meter, validators_address());
     return expected_members(storage);
 }
 
-std::optional<chain::Member> expected_member(const Reader& reader, const chain::Genesis& genesis,
-                                             NodeId id) {
+std::optional<chain::Member> expected_member(const LedgerView& reader,
+                                             const chain::Genesis& genesis, NodeId id) {
     if (genesis.has_stakes()) {
         StateAtHead at_head(reader);
         StakingStore store(at_head.state, at_head.meter);
@@ -65,7 +65,7 @@ std::optional<chain::Member> expected_member(const Reader& reader, const chain::
     return place == all.end() ? std::nullopt : std::optional(*place);
 }
 
-std::vector<chain::Member> followers(const Reader& reader, const chain::Genesis& genesis) {
+std::vector<chain::Member> followers(const LedgerView& reader, const chain::Genesis& genesis) {
     if (!genesis.has_stakes()) {
         std::vector<chain::Member> result = given_up(reader);
         std::ranges::move(expected_members(reader), std::back_inserter(result));
@@ -95,7 +95,7 @@ std::vector<chain::Member> followers(const Reader& reader, const chain::Genesis&
     return result;
 }
 
-std::string why_barred(const Reader& reader, const chain::Genesis& genesis, NodeId id) {
+std::string why_barred(const LedgerView& reader, const chain::Genesis& genesis, NodeId id) {
     if (!genesis.has_stakes()) return {};
     StateAtHead at_head(reader);
     const Standing standing = StakingStore(at_head.state, at_head.meter).standing(id);
@@ -107,7 +107,7 @@ std::string why_barred(const Reader& reader, const chain::Genesis& genesis, Node
         standing.jailed_until * genesis.bft.epoch_blocks);
 }
 
-std::optional<chain::Member> named_peer(const Reader& reader, const chain::Genesis& genesis,
+std::optional<chain::Member> named_peer(const LedgerView& reader, const chain::Genesis& genesis,
                                         NodeId id) {
     const auto members = reader.members(reader.head());
     if (members && members->find(id) != nullptr) return *members->find(id);

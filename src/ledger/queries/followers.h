@@ -15,20 +15,20 @@ inline constexpr size_t followers_max = 64;
 /// `stake_min`, and are not excluded permanently. Of equal stakes, the lower id wins. Without
 /// stakes: approved members that have no seat yet, and members given up by a recovery. Reads a few
 /// slots of each.
-std::vector<chain::Member> followers(const Reader& reader, const chain::Genesis& genesis);
+std::vector<chain::Member> followers(const LedgerView& reader, const chain::Genesis& genesis);
 
 /// A member or a follower with this id, as in the ledger's state.
-std::optional<chain::Member> named_peer(const Reader& reader, const chain::Genesis& genesis,
+std::optional<chain::Member> named_peer(const LedgerView& reader, const chain::Genesis& genesis,
                                         NodeId id);
 
 /// Approved members that have not arrived yet: ledger/contracts/arrivals.h.
-std::vector<chain::Member> expected_members(const Reader& reader);
+std::vector<chain::Member> expected_members(const LedgerView& reader);
 /// One of them, or a candidate with stake that gets no seat before it has arrived.
-std::optional<chain::Member> expected_member(const Reader& reader, const chain::Genesis& genesis,
-                                             NodeId id);
+std::optional<chain::Member> expected_member(const LedgerView& reader,
+                                             const chain::Genesis& genesis, NodeId id);
 
 /// Why this candidate cannot get a seat now, and what to do; empty if it can.
-std::string why_barred(const Reader& reader, const chain::Genesis& genesis, NodeId id);
+std::string why_barred(const LedgerView& reader, const chain::Genesis& genesis, NodeId id);
 
 /// Whether this block can have changed the followers, by its logs. Rewards move stakes too, but
 /// count only at the end of the epoch.

@@ -19,7 +19,7 @@ namespace {
 /// Bundles by name. Many begin in one block, so each block is read once.
 class BegunBundles {
   public:
-    explicit BegunBundles(const Reader& reader) : reader_(reader) {}
+    explicit BegunBundles(const LedgerView& reader) : reader_(reader) {}
 
     /// Null: this node never had the block.
     std::optional<chain::Bundle> find(const Hash32& name, Height since) {
@@ -36,13 +36,13 @@ class BegunBundles {
             into.emplace(bundle.name(), std::move(bundle));
     }
 
-    const Reader& reader_;
+    const LedgerView& reader_;
     std::map<Height, Bundles> blocks_;
 };
 
 }  // namespace
 
-Result<chain::StorageProof> link_proof(const Reader& reader, const Hash32& bundle) {
+Result<chain::StorageProof> link_proof(const LedgerView& reader, const Hash32& bundle) {
     if (const Height final = reader.final(); reader.is_final_by_work())
         return pow_link_proof(reader, bundle, final == Height{} ? final : final.previous());
     auto evidence = TRY(prove_slot(reader, links_address(), status_slot(bundle), {}));
@@ -56,7 +56,7 @@ Result<chain::StorageProof> link_proof(const Reader& reader, const Hash32& bundl
                                .slot_proof = std::move(claim.slot_proof)};
 }
 
-Result<std::vector<StepAt>> member_steps(const Reader& reader, Height after) {
+Result<std::vector<StepAt>> member_steps(const LedgerView& reader, Height after) {
     auto members = reader.members(after);
     if (!members) return fail(errc::history_unknown, fmt::format("block {}", after));
     auto changes = TRY(member_changes_after(reader, after, reader.certified()));
@@ -91,7 +91,7 @@ Result<std::vector<StepAt>> member_steps(const Reader& reader, Height after) {
     return steps;
 }
 
-Result<std::vector<StepAt>> member_steps_from(const Reader& reader, Height height,
+Result<std::vector<StepAt>> member_steps_from(const LedgerView& reader, Height height,
                                               const Hash32& members) {
     auto steps = TRY(member_steps(reader, steps_query_start(height)));
     const auto next = std::ranges::find(steps, members,
@@ -100,7 +100,7 @@ Result<std::vector<StepAt>> member_steps_from(const Reader& reader, Height heigh
     return steps;
 }
 
-std::optional<Link> reopened_link(const Link& known, const Reader& reader) {
+std::optional<Link> reopened_link(const Link& known, const LedgerView& reader) {
     std::vector<chain::MemberStep> steps;
     if (auto found = member_steps(reader, steps_query_start(known.height)))
         for (StepAt& one : *found) steps.push_back(std::move(one.step));
@@ -108,14 +108,14 @@ std::optional<Link> reopened_link(const Link& known, const Reader& reader) {
 }
 
 // The block in which a bundle became known has a log with its moves.
-std::vector<chain::Bundle> begun_bundles(const Reader& reader, Height height) {
+std::vector<chain::Bundle> begun_bundles(const LedgerView& reader, Height height) {
     std::vector<chain::Bundle> found;
     for (const chain::Log& log : links_logs(reader, height, bundle_begun_event))
         if (auto bundle = bundle_in(log.data)) found.push_back(std::move(*bundle));
     return found;
 }
 
-std::vector<chain::Bundle> decided_bundles(const Reader& reader, Height height) {
+std::vector<chain::Bundle> decided_bundles(const LedgerView& reader, Height height) {
     const ReadSlot read = links_slots(reader);
     BegunBundles begun(reader);
     std::vector<chain::Bundle> found;
@@ -129,7 +129,7 @@ std::vector<chain::Bundle> decided_bundles(const Reader& reader, Height height) 
     return found;
 }
 
-std::vector<OpenBundle> open_bundles(const Reader& reader, uint64_t from, size_t count_max,
+std::vector<OpenBundle> open_bundles(const LedgerView& reader, uint64_t from, size_t count_max,
                                      BundleDetail detail) {
     const ReadSlot read = links_slots(reader);
     BegunBundles begun(reader);

@@ -10,7 +10,7 @@ namespace holdfast::ledger {
 
 /// Proves the bundle's slot after the newest certified block, or with proof of work, after the
 /// newest block below a final one. Errors: those of prove_slot.
-Result<chain::StorageProof> link_proof(const Reader& reader, const Hash32& bundle);
+Result<chain::StorageProof> link_proof(const LedgerView& reader, const Hash32& bundle);
 
 /// A step, and the height from which on it was the newest one.
 struct StepAt {
@@ -19,7 +19,7 @@ struct StepAt {
 };
 /// The steps from the members after block `after`, the oldest first, as many as fit one answer. Ask
 /// again above the last one until there are none. Errors: those of member_changes_after.
-Result<std::vector<StepAt>> member_steps(const Reader& reader, Height after);
+Result<std::vector<StepAt>> member_steps(const LedgerView& reader, Height after);
 
 /// Where to start asking if a ledger follows up to `height`. That is one block earlier, because a
 /// block can change the members and also be the last one before a recovery.
@@ -27,16 +27,16 @@ inline Height steps_query_start(Height height) {
     return height == Height{} ? height : height.previous();
 }
 /// The steps from the members with this hash, which are in force after `height`.
-Result<std::vector<StepAt>> member_steps_from(const Reader& reader, Height height,
+Result<std::vector<StepAt>> member_steps_from(const LedgerView& reader, Height height,
                                               const Hash32& members);
 
 /// reopened_link for the link of another ledger to the one of `reader`.
-std::optional<Link> reopened_link(const Link& known, const Reader& reader);
+std::optional<Link> reopened_link(const Link& known, const LedgerView& reader);
 
 /// Bundles that became known here in this block.
-std::vector<chain::Bundle> begun_bundles(const Reader& reader, Height height);
+std::vector<chain::Bundle> begun_bundles(const LedgerView& reader, Height height);
 /// Bundles that were committed, aborted or paid here in this block, and are not cleared yet.
-std::vector<chain::Bundle> decided_bundles(const Reader& reader, Height height);
+std::vector<chain::Bundle> decided_bundles(const LedgerView& reader, Height height);
 
 /// A bundle that this ledger has not cleared.
 struct OpenBundle {
@@ -46,7 +46,7 @@ struct OpenBundle {
 };
 enum class BundleDetail : uint8_t { names, moves };
 /// At most `count_max`, starting at `from`. Moves are read from their blocks, which costs more.
-std::vector<OpenBundle> open_bundles(const Reader& reader, uint64_t from, size_t count_max,
+std::vector<OpenBundle> open_bundles(const LedgerView& reader, uint64_t from, size_t count_max,
                                      BundleDetail detail = BundleDetail::moves);
 
 }  // namespace holdfast::ledger

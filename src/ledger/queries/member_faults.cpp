@@ -5,11 +5,11 @@
 
 namespace holdfast::ledger {
 
-MemberFaults faults_of(const Reader& reader, NodeId member) {
+MemberFaults faults_of(const LedgerView& reader, NodeId member) {
     return decode_member_faults(validators_slots(reader)(member_faults_slot(member)));
 }
 
-MemberNote note_of(const Reader& reader, NodeId member) {
+MemberNote note_of(const LedgerView& reader, NodeId member) {
     const ReadSlot slot = validators_slots(reader);
     return decode_note(member, slot(zone_slot(member)), slot(away_slot(member)),
                        slot(capacity_slot(member)));

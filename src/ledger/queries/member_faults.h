@@ -9,7 +9,7 @@
 namespace holdfast::ledger {
 
 /// At the reader's head.
-MemberFaults faults_of(const Reader& reader, NodeId member);
-MemberNote note_of(const Reader& reader, NodeId member);
+MemberFaults faults_of(const LedgerView& reader, NodeId member);
+MemberNote note_of(const LedgerView& reader, NodeId member);
 
 }  // namespace holdfast::ledger

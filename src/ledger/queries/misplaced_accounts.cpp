@@ -17,7 +17,7 @@ constexpr uint64_t blocks_in_page = 5'000;
 constexpr uint64_t payment_gas = 21'000;  ///< of a transaction that runs no code
 
 // No transaction names a contract that a factory creates, and that only contracts call.
-void add_contracts_with_logs(const Reader& reader, Height height, std::set<Address>& named) {
+void add_contracts_with_logs(const LedgerView& reader, Height height, std::set<Address>& named) {
     const auto receipts = reader.receipts(height);
     if (!receipts) return;
     for (const chain::Receipt& receipt : *receipts)
@@ -27,7 +27,7 @@ void add_contracts_with_logs(const Reader& reader, Height height, std::set<Addre
 
 }  // namespace
 
-MisplacedPage find_misplaced(const Reader& reader, Height from,
+MisplacedPage find_misplaced(const LedgerView& reader, Height from,
                              const std::function<Result<chain::Genesis>()>& genesis) {
     MisplacedPage page{.accounts = {}, .contracts = {}, .next = from};
     const ReadSlot slots = links_slots(reader);

@@ -22,7 +22,7 @@ struct MisplacedPage {
 /// ledger keeps accounts by the hashes of their addresses, so it cannot list them; whom contracts
 /// alone have paid is found once somebody asks for him. `genesis` has its accounts, and is read for
 /// block 0 only.
-MisplacedPage find_misplaced(const Reader& reader, Height from,
+MisplacedPage find_misplaced(const LedgerView& reader, Height from,
                              const std::function<Result<chain::Genesis>()>& genesis);
 
 }  // namespace holdfast::ledger

@@ -11,7 +11,7 @@ namespace {
 static_assert(linked_depth_max + linked_depth_max / 2 < history_blocks,
               "what others take for final can still be proven");
 
-Result<pow::Checkpoint> checkpoint_at(const Reader& reader, Height height) {
+Result<pow::Checkpoint> checkpoint_at(const LedgerView& reader, Height height) {
     const auto bytes = reader.checkpoint(height);
     auto checkpoint = bytes ? decoded<pow::Checkpoint>(*bytes) : fail(errc::unknown_height);
     if (!checkpoint)
@@ -24,7 +24,7 @@ Result<pow::Checkpoint> checkpoint_at(const Reader& reader, Height height) {
 
 }  // namespace
 
-Result<chain::StorageProof> pow_link_proof(const Reader& reader, const Hash32& bundle,
+Result<chain::StorageProof> pow_link_proof(const LedgerView& reader, const Hash32& bundle,
                                            Height height) {
     if (height >= reader.final())
         return fail(errc::not_certified, fmt::format("no block above {} is final yet", height));
@@ -43,7 +43,7 @@ Result<chain::StorageProof> pow_link_proof(const Reader& reader, const Hash32& b
                                                         .checkpoint = std::move(*checkpoint)}};
 }
 
-Result<WorkOnTop> work_on_top(const Reader& reader, Height height, size_t headers_max) {
+Result<WorkOnTop> work_on_top(const LedgerView& reader, Height height, size_t headers_max) {
     const Height head = reader.head();
     if (height > head) return fail(errc::unknown_height, fmt::format("the newest is {}", head));
     WorkOnTop found{.block = reader.genesis(), .head = head, .work = {}, .run = {}};

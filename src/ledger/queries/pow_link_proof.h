@@ -9,7 +9,7 @@ namespace holdfast::ledger {
 
 /// Proves the bundle's slot after this block. It must be below the newest final one, which is part
 /// of the proof. Errors: errc::not_certified, errc::unknown_height.
-Result<chain::StorageProof> pow_link_proof(const Reader& reader, const Hash32& bundle,
+Result<chain::StorageProof> pow_link_proof(const LedgerView& reader, const Hash32& bundle,
                                            Height height);
 
 /// The proof of work on top of a block.
@@ -21,6 +21,6 @@ struct WorkOnTop {
 };
 /// With at most `headers_max` headers. Errors: errc::unknown_height, also if the node has deleted
 /// the block's checkpoint.
-Result<WorkOnTop> work_on_top(const Reader& reader, Height height, size_t headers_max);
+Result<WorkOnTop> work_on_top(const LedgerView& reader, Height height, size_t headers_max);
 
 }  // namespace holdfast::ledger

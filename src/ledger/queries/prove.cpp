@@ -13,7 +13,7 @@ namespace {
 
 constexpr uint64_t burial_blocks_max = chain::proof_checkpoints_max - 1;
 
-std::optional<chain::CertifiedHeader> certified_header(const Reader& reader, Height height) {
+std::optional<chain::CertifiedHeader> certified_header(const LedgerView& reader, Height height) {
     auto header = reader.header(height);
     auto certificate = reader.certificate(height);
     if (!header || !certificate || certificate->block_hash != reader.block_hash(height))
@@ -23,7 +23,7 @@ std::optional<chain::CertifiedHeader> certified_header(const Reader& reader, Hei
 }
 
 /// The newest with a certificate among the blocks whose state can be read.
-std::optional<chain::CertifiedHeader> newest_certified(const Reader& reader) {
+std::optional<chain::CertifiedHeader> newest_certified(const LedgerView& reader) {
     const Height oldest = reader.oldest_proof();
     for (Height height = reader.head(); height > Height(0); height = height.previous()) {
         if (auto found = certified_header(reader, height)) return found;
@@ -33,7 +33,7 @@ std::optional<chain::CertifiedHeader> newest_certified(const Reader& reader) {
 }
 
 /// The blocks on top, as many as the newest final block has.
-std::optional<chain::Burial> burial_of(const Reader& reader, Height height) {
+std::optional<chain::Burial> burial_of(const LedgerView& reader, Height height) {
     if (!reader.is_final_by_work()) return std::nullopt;
     chain::Burial work;
     const Height upto = height + std::min(reader.head() - reader.final(), burial_blocks_max);
@@ -45,7 +45,8 @@ std::optional<chain::Burial> burial_of(const Reader& reader, Height height) {
     return work;
 }
 
-Result<chain::CertifiedHeader> block_to_prove(const Reader& reader, std::optional<Height> height) {
+Result<chain::CertifiedHeader> block_to_prove(const LedgerView& reader,
+                                              std::optional<Height> height) {
     if (reader.is_final_by_work()) {
         const Height at = height.value_or(reader.final());
         auto header = reader.header(at);
@@ -72,7 +73,8 @@ size_t bytes_about(const chain::MemberSet& set) {
     return header_bytes + member_bytes * set.members.size();
 }
 
-Result<chain::MemberChange> change_at(const Reader& reader, Height height, chain::MemberSet set) {
+Result<chain::MemberChange> change_at(const LedgerView& reader, Height height,
+                                      chain::MemberSet set) {
     // A snapshot includes the changes before it. One taken by an older version does not.
     if (!reader.header(height))
         return fail(errc::history_unknown,
@@ -92,7 +94,7 @@ using Sets = std::vector<std::pair<Height, chain::MemberSet>>;
 /// The members that block `height` itself brought. If a recovery starts at that block, the store
 /// has its members instead. Null: the block changed nothing, or only the operators' approval covers
 /// it.
-Result<std::optional<chain::MemberSet>> brought_by_block(const Reader& reader, Height height,
+Result<std::optional<chain::MemberSet>> brought_by_block(const LedgerView& reader, Height height,
                                                          chain::MemberSet in_force) {
     const chain::Recoveries all = recoveries(reader.view());
     if (std::ranges::any_of(all, [height](const chain::Recovery& one) {
@@ -115,7 +117,7 @@ Result<std::optional<chain::MemberSet>> brought_by_block(const Reader& reader, H
                             height));
 }
 
-Result<std::vector<chain::MemberChange>> changes_at(const Reader& reader, Sets found) {
+Result<std::vector<chain::MemberChange>> changes_at(const LedgerView& reader, Sets found) {
     std::vector<chain::MemberChange> changes;
     for (auto& [height, in_force] : found) {
         auto set = brought_by_block(reader, height, std::move(in_force));
@@ -139,7 +141,7 @@ std::optional<Sets::value_type> read_set(ByteView key, ByteView value) {
 }
 
 /// The last set at or below `upto`.
-std::optional<Sets::value_type> newest_set(const Reader& reader, Height upto) {
+std::optional<Sets::value_type> newest_set(const LedgerView& reader, Height upto) {
     std::optional<Sets::value_type> found;
     reader.view().scan(env::Column::meta, keys::members_at(upto),
                        [&](ByteView key, ByteView value) {
@@ -152,7 +154,7 @@ std::optional<Sets::value_type> newest_set(const Reader& reader, Height upto) {
 /// The first set above `after`, and up to `upto`. Keys are ordered from the newest to the oldest,
 /// so this is a binary search: a page of a long history takes some thousand reads, however many
 /// changes came later.
-std::optional<Sets::value_type> next_set(const Reader& reader, Height after, Height upto) {
+std::optional<Sets::value_type> next_set(const LedgerView& reader, Height after, Height upto) {
     std::optional<Sets::value_type> found;
     while (after < upto) {
         const Height middle = found ? after + (upto - after + 1) / 2 : upto;
@@ -169,7 +171,7 @@ std::optional<Sets::value_type> next_set(const Reader& reader, Height after, Hei
 
 }  // namespace
 
-Result<Evidence> prove_account(const Reader& reader, const Address& address,
+Result<Evidence> prove_account(const LedgerView& reader, const Address& address,
                                std::optional<Height> height) {
     auto block = TRY(block_to_prove(reader, height));
     auto proof = TRY(reader.proof(address, {}, block.header.number));
@@ -180,7 +182,7 @@ Result<Evidence> prove_account(const Reader& reader, const Address& address,
                                                  .account_proof = std::move(proof.account_proof)}};
 }
 
-Result<Evidence> prove_slot(const Reader& reader, const Address& address, const Hash32& slot,
+Result<Evidence> prove_slot(const LedgerView& reader, const Address& address, const Hash32& slot,
                             std::optional<Height> height) {
     auto block = TRY(block_to_prove(reader, height));
     auto proof = TRY(reader.proof(address, {slot}, block.header.number));
@@ -193,7 +195,7 @@ Result<Evidence> prove_slot(const Reader& reader, const Address& address, const 
                                               .slot_proof = std::move(proof.slots[0].proof)}};
 }
 
-Result<Evidence> prove_receipt(const Reader& reader, const Hash32& transaction) {
+Result<Evidence> prove_receipt(const LedgerView& reader, const Hash32& transaction) {
     const auto place = reader.place_of(transaction);
     const auto block = place ? reader.block(place->height) : std::nullopt;
     const auto receipts = place ? reader.receipts(place->height) : std::nullopt;
@@ -212,7 +214,7 @@ Result<Evidence> prove_receipt(const Reader& reader, const Hash32& transaction) 
                                                  .receipt_proof = proof_at(encoded, place->index)}};
 }
 
-Result<std::vector<chain::MemberChange>> member_changes(const Reader& reader, Height upto) {
+Result<std::vector<chain::MemberChange>> member_changes(const LedgerView& reader, Height upto) {
     // A set is a change only if it differs from the one before it, which comes next: the newest is
     // first in the order of keys.
     Sets found;
@@ -232,8 +234,8 @@ Result<std::vector<chain::MemberChange>> member_changes(const Reader& reader, He
     return changes_at(reader, std::move(found));
 }
 
-Result<std::vector<chain::MemberChange>> member_changes_after(const Reader& reader, Height after,
-                                                              Height upto) {
+Result<std::vector<chain::MemberChange>> member_changes_after(const LedgerView& reader,
+                                                              Height after, Height upto) {
     Sets found;
     size_t bytes = 0;
     const auto known = newest_set(reader, after);

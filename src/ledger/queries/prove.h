@@ -24,22 +24,22 @@ struct Evidence {
 
 /// In the state after `height`, or after the newest certified block. Also proves that an account or
 /// a slot does not exist. Errors: errc::unknown_height, errc::not_certified.
-Result<Evidence> prove_account(const Reader& reader, const Address& address,
+Result<Evidence> prove_account(const LedgerView& reader, const Address& address,
                                std::optional<Height> height);
-Result<Evidence> prove_slot(const Reader& reader, const Address& address, const Hash32& slot,
+Result<Evidence> prove_slot(const LedgerView& reader, const Address& address, const Hash32& slot,
                             std::optional<Height> height);
 /// Errors: errc::unknown_transaction, errc::not_certified.
-Result<Evidence> prove_receipt(const Reader& reader, const Hash32& transaction);
+Result<Evidence> prove_receipt(const LedgerView& reader, const Hash32& transaction);
 
 /// Changes of members in blocks up to `upto`, the newest first, as many as fit one answer. Ask
 /// again below the last one until there are none. Errors: errc::history_unknown,
 /// errc::not_certified.
-Result<std::vector<chain::MemberChange>> member_changes(const Reader& reader, Height upto);
+Result<std::vector<chain::MemberChange>> member_changes(const LedgerView& reader, Height upto);
 
 /// The same, oldest first, in blocks above `after` and up to `upto`: for a reader that trusts the
 /// members of `after`. Ask again above the last one. Errors: as above.
-Result<std::vector<chain::MemberChange>> member_changes_after(const Reader& reader, Height after,
-                                                              Height upto);
+Result<std::vector<chain::MemberChange>> member_changes_after(const LedgerView& reader,
+                                                              Height after, Height upto);
 
 inline constexpr size_t member_changes_max = 64;
 inline constexpr size_t member_changes_bytes_max = 1 << 20;  ///< an answer ends once it is larger

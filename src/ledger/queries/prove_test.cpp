@@ -14,7 +14,7 @@ namespace {
 
 using namespace testing;
 
-std::vector<chain::MemberChange> history_of(const Reader& reader, Height upto) {
+std::vector<chain::MemberChange> history_of(const LedgerView& reader, Height upto) {
     std::vector<chain::MemberChange> all;
     while (true) {
         const auto page = member_changes(reader, upto);
@@ -241,7 +241,7 @@ TEST(Prove, ASnapshotLeavesNoGap) {
 TEST(Prove, TheHistoryGoesOnFromAnySetThatIsTrusted) {
     TestChain chain;
     grow_with_changes(chain);
-    const Reader reader = chain.reader();
+    const LedgerView reader = chain.reader();
     const auto heights = [&](uint64_t after, uint64_t upto) {
         std::vector<uint64_t> result;
         const auto changes = member_changes_after(reader, Height(after), Height(upto));

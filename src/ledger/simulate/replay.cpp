@@ -22,8 +22,8 @@ BlockContext context_of(const chain::Genesis& genesis, const chain::Header& head
             .prev_randao = header.prev_randao};
 }
 
-Result<std::unique_ptr<Replay>> Replay::begin(const Reader& reader, const chain::Genesis& genesis,
-                                              Height height) {
+Result<std::unique_ptr<Replay>> Replay::begin(const LedgerView& reader,
+                                              const chain::Genesis& genesis, Height height) {
     auto block = reader.block(height);
     if (!block || height.value == 0 || height.previous() < reader.oldest_state())
         return fail(errc::unknown_height,
@@ -31,7 +31,7 @@ Result<std::unique_ptr<Replay>> Replay::begin(const Reader& reader, const chain:
     return std::unique_ptr<Replay>(new Replay(reader, genesis, std::move(*block)));
 }
 
-Replay::Replay(const Reader& reader, const chain::Genesis& genesis, chain::Block block)
+Replay::Replay(const LedgerView& reader, const chain::Genesis& genesis, chain::Block block)
     : reader_(reader),
       block_(std::move(block)),
       rules_(rules_at(reader, genesis, block_.header.number)),
@@ -52,7 +52,7 @@ void Replay::begin_ethereum(const ethereum::Forks& forks) {
 }
 
 void Replay::begin_ledger_block() {
-    const Reader& reader = reader_;
+    const LedgerView& reader = reader_;
     const chain::Recoveries recoveries = ledger::recoveries(reader.view());
     JournaledState first(state_, context_);
     begin_block(first, block_.header, rules_, recoveries);

@@ -15,7 +15,7 @@ BlockContext context_of(const chain::Genesis& genesis, const chain::Header& head
 class Replay {
   public:
     /// Errors: errc::unknown_height, if the state before the block or its body is deleted.
-    static Result<std::unique_ptr<Replay>> begin(const Reader& reader,
+    static Result<std::unique_ptr<Replay>> begin(const LedgerView& reader,
                                                  const chain::Genesis& genesis, Height height);
 
     [[nodiscard]] const chain::Block& block() const { return block_; }
@@ -23,11 +23,11 @@ class Replay {
     Applied next(evm::Tracer* tracer = nullptr, const LookAtChanges& look = {});
 
   private:
-    Replay(const Reader& reader, const chain::Genesis& genesis, chain::Block block);
+    Replay(const LedgerView& reader, const chain::Genesis& genesis, chain::Block block);
     void begin_ledger_block();
     void begin_ethereum(const ethereum::Forks& forks);
 
-    Reader reader_;  ///< keeps the view
+    LedgerView reader_;  ///< keeps the view
     chain::Block block_;
     Rules rules_;
     PastState past_;

@@ -80,7 +80,7 @@ Result<CallResult> run_without_contracts(JournaledState& state, const Call& call
 
 }  // namespace
 
-Result<CallResult> simulate(const Reader& reader, const chain::Genesis& genesis, Height height,
+Result<CallResult> simulate(const LedgerView& reader, const chain::Genesis& genesis, Height height,
                             const Call& call, evm::Tracer* tracer, const LookAtChanges& look) {
     // Also checks that the state of this height is kept.
     const auto from = reader.account(call.from, height);

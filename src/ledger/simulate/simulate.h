@@ -58,7 +58,7 @@ using LookAtChanges = std::function<void(const JournaledState& state, StateSourc
 /// Runs a call on the state after `height`, without changing it. Errors: errc::unknown_height,
 /// override_too_large, override_native, those of move_precompiles, insufficient_funds,
 /// transaction.gas_below_intrinsic; code_not_supported under rules without contracts.
-Result<CallResult> simulate(const Reader& reader, const chain::Genesis& genesis, Height height,
+Result<CallResult> simulate(const LedgerView& reader, const chain::Genesis& genesis, Height height,
                             const Call& call, evm::Tracer* tracer = nullptr,
                             const LookAtChanges& look = {});
 

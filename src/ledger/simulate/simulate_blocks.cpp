@@ -62,7 +62,7 @@ class BlockPlan {
 
 class Simulation {
   public:
-    Simulation(const Reader& reader, const chain::Genesis& genesis, const chain::Header& base,
+    Simulation(const LedgerView& reader, const chain::Genesis& genesis, const chain::Header& base,
                const SimulationRules& how)
         : genesis_(genesis),
           reader_(reader),
@@ -107,7 +107,7 @@ class Simulation {
     void seal(SimulatedBlock& block, const std::vector<chain::Receipt>& receipts);
 
     const chain::Genesis& genesis_;
-    const Reader& reader_;
+    const LedgerView& reader_;
     std::optional<ethereum::Forks> forks_;  ///< for an imported chain
     PastBlocks past_blocks_;
     SimulationRules how_;
@@ -331,7 +331,7 @@ void Simulation::seal(SimulatedBlock& block, const std::vector<chain::Receipt>& 
 
 }  // namespace
 
-Result<std::vector<SimulatedBlock>> simulate_blocks(const Reader& reader,
+Result<std::vector<SimulatedBlock>> simulate_blocks(const LedgerView& reader,
                                                     const chain::Genesis& genesis, Height height,
                                                     std::vector<BlockToSimulate> blocks,
                                                     const SimulationRules& rules) {

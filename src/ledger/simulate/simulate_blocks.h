@@ -57,7 +57,7 @@ struct SimulatedBlock {
 /// Runs the blocks on the state after `height`. Errors: those above, errc::unknown_height, those of
 /// overrides; and transaction.*, with geth's text as detail, for a transaction that no block could
 /// contain.
-Result<std::vector<SimulatedBlock>> simulate_blocks(const Reader& reader,
+Result<std::vector<SimulatedBlock>> simulate_blocks(const LedgerView& reader,
                                                     const chain::Genesis& genesis, Height height,
                                                     std::vector<BlockToSimulate> blocks,
                                                     const SimulationRules& rules);

@@ -7,7 +7,7 @@
 namespace holdfast::ledger {
 
 Bytes encode_number(uint64_t number) {
-    Writer out(8);
+    ByteWriter out(8);
     out.u64(number);
     return out.take();
 }
@@ -15,7 +15,7 @@ Bytes encode_number(uint64_t number) {
 std::optional<uint64_t> meta_number(const env::StateView& view, std::string_view key) {
     const auto record = view.get(env::Column::meta, view_of(key));
     if (!record) return std::nullopt;
-    return holdfast::Reader(*record).u64();
+    return ByteReader(*record).u64();
 }
 
 std::optional<U256> meta_amount(const env::StateView& view, std::string_view key) {

@@ -17,7 +17,7 @@ using FlatState = std::map<std::pair<Column, Bytes>, Bytes>;
 
 FlatState flat_state(const TestChain& chain) {
     FlatState all;
-    const Reader reader = chain.reader();
+    const LedgerView reader = chain.reader();
     for (const Column column : {Column::accounts, Column::slots})
         reader.view().scan(column, {}, [&](ByteView key, ByteView value) {
             all.emplace(std::pair{column, to_bytes(key)}, to_bytes(value));
@@ -55,7 +55,7 @@ class AllStates : public ::testing::Test {
         for (const auto& [place, value] : then[chain.ledger().head()]) places.insert(place);
     }
     void expect_all_from(Height oldest) {
-        const Reader reader = chain.reader();
+        const LedgerView reader = chain.reader();
         EXPECT_EQ(reader.oldest_state(), oldest);
         for (Height height = oldest; height <= reader.head(); ++height)
             for (const auto& place : places) {
@@ -94,7 +94,7 @@ TEST_F(AllStates, AreKeptSinceTheFirstBlock) {
     chain.reopen();  // continues with what the store has
     grow(20);
     expect_all_from(Height(0));
-    const Reader reader = chain.reader();
+    const LedgerView reader = chain.reader();
     EXPECT_EQ(reader.oldest_proof(), Height(80));
     EXPECT_TRUE(reader.proof(account_address(0), {}, Height(80)));
     const auto proof = reader.proof(account_address(0), {}, Height(79));

@@ -30,11 +30,11 @@ inline constexpr std::string_view past_from = "past_since";  ///< absent: no old
 inline constexpr std::string_view no_small_nodes = "no_small_nodes";
 inline constexpr uint64_t of_accounts = 1, of_all_tries = 2;
 
-inline constexpr std::string_view burnt = "burnt";          ///< base fees and stakes, since genesis
-inline constexpr std::string_view issued = "issued";        ///< see Reader::issued; absent: nothing
-inline constexpr std::string_view supply = "supply";        ///< sum of balances at genesis
-inline constexpr std::string_view certified = "certified";  ///< see Reader::certified
-inline constexpr std::string_view final = "final";          ///< see Reader::final
+inline constexpr std::string_view burnt = "burnt";    ///< base fees and stakes, since genesis
+inline constexpr std::string_view issued = "issued";  ///< see LedgerView::issued; absent: nothing
+inline constexpr std::string_view supply = "supply";  ///< sum of balances at genesis
+inline constexpr std::string_view certified = "certified";      ///< see LedgerView::certified
+inline constexpr std::string_view final = "final";              ///< see LedgerView::final
 inline constexpr std::string_view rules_after = "rules_after";  ///< see put_rules_after
 /// The block of another network that this ledger continues from: see forked_ledger.h.
 inline constexpr std::string_view forked_from = "forked_from";

@@ -54,7 +54,7 @@ struct Old {
 /// Calls `visit(column, key, old)` for each entry of a record, until it returns false.
 template <class Visit>
 void each_change(ByteView record, Visit visit) {
-    holdfast::Reader in(record);
+    ByteReader in(record);
     while (in.left() > 0) {
         const auto column = env::Column(in.u8());
         const ByteView key = in.raw(in.u8());
@@ -80,7 +80,7 @@ size_t next_difference(ByteView a, ByteView b, size_t at) {
 /// position and its length in front.
 Bytes patch_to(ByteView older, ByteView newer) {
     constexpr size_t header_bytes = 4;
-    Writer out(64);
+    ByteWriter out(64);
     size_t end = 0;  // after the last byte that differs
     for (size_t from = next_difference(older, newer, 0); from < older.size();
          from = next_difference(older, newer, end)) {
@@ -99,7 +99,7 @@ Bytes patch_to(ByteView older, ByteView newer) {
 std::optional<Bytes> patched(std::optional<Bytes> value, const std::vector<Bytes>& patches) {
     for (const Bytes& patch : std::views::reverse(patches)) {
         CHECK(value.has_value(), "a patch has something to be laid on");
-        holdfast::Reader in(patch);
+        ByteReader in(patch);
         while (in.left() > 0) {
             const size_t at = in.u16();
             const ByteView stretch = in.raw(in.u16());
@@ -114,7 +114,7 @@ std::optional<Bytes> patched(std::optional<Bytes> value, const std::vector<Bytes
 std::vector<Bytes> records_of(const env::StateView& view, Height height) {
     std::vector<Bytes> keys;
     const auto index = view.get(env::Column::undo, record_key(height, index_shard));
-    const uint64_t present = index ? holdfast::Reader(*index).u64() : 0;
+    const uint64_t present = index ? ByteReader(*index).u64() : 0;
     for (size_t shard = 0; shard < undo_shards; ++shard)
         if ((present >> shard & 1) != 0)
             keys.push_back(record_key(height, static_cast<uint8_t>(shard)));
@@ -245,11 +245,11 @@ std::optional<Old> find_in(ByteView record, env::Column column, ByteView key) {
 
 }  // namespace
 
-Writer& UndoRecorder::begin(env::Column column, ByteView key) {
+ByteWriter& UndoRecorder::begin(env::Column column, ByteView key) {
     CHECK(key.size() <= 0xff, "keys of state are short");
     constexpr size_t first_bytes = 256;
-    Writer& out = shards_[shard_of(column, key)];
-    if (out.size() == 0) out = Writer(first_bytes);
+    ByteWriter& out = shards_[shard_of(column, key)];
+    if (out.size() == 0) out = ByteWriter(first_bytes);
     out.u8(static_cast<uint8_t>(column));
     out.u8(static_cast<uint8_t>(key.size()));
     out.raw(key);
@@ -258,7 +258,7 @@ Writer& UndoRecorder::begin(env::Column column, ByteView key) {
 
 void UndoRecorder::add(env::Column column, ByteView key, const std::optional<Bytes>& old) {
     if (keeps_past_ && has_past(column)) past_.push_back({column, to_bytes(key), old});
-    Writer& out = begin(column, key);
+    ByteWriter& out = begin(column, key);
     out.u8(static_cast<uint8_t>(old ? Kept::value : Kept::nothing));
     if (old) out.bytes(*old);
 }
@@ -266,7 +266,7 @@ void UndoRecorder::add(env::Column column, ByteView key, const std::optional<Byt
 void UndoRecorder::add_node(env::Column column, ByteView key, const chain::NodeChange& node) {
     const auto& [path, before, now] = node;
     if (!before || !now || before->size() != now->size()) return add(column, key, before);
-    Writer& out = begin(column, key);
+    ByteWriter& out = begin(column, key);
     out.u8(static_cast<uint8_t>(Kept::patch));
     out.bytes(patch_to(*before, *now));
 }
@@ -281,7 +281,7 @@ void UndoRecorder::finish(Height height, env::Batch& batch) {
                          shards_[shard].take()});
     }
     if (present == 0) return;
-    Writer index;
+    ByteWriter index;
     index.u64(present);
     batch.push_back({env::Column::undo, record_key(height, index_shard), index.take()});
 }

@@ -1,5 +1,5 @@
 // What each block overwrote, so that older state and its proofs can be read (see
-// Reader::oldest_state), and the newest blocks can be rolled back (see Ledger::roll_back). That
+// LedgerView::oldest_state), and the newest blocks can be rolled back (see Ledger::roll_back). That
 // includes all of the state, and those sums in the meta column that no other record has.
 //
 // The old values of a block are spread over `undo_shards` records by the first nibble of their key.
@@ -35,9 +35,9 @@ class UndoRecorder {
     void finish(Height height, env::Batch& batch);
 
   private:
-    Writer& begin(env::Column column, ByteView key);
+    ByteWriter& begin(env::Column column, ByteView key);
 
-    std::array<Writer, undo_shards> shards_;
+    std::array<ByteWriter, undo_shards> shards_;
     bool keeps_past_;
     std::vector<Overwritten> past_;
 };
@@ -57,7 +57,7 @@ void erase_undo(const env::StateView& view, Height height, env::Batch& batch);
 void restore_before(const env::StateView& view, Height height, env::Batch& batch);
 
 /// The value of `key` after `height`, in a store whose newest block is `head`. Not below
-/// Reader::oldest_state, or Reader::oldest_proof for nodes of a trie.
+/// LedgerView::oldest_state, or LedgerView::oldest_proof for nodes of a trie.
 std::optional<Bytes> value_after(const env::StateView& view, env::Column column, ByteView key,
                                  Height height, Height head);
 

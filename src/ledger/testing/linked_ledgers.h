@@ -60,7 +60,7 @@ class LinkedLedger {
     /// The proof of a bundle's slot from the newest block.
     [[nodiscard]] chain::StorageProof proof(const Hash32& bundle) {
         chain.certify_head();
-        const Reader reader = chain.reader();
+        const LedgerView reader = chain.reader();
         const Height head = reader.head();
         auto evidence = prove_slot(reader, links_address(), status_slot(bundle), head).value();
         auto claim = std::get<chain::SlotClaim>(std::move(evidence.claim));

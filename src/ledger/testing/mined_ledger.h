@@ -54,7 +54,7 @@ class MinedLedger {
     /// Proves a bundle in the state after a final block. The default is the newest possible one.
     [[nodiscard]] chain::StorageProof proof(const Hash32& bundle,
                                             std::optional<Height> height = {}) {
-        const Reader reader = chain.reader();
+        const LedgerView reader = chain.reader();
         return pow_link_proof(reader, bundle, height.value_or(reader.final().previous())).value();
     }
     /// The headers with which another ledger can follow this one from a block on.

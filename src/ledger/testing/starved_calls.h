@@ -13,7 +13,7 @@ namespace holdfast::ledger::testing {
 class StarvedCalls {
   public:
     /// Tries some limits on the state of the ledger's head. Changes nothing.
-    void try_some(const Reader& reader, const chain::Genesis& genesis,
+    void try_some(const LedgerView& reader, const chain::Genesis& genesis,
                   const chain::RecoveredTransaction& sent) {
         constexpr int places = 3;
         constexpr uint64_t gas_least = 21'000;

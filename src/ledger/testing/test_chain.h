@@ -39,7 +39,7 @@ class TestChain {
     }
     Ledger& ledger() { return *ledger_; }
     [[nodiscard]] const chain::Genesis& genesis() const { return genesis_; }
-    [[nodiscard]] Reader reader() const { return Reader(store->snapshot()); }
+    [[nodiscard]] LedgerView reader() const { return LedgerView(store->snapshot()); }
 
     OrderedPayload payload(std::vector<TransactionPtr> transactions) {
         const Height height = ledger_->head().next();
@@ -56,12 +56,12 @@ class TestChain {
         return ledger_->execute(payload(std::move(transactions)));
     }
     [[nodiscard]] chain::Account account(const Address& address) const {
-        const Reader now = reader();
+        const LedgerView now = reader();
         return now.account(address, now.head()).value();
     }
     /// The block, attested by all members before it.
     [[nodiscard]] chain::CertifiedHeader attested(Height height) const {
-        const Reader now = reader();
+        const LedgerView now = reader();
         chain::CertifiedHeader block{.header = now.header(height).value(), .signatures = {}};
         const Hash32 hash = chain::header_hash(block.header);
         const auto set = now.members(height.previous()).value();
@@ -98,7 +98,7 @@ class TestChain {
 
 /// Imports all changes of members, from those that the target trusts to those that attested the
 /// source's head.
-inline Status take_history(Ledger& target, const Reader& source) {
+inline Status take_history(Ledger& target, const LedgerView& source) {
     const Height upto = source.head().previous();
     while (true) {
         const auto page = member_changes_after(source, target.import_history_at(), upto);
@@ -110,7 +110,7 @@ inline Status take_history(Ledger& target, const Reader& source) {
 
 /// Imports the complete state of the source's head.
 inline Status take_snapshot(Ledger& target, const TestChain& source, size_t bytes_max = 500) {
-    const Reader reader = source.reader();
+    const LedgerView reader = source.reader();
     target.begin_import();
     if (auto good = take_history(target, reader); !good) return good;
     Bytes cursor;

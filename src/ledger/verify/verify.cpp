@@ -16,7 +16,7 @@ using keys::BlockPart;
 constexpr uint64_t ranges_max = 1024, range_blocks_min = 4;
 
 // Blocks above the head, or their member sets, are leftovers of blocks that were rolled back.
-void check_above_head(const Reader& reader, VerifyReport& report) {
+void check_above_head(const LedgerView& reader, VerifyReport& report) {
     const Height next = report.head.next();
     for (const BlockPart part :
          {BlockPart::header, BlockPart::body, BlockPart::receipts, BlockPart::checkpoint}) {
@@ -48,7 +48,7 @@ void check_above_head(const Reader& reader, VerifyReport& report) {
 }
 
 // Here operators approved, in place of a quorum's certificate.
-void check_recoveries(const Reader& reader, const StoreFacts& facts, VerifyReport& report) {
+void check_recoveries(const LedgerView& reader, const StoreFacts& facts, VerifyReport& report) {
     const size_t held = recoveries_reached(reader.view());
     for (size_t i = 0; i < std::min(held, facts.recoveries.size()); ++i) {
         const chain::Recovery& one = facts.recoveries[i];
@@ -76,7 +76,8 @@ void one_by_one(size_t count, const std::function<void(size_t)>& job) {
 
 }  // namespace
 
-VerifyReport verify(const Reader& reader, const chain::Genesis& genesis, const RunJobs& run_jobs) {
+VerifyReport verify(const LedgerView& reader, const chain::Genesis& genesis,
+                    const RunJobs& run_jobs) {
     const StoreFacts facts{.head = reader.head(),
                            .lowest = reader.lowest_block(),
                            .certified = reader.certified(),

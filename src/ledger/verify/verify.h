@@ -20,6 +20,7 @@ struct VerifyReport {
 /// Calls `job` for each number below `count`, on any threads, and returns when all have ended.
 using RunJobs = std::function<void(size_t count, const std::function<void(size_t)>& job)>;
 /// Without `run_jobs`, one job follows the other. The report is the same.
-VerifyReport verify(const Reader& reader, const chain::Genesis& genesis, const RunJobs& run_jobs);
+VerifyReport verify(const LedgerView& reader, const chain::Genesis& genesis,
+                    const RunJobs& run_jobs);
 
 }  // namespace holdfast::ledger

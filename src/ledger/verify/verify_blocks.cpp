@@ -16,7 +16,7 @@ struct ClaimedSender {
 
 class RangeVerifier {
   public:
-    RangeVerifier(const Reader& reader, const StoreFacts& facts, HashSum& hashes,
+    RangeVerifier(const LedgerView& reader, const StoreFacts& facts, HashSum& hashes,
                   VerifyReport& report)
         : reader_(reader), facts_(facts), hashes_(hashes), report_(report) {}
 
@@ -32,7 +32,7 @@ class RangeVerifier {
     void check_signatures();
     void check_certificate(Height height, const Hash32& hash);
 
-    const Reader& reader_;
+    const LedgerView& reader_;
     const StoreFacts& facts_;
     HashSum& hashes_;
     VerifyReport& report_;
@@ -143,7 +143,7 @@ void RangeVerifier::check_certificate(Height height, const Hash32& hash) {
 
 }  // namespace
 
-void verify_blocks(const Reader& reader, const StoreFacts& facts, Height from, Height upto,
+void verify_blocks(const LedgerView& reader, const StoreFacts& facts, Height from, Height upto,
                    HashSum& hashes, VerifyReport& report) {
     RangeVerifier(reader, facts, hashes, report).run(from, upto);
 }

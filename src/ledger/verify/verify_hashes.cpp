@@ -20,11 +20,11 @@ constexpr size_t hashed_at_once_bytes = 64 << 10;
 /// its records cannot be chosen to give the same sum as others.
 Hash32 key_of_hashes(const env::StateView& view) {
     Hash32 key;
-    Writer records;
+    ByteWriter records;
     const auto add = [&] {
         records.fixed(key);
         key = crypto::sha256(records.take());
-        records = Writer();
+        records = ByteWriter();
     };
     view.scan(Column::hashes, {}, [&](ByteView hash, ByteView value) {
         records.bytes(hash);
@@ -38,12 +38,12 @@ Hash32 key_of_hashes(const env::StateView& view) {
 
 /// Null: the value is neither a height nor a place.
 std::optional<Height> decode_height(ByteView value) {
-    holdfast::Reader in(value);
+    ByteReader in(value);
     const auto height = in.ordinal<Height>();
     return in.finish() ? std::optional(height) : std::nullopt;
 }
 
-void look_up_block(const Reader& reader, Height height, VerifyReport& report) {
+void look_up_block(const LedgerView& reader, Height height, VerifyReport& report) {
     const auto hash = reader.block_hash(height);
     if (hash && reader.height_of(*hash) != height)
         add_problem(report, "block {}: not found by its hash", height);
@@ -57,7 +57,7 @@ void look_up_block(const Reader& reader, Height height, VerifyReport& report) {
 }
 
 /// Entries of existing transactions have been checked, so comparing the count is enough.
-void look_for_others(const Reader& reader, VerifyReport& report) {
+void look_for_others(const LedgerView& reader, VerifyReport& report) {
     const Height lowest = reader.lowest_block();
     uint64_t places = 0;
     reader.view().scan(Column::hashes, {}, [&](ByteView key, ByteView value) {
@@ -90,7 +90,7 @@ void HashSum::add(const Hash32& hash, Height height, uint32_t index) {
 void HashSum::hash_pending() {
     const size_t count = std::exchange(waiting_, 0);
     if (count == 0) return;
-    const Bytes all = std::exchange(messages_, Writer(messages_.size())).take();
+    const Bytes all = std::exchange(messages_, ByteWriter(messages_.size())).take();
     const size_t bytes = all.size() / count;
     std::vector<ByteView> messages;
     messages.reserve(count);
@@ -107,7 +107,7 @@ U256 HashSum::take() {
 
 HashSum::HashSum(const env::StateView& view) : key_(key_of_hashes(view)) {}
 
-std::optional<U256> sum_stored_hashes(const Reader& reader, HashSum found) {
+std::optional<U256> sum_stored_hashes(const LedgerView& reader, HashSum found) {
     const Height lowest = reader.lowest_block();
     bool is_readable = true;
     reader.view().scan(Column::hashes, {}, [&](ByteView key, ByteView value) {
@@ -122,7 +122,7 @@ std::optional<U256> sum_stored_hashes(const Reader& reader, HashSum found) {
     return is_readable ? std::optional(found.take()) : std::nullopt;
 }
 
-void name_wrong_hashes(const Reader& reader, VerifyReport& report) {
+void name_wrong_hashes(const LedgerView& reader, VerifyReport& report) {
     for (Height height; height <= report.head && !is_full(report); ++height)
         look_up_block(reader, height, report);
     look_for_others(reader, report);

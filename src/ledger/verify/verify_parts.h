@@ -44,7 +44,7 @@ class HashSum {
     void hash_pending();
 
     Hash32 key_;
-    Writer messages_;  ///< hashed in one batch
+    ByteWriter messages_;  ///< hashed in one batch
     size_t waiting_ = 0;
     U256 sum_;
 };
@@ -60,17 +60,17 @@ struct StoreFacts {
 };
 
 /// Checks headers, bodies, receipts, senders and certificates. Adds their hashes to `hashes`.
-void verify_blocks(const Reader& reader, const StoreFacts& facts, Height from, Height upto,
+void verify_blocks(const LedgerView& reader, const StoreFacts& facts, Height from, Height upto,
                    HashSum& hashes, VerifyReport& report);
 
 /// Adds the stored hashes to an empty sum. Null: one of them cannot be read.
-std::optional<U256> sum_stored_hashes(const Reader& reader, HashSum found);
+std::optional<U256> sum_stored_hashes(const LedgerView& reader, HashSum found);
 /// Looks up each hash. For a store whose sum differs from that of the blocks.
-void name_wrong_hashes(const Reader& reader, VerifyReport& report);
+void name_wrong_hashes(const LedgerView& reader, VerifyReport& report);
 
 /// Rebuilds the tries from the flat state, and compares them with the stored ones and with the root
 /// of `head`. Checks the sum of the balances.
-void verify_state(const Reader& reader, const chain::Genesis& genesis, const chain::Header& head,
-                  VerifyReport& report);
+void verify_state(const LedgerView& reader, const chain::Genesis& genesis,
+                  const chain::Header& head, VerifyReport& report);
 
 }  // namespace holdfast::ledger

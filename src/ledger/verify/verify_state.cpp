@@ -102,7 +102,7 @@ class NodeCheck {
     U256 relied_on_, found_;  ///< sums over keys: two sets, compared in constant memory
 };
 
-Status feed(const Reader& reader, SnapshotStream& stream) {
+Status feed(const LedgerView& reader, SnapshotStream& stream) {
     constexpr size_t chunk_bytes = 1 << 20;
     Bytes cursor;
     do {
@@ -122,7 +122,7 @@ uint64_t count_slots(const env::StateView& view) {
 }
 
 /// Money is moved or burnt [EIP-1559], and all new money is counted.
-void check_supply(const Reader& reader, const chain::Genesis& genesis, VerifyReport& report) {
+void check_supply(const LedgerView& reader, const chain::Genesis& genesis, VerifyReport& report) {
     std::optional<U256> supply = genesis.supply();
     const auto burnt = meta_amount(reader.view(), keys::burnt);
     const U256 issued = reader.issued();
@@ -139,8 +139,8 @@ void check_supply(const Reader& reader, const chain::Genesis& genesis, VerifyRep
 
 }  // namespace
 
-void verify_state(const Reader& reader, const chain::Genesis& genesis, const chain::Header& head,
-                  VerifyReport& report) {
+void verify_state(const LedgerView& reader, const chain::Genesis& genesis,
+                  const chain::Header& head, VerifyReport& report) {
     const uint64_t form = meta_number(reader.view(), keys::no_small_nodes).value_or(0);
     NodeCheck account_nodes(reader.view(), Column::account_trie, form < keys::of_accounts);
     NodeCheck slot_nodes(reader.view(), Column::slot_trie, form < keys::of_all_tries);

@@ -35,7 +35,7 @@ uint64_t looks_for(uint64_t accounts) {
     for (uint64_t i = 0; i < accounts; ++i) genesis.alloc[plain_address(i)].balance = ether;
     const TestChain chain(genesis);
     const auto view = std::make_shared<CountingView>(chain.store->snapshot());
-    const VerifyReport report = verify(Reader(view), genesis, {});
+    const VerifyReport report = verify(LedgerView(view), genesis, {});
     EXPECT_TRUE(report.problems.empty());
     EXPECT_GE(report.accounts, accounts);
     return view->looks();
@@ -56,7 +56,7 @@ uint64_t looks_for_transfers(uint64_t count) {
     for (uint64_t i = 0; i < count; ++i) transfers.push_back(transfer(i));
     chain.execute(std::move(transfers));
     const auto view = std::make_shared<CountingView>(chain.store->snapshot());
-    const VerifyReport report = verify(Reader(view), chain.genesis(), {});
+    const VerifyReport report = verify(LedgerView(view), chain.genesis(), {});
     EXPECT_TRUE(report.problems.empty());
     EXPECT_EQ(report.transactions, count);
     return view->looks();

@@ -111,7 +111,7 @@ class LossyLedgers {
         AccountMover mover;
     };
 
-    std::optional<ledger::Reader> read(Side& side) {
+    std::optional<ledger::LedgerView> read(Side& side) {
         if (loses_response(queries++)) return std::nullopt;
         const Height head = side.chain->ledger().head();
         if (!side.chain->genesis().is_pow() && std::exchange(side.certified, head) != head)

@@ -55,12 +55,12 @@ class CountedLedger final : public LocalLedger {
 
 /// As relayers reach the chain that `read` and `call` belong to.
 inline Ledgers::Place place_of(std::string name, const chain::Genesis& genesis,
-                               std::function<ledger::Reader()> read,
+                               std::function<ledger::LedgerView()> read,
                                std::function<std::string(Bytes call)> call, QueryCounts& queries) {
     const auto connect = [=, &queries]() -> Result<std::unique_ptr<LinkedLedger>> {
         if (queries.is_away) return fail(errc::no_response);
         LocalLedger::Access access{
-            .read = [=, &queries]() -> std::optional<ledger::Reader> {
+            .read = [=, &queries]() -> std::optional<ledger::LedgerView> {
                 if (queries.is_away) return std::nullopt;
                 return read();
             },

@@ -13,7 +13,7 @@ namespace holdfast::links::testing {
 inline void restart_from(ledger::testing::TestChain& chain,
                          const std::shared_ptr<env::MemoryStore>& backup, uint8_t number) {
     chain.begin_again_from(env::copy_of(*backup));
-    const ledger::Reader reader = chain.reader();
+    const ledger::LedgerView reader = chain.reader();
     chain::Recoveries all = ledger::recoveries(reader.view());
     chain::Recovery next{.instance = chain.ledger().instance(),
                          .certified = reader.head(),

@@ -63,7 +63,7 @@ class TestNode {
     /// A numbered message, padded to `size`.
     void send(const TestNode& to, uint64_t number, size_t size = 0,
               env::Priority priority = env::Priority::consensus) const {
-        Writer out;
+        ByteWriter out;
         out.u64(number);
         Bytes bytes = out.take();
         if (bytes.size() < size) bytes.resize(size, static_cast<uint8_t>(number));
@@ -117,7 +117,7 @@ class TestNode {
         return {.received =
                     [this](NodeId from, Buffer message) {
                         const std::lock_guard lock(mutex_);
-                        const uint64_t number = Reader(*message).u64();
+                        const uint64_t number = ByteReader(*message).u64();
                         if (number != last_[from] + 1) ++out_of_order_;
                         last_[from] = number;
                         ++count_[from];

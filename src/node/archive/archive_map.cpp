@@ -16,7 +16,7 @@ constexpr size_t steps_max = 2048;
 
 }  // namespace
 
-bool ArchiveMap::follow(const ledger::Reader& reader) {
+bool ArchiveMap::follow(const ledger::LedgerView& reader) {
     const auto read = ledger::validators_slots(reader);
     const ledger::ArchiveCounts counts = ledger::read_archive_counts(read);
     if (placements_.size() < counts.placements) placed_ = 0;

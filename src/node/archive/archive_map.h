@@ -24,7 +24,7 @@ class ArchiveMap {
     explicit ArchiveMap(env::StateStore& store) : store_(store) {}
 
     /// Follows the ledger, a part at a time. True: it is up to date.
-    bool follow(const ledger::Reader& reader);
+    bool follow(const ledger::LedgerView& reader);
     /// Stores it permanently. False: the ledger names another one.
     bool learn(const archive::Manifest& manifest);
 

@@ -29,7 +29,7 @@ class ArchiveNodeTest : public NodeTest {
     /// Each in a block of its own; some accounts pay for reports as well.
     void execute(int count) {
         for (; count > 0; --count) {
-            const ledger::Reader reader(machine(1).store.snapshot());
+            const ledger::LedgerView reader(machine(1).store.snapshot());
             const uint64_t nonce = reader.account(account(1), reader.head())->nonce;
             EXPECT_TRUE(machine(1).node->submit(make_transaction(1, nonce, account(9), 1)));
             settle();
@@ -37,7 +37,7 @@ class ArchiveNodeTest : public NodeTest {
     }
     /// What its operator says of the member's capacity; 0: none.
     void declare_capacity(uint64_t id, uint64_t gigabytes) {
-        const ledger::Reader reader(machine(1).store.snapshot());
+        const ledger::LedgerView reader(machine(1).store.snapshot());
         const auto from = static_cast<uint8_t>(id);
         const uint64_t nonce = reader.account(account(from), reader.head())->nonce;
         EXPECT_TRUE(machine(1).node->submit(
@@ -63,7 +63,7 @@ class ArchiveNodeTest : public NodeTest {
     }
     ArchiveStatus archive(uint64_t id = 1) { return machine(id).status().archive; }
     Height lowest(uint64_t id) {
-        return ledger::Reader(machine(id).store.snapshot()).lowest_block();
+        return ledger::LedgerView(machine(id).store.snapshot()).lowest_block();
     }
 };
 
@@ -135,7 +135,7 @@ TEST_F(ArchivedBlocks, AreReadRightAfterAStart) {
 
 // Members that a recovery has given up stay followers. Each request to one would wait in vain.
 TEST_F(ArchivedBlocks, AreRequestedOnlyFromConnectedFollowers) {
-    const ledger::Reader reader(machine(1).store.snapshot());
+    const ledger::LedgerView reader(machine(1).store.snapshot());
     for (const uint8_t id : {uint8_t{1}, uint8_t{2}, uint8_t{3}})
         EXPECT_TRUE(machine(1).node->submit(make_transaction(
             id, reader.account(account(id), reader.head())->nonce, ledger::validators_address(), 0,
@@ -237,7 +237,7 @@ TEST_F(ArchivedBlocks, StayWhenNoMemberHasRoom) {
     }
     pass(10s);
     EXPECT_EQ(fetched(2, 5).value(), old_);
-    const uint64_t newest = ledger::Reader(machine(1).store.snapshot()).head().value - 10;
+    const uint64_t newest = ledger::LedgerView(machine(1).store.snapshot()).head().value - 10;
     EXPECT_FALSE(body_at(newest).empty());
     for (uint64_t id = 1; id <= 5; ++id) declare_capacity(id, 500);
     pass(60s);

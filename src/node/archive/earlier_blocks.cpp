@@ -101,7 +101,7 @@ void EarlierBlocks::check() {
     context_.ports.lanes.run(
         env::Lane::bulk,
         [this, fetched] {
-            const ledger::Reader reader = context_.reader();
+            const ledger::LedgerView reader = context_.reader();
             fetched->is_outdated = reader.lowest_block() != fetched->upto.next();
             auto blocks = archive::decode_range(fetched->bytes);
             if (fetched->is_outdated) return;

@@ -27,7 +27,9 @@ class BeganWithASnapshot : public NodeTest {
         ASSERT_EQ(machine(4).status().counters.snapshots_synced, 1U);
         ASSERT_EQ(machine(4).status().head, machine(1).status().head);
     }
-    ledger::Reader reader_of(uint64_t id) { return ledger::Reader(machine(id).store.snapshot()); }
+    ledger::LedgerView reader_of(uint64_t id) {
+        return ledger::LedgerView(machine(id).store.snapshot());
+    }
     Height lowest_at(uint64_t id) { return reader_of(id).lowest_block(); }
     /// What is said of earlier blocks is changed on its way; counts how often it is.
     template <class Kind>
@@ -145,7 +147,7 @@ TEST_F(NodeTest, SealingGoesOnThoughMostBeganWithASnapshot) {
     uint64_t nonce = 0;
     const auto execute = [&](int count) {
         for (; count > 0; --count) {
-            const ledger::Reader reader(machine(2).store.snapshot());
+            const ledger::LedgerView reader(machine(2).store.snapshot());
             nonce = reader.account(account(4), reader.head())->nonce;
             EXPECT_TRUE(machine(1).node->submit(make_transaction(4, nonce, account(9), 1)));
             settle();
@@ -156,7 +158,7 @@ TEST_F(NodeTest, SealingGoesOnThoughMostBeganWithASnapshot) {
     execute(10);  // not enough for another range
     const auto ranges = [this] { return machine(1).status().archive.ranges; };
     const uint64_t before = ranges();
-    ASSERT_GT(ledger::Reader(machine(1).store.snapshot()).lowest_block(), Height(1));
+    ASSERT_GT(ledger::LedgerView(machine(1).store.snapshot()).lowest_block(), Height(1));
     for (const uint64_t id : {3U, 4U, 5U}) {
         machine(id).crash();
         machines_[id - 1] = std::make_unique<Machine>(genesis_, id, wire_, clock_);

@@ -105,7 +105,7 @@ TEST_F(ManyRangesOnNodes, StayReadableAfterEachOfSeveralLosses) {
     }
     pass(25s);
     for (const uint64_t id : {2U, 3U, 2U}) {
-        ASSERT_GT(ledger::Reader(machine(id).store.snapshot()).lowest_block(), last);
+        ASSERT_GT(ledger::LedgerView(machine(id).store.snapshot()).lowest_block(), last);
         machine(id).crash();
         machine(id).pieces.clear();
         machine(id).start();

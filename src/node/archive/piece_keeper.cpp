@@ -45,7 +45,7 @@ void PieceKeeper::on_look() {
     count_losses();
 }
 
-void PieceKeeper::see_where_blocks_begin(const ledger::Reader& reader) {
+void PieceKeeper::see_where_blocks_begin(const ledger::LedgerView& reader) {
     const Height lowest = reader.lowest_block();
     if (lowest < lowest_) flushed_ = {};  // blocks that were fetched again may not be on disk yet
     lowest_ = lowest;
@@ -286,7 +286,7 @@ PieceKeeper::Saving PieceKeeper::saving(Height below) {
     std::vector<Own> lacking;
     std::vector<ArchiveMap::Range> unnamed;
     std::map<uint64_t, std::vector<NodeId>> keepers;
-    const ledger::Reader reader = context_.reader();
+    const ledger::LedgerView reader = context_.reader();
     while (context_.ports.pieces != nullptr && !map_.follow(reader)) {
     }
     see_where_blocks_begin(reader);
@@ -338,7 +338,7 @@ PieceKeeper::Saving PieceKeeper::saving(Height below) {
 // Its own pieces are written before the blocks go, so they count.
 Height PieceKeeper::prunable_below(Height below) {
     if (context_.ports.pieces == nullptr) return below;
-    const ledger::Reader reader = context_.reader();
+    const ledger::LedgerView reader = context_.reader();
     while (!map_.follow(reader)) {
     }
     see_where_blocks_begin(reader);

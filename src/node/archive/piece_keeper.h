@@ -72,7 +72,7 @@ class PieceKeeper {
         all,
         lacking
     };  ///< which of its own pieces are files
-    void see_where_blocks_begin(const ledger::Reader& reader);
+    void see_where_blocks_begin(const ledger::LedgerView& reader);
     void count_losses();
     void examine();
     void examine(uint64_t range);

@@ -30,13 +30,13 @@ void fields(auto& codec, Like<Prepared> auto& it) {
 }
 
 Bytes encode(const std::vector<Prepared>& all) {
-    Writer out;
+    ByteWriter out;
     for (const Prepared& one : all) out(one);
     return out.take();
 }
 
 std::vector<Prepared> decode(ByteView bytes) {
-    Reader in(bytes);
+    ByteReader in(bytes);
     std::vector<Prepared> all;
     while (in.left() > 0 && !in.failed()) in(all.emplace_back());
     return in.finish() ? all : std::vector<Prepared>{};
@@ -45,7 +45,7 @@ std::vector<Prepared> decode(ByteView bytes) {
 }  // namespace
 
 Hash32 PieceChallenges::response_to(const Hash32& nonce, NodeId self, ByteView piece) {
-    Writer preimage(Hash32::size_bytes + sizeof(uint64_t) + piece.size());
+    ByteWriter preimage(Hash32::size_bytes + sizeof(uint64_t) + piece.size());
     preimage.fixed(nonce);
     preimage.ordinal(self);
     preimage.raw(piece);
@@ -54,7 +54,7 @@ Hash32 PieceChallenges::response_to(const Hash32& nonce, NodeId self, ByteView p
 
 /// Not predictable by others.
 Hash32 PieceChallenges::nonce(const PieceId& id, NodeId keeper, uint64_t number) const {
-    Writer preimage;
+    ByteWriter preimage;
     preimage.u64(id.range);
     preimage.u8(id.piece);
     preimage.ordinal(keeper);

@@ -23,7 +23,7 @@ void RangeGather::begin(uint64_t range, Done done) {
     context_.ports.lanes.run(
         env::Lane::bulk,
         [this, job, range] {
-            const ledger::Reader reader = context_.reader();
+            const ledger::LedgerView reader = context_.reader();
             const auto manifest = map_.manifest(range);
             if (!manifest) return;
             job->manifest = *manifest;

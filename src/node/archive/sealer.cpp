@@ -60,7 +60,7 @@ void Sealer::seal_next() {
         env::Lane::bulk,
         [this, job, builder = builder_,
          code = archive::code_for(context_.members, context_.genesis.engine)] {
-            const ledger::Reader reader = context_.reader();
+            const ledger::LedgerView reader = context_.reader();
             job->is_possible = builder->add(reader, reader.certified());
             if (job->is_possible && builder->is_full() && code)
                 job->manifest = archive::cut_range(builder->number(), builder->from(),
@@ -134,7 +134,7 @@ void Sealer::place_anew() {
     context_.ports.lanes.run(
         env::Lane::bulk,
         [this, is_due, genesis = context_.genesis] {
-            const ledger::Reader reader = context_.reader();
+            const ledger::LedgerView reader = context_.reader();
             const auto response = ledger::simulate(
                 reader, genesis, reader.head(),
                 {.to = ledger::validators_address(), .data = ledger::encode_place_pieces()});

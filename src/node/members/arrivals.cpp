@@ -70,7 +70,7 @@ void Arrivals::announce() {
 void Arrivals::bring_due() {
     if (arrivals_.empty()) return;
     std::erase_if(arrivals_, [this](const auto& entry) { return !is_expected(entry.first); });
-    const ledger::Reader reader = context_.reader();
+    const ledger::LedgerView reader = context_.reader();
     for (auto& [id, pending] : arrivals_) {
         const chain::Arrival& arrival = pending.notice.arrival;
         if (context_.now() < pending.bring_at ||

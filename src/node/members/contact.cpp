@@ -34,7 +34,7 @@ void Contact::watch_members() {
     if (epoch == watched_epoch_) return;
     watched_epoch_ = epoch;
     std::vector<NodeId> others, reported;
-    const ledger::Reader reader = context_.reader();
+    const ledger::LedgerView reader = context_.reader();
     if (epoch)
         for (const chain::Member& member : context_.members.members) {
             if (member.id == context_.config.self) continue;
@@ -203,7 +203,7 @@ std::string Contact::count_text() const {
 std::vector<MissingMember> Contact::missing() const {
     std::vector<MissingMember> missing;
     if (!context_.meets_members()) return missing;
-    const ledger::Reader reader = context_.reader();
+    const ledger::LedgerView reader = context_.reader();
     for (const chain::Member& member : context_.members.members) {
         if (member.id == context_.config.self || is_here(member.id)) continue;
         const auto at = peers_.find(member.id);

@@ -30,7 +30,7 @@ void FaultReports::on_tick() {
     if (!context_.rules.accepts_member_reports() || !context_.is_member() || context_.awaited)
         return;
     const auto missing = missing_();
-    const ledger::Reader reader = context_.reader();
+    const ledger::LedgerView reader = context_.reader();
     for (const chain::Member& member : context_.members.members) {
         const auto place = std::ranges::find(missing, member.id, &MissingMember::id);
         // A member that announced its absence needs no report.
@@ -41,7 +41,7 @@ void FaultReports::on_tick() {
 }
 
 void FaultReports::look_at(const chain::Member& member, bool is_missing,
-                           const ledger::Reader& reader) {
+                           const ledger::LedgerView& reader) {
     const auto condition = is_missing ? chain::Condition::silent : chain::Condition::back;
     Seen& seen = seen_.try_emplace(member.id, Seen{condition, context_.now()}).first->second;
     if (seen.condition != condition) seen = {condition, context_.now()};

@@ -27,7 +27,7 @@ class FaultReports {
         Instant since;
     };
     using Signatures = std::map<NodeId, chain::MemberSignature>;
-    void look_at(const chain::Member& member, bool is_missing, const ledger::Reader& reader);
+    void look_at(const chain::Member& member, bool is_missing, const ledger::LedgerView& reader);
     void bring_due(const chain::FaultReport& report);
 
     const Context& context_;

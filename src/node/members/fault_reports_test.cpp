@@ -16,7 +16,7 @@ class FaultReportsNodeTest : public NodeTest {
         settle();
     }
     ledger::MemberFaults recorded_faults(uint64_t id) {
-        return ledger::faults_of(ledger::Reader(machine(1).store.snapshot()), NodeId(id));
+        return ledger::faults_of(ledger::LedgerView(machine(1).store.snapshot()), NodeId(id));
     }
 };
 

@@ -18,7 +18,7 @@ constexpr size_t stories_max = 16;
 
 Status Turns::check(NodeId from, const chain::Recoveries& all, size_t next) {
     const auto rule = context_.genesis.quorum_rule();
-    const ledger::Reader reader = context_.reader();
+    const ledger::LedgerView reader = context_.reader();
     // This ledger has the blocks up to the recovery, and the members there.
     const bool is_here = next == ledger::recoveries_reached(reader.view());
     const bool is_near = is_here && all[next].certified <= reader.head();
@@ -60,7 +60,7 @@ void Turns::on_announced(NodeId from, ByteView recoveries) {
         ++context_.counters.messages_refused;
         return;
     }
-    const ledger::Reader reader = context_.reader();
+    const ledger::LedgerView reader = context_.reader();
     const chain::Recoveries known = ledger::recoveries(reader.view());
     if (all->size() <= known.size() && ledger::follows(known, *all))
         return;  // the peer learns it from this node

@@ -18,7 +18,7 @@ constexpr Duration former_keys_stay = 3s;
 }  // namespace
 
 void Peers::start() {
-    const ledger::Reader reader = context_.reader();
+    const ledger::LedgerView reader = context_.reader();
     outsiders_.followers = ledger::followers(reader, context_.genesis);
     outsiders_.barred = ledger::why_barred(reader, context_.genesis, context_.config.self);
     former_members_stay_ = true;  // if there are any
@@ -114,7 +114,7 @@ void Peers::look_for_followers() {
     context_.ports.lanes.run(
         env::Lane::bulk,
         [this, found, genesis = context_.genesis] {
-            const ledger::Reader reader = context_.reader();
+            const ledger::LedgerView reader = context_.reader();
             found->followers = ledger::followers(reader, genesis);
             found->barred = ledger::why_barred(reader, genesis, context_.config.self);
         },

@@ -264,7 +264,7 @@ Readiness::Verdict Readiness::judge_restored(const Facts& facts) const {
 
 // Its arrival is reported to the ledger first. With epochs, the next one brings the seat.
 std::string Readiness::why_it_waits_for_its_seat() const {
-    const ledger::Reader reader = context_.reader();
+    const ledger::LedgerView reader = context_.reader();
     if (ledger::expected_member(reader, context_.genesis, context_.config.self))
         return "approved as a member: no member has reported yet that this node runs";
     if (!context_.genesis.traits().has_epochs)
@@ -396,7 +396,7 @@ void Readiness::describe(NodeStatus& status) const {
 }
 
 // The store has each set of members by the block that created it. Each search goes back by one set.
-std::optional<Height> removed_at(const ledger::Reader& reader, NodeId id) {
+std::optional<Height> removed_at(const ledger::LedgerView& reader, NodeId id) {
     if (reader.members_and(std::span(&id, 1)).find(id) == nullptr) return std::nullopt;
     Height newest = reader.head();
     auto set = reader.members(newest);

@@ -107,6 +107,6 @@ class Readiness {
 };
 
 /// The block that removed `id` from the members last; null if it is a member, or never was.
-std::optional<Height> removed_at(const ledger::Reader& reader, NodeId id);
+std::optional<Height> removed_at(const ledger::LedgerView& reader, NodeId id);
 
 }  // namespace holdfast::node

@@ -44,7 +44,7 @@ ledger::OrderedPayload to_execute(const consensus::Ordered& ordered, Height heig
 
 /// The recovery after the newest block, without its members.
 Result<chain::Recovery> recovery_at_head(const ledger::Ledger& ledger,
-                                         const ledger::Reader& reader) {
+                                         const ledger::LedgerView& reader) {
     if (ledger::recoveries(reader.view()).size() == chain::recoveries_max)
         return fail(errc::recovery_impossible, "the ledger has gone on too often");
     chain::Recovery next{.instance = ledger.instance(),
@@ -82,7 +82,7 @@ Result<RecoveryPlan> plan_recovery(const env::StateView& store, const chain::Gen
     if (ledger.awaited())
         return fail(errc::recovery_impossible,
                     "this store has yet to come to where the ledger went on before: take another");
-    const ledger::Reader reader = ledger::reader_at_head(scratch);
+    const ledger::LedgerView reader = ledger::reader_at_head(scratch);
     const Height head = ledger.head();
     std::vector<consensus::Ordered> tail;
     for (bool is_whole = false; !is_whole;) {
@@ -155,7 +155,7 @@ Status apply_recovery(env::StateStore& store, const chain::Genesis& genesis,
 }
 
 Bytes encode(const RecoveryPlan& plan) {
-    Writer out;
+    ByteWriter out;
     out.bytes(chain::encode_recoveries(plan.recoveries));
     tail(out, plan, 0);
     return out.take();
@@ -165,7 +165,7 @@ Result<RecoveryPlan> decode_recovery_plan(ByteView bytes) {
     const auto malformed = [](const Error& why) {
         return fail(errc::recovery_malformed, describe(why));
     };
-    holdfast::Reader in(bytes);
+    holdfast::ByteReader in(bytes);
     auto recoveries = chain::decode_recoveries(in.bytes(bytes.size()));
     if (!recoveries) return malformed(recoveries.error());
     RecoveryPlan plan{.recoveries = std::move(*recoveries), .tail_from = {}, .tail = {}};

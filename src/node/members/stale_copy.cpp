@@ -23,7 +23,7 @@ void OldCopies::start(const journal::Recovered& recovered) {
     const size_t prefix = ledger::keys::peer_journals.size();
     context_.ports.store.scan(env::Column::meta, first, [&](ByteView key, ByteView value) {
         if (!text_of(key).starts_with(ledger::keys::peer_journals)) return false;
-        Reader in(value);
+        ByteReader in(value);
         PeerHistory history;
         in.list(history.journals, journals_max);
         if (!in.finish() || history.journals.empty()) return true;
@@ -137,7 +137,7 @@ void OldCopies::accept(NodeId from, const JournalBoot& reported) {
 // The start of a boot, and its first promise, are written to disk at once: this node may restart,
 // too, before the peer needs the answer.
 void OldCopies::keep(NodeId of, bool durably) const {
-    Writer out;
+    ByteWriter out;
     out.list(histories_.at(of).journals, journals_max);
     context_.ports.lanes.run(
         env::Lane::bulk,

@@ -72,7 +72,8 @@ TEST_F(OldCopiesTest, TheJournalThatWasHereIsWhole) {
     make(3);
     start_all();
     execute_each(0, 3);
-    EXPECT_GT(known_ending(ledger::Reader(machine(1).store.snapshot())).last, consensus::Token(0));
+    EXPECT_GT(known_ending(ledger::LedgerView(machine(1).store.snapshot())).last,
+              consensus::Token(0));
     machine(1).crash();
     machine(1).start();
     EXPECT_EQ(machine(1).device.quarantined_files(), 0U);
@@ -81,7 +82,7 @@ TEST_F(OldCopiesTest, TheJournalThatWasHereIsWhole) {
 TEST_F(OldCopiesTest, TheNoteNeverGoesBackWithinOneJournal) {
     make(2);
     env::MemoryStore& store = machine(1).store;
-    const auto known = [&] { return known_ending(ledger::Reader(store.snapshot())); };
+    const auto known = [&] { return known_ending(ledger::LedgerView(store.snapshot())); };
     EXPECT_EQ(known(), journal::Ending{}) << "as in every store of an older program";
     const journal::Ending far{.incarnation = 7, .last = consensus::Token(5)};
     note_ending(store, far);

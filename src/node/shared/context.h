@@ -180,7 +180,9 @@ struct Context {
         const auto next = all.upper_bound(after);
         return next != all.end() ? *next : *all.begin();
     }
-    [[nodiscard]] ledger::Reader reader() const { return ledger::Reader(ports.store.snapshot()); }
+    [[nodiscard]] ledger::LedgerView reader() const {
+        return ledger::LedgerView(ports.store.snapshot());
+    }
 };
 
 }  // namespace holdfast::node

@@ -11,7 +11,7 @@ consensus::Members engine_members(const chain::MemberSet& set) {
     return members;
 }
 
-std::optional<consensus::Origin> engine_origin(const ledger::Reader& reader, Height height) {
+std::optional<consensus::Origin> engine_origin(const ledger::LedgerView& reader, Height height) {
     const auto header = reader.header(height);
     if (!header) return std::nullopt;
     const auto extra = chain::extra_of(*header);

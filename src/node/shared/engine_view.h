@@ -11,6 +11,6 @@ namespace holdfast::node {
 /// The engine's view of a membership.
 consensus::Members engine_members(const chain::MemberSet& set);
 /// Where the block came from, by its header. Null: that of genesis does not say it.
-std::optional<consensus::Origin> engine_origin(const ledger::Reader& reader, Height height);
+std::optional<consensus::Origin> engine_origin(const ledger::LedgerView& reader, Height height);
 
 }  // namespace holdfast::node

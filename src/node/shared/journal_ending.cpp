@@ -10,7 +10,7 @@ namespace {
 journal::Ending noted_ending(const env::StateView& store) {
     const auto record = store.get(env::Column::meta, view_of(ledger::keys::journal_ending));
     if (!record) return {};
-    Reader in(*record);
+    ByteReader in(*record);
     journal::Ending ending;
     in(ending.incarnation, ending.last);
     return in.finish() ? ending : journal::Ending{};
@@ -18,7 +18,7 @@ journal::Ending noted_ending(const env::StateView& store) {
 
 }  // namespace
 
-journal::Ending known_ending(const ledger::Reader& reader) {
+journal::Ending known_ending(const ledger::LedgerView& reader) {
     const auto members = reader.members(reader.head());
     const bool is_alone = members && members->members.size() == 1;
     return is_alone ? journal::Ending{} : noted_ending(reader.view());
@@ -29,7 +29,7 @@ void note_ending(env::StateStore& store, const journal::Ending& ending) {
     if (ending.last == consensus::Token{}) return;
     const journal::Ending noted = noted_ending(store);
     if (noted.incarnation == ending.incarnation && noted.last >= ending.last) return;
-    Writer out;
+    ByteWriter out;
     out(ending.incarnation, ending.last);
     store.write({{env::Column::meta, to_bytes(ledger::keys::journal_ending), out.take()}});
 }

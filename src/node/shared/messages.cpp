@@ -111,7 +111,7 @@ void fields(auto& codec, Like<Echo> auto& it) {
 }
 
 Result<Message> decode_message(ByteView bytes) {
-    Reader in(bytes);
+    ByteReader in(bytes);
     Message message;
     in.tag(message);
     const bool fits =
@@ -123,7 +123,7 @@ Result<Message> decode_message(ByteView bytes) {
 }
 
 Buffer encode_message(const Message& message) {
-    Writer out(256);
+    ByteWriter out(256);
     out.tag(message);
     out(message);
     return make_buffer(out.take());

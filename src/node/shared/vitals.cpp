@@ -25,7 +25,7 @@ void vitals_fields(auto& codec, Vitals& it) {
 Buffer encode_vitals(Vitals vitals) {
     for (std::string* text : {&vitals.api, &vitals.config, &vitals.data})
         if (text->size() > Vitals::text_bytes_max) text->clear();
-    Writer out(Vitals::text_bytes_max);
+    ByteWriter out(Vitals::text_bytes_max);
     out.u8(vitals_tag);
     vitals_fields(out, vitals);
     return make_buffer(out.take());
@@ -33,7 +33,7 @@ Buffer encode_vitals(Vitals vitals) {
 
 std::optional<Vitals> decode_vitals(ByteView message) {
     if (message.empty() || message.front() != vitals_tag) return std::nullopt;
-    Reader in(message.subspan(1));
+    ByteReader in(message.subspan(1));
     Vitals vitals;
     vitals_fields(in, vitals);
     // The lowest number has no absolute value.

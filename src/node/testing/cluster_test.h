@@ -115,7 +115,7 @@ class NodeTest : public ::testing::Test {
         machine(3).start();
         cut_.insert(3);
         execute_each(0, 130);
-        ASSERT_GT(ledger::Reader(machine(1).store.snapshot()).lowest_block(), Height(1));
+        ASSERT_GT(ledger::LedgerView(machine(1).store.snapshot()).lowest_block(), Height(1));
     }
     void expect_same_heads() {
         for (auto& one : machines_) {

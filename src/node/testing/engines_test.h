@@ -71,7 +71,7 @@ class DictatorEngine final : public consensus::Engine {
                                                 .bytes_max = chain::payload_bytes_max});
     }
     void propose(const consensus::PayloadReady& ready, consensus::Effects& out) {
-        Writer message;
+        ByteWriter message;
         message.ordinal(next_);
         message.raw(*ready.payload);
         const Buffer bytes = make_buffer(message.take());
@@ -80,7 +80,7 @@ class DictatorEngine final : public consensus::Engine {
         deliver(ready.payload, out);
     }
     void follow(const consensus::Received& received, consensus::Effects& out) {
-        Reader in(*received.bytes);
+        ByteReader in(*received.bytes);
         const auto position = in.ordinal<Height>();
         if (position > next_)
             out.emplace_back(

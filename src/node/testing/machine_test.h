@@ -71,7 +71,7 @@ struct Machine final : Events {
 
     [[nodiscard]] NodeStatus status() const { return node->status(); }
     [[nodiscard]] U256 balance(const Address& address) const {
-        const ledger::Reader reader(store.snapshot());
+        const ledger::LedgerView reader(store.snapshot());
         return reader.account(address, reader.head())->balance;
     }
 

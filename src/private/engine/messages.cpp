@@ -11,7 +11,7 @@ constexpr size_t note_bytes_max = 4096;
 
 template <class Message>
 Buffer encode_any(const Message& message, size_t size_hint) {
-    Writer out(size_hint);
+    ByteWriter out(size_hint);
     out.tag(message);
     out(message);
     return make_buffer(out.take());
@@ -19,7 +19,7 @@ Buffer encode_any(const Message& message, size_t size_hint) {
 
 template <class Message>
 Result<Message> decode_any(ByteView bytes) {
-    Reader in(bytes);
+    ByteReader in(bytes);
     Message message;
     in.tag(message);
     in(message);

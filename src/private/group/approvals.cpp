@@ -23,7 +23,7 @@ void fields(auto& codec, Like<PostedApproval> auto& it) {
 }
 
 /// After the newest block, with the same members. Not after block 0: no linked ledger could follow.
-std::optional<chain::Recovery> restart_at_head(const ledger::Reader& reader, Height certified,
+std::optional<chain::Recovery> restart_at_head(const ledger::LedgerView& reader, Height certified,
                                                const Hash32& cause) {
     const Height head = reader.head();
     const chain::Recoveries before = ledger::recoveries(reader.view());
@@ -48,7 +48,7 @@ std::optional<chain::Recovery> restart_at_head(const ledger::Reader& reader, Hei
 
 /// Only a change of members needs a certificate of its own: the approvals cover all other blocks.
 /// So nodes that have other certificates still plan the same.
-Height before_uncertified_change(const ledger::Reader& reader) {
+Height before_uncertified_change(const ledger::LedgerView& reader) {
     const Height certified = reader.certified();
     Height height = reader.head();
     while (reader.members_since(height) > certified)
@@ -69,7 +69,7 @@ Hash32 cause_of(const chain::Recovery& restart) {
 }
 
 std::optional<chain::Recoveries> Approvals::take(NodeId from, ByteView content) {
-    const ledger::Reader reader = reader_();
+    const ledger::LedgerView reader = reader_();
     if (std::exchange(height_, reader.head()) != reader.head()) {
         open_.clear();
         posted_.clear();
@@ -110,18 +110,18 @@ std::optional<chain::Recoveries> Approvals::take(NodeId from, ByteView content) 
 }
 
 bool Approvals::has_just_restarted() const {
-    const ledger::Reader reader = reader_();
+    const ledger::LedgerView reader = reader_();
     return chain::last_before(ledger::recoveries(reader.view()), reader.head().next()) != nullptr;
 }
 
 bool Approvals::has_unsigned_change() const {
-    const ledger::Reader reader = reader_();
+    const ledger::LedgerView reader = reader_();
     return before_uncertified_change(reader) < reader.head();
 }
 
 // If another member lacks the certificate of a change, its plan is the one that all can prove.
 std::optional<chain::Recovery> Approvals::plan(const Hash32& cause) const {
-    const ledger::Reader reader = reader_();
+    const ledger::LedgerView reader = reader_();
     auto best = restart_at_head(reader, before_uncertified_change(reader), cause);
     if (!best || !are_open(reader.head())) return best;
     for (const auto& [name, open] : open_)

@@ -19,7 +19,7 @@ Hash32 cause_of(const chain::Recovery& restart);
 
 class Approvals {
   public:
-    explicit Approvals(std::function<ledger::Reader()> reader) : reader_(std::move(reader)) {}
+    explicit Approvals(std::function<ledger::LedgerView()> reader) : reader_(std::move(reader)) {}
 
     /// All blocks before the post are executed. Returns all restarts of the ledger if this post
     /// completes another one. Anything but an approval of the newest block is ignored.
@@ -37,7 +37,7 @@ class Approvals {
     [[nodiscard]] std::optional<chain::Recovery> plan(const Hash32& cause) const;
 
   private:
-    std::function<ledger::Reader()> reader_;
+    std::function<ledger::LedgerView()> reader_;
     Height height_;                           ///< that the open ones are for
     std::map<Hash32, chain::Recovery> open_;  ///< by name
     std::map<NodeId, size_t> posted_;

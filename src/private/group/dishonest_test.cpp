@@ -48,7 +48,7 @@ bool can_read(const TestGroup& group, const SealingKey& own, std::string_view la
         for (const Post& post : group.shared.posts()) {
             constexpr size_t clear_bytes = 34;
             if (kind_of(post.data) != PostKind::payload) continue;
-            Writer bound;
+            ByteWriter bound;
             bound.raw(ByteView(post.data).first(clear_bytes));
             bound(post.sender, post.nonce);
             const auto text = key->open(bound.take(), ByteView(post.data).subspan(clear_bytes));
@@ -133,7 +133,7 @@ TEST(dishonest, who_has_left_gets_nothing_from_a_member_that_is_cut_off) {
 
 /// A payload that member 3 sealed with this key.
 Bytes payload_by_3(const KeyInForce& key, uint64_t nonce, const Written& transactions) {
-    Writer payload;
+    ByteWriter payload;
     payload.raw(Bytes(32));
     payload.list(transactions, SIZE_MAX, [&](const std::string& label) { payload.text(label); });
     const auto draft = draft_payload_post(

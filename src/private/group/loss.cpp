@@ -11,7 +11,7 @@ namespace holdfast::group {
 namespace {
 
 /// If a block is gone, so are all later ones. Null: all that this node still has are gone.
-Result<std::optional<Height>> newest_kept(const ledger::Reader& reader, Host& shared) {
+Result<std::optional<Height>> newest_kept(const ledger::LedgerView& reader, Host& shared) {
     const Height deleted = std::max(reader.lowest_block(), Height(1)).previous();
     Height kept = deleted, lost = reader.head().next();
     while (kept.next() < lost) {
@@ -26,7 +26,7 @@ Result<std::optional<Height>> newest_kept(const ledger::Reader& reader, Host& sh
 
 /// Whether the shared ledger has restarted since the private one began, and the private one has
 /// not. Then other members may have lost blocks that this node never had.
-bool has_missed_restart(const ledger::Reader& reader, std::span<const SharedRecovery> all,
+bool has_missed_restart(const ledger::LedgerView& reader, std::span<const SharedRecovery> all,
                         const Records& records) {
     const Hash32 cause = newest_restart(all);
     const auto restart = std::ranges::find(all, cause, &SharedRecovery::name);
@@ -39,7 +39,7 @@ bool has_missed_restart(const ledger::Reader& reader, std::span<const SharedReco
 
 }  // namespace
 
-Result<Checkpoint> stored_checkpoint(const ledger::Reader& reader, Height height) {
+Result<Checkpoint> stored_checkpoint(const ledger::LedgerView& reader, Height height) {
     return decoded<Checkpoint>(reader.checkpoint(height).value_or(Bytes{}));
 }
 
@@ -57,7 +57,7 @@ bool Loss::is_settled_by(const chain::Recoveries& restarts) const {
     });
 }
 
-Result<Damage> find_damage(const ledger::Reader& reader, NodeId self, const Records& records,
+Result<Damage> find_damage(const ledger::LedgerView& reader, NodeId self, const Records& records,
                            Host& shared, std::span<const SharedRecovery> recoveries) {
     Damage damage;
     const auto kept = TRY(newest_kept(reader, shared));
@@ -86,7 +86,7 @@ Result<Damage> find_damage(const ledger::Reader& reader, NodeId self, const Reco
 
 // A restart after the last block is left out: its approvals may be lost, and if not, the node reads
 // them again.
-Result<std::optional<Height>> copy_kept_blocks(const ledger::Reader& old, Height kept,
+Result<std::optional<Height>> copy_kept_blocks(const ledger::LedgerView& old, Height kept,
                                                const chain::Genesis& genesis,
                                                env::StateStore& store) {
     const auto copy = TRY(ledger::Ledger::open(store, genesis));
@@ -118,7 +118,8 @@ Result<std::optional<Height>> copy_kept_blocks(const ledger::Reader& old, Height
     return std::nullopt;
 }
 
-std::optional<Post> kept_key_post(const ledger::Reader& old, Height kept, const Records& records) {
+std::optional<Post> kept_key_post(const ledger::LedgerView& old, Height kept,
+                                  const Records& records) {
     const auto checkpoint = stored_checkpoint(old, kept);
     return checkpoint ? records.key_post(checkpoint->key) : std::nullopt;
 }

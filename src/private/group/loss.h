@@ -11,7 +11,7 @@
 namespace holdfast::group {
 
 /// Errors: those of the codec, if the store has no such block.
-Result<Checkpoint> stored_checkpoint(const ledger::Reader& reader, Height height);
+Result<Checkpoint> stored_checkpoint(const ledger::LedgerView& reader, Height height);
 
 /// Whether this write has a block with transactions. It must be on the disk before a client sees
 /// it: if the shared ledger loses the post, no other record of the receipts exists.
@@ -44,15 +44,16 @@ struct Damage {
     bool needs_new_store = false;  ///< see copy_kept_blocks
 };
 /// For a node that has stopped. `recoveries`: all of the shared ledger. Errors: those of `shared`.
-Result<Damage> find_damage(const ledger::Reader& reader, NodeId self, const Records& records,
+Result<Damage> find_damage(const ledger::LedgerView& reader, NodeId self, const Records& records,
                            Host& shared, std::span<const SharedRecovery> recoveries);
 
 /// Executes the kept blocks again, since the shared ledger may have pruned their posts. `store` has
 /// only block 0. Returns a block whose hash is now another one; null: all are the same.
-Result<std::optional<Height>> copy_kept_blocks(const ledger::Reader& old, Height kept,
+Result<std::optional<Height>> copy_kept_blocks(const ledger::LedgerView& old, Height kept,
                                                const chain::Genesis& genesis,
                                                env::StateStore& store);
 /// The post with the group key after that block, if `records` have it.
-std::optional<Post> kept_key_post(const ledger::Reader& old, Height kept, const Records& records);
+std::optional<Post> kept_key_post(const ledger::LedgerView& old, Height kept,
+                                  const Records& records);
 
 }  // namespace holdfast::group

@@ -29,7 +29,7 @@ Place end_of(uint64_t block) {
 
 /// The time is that of the shared ledger, so no member can move it.
 Buffer with_time(Bytes payload, uint64_t time_s) {
-    Writer time;
+    ByteWriter time;
     time.u64(time_s * 1000);
     const Bytes bytes = time.take();
     if (payload.size() >= bytes.size()) std::ranges::copy(bytes, payload.begin());

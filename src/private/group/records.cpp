@@ -37,7 +37,7 @@ std::optional<std::set<Hash32>> Records::recoveries() const {
     const auto record = read_record(read_, recoveries_record);
     if (!record) return std::nullopt;
     std::set<Hash32> names;
-    Reader in(*record);
+    ByteReader in(*record);
     while (in.left() >= Hash32::size_bytes) names.insert(in.fixed<Hash32>());
     return names;
 }
@@ -54,14 +54,14 @@ std::optional<Post> Records::key_post(const Place& place) const {
     Post post;
     post.block.number = place.block;
     post.index = place.index;
-    Reader in(*record);
+    ByteReader in(*record);
     in(post.block.hash, post.block.time_s, post.sender, post.nonce);
     post.data = in.bytes_copy(record->size());
     return in.finish() ? std::optional(std::move(post)) : std::nullopt;
 }
 
 Status Records::keep_key_post(const Post& post) const {
-    Writer out;
+    ByteWriter out;
     out(post.block.hash, post.block.time_s, post.sender, post.nonce);
     out.bytes(post.data);
     return write_record(write_, key_post_record(post.place()), out.take());

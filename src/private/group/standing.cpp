@@ -5,7 +5,7 @@
 
 namespace holdfast::group {
 
-std::optional<sealing::Group> group_after(const ledger::Reader& reader, Height height) {
+std::optional<sealing::Group> group_after(const ledger::LedgerView& reader, Height height) {
     const auto set = reader.members(height);
     if (!set) return std::nullopt;
     sealing::Group group{.members = sealing::group_members(*set),
@@ -20,13 +20,13 @@ std::optional<sealing::Group> group_after(const ledger::Reader& reader, Height h
 }
 
 // No private ledger is old enough to have headers that do not name them.
-std::optional<chain::RuleSet> rules_after(const ledger::Reader& reader, Height height) {
+std::optional<chain::RuleSet> rules_after(const ledger::LedgerView& reader, Height height) {
     const auto header = reader.header(height);
     if (!header) return std::nullopt;
     return chain::extra_of(*header).value_or(chain::Extra{}).next_rules;
 }
 
-bool is_confirmed(const ledger::Reader& reader, Height height) {
+bool is_confirmed(const ledger::LedgerView& reader, Height height) {
     bool found = false;
     reader.view().scan(env::Column::certificates, ledger::keys::of_height(height.next()),
                        [&found](ByteView, ByteView certificate) {

@@ -7,11 +7,11 @@
 namespace holdfast::group {
 
 /// After that block. Null: this node has not executed it.
-std::optional<sealing::Group> group_after(const ledger::Reader& reader, Height height);
-std::optional<chain::RuleSet> rules_after(const ledger::Reader& reader, Height height);
+std::optional<sealing::Group> group_after(const ledger::LedgerView& reader, Height height);
+std::optional<chain::RuleSet> rules_after(const ledger::LedgerView& reader, Height height);
 
 /// Whether members have signed a later block than that. The ones in between may lack the signature
 /// of a member that has left.
-bool is_confirmed(const ledger::Reader& reader, Height height);
+bool is_confirmed(const ledger::LedgerView& reader, Height height);
 
 }  // namespace holdfast::group

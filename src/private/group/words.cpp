@@ -35,7 +35,7 @@ void Outbox::add(Instant now, Buffer message) {
 }
 
 Bytes Outbox::take() {
-    Writer out(bytes_ + length_bytes);
+    ByteWriter out(bytes_ + length_bytes);
     out.count(waiting_.size());
     for (const Buffer& message : waiting_) out.bytes(*message);
     waiting_.clear();
@@ -45,7 +45,7 @@ Bytes Outbox::take() {
 }
 
 Result<std::vector<Buffer>> Outbox::read(ByteView content) {
-    Reader in(content);
+    ByteReader in(content);
     std::vector<Buffer> messages;
     const size_t count = in.count(count_max);
     for (size_t i = 0; i < count && !in.failed(); ++i)

@@ -13,14 +13,14 @@ struct SignedCard {
 };
 
 Bytes unsigned_card(const Card& card) {
-    Writer out;
+    ByteWriter out;
     out(post_version, static_cast<uint8_t>(PostKind::card), card);
     return out.take();
 }
 
 Result<SignedCard> read_signed_card(ByteView post) {
     if (kind_of(post) != PostKind::card) return fail(errc::malformed, "not a card of version 1");
-    Reader in(post.subspan(2));
+    ByteReader in(post.subspan(2));
     SignedCard read;
     in(read.card, read.signature);
     if (!in.finish()) return fail(errc::malformed, "the card has a wrong length");

@@ -24,7 +24,7 @@ Box KeyPost::box(size_t index) const {
 Result<KeyPost> read_key_post(ByteView post) {
     if (kind_of(post) != PostKind::key) return fail(errc::malformed, "not a key post of version 1");
     KeyPost result;
-    Reader in(post.subspan(2));
+    ByteReader in(post.subspan(2));
     in(result.facts);
     result.boxes = in.raw(in.u16() * Box::size_bytes);
     if (in.failed() || in.left() < seal_bytes + signature_bytes)
@@ -40,7 +40,7 @@ std::optional<KeyPostInside> open_inside(const KeyPost& post, const GroupKey& ke
     auto text = key.open(post.head, post.sealed);
     if (!text) return std::nullopt;
     const WipedAtEnd wiped(*text);
-    Reader in(*text);
+    ByteReader in(*text);
     KeyPostInside inside;
     Hash32 former = in.fixed<Hash32>();
     if (!former.is_zero()) inside.former.emplace(former);
@@ -59,13 +59,13 @@ size_t key_post_bytes(size_t members, const KeyPostInside& inside) {
 
 Bytes write_key_post(const KeyPostFacts& facts, std::span<const ReceiverKey> receivers,
                      const KeyPostInside& inside, const GroupKey& key) {
-    Writer head;
+    ByteWriter head;
     head(post_version, static_cast<uint8_t>(PostKind::key), facts,
          static_cast<uint16_t>(receivers.size()));
     head.raw(boxes_in_a_row(key, facts.previous, receivers));
     Bytes post = head.take();
 
-    Writer out(inside_bytes(inside));  // so that it never moves, and leaves the secret behind
+    ByteWriter out(inside_bytes(inside));  // so that it never moves, and leaves the secret behind
     out.fixed(inside.former ? inside.former->secret() : Hash32{});
     out.u16(static_cast<uint16_t>(inside.readers.size()));
     for (const ReceiverKey& reader : inside.readers) out.fixed(reader);

@@ -31,7 +31,7 @@ size_t padded(size_t bytes) {
 
 /// All that the sealed part depends on, though it is not all in the post.
 Bytes bound_to(const Hash32& key_post, const PostPlace& place) {
-    Writer out;
+    ByteWriter out;
     out(post_version, static_cast<uint8_t>(PostKind::payload), key_post, place.sender, place.nonce);
     return out.take();
 }
@@ -57,7 +57,7 @@ Result<PayloadDraft> draft_payload_post(const KeyInForce& now, const PostPlace& 
     if (content.bytes.size() > content_bytes_max)
         return fail(errc::too_large, fmt::format("the content has {} bytes, and {} fit a post",
                                                  content.bytes.size(), content_bytes_max));
-    Writer inner;
+    ByteWriter inner;
     inner(content.member, static_cast<uint8_t>(content.type));
     inner.bytes(content.bytes);
     PayloadDraft draft{.message = {},
@@ -86,10 +86,10 @@ Result<Content> open_payload_post(ByteView post, const KeyInForce& now, const Po
     const auto text = now.key.open(bound, post.subspan(clear_bytes));
     if (!text) return fail(errc::does_not_open, "the post was changed, or copied");
 
-    Reader in(*text);
+    ByteReader in(*text);
     const auto signature = in.read<crypto::NodeSignature>();
     const ByteView signed_part = in.rest();
-    Reader inner(signed_part);
+    ByteReader inner(signed_part);
     Content content;
     content.member = inner.ordinal<NodeId>();
     content.type = static_cast<ContentType>(inner.u8());

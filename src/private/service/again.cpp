@@ -27,14 +27,14 @@ namespace {
 
 namespace fs = std::filesystem;
 
-bool knows_shared_ledger(const ledger::Reader& reader, const Hash32& shared) {
+bool knows_shared_ledger(const ledger::LedgerView& reader, const Hash32& shared) {
     const auto members =
         reader.slot(ledger::links_address(), ledger::link_members_slot(shared), reader.head());
     return members && !members->is_zero();
 }
 
-Status note_loss(const Config& config, const ledger::Reader& reader, const group::Damage& damage,
-                 SharedNode& shared) {
+Status note_loss(const Config& config, const ledger::LedgerView& reader,
+                 const group::Damage& damage, SharedNode& shared) {
     std::string lines;
     for (const auto& transaction : damage.transactions) lines += to_hex0x(transaction->raw) + "\n";
     const auto before = TRY(read_loss(config));
@@ -59,7 +59,7 @@ fs::path next_data(const fs::path& data) {
     return storage::draft_of(store_folder(data), "next");
 }
 
-Status make_next_data(const ledger::Reader& old, Height kept, const chain::Genesis& genesis,
+Status make_next_data(const ledger::LedgerView& old, Height kept, const chain::Genesis& genesis,
                       const fs::path& data) {
     const fs::path next = next_data(data);
     std::error_code error;
@@ -125,7 +125,7 @@ Result<BeganAgain> begin_again(const Config& config, const AgainOptions& options
     bool is_replaced = false;
     {
         const auto store = TRY(storage::open_rocks_store(store_folder(data), {.read_only = true}));
-        const ledger::Reader reader(store->snapshot());
+        const ledger::LedgerView reader(store->snapshot());
         const auto damage = TRY(
             group::find_damage(reader, NodeId(config.id), records_in(data), shared, recoveries));
         result = {.kept = damage.kept,

@@ -32,7 +32,7 @@ std::optional<InboxClaim> claim_in(const FoundPost& found, const chain::Genesis&
         signature = key_post->signature;
         message = sealing::key_message(ledger, key_post->without_signature);
     } else {
-        Reader in(found.post.data);
+        ByteReader in(found.post.data);
         in.u16();
         in(named, claim.signer, signature);
         if (!in.finish()) return std::nullopt;
@@ -63,7 +63,7 @@ Bytes move_message(const Hash32& ledger, const Address& inbox) {
 }
 
 Bytes move_post(const Hash32& ledger, NodeId signer, const crypto::NodeSignature& signature) {
-    Writer out;
+    ByteWriter out;
     out.u8(sealing::post_version);
     out.u8(static_cast<uint8_t>(sealing::PostKind::key));
     out(ledger, signer, signature);

@@ -20,7 +20,7 @@ class PrivateNetwork final : public net::Network {
   public:
     /// The node around it.
     struct Hooks {
-        std::function<ledger::Reader()> reader;
+        std::function<ledger::LedgerView()> reader;
         std::function<void()> flush;  ///< the store
         std::function<void(NodeId from, Buffer message)> received;
         std::function<void(Error reason)> stop;          ///< ends the node

@@ -23,9 +23,9 @@ TEST(synced_store, keeps_each_block_with_a_transaction) {
             source.execute(transactions);
         }
     }
-    EXPECT_EQ(ledger::Reader(store->snapshot()).head(), Height(2));
+    EXPECT_EQ(ledger::LedgerView(store->snapshot()).head(), Height(2));
     disk.undo_to(0);
-    const ledger::Reader reader(store->snapshot());
+    const ledger::LedgerView reader(store->snapshot());
     ASSERT_EQ(reader.head(), Height(1)) << "the empty block has no sync of its own";
     EXPECT_EQ(reader.block(Height(1))->transactions.size(), 1);
 }

@@ -31,7 +31,7 @@ void InboxHistory::advance() {
         if (!shared_->plan().lies(id)) read(ledger::reader_at_head(machine->store_disk()));
 }
 
-void InboxHistory::read(const ledger::Reader& reader) {
+void InboxHistory::read(const ledger::LedgerView& reader) {
     while (blocks_.size() <= reader.finalized().value) {
         const Height next(blocks_.size());
         const auto header = reader.header(next);
@@ -55,7 +55,7 @@ std::vector<InboxHistory::Entry> InboxHistory::forget_after(Height height) {
     return discarded;
 }
 
-void InboxHistory::take(const ledger::Reader& reader, const chain::Block& block) {
+void InboxHistory::take(const ledger::LedgerView& reader, const chain::Block& block) {
     std::optional<std::vector<chain::Receipt>> receipts;
     for (size_t index = 0; index < block.transactions.size(); ++index) {
         const chain::RecoveredTransaction& one = *block.transactions[index];

@@ -27,7 +27,7 @@ class InboxHistory {
 
     /// Reads new blocks.
     void advance();
-    void read(const ledger::Reader& reader);
+    void read(const ledger::LedgerView& reader);
     /// The shared ledger has discarded all later blocks. Returns their posts.
     std::vector<Entry> forget_after(Height height);
     /// All posts up to the newest block that was read, in order.
@@ -36,7 +36,7 @@ class InboxHistory {
     [[nodiscard]] std::optional<group::SharedBlock> block(uint64_t number) const;
 
   private:
-    void take(const ledger::Reader& reader, const chain::Block& block);
+    void take(const ledger::LedgerView& reader, const chain::Block& block);
 
     const Run* shared_;
     std::vector<group::SharedBlock> blocks_;  ///< by number

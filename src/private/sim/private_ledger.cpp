@@ -50,7 +50,7 @@ PrivateLedger::~PrivateLedger() = default;
 
 void PrivateLedger::complete(chain::Genesis& genesis) {
     const auto host = setup_.shared.machines().begin();
-    const ledger::Reader reader = ledger::reader_at_head(host->second->store_disk());
+    const ledger::LedgerView reader = ledger::reader_at_head(host->second->store_disk());
     const uint64_t inbox = random_.chance(1, 2) ? 1 : setup_.number;
     genesis.hosted = {.ledger = reader.block_hash(Height(0)).value(),
                       .inbox = inbox_address(inbox)};
@@ -125,7 +125,7 @@ void PrivateLedger::send_garbage(const Machine& forger, Buffer& encoded_message)
     auto message = node::decode_message(*encoded_message);
     auto* outgoing = message ? std::get_if<node::Attestations>(&*message) : nullptr;
     if (outgoing == nullptr) return;
-    const ledger::Reader reader = ledger::reader_at_head(forger.store_disk());
+    const ledger::LedgerView reader = ledger::reader_at_head(forger.store_disk());
     for (chain::Attestation& one : outgoing->attestations) {
         const auto members = reader.members(one.height.previous());
         if (!members) continue;

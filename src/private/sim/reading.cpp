@@ -97,14 +97,14 @@ void InboxReading::advance() {
 void InboxReading::take_payload(const group::Post& post) {
     const ByteView data = post.data;
     if (!key_ || !equal(data.subspan(2, Hash32::size_bytes), key_->post.view())) return;
-    Writer bound;
+    ByteWriter bound;
     bound.raw(data.first(head_bytes));
     bound.fixed(post.sender);
     bound.u64(post.nonce);
     const Bytes all_bound = bound.take();
     const auto text = key_->key.open(all_bound, data.subspan(head_bytes));
     if (!text) return;
-    Reader in(*text);
+    ByteReader in(*text);
     const auto signature = in.fixed<crypto::NodeSignature>();
     const NodeId proposer(in.u64());
     const uint8_t type = in.u8();
@@ -125,7 +125,7 @@ void InboxReading::take_payload(const group::Post& post) {
 
 void InboxReading::take_key(const group::Post& post) {
     const ByteView data = post.data;
-    Reader in(data.subspan(2));
+    ByteReader in(data.subspan(2));
     const auto previous = in.fixed<Hash32>(), check = in.fixed<Hash32>();
     const NodeId signer(in.u64());
     const Height height(in.u64());

@@ -117,7 +117,7 @@ std::optional<InsideSecrecy::KeyPost> InsideSecrecy::key_post_in(ByteView data) 
     constexpr size_t until_check = 34, between = 16, signature = 64;
     if (data.size() < 2 || data[0] != 1 || data[1] != 1) return std::nullopt;
     KeyPost found{.id = sealing::blake2b_256({data})};
-    Reader in(data);
+    ByteReader in(data);
     in.raw(until_check);
     found.check = in.fixed<Hash32>();
     in.raw(between);

@@ -90,7 +90,7 @@ Result<std::optional<group::SharedBlock>> SharedView::block(uint64_t number) {
 
 // A block without a post needs no body: its header shows that.
 Status SharedView::check_has(const Machine& node, uint64_t block, bool for_keys) const {
-    const ledger::Reader reader = ledger::reader_at_head(node.store_disk());
+    const ledger::LedgerView reader = ledger::reader_at_head(node.store_disk());
     if (reader.finalized().value < block) return fail(unreachable, "its node is behind");
     if (!setup_.shared.has_block(node, block, for_keys))
         return fail(group::errc::pruned, fmt::format("its node has no block {}", block));
@@ -114,7 +114,7 @@ Result<std::vector<group::Post>> SharedView::posts(const group::Place& after, ui
 
 Result<uint64_t> SharedView::latest_time_s() {
     const Machine& node = *TRY(reach());
-    const ledger::Reader reader = ledger::reader_at_head(node.store_disk());
+    const ledger::LedgerView reader = ledger::reader_at_head(node.store_disk());
     return reader.header(reader.head())->timestamp;
 }
 
@@ -138,7 +138,7 @@ Result<uint64_t> SharedView::next_nonce() {
 
 Result<uint64_t> SharedView::final_nonce() {
     const Machine& node = *TRY(reach());
-    const ledger::Reader reader = ledger::reader_at_head(node.store_disk());
+    const ledger::LedgerView reader = ledger::reader_at_head(node.store_disk());
     if (!reader.is_final_by_work()) return reader.account_at_head(payer()).nonce;
     return TRY(reader.account(payer(), reader.final())).nonce;
 }
@@ -169,7 +169,7 @@ Status SharedView::send(uint64_t nonce, const Bytes& honest_post) {
 // No request of its own, as `recoveries`.
 Result<size_t> SharedView::post_bytes_max() {
     const Machine& node = setup_.shared.machine(setup_.nodes[used_ % setup_.nodes.size()]);
-    const ledger::Reader reader = ledger::reader_at_head(node.store_disk());
+    const ledger::LedgerView reader = ledger::reader_at_head(node.store_disk());
     const uint64_t gas = ledger::read_rights_rules(ledger::rights_view(reader).rights).quota.gas;
     return gas < post_gas ? SIZE_MAX : (gas - post_gas) / post_byte_gas;
 }

@@ -50,7 +50,7 @@ bool send_all(int socket, ByteView bytes) {
 
 bool send_frame(int socket, Bytes body) {
     CHECK(body.size() <= frame_bytes_max, "sim: a run's outcome is of moderate size");
-    Writer out(body.size() + 4);
+    ByteWriter out(body.size() + 4);
     out.bytes(body);
     return send_all(socket, out.take());
 }
@@ -68,7 +68,7 @@ bool receive_exactly(int socket, std::span<uint8_t> into) {
 // ------------------------------------------------------------------------------ the child's side
 
 void respond(int socket, ReportKind report_kind, const Outcome& outcome, const Recorder* recorder) {
-    Writer out;
+    ByteWriter out;
     out.u8(static_cast<uint8_t>(report_kind));
     out(outcome);
     out.boolean(recorder != nullptr);
@@ -103,9 +103,9 @@ void run_one_plan(int socket, const Plan& plan, bool record, const Runner& run) 
     while (true) {
         std::array<uint8_t, 4> length{};
         if (!receive_exactly(socket, length)) ::_exit(0);
-        Bytes body(Reader(length).u32());
+        Bytes body(ByteReader(length).u32());
         if (!receive_exactly(socket, body)) ::_exit(0);
-        Reader in(body);
+        ByteReader in(body);
         const bool record = in.boolean();
         const Plan plan = in.read<Plan>();
         CHECK(in.finish().has_value(), "sim: parent and child speak alike");
@@ -184,7 +184,7 @@ class Pool::Child {
         in_.clear();
         crash_report_.reset();
         ++runs_;
-        Writer out;
+        ByteWriter out;
         out.boolean(request.record);
         out(request.plan);
         send_frame(socket_, out.take());  // a child that is gone is noticed when reading
@@ -215,10 +215,10 @@ class Pool::Child {
   private:
     std::optional<Finished> take_frame() {
         if (in_.size() < 4) return std::nullopt;
-        Reader head(in_);
+        ByteReader head(in_);
         const size_t length = head.u32();
         if (head.left() < length) return std::nullopt;
-        Reader in(ByteView(in_).subspan(4, length));
+        ByteReader in(ByteView(in_).subspan(4, length));
         const auto report_kind = static_cast<ReportKind>(in.u8());
         Finished finished{.outcome = in.read<Outcome>(), .recorder = {}};
         if (in.boolean()) finished.recorder = in.read<Recorder>();

@@ -180,10 +180,10 @@ TEST(Isolated, PlansAndOutcomesSurviveTheWire) {
     Outcome outcome{.seed = 3, .verdict = Verdict::liveness, .unrecoverable = true};
     outcome.faults = {{"kill", 3}, {"loss", 1}};
     outcome.coverage = {"raft.a", "raft.b"};
-    Writer out;
+    ByteWriter out;
     out(recorder, outcome);
     const Bytes bytes = out.take();
-    Reader in(bytes);
+    ByteReader in(bytes);
     const Recorder back = in.read<Recorder>();
     const Outcome outcome_back = in.read<Outcome>();
     ASSERT_TRUE(in.finish());

@@ -12,11 +12,11 @@ namespace holdfast::sim {
 inline constexpr size_t text_max = size_t{1} << 20;
 inline constexpr size_t count_max = size_t{1} << 26;
 
-inline void text(Reader& in, std::string& it) {
+inline void text(ByteReader& in, std::string& it) {
     it = in.text(text_max);
 }
 /// A CHECK can print a whole message: longer ones are cut, not refused.
-inline void text(Writer& out, std::string_view it) {
+inline void text(ByteWriter& out, std::string_view it) {
     out.text(it.substr(0, text_max));
 }
 

@@ -54,7 +54,7 @@ class Acked final : public Checker {
 void Acked::check_node(NodeId id) {
     const NodeView view = stage_.view(id);
     if (!view.up || view.store == nullptr || acked_.empty()) return;
-    const ledger::Reader reader = ledger::reader_at_head(*view.store);
+    const ledger::LedgerView reader = ledger::reader_at_head(*view.store);
     const Height head = reader.head(), lowest = reader.lowest_block();
     const Height newest = acked_.rbegin()->first;
     // A node that is up but was not healed may be behind.

@@ -19,7 +19,7 @@ std::vector<chain::SealedRange> ranges_of(std::span<const NodeView> machines) {
     });
     std::vector<chain::SealedRange> ranges;
     if (newest == machines.end()) return ranges;
-    const ledger::Reader reader = ledger::reader_at_head(*newest->store);
+    const ledger::LedgerView reader = ledger::reader_at_head(*newest->store);
     const auto read = ledger::validators_slots(reader);
     const uint64_t count = ledger::read_archive_counts(read).ranges;
     for (uint64_t number = 0; number < count; ++number)
@@ -36,7 +36,7 @@ std::string text_of(const chain::SealedRange& range) {
 std::string why_lost(std::span<const NodeView> machines, const chain::SealedRange& range,
                      Counted counted) {
     const auto has_blocks = [&range](const NodeView& machine) {
-        const ledger::Reader reader = ledger::reader_at_head(*machine.store);
+        const ledger::LedgerView reader = ledger::reader_at_head(*machine.store);
         return reader.lowest_block() <= range.from && reader.head() >= range.upto;
     };
     const bool are_blocks_left = std::ranges::any_of(machines, has_blocks);

@@ -51,7 +51,7 @@ class ArchiveMargin final : public Checker {
     void on_blocks_erased(NodeId node) override { erased_.insert(node); }
     void on_store_flushed(NodeId node) override {
         Holding& it = holdings_[node];
-        const ledger::Reader reader = ledger::reader_at_head(*stage_.view(node).store);
+        const ledger::LedgerView reader = ledger::reader_at_head(*stage_.view(node).store);
         it.flushed = std::max(it.flushed, reader.head());
         it.from = std::min(it.from, reader.lowest_block());  // older ones may have come back
     }
@@ -163,7 +163,7 @@ NodeId ArchiveMargin::who_lacks(uint64_t range, uint64_t placement) {
 }
 
 void ArchiveMargin::blocks_left(NodeId node) {
-    const ledger::Reader reader = ledger::reader_at_head(*stage_.view(node).store);
+    const ledger::LedgerView reader = ledger::reader_at_head(*stage_.view(node).store);
     Holding& it = holdings_[node];
     const Height before = it.from, lowest = reader.lowest_block();
     // For a snapshot, and if `blocks_kept` is set, blocks are deleted whatever others have.

@@ -76,7 +76,7 @@ class Accountability final : public Checker {
 
 bool Accountability::is_signed(const chain::Member& member, const Statement& statement,
                                const crypto::NodeSignature& signature) const {
-    Writer body;
+    ByteWriter body;
     body.u8(static_cast<uint8_t>(statement.kind));
     body.u64(statement.view);
     body.fixed(statement.digest);

@@ -66,7 +66,7 @@ std::string BftCertificates::wrong(const bft::Certificate& certificate) {
     if (statement.kind == chain::StatementKind::propose) return "which nobody votes on";
     const chain::MemberSet* set = bft_->set(statement.epoch);
     if (set == nullptr) return "of an epoch that has not begun";
-    Writer body;
+    ByteWriter body;
     body.u8(static_cast<uint8_t>(statement.kind));
     body.u64(statement.view);
     body.fixed(statement.digest);

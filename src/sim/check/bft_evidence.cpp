@@ -37,7 +37,7 @@ class Evidences final : public Checker {
         const chain::Member* offender = set == nullptr ? nullptr : set->find(evidence->offender);
         if (offender == nullptr) return wrong("who was no validator then");
         for (const auto* part : {&evidence->first, &evidence->second}) {
-            Writer body;
+            ByteWriter body;
             body.u8(static_cast<uint8_t>(part->statement.kind));
             body.u64(part->statement.view);
             body.fixed(part->statement.digest);

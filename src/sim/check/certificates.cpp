@@ -106,7 +106,7 @@ void Certificates::look_at(NodeId node, Height height, ByteView record) {
     if (record.empty()) return;  // a later certificate covers this block, and is judged there
     if (!looked_at_.insert(mix(height.value, fingerprint(record))).second) return;
     Claim claim{.node = node, .stored = true, .height = {}, .block = {}, .signatures = {}};
-    Reader in(record);
+    ByteReader in(record);
     claim.height = in.ordinal<Height>();
     claim.block = in.fixed<Hash32>();
     const size_t count = in.count(signatures_max);
@@ -161,7 +161,7 @@ void Certificates::judge(const Claim& claim, const chain::MemberSet& set) {
                              claim.stored ? "keeps" : "sends", claim.height, what));
     };
     if (claim.block != chain_->at(claim.height)->hash) wrong("that names another block");
-    Writer signed_bytes;
+    ByteWriter signed_bytes;
     signed_bytes.text("holdfast/attestation/v1");
     signed_bytes.fixed(genesis_);
     signed_bytes.u64(set.epoch);

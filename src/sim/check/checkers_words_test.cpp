@@ -14,7 +14,7 @@ using testing::two;
 class CertificateChecker : public testing::CheckerTest {
   protected:
     CertificateChecker() {
-        const ledger::Reader reader(h.stores[one]->snapshot());
+        const ledger::LedgerView reader(h.stores[one]->snapshot());
         attested_ = reader.block_hash(Height(1)).value();
         epoch_ = h.genesis().members.epoch;
     }

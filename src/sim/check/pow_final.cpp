@@ -47,7 +47,7 @@ class PowFinal final : public Checker {
 void PowFinal::look(NodeId node) {
     const env::StateStore* store = stage_.view(node).store;
     if (store == nullptr) return;
-    const ledger::Reader reader = ledger::reader_at_head(*store);
+    const ledger::LedgerView reader = ledger::reader_at_head(*store);
     const Height final = reader.final();
     for (Height& at = compared_[node]; at < final;) {
         ++at;

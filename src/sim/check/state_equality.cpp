@@ -68,7 +68,7 @@ class StateEquality final : public Checker {
 
 void StateEquality::compare_state(const NodeView& view) {
     const NodeId node = view.id;
-    const ledger::Reader reader = ledger::reader_at_head(*view.store);
+    const ledger::LedgerView reader = ledger::reader_at_head(*view.store);
     const Height height = reader.head();
     const auto hash = reader.block_hash(height);
     if (!hash) return violated(fmt::format("node {} lacks its head, block {}", node, height));
@@ -102,7 +102,7 @@ void StateEquality::at_end() {
         const NodeView view = stage_.view(node);
         if (!view.up || view.store == nullptr) continue;
         compare_state(view);
-        const ledger::Reader reader = ledger::reader_at_head(*view.store);
+        const ledger::LedgerView reader = ledger::reader_at_head(*view.store);
         Kept kept{.node = node,
                   .head = reader.head(),
                   .hash = reader.block_hash(reader.head()).value_or(Hash32{}),

@@ -19,7 +19,7 @@ namespace {
 constexpr Duration audit_timeout = 120s;
 constexpr uint64_t payment_s = 20;
 
-U256 balances_outside_links(const ledger::Reader& reader) {
+U256 balances_outside_links(const ledger::LedgerView& reader) {
     U256 sum;
     reader.view().scan(env::Column::accounts, {}, [&sum](ByteView, ByteView record) {
         sum += chain::decode_account(record).value().balance;
@@ -40,7 +40,7 @@ std::function<bool()> paced(Script& script, std::function<bool()> step) {
 
 /// No more than went to the other ledger, which a debt may reduce.
 void release(Site& debtor, ledger::Correction missing) {
-    const ledger::Reader reader = debtor.newest();
+    const ledger::LedgerView reader = debtor.newest();
     const ledger::ReadSlot slots = ledger::links_slots(reader);
     const Hash32 holder =
         ledger::is_part(slots, missing.ledger) ? ledger::parts_account() : missing.ledger;
@@ -89,7 +89,7 @@ void Audit::run() {
 
 bool Audit::is_at_rest() const {
     return std::ranges::all_of(sites_, [](const Site* site) {
-        const ledger::Reader reader = site->newest();
+        const ledger::LedgerView reader = site->newest();
         return ledger::links_slots(reader)(ledger::open_count_slot()).is_zero();
     });
 }
@@ -141,7 +141,7 @@ std::vector<links::Difference> Audit::differences() {
 U256 Audit::in_hands(const Site& home) const {
     U256 sum;
     for (const Site* site : sites_) {
-        const ledger::Reader reader = site->newest();
+        const ledger::LedgerView reader = site->newest();
         if (site->money() == home.id())
             sum += balances_outside_links(reader) + reader.burnt() - reader.issued();
         else
@@ -218,7 +218,7 @@ void Audit::repay(Site& debtor, ledger::Correction debt) {
 
 uint64_t Audit::number_for(const links::Difference& difference) const {
     const bool is_debt = difference.kind == links::Difference::Kind::debt;
-    const ledger::Reader reader = site_named(difference.debtor().ledger).newest();
+    const ledger::LedgerView reader = site_named(difference.debtor().ledger).newest();
     const Hash32 slot =
         ledger::total_slot(difference.other().ledger, difference.money.ledger,
                            is_debt ? ledger::Total::repayments : ledger::Total::releases);
@@ -294,7 +294,7 @@ std::string Audit::state_of(const ledger::OpenBundle& open) const {
                             site_named(move.asset).name(), site_named(move.from_ledger).name(),
                             site_named(move.to_ledger).name());
     for (const Site* site : sites_) {
-        const ledger::Reader reader = site->newest();
+        const ledger::LedgerView reader = site->newest();
         const auto record =
             ledger::decode_status(ledger::links_slots(reader)(ledger::status_slot(open.name)));
         text += fmt::format(" is {} at {} (heard {}, awaited {});", to_string(record.status),

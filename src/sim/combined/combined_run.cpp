@@ -111,9 +111,9 @@ void CombinedRun::start_relayers(uint64_t seed) {
     for (Party& party : parties_) {
         Site& site = party.site;
         const auto connect = [&site]() -> ReadNode {
-            return [&site, node = site.any_server()]() -> std::optional<ledger::Reader> {
+            return [&site, node = site.any_server()]() -> std::optional<ledger::LedgerView> {
                 if (node == nullptr || !node->up() || !site.serves(node->id())) return std::nullopt;
-                return ledger::Reader(node->store_disk().snapshot());
+                return ledger::LedgerView(node->store_disk().snapshot());
             };
         };
         const auto call = [&party](Bytes data) {
@@ -297,7 +297,7 @@ bool CombinedRun::lose_a_cancellation(Party& party) {
     Users::Offer& offer = users_->offer_exchange(party.site, other);
     party.takes_relayers = false;
     const bool is_held = script_.wait(4s, [&] {
-        const ledger::Reader reader = other.newest();
+        const ledger::LedgerView reader = other.newest();
         const auto slot = reader.slot(ledger::links_address(),
                                       ledger::status_slot(offer.bundle.name()), reader.certified());
         return slot && ledger::decode_status(*slot).status == chain::BundleStatus::held;

@@ -31,7 +31,7 @@ Address log_writer() {
 void send_together(Site& site, const ContractCall& call, uint64_t count) {
     Machine* via = site.any_server();
     if (via == nullptr) return;
-    const ledger::Reader reader = ledger::reader_at_head(via->store_disk());
+    const ledger::LedgerView reader = ledger::reader_at_head(via->store_disk());
     const uint64_t first = via->node()->pool().next_nonce(account(greedy_user));
     for (const uint64_t nonce : std::views::iota(first, first + count) | std::views::reverse)
         site.submit(site.sign(greedy_user, nonce, call, reader), via);
@@ -77,7 +77,7 @@ void watch_extremes(Site& site, Script& script) {
             script.violate(rule, fmt::format("{}: block {} {}", site.name(), header.number, what));
         };
         if (header.gas_used > chain::block_gas_max) violate("block-gas", "uses too much gas");
-        const ledger::Reader reader = ledger::reader_at_head(site.machine(node).store_disk());
+        const ledger::LedgerView reader = ledger::reader_at_head(site.machine(node).store_disk());
         if (header.number >= reader.lowest_block() && !reader.receipts(header.number))
             violate("readable", "has receipts that cannot be read");
     });
@@ -86,7 +86,7 @@ void watch_extremes(Site& site, Script& script) {
 void go_to_extremes(Site& site, Governors& governors, Script& script) {
     governors.vote_for_largest_blocks();
     const auto is_in_force = [&site] {
-        const ledger::Reader reader = site.newest();
+        const ledger::LedgerView reader = site.newest();
         return reader.header(reader.head()).value().gas_limit >= chain::block_gas_max;
     };
     if (!script.wait(8s, is_in_force)) return;

@@ -48,7 +48,7 @@ void Governors::keep_decisions() {
 
 // The treasury stays on the bank: on a part, it could not repay the debt that keeps it there.
 void Governors::keep_parts() {
-    const ledger::Reader reader = site_.newest();
+    const ledger::LedgerView reader = site_.newest();
     const uint64_t number = ledger::decision_on_parts(ledger::links_slots(reader));
     if (number >= spreads_.size()) return;
     if (site_.money() == site_.id() && !choose_home(site_, site_, treasury)) return;
@@ -67,7 +67,7 @@ void Governors::vote_for_rules(Machine* via) {
 void Governors::keep_rights() {
     constexpr uint64_t call_gas = 200'000, quota_gas = 4'000'000, period_s = 2;
     constexpr ledger::Roles demanded = ledger::sender_role | ledger::deployer_role;
-    const ledger::Reader reader = site_.newest();
+    const ledger::LedgerView reader = site_.newest();
     const ledger::ReadSlot rights = ledger::rights_view(reader).rights;
     const ledger::RightsRules now = ledger::read_rights_rules(rights);
     std::vector<Bytes> calls;
@@ -142,7 +142,7 @@ void Governors::change_stakes() {
 // ------------------------------------------------------------------------------------ parameters
 
 std::vector<ledger::Decision> Governors::decisions() const {
-    const ledger::Reader reader = site_.newest();
+    const ledger::LedgerView reader = site_.newest();
     return ledger::read_decisions([&reader](const Hash32& key) {
         return reader.slot(ledger::parameters_address(), key, reader.head()).value_or(U256{});
     });
@@ -262,7 +262,7 @@ void Governors::note_members(const chain::MemberSet& members) {
 }
 
 Aspects Governors::features_in_effect() const {
-    const ledger::Reader reader = site_.newest();
+    const ledger::LedgerView reader = site_.newest();
     const ledger::ReadSlot links = ledger::links_slots(reader);
     const auto rights = ledger::read_rights_rules(ledger::rights_view(reader).rights);
     const auto voted = decisions();

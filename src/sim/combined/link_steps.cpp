@@ -9,7 +9,7 @@
 namespace holdfast::sim {
 
 U256 holding(const Site& site, const Hash32& asset, uint64_t account) {
-    const ledger::Reader reader = site.newest();
+    const ledger::LedgerView reader = site.newest();
     const Address owner = sim::account(account);
     return asset == site.money() ? reader.account_at_head(owner).balance
                                  : ledger::links_slots(reader)(ledger::token_slot(asset, owner));
@@ -33,7 +33,7 @@ chain::Bundle bundle_at(const Site& coordinator, uint64_t within_s, uint64_t sal
 
 bool choose_home(Site& queried, const Site& home, uint64_t account) {
     constexpr uint64_t within_s = 10;
-    const ledger::Reader reader = queried.newest();
+    const ledger::LedgerView reader = queried.newest();
     const Address owner = sim::account(account);
     const ledger::Home now = ledger::home_of(ledger::links_slots(reader), queried.id(),
                                              queried.rules(), owner, reader.account_at_head(owner));
@@ -45,7 +45,7 @@ bool choose_home(Site& queried, const Site& home, uint64_t account) {
 }
 
 bool reopen_link(Site& at, const Site& other, Machine* via) {
-    const ledger::Reader reader = at.newest();
+    const ledger::LedgerView reader = at.newest();
     const auto known = ledger::read_link(ledger::links_slots(reader), other.id());
     const auto next = known ? ledger::reopened_link(*known, other.newest()) : known;
     if (!next) return false;

@@ -43,7 +43,7 @@ PrivateGroup::PrivateGroup(const Setup& setup)
 
 // A backup can be of blocks that an earlier restart had discarded. Their posts are back then.
 void PrivateGroup::discard_posts(Height last) {
-    const ledger::Reader reader = shared_.newest();
+    const ledger::LedgerView reader = shared_.newest();
     rolled_back_to_ = last;
     while (!inbox_.block(last.value) || inbox_.block(last.value)->hash != reader.block_hash(last))
         last = last.previous();
@@ -154,7 +154,7 @@ bool PrivateGroup::has_block(NodeId id, const Machine& host, uint64_t block, boo
     if (is_archived || ledger::reader_at_head(host.store_disk()).lowest_block().value <= block)
         return true;
     members_.at(id).needs_old_blocks = true;
-    const ledger::Reader own = ledger::reader_at_head(site_.machine(id).store_disk());
+    const ledger::LedgerView own = ledger::reader_at_head(site_.machine(id).store_disk());
     const auto checkpoint = group::stored_checkpoint(own, own.head());
     if (!for_keys && checkpoint && block < checkpoint->place.block)
         script_.violate(
@@ -168,7 +168,7 @@ void PrivateGroup::take_block(NodeId node, const ledger::Executed& executed) {
     for (const auto& transaction : executed.block.transactions)
         acknowledged_[transaction->hash].insert(node);
     const Height height = executed.block.header.number;
-    const ledger::Reader reader = ledger::reader_at_head(site_.machine(node).store_disk());
+    const ledger::LedgerView reader = ledger::reader_at_head(site_.machine(node).store_disk());
     const auto checkpoint = group::stored_checkpoint(reader, height);
     const auto block = checkpoint ? inbox_.block(checkpoint->place.block) : std::nullopt;
     if (!block || block->hash != checkpoint->block_hash) return;
@@ -186,10 +186,10 @@ void PrivateGroup::take_block(NodeId node, const ledger::Executed& executed) {
 
 /// The newest of its blocks for which another node has its signature.
 Height PrivateGroup::signed_by(NodeId id) const {
-    const ledger::Reader own = ledger::reader_at_head(site_.machine(id).store_disk());
+    const ledger::LedgerView own = ledger::reader_at_head(site_.machine(id).store_disk());
     Height newest;
     for (const auto& [other, machine] : site_.cluster().machines()) {
-        const ledger::Reader reader = ledger::reader_at_head(machine->store_disk());
+        const ledger::LedgerView reader = ledger::reader_at_head(machine->store_disk());
         const auto certificate = reader.certificate(reader.certified());
         if (other == id || !certificate ||
             own.block_hash(certificate->height) != certificate->block_hash)
@@ -243,7 +243,7 @@ std::string PrivateGroup::picture() const {
 }
 
 void PrivateGroup::check_acknowledged() {
-    const ledger::Reader reader = site_.newest();
+    const ledger::LedgerView reader = site_.newest();
     for (const auto& [hash, nodes] : acknowledged_)
         if (!nodes.empty() && !reader.place_of(hash))
             return script_.violate(

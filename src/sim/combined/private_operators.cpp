@@ -69,7 +69,7 @@ void PrivateGroup::begin_again(NodeId id, Member& member) {
     if (!view.newest(false)) return;
     const auto recoveries = view.recoveries().value();
     StoreDisk& store = site_.machine(id).store_disk();
-    const ledger::Reader old = ledger::reader_at_head(store);
+    const ledger::LedgerView old = ledger::reader_at_head(store);
     auto damage = group::find_damage(old, id, records_of(member), view, recoveries);
     if (!damage) return;
     script_.note(fmt::format("private member {} keeps {} of {} blocks{}", id, damage->kept,
@@ -116,8 +116,8 @@ void PrivateGroup::approve_restart(NodeId id, Member& member) {
 }
 
 bool PrivateGroup::follows_shared_ledger(Machine& node, const group::Loss* loss) {
-    const ledger::Reader own = ledger::reader_at_head(node.store_disk());
-    const ledger::Reader shared = shared_.newest();
+    const ledger::LedgerView own = ledger::reader_at_head(node.store_disk());
+    const ledger::LedgerView shared = shared_.newest();
     const auto link = ledger::read_link(ledger::links_slots(own), shared_.id());
     if (!link && (loss == nullptr || !loss->was_linked)) return true;
     if (link && link->instance == ledger::newest_instance(shared.view(), shared_.id())) return true;

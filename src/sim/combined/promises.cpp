@@ -34,7 +34,7 @@ void Promises::take_block(NodeId node, const chain::Block& block) {
 // Below the last block, a recovery can have other blocks than the lost members had, and so can a
 // backup.
 void Promises::discard_after(Height last) {
-    const ledger::Reader reader = site_.newest();
+    const ledger::LedgerView reader = site_.newest();
     for (const auto& [height, block] : blocks_)
         if (height <= last && reader.block_hash(height).value_or(block.hash) != block.hash)
             last = height.previous();
@@ -52,7 +52,7 @@ void Promises::read_certificates() {
 }
 
 void Promises::read_certificates_of(const Machine& machine) {
-    const ledger::Reader reader = ledger::reader_at_head(machine.store_disk());
+    const ledger::LedgerView reader = ledger::reader_at_head(machine.store_disk());
     const chain::Recoveries recoveries = ledger::recoveries(reader.view());
     auto& [boot, upto] = read_[machine.id()];
     if (std::exchange(boot, machine.boots()) != machine.boots()) upto = {};

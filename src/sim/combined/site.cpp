@@ -62,7 +62,7 @@ void Site::start_members() {
 
 // The founders that a new node knows may all be gone.
 void Site::invite(NodeId id) {
-    const ledger::Reader reader = newest();
+    const ledger::LedgerView reader = newest();
     if (!running_.try_emplace(id).second || plan().is_private_ledger()) return;
     machine(id).set_bootstrap(reader.members(reader.head()).value_or(chain::MemberSet{}));
 }
@@ -82,12 +82,12 @@ NodeId Site::newest_node() const {
     return std::ranges::max_element(running_, {}, place_of)->first;
 }
 
-ledger::Reader Site::newest() const {
+ledger::LedgerView Site::newest() const {
     return ledger::reader_at_head(machine(newest_node()).store_disk());
 }
 
 std::vector<NodeId> Site::members() const {
-    const ledger::Reader reader = newest();
+    const ledger::LedgerView reader = newest();
     const chain::MemberSet set = reader.members(reader.head()).value_or(chain::MemberSet{});
     std::vector<NodeId> ids;
     for (const chain::Member& member : set.members) ids.push_back(member.id);
@@ -95,7 +95,7 @@ std::vector<NodeId> Site::members() const {
 }
 
 chain::RuleSet Site::rules() const {
-    const ledger::Reader reader = newest();
+    const ledger::LedgerView reader = newest();
     return ledger::rules_after(reader.head(), reader, genesis());
 }
 
@@ -105,7 +105,7 @@ bool Site::has_gone_back() const {
 
 bool Site::is_well() const {
     constexpr uint64_t blocks_behind_max = 3;
-    const ledger::Reader reader = newest();
+    const ledger::LedgerView reader = newest();
     const auto set = reader.members(reader.head());
     return set && std::ranges::all_of(set->members, [&](const chain::Member& member) {
                const Machine& it = machine(member.id);
@@ -156,7 +156,7 @@ uint64_t Site::nonce_at(const Machine& node, uint64_t account) {
 }
 
 ledger::TransactionPtr Site::sign(uint64_t account, uint64_t nonce, const ContractCall& call,
-                                  const ledger::Reader& reader) const {
+                                  const ledger::LedgerView& reader) const {
     constexpr uint64_t usual_gas = 3'000'000;
     const U256 fee = reader.header(reader.head()).value_or(chain::Header{}).base_fee_per_gas;
     chain::Transaction made;
@@ -212,7 +212,7 @@ bool Site::has_keeper() const {
 }
 
 bool Site::can_spare(NodeId id) const {
-    const ledger::Reader reader = newest();
+    const ledger::LedgerView reader = newest();
     const auto set = reader.members(reader.head());
     if (!set || set->find(id) == nullptr || (has_keeper() && id == keeper)) return false;
     if (plan().is_private_ledger()) return true;
@@ -272,7 +272,7 @@ Height Site::newest_on_disks(const std::vector<NodeId>& ids) const {
 bool Site::recover_with(const std::vector<NodeId>& left) {
     for (const auto& [id, it] : cluster_.machines())
         it->die(script_.random().chance(1, 2) ? Death::killed : Death::power_lost);
-    const ledger::Reader reader = ledger::reader_at_head(machine(left.front()).store_disk());
+    const ledger::LedgerView reader = ledger::reader_at_head(machine(left.front()).store_disk());
     const chain::MemberSet known = reader.members(reader.head()).value_or(chain::MemberSet{});
     std::vector<NodeId> lost;
     for (const chain::Member& member : known.members)

@@ -30,7 +30,7 @@ class Site {
     [[nodiscard]] Hash32 money() const;
 
     /// The store with the newest block. No result may be kept while the script waits.
-    [[nodiscard]] ledger::Reader newest() const;
+    [[nodiscard]] ledger::LedgerView newest() const;
     [[nodiscard]] NodeId newest_node() const;
     [[nodiscard]] std::vector<NodeId> members() const;
     [[nodiscard]] chain::RuleSet rules() const;
@@ -50,7 +50,7 @@ class Site {
     /// Offers twice the base fee that `reader` has.
     [[nodiscard]] ledger::TransactionPtr sign(uint64_t account, uint64_t nonce,
                                               const ContractCall& call,
-                                              const ledger::Reader& reader) const;
+                                              const ledger::LedgerView& reader) const;
     void submit(const ledger::TransactionPtr& transaction, Machine* via = nullptr);
 
     /// Starts a spare machine.

@@ -27,7 +27,7 @@ constexpr size_t blocks_max = 1024;
 
 std::vector<Member::Block> blocks_in(const Fact& fact) {
     std::vector<Member::Block> blocks;
-    Reader in(*fact.bytes);
+    ByteReader in(*fact.bytes);
     in.list(blocks, blocks_max);
     return blocks;
 }
@@ -286,7 +286,7 @@ void Member::deliver(consensus::Deliver& block, Visible& out) {
 }
 
 Fact Member::blocks_for(NodeId to) const {
-    Writer bytes;
+    ByteWriter bytes;
     bytes.list(disk_->blocks, blocks_max);
     return {.kind = Fact::Kind::blocks, .from = {}, .to = to, .bytes = make_buffer(bytes.take())};
 }
@@ -333,11 +333,11 @@ Hash32 Member::disk_digest() const {
 
 Hash32 Member::digest() const {
     constexpr size_t usual_bytes = 1024;
-    consensus::Digest all{.out = Writer(usual_bytes),
+    consensus::Digest all{.out = ByteWriter(usual_bytes),
                           .may_restart = bounds_->has_crashes,
                           .may_catch_up = bounds_->has_stores,
                           .view_max = bounds_->views};
-    Writer& out = all.out;
+    ByteWriter& out = all.out;
     protocol_->digest(*engine_, all);
     out(disk_digest(), needs_payload_.has_value(), wants_blocks_, proposals_, has_proposed_at_end_);
     for (const Write& waiting : writing_) {

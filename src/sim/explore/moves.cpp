@@ -142,7 +142,7 @@ Step Moves::record(State after, const Hash32& digest, Visible visible) {
 }
 
 StepId Moves::intern(Step step) {
-    Writer key;
+    ByteWriter key;
     key(step.target, step.violation != nullptr ? violations_.size() : 0);
     for (const auto* ids : {&step.facts, &step.carried, &step.promises}) key.list(*ids, SIZE_MAX);
     const auto [at, is_new] =
@@ -152,7 +152,7 @@ StepId Moves::intern(Step step) {
 }
 
 InputId Moves::intern(Fact fact) {
-    Writer key(fact.bytes->size() + fact.subject.size() + 32);
+    ByteWriter key(fact.bytes->size() + fact.subject.size() + 32);
     key(static_cast<uint8_t>(fact.kind), fact.from, fact.to, fact.view);
     key.text(fact.subject);
     key.raw(*fact.bytes);

@@ -18,7 +18,7 @@ std::optional<archive::Manifest> find_manifest(std::span<const NodeView> machine
 }
 
 ledger::ArchiveCounts ArchiveModel::read(NodeId node) {
-    const ledger::Reader reader = ledger::reader_at_head(*stage_.view(node).store);
+    const ledger::LedgerView reader = ledger::reader_at_head(*stage_.view(node).store);
     const auto slots = ledger::validators_slots(reader);
     const ledger::ArchiveCounts counts = ledger::read_archive_counts(slots);
     while (placements_.size() < counts.placements)

@@ -7,7 +7,7 @@
 namespace holdfast::sim {
 
 void Branches::switch_to(const env::StateView& store) {
-    const ledger::Reader reader = ledger::reader_at_head(store);
+    const ledger::LedgerView reader = ledger::reader_at_head(store);
     const Height head = reader.head();
     std::vector<Hash32> ahead;  // newest first
     Height height = head;

@@ -74,7 +74,7 @@ ChainBlock keep(const chain::Block& block, const std::vector<chain::Receipt>& re
 
 }  // namespace
 
-std::optional<ChainBlock> kept_block(const ledger::Reader& reader, Height height) {
+std::optional<ChainBlock> kept_block(const ledger::LedgerView& reader, Height height) {
     const auto block = reader.block(height);
     const auto receipts = reader.receipts(height);
     if (!block || !receipts) return std::nullopt;
@@ -104,7 +104,7 @@ void Chain::take(const ledger::Executed& executed, const env::StateView* store) 
 }
 
 void Chain::fill(Height below, const env::StateView& store) {
-    const ledger::Reader reader = ledger::reader_at_head(store);
+    const ledger::LedgerView reader = ledger::reader_at_head(store);
     for (Height height = top_.next(); height < below; ++height) {
         if (blocks_.contains(height)) continue;
         if (auto kept = kept_block(reader, height)) blocks_.emplace(height, std::move(*kept));

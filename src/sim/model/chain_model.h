@@ -40,7 +40,7 @@ struct ChainBlock {
 };
 
 /// What is kept of a block in a store; null if it is not there.
-std::optional<ChainBlock> kept_block(const ledger::Reader& reader, Height height);
+std::optional<ChainBlock> kept_block(const ledger::LedgerView& reader, Height height);
 
 /// Height -> block, the first that any node executed there.
 class Chain {

@@ -22,7 +22,7 @@ class Opinion {
         for (const std::string& problem : interpreter_.take_problems()) ADD_FAILURE() << problem;
         const Height head = chain_.chain.ledger().head();
         ASSERT_EQ(interpreter_.at(), head);
-        const ledger::Reader reader = chain_.chain.reader();
+        const ledger::LedgerView reader = chain_.chain.reader();
         EXPECT_EQ(interpreter_.burnt(head), reader.burnt());
         EXPECT_EQ(interpreter_.issued(head) - interpreter_.issued(Height(0)) +
                       interpreter_.founding_stake(),

@@ -47,7 +47,7 @@ IssuedMoney::IssuedMoney(std::span<const chain::Genesis* const> geneses,
 bool IssuedMoney::take(size_t place, const ledger::Executed& executed,
                        const env::StateView& store) {
     Books& books = books_[place];
-    const ledger::Reader reader = ledger::reader_at_head(store);
+    const ledger::LedgerView reader = ledger::reader_at_head(store);
     const uint64_t height = executed.block.header.number.value;
     const auto is_same = [&](uint64_t number) {
         return reader.block_hash(Height(number)) == books.blocks[number - 1].hash;
@@ -116,7 +116,7 @@ void IssuedMoney::go_back(Books& books, size_t blocks) {
     for (const Kept& block : books.blocks) apply(books, block);
 }
 
-void IssuedMoney::count(Books& books, const ledger::Reader& reader, Height height) {
+void IssuedMoney::count(Books& books, const ledger::LedgerView& reader, Height height) {
     books.holdings.clear();
     books.claims.clear();
     books.rewards = reader.issued();

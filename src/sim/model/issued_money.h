@@ -70,7 +70,7 @@ class IssuedMoney {
     void add_payee(const Books& books, const Address& account);
     void go_back(Books& books, size_t blocks);
     void apply(Books& books, const Kept& block);
-    void count(Books& books, const ledger::Reader& reader, Height height);
+    void count(Books& books, const ledger::LedgerView& reader, Height height);
     [[nodiscard]] U256 paid_twice(const Hash32& asset) const;
 
     std::vector<Books> books_;

@@ -45,7 +45,7 @@ void LinkedChain::take(const ledger::Executed& executed, const env::StateView& s
 }
 
 void LinkedChain::take_final(const env::StateView& store, std::span<const Hash32> ledgers) {
-    const ledger::Reader reader = ledger::reader_at_head(store);
+    const ledger::LedgerView reader = ledger::reader_at_head(store);
     const Height final = reader.final();
     if (final <= at_) return;
     while (chain_.top() < final) chain_.append(kept_block(reader, chain_.top().next()).value());
@@ -73,7 +73,7 @@ void LinkedChain::follow() {
 }
 
 // The store may be a block ahead. It still has the state before.
-void LinkedChain::read(const ledger::Reader& reader, std::span<const Hash32> ledgers) {
+void LinkedChain::read(const ledger::LedgerView& reader, std::span<const Hash32> ledgers) {
     const Address contract = ledger::links_address();
     const auto account = reader.account(contract, at_);
     if (!account) return;

@@ -43,7 +43,7 @@ class LinkedChain {
 
   private:
     void follow();
-    void read(const ledger::Reader& reader, std::span<const Hash32> ledgers);
+    void read(const ledger::LedgerView& reader, std::span<const Hash32> ledgers);
     void compare_statuses();
 
     Hash32 id_;

@@ -97,7 +97,7 @@ MemberModel::Effect MemberModel::apply_report(const Call& call) {
     if (!weights_.contains(about) || number != history.reports ||
         history.is_silent == (condition == 1))
         return {};
-    Writer body;
+    ByteWriter body;
     body.ordinal(about);
     body.u8(static_cast<uint8_t>(condition));
     body.u64(number);
@@ -109,7 +109,7 @@ MemberModel::Effect MemberModel::apply_report(const Call& call) {
 
 bool MemberModel::is_quorum(ByteView signed_bytes, const Call& call, size_t words,
                             NodeId but) const {
-    Reader in(call.data.subspan(std::min(4 + (words + 1) * 32, call.data.size())));
+    ByteReader in(call.data.subspan(std::min(4 + (words + 1) * 32, call.data.size())));
     std::set<NodeId> signers;
     uint64_t weight = 0, whole = 0;
     for (uint64_t left = word_at(call.data, words).low64() / 72; left > 0; --left) {
@@ -127,7 +127,7 @@ bool MemberModel::is_quorum(ByteView signed_bytes, const Call& call, size_t word
 MemberModel::Effect MemberModel::seal(const Call& call) {
     const uint64_t number = word_at(call.data, 0).low64(), from = word_at(call.data, 1).low64(),
                    upto = word_at(call.data, 2).low64();
-    Writer body;
+    ByteWriter body;
     for (const uint64_t one : {number, from, upto}) body.u64(one);
     body.raw(word_at(call.data, 3).to_big_endian());
     const Bytes signed_bytes = crypto::signing_bytes("sealed range", genesis_hash_, 0, body.take());
@@ -167,7 +167,7 @@ bool MemberModel::proves(const chain::Evidence& evidence) const {
     if (!contradict(evidence.first.statement, evidence.second.statement)) return false;
     const crypto::NodePublicKey key = key_in(evidence.offender, evidence.first.statement.epoch);
     for (const auto* part : {&evidence.first, &evidence.second}) {
-        Writer body;
+        ByteWriter body;
         body.u8(static_cast<uint8_t>(part->statement.kind));
         body.u64(part->statement.view);
         body.fixed(part->statement.digest);

@@ -77,7 +77,7 @@ void LedgerImage::add_block(std::vector<ledger::TransactionPtr> transactions) {
 }
 
 std::optional<LedgerImage> LedgerImage::after_call(uint64_t caller, const Bytes& data) const {
-    const ledger::Reader now = reader();
+    const ledger::LedgerView now = reader();
     bool changes = false;
     const auto tried = ledger::simulate(
         now, *genesis_, now.head(),
@@ -106,7 +106,7 @@ LedgerImage LedgerImage::at_time(uint64_t time_s) const {
 }
 
 U256 LedgerImage::slot(const Hash32& key) const {
-    const ledger::Reader now = reader();
+    const ledger::LedgerView now = reader();
     return ledger::links_slots(now)(key);
 }
 
@@ -128,7 +128,7 @@ U256 LedgerImage::sum_of_balances() const {
 }
 
 U256 LedgerImage::call_view(const Bytes& query) const {
-    const ledger::Reader now = reader();
+    const ledger::LedgerView now = reader();
     const auto response = ledger::simulate(now, *genesis_, now.head(),
                                            {.to = ledger::links_address(), .data = query});
     CHECK(response && response->success, "a view function of the links contract answers");
@@ -142,7 +142,7 @@ chain::StorageProof LedgerImage::statement(const Hash32& bundle) const {
 }
 
 Hash32 LedgerImage::identity(std::span<const Hash32> bundles) const {
-    Writer all;
+    ByteWriter all;
     all.u64(time_s_);
     store_->scan(env::Column::accounts, {}, [&](ByteView key, ByteView value) {
         const U256 balance = ledger::account_from(to_bytes(value)).balance;

@@ -39,7 +39,7 @@ class LedgerImage {
 
   private:
     void add_block(std::vector<ledger::TransactionPtr> transactions);
-    [[nodiscard]] ledger::Reader reader() const { return ledger::Reader(store_); }
+    [[nodiscard]] ledger::LedgerView reader() const { return ledger::LedgerView(store_); }
 
     std::shared_ptr<const chain::Genesis> genesis_;
     std::shared_ptr<const LayeredStore> store_;

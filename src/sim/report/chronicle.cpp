@@ -163,7 +163,7 @@ void EventLogger::look_up_transfers() {
             newest = view.store;
     }
     if (newest == nullptr) return;
-    const ledger::Reader reader = ledger::reader_at_head(*newest);
+    const ledger::LedgerView reader = ledger::reader_at_head(*newest);
     for (EventLog::Transfer& transfer : event_log_.transfers)
         if (transfer.height >= reader.lowest_block() && transfer.height <= reader.head())
             transfer.is_found = reader.place_of(transfer.hash).has_value();

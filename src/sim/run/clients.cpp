@@ -286,7 +286,7 @@ void Clients::send_request_at(NodeId node, Waiting& waiting) {
     Machine& machine = *machines_.at(node);
     const ledger::TransactionPtr transaction = waiting.transaction;
     const Hash32& hash = transaction->hash;
-    const ledger::Reader reader(machine.store_disk().snapshot());
+    const ledger::LedgerView reader(machine.store_disk().snapshot());
     // An earlier attempt may have succeeded.
     const bool is_pow = context_.plan.is_pow();
     if (const auto place = reader.place_of(hash)) {
@@ -375,7 +375,7 @@ void Clients::read(uint64_t account_number, NodeId node) {
 // A program that does not know the vote uses the old rules until a certificate stops it.
 void Clients::complete_read(const Call& call, const Machine& machine, Height height) {
     if (machine.is_old()) return;
-    const ledger::Reader reader(machine.store_disk().snapshot());
+    const ledger::LedgerView reader(machine.store_disk().snapshot());
     const auto found = reader.account(account(call.account), height);
     if (!found) return;
     ++reads_completed;

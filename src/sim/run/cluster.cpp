@@ -27,7 +27,7 @@ constexpr Duration lost_after = 2s;
 
 /// All members become founders again, because the journals of the backup's seats are gone.
 void give_seats_back(env::StateStore& store, const std::string& engine) {
-    const ledger::Reader reader(store.snapshot());
+    const ledger::LedgerView reader(store.snapshot());
     const Height head = reader.head();
     const auto checkpoint = reader.checkpoint(head);
     const auto members = reader.members(head);
@@ -88,11 +88,11 @@ Hash32 Cluster::instance() const {
     return ledger::newest_instance(machines_.at(members_.front())->store_disk(), id());
 }
 
-std::function<std::optional<ledger::Reader>()> Cluster::connect() {
+std::function<std::optional<ledger::LedgerView>()> Cluster::connect() {
     const Machine& machine = *machines_.at(members_[random_.below(members_.size())]);
-    return [&machine]() -> std::optional<ledger::Reader> {
+    return [&machine]() -> std::optional<ledger::LedgerView> {
         if (!machine.up()) return std::nullopt;
-        return ledger::Reader(machine.store_disk().snapshot());
+        return ledger::LedgerView(machine.store_disk().snapshot());
     };
 }
 

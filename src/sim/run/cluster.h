@@ -29,9 +29,9 @@ class Cluster final : public Stage {
     /// Genesis or the newest recovery, which members' signatures are bound to.
     [[nodiscard]] Hash32 instance() const;
     /// The state of one running node; null if the node that was asked is down.
-    [[nodiscard]] std::optional<ledger::Reader> any_reader() { return connect()(); }
+    [[nodiscard]] std::optional<ledger::LedgerView> any_reader() { return connect()(); }
     /// The same of one node, whenever it is called.
-    [[nodiscard]] std::function<std::optional<ledger::Reader>()> connect();
+    [[nodiscard]] std::function<std::optional<ledger::LedgerView>()> connect();
 
     /// The account's next transaction. Its nonce fits if all earlier ones are executed.
     [[nodiscard]] ledger::TransactionPtr sign(uint64_t account, const std::optional<Address>& to,

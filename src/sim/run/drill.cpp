@@ -78,7 +78,7 @@ class Drill final : public Stage {
     void send_to(Machine& to);
     void send_something();
     [[nodiscard]] Machine& machine(NodeId id) { return *machines_.at(id); }
-    [[nodiscard]] ledger::Reader reader(NodeId id) const {
+    [[nodiscard]] ledger::LedgerView reader(NodeId id) const {
         return ledger::reader_at_head(machines_.at(id)->store_disk());
     }
     [[nodiscard]] Height head(NodeId id) const { return reader(id).head(); }
@@ -173,7 +173,7 @@ consensus::JournalRecords Drill::records_of(NodeId id) {
 // Everything that the consulted members helped to decide must stay.
 void Drill::note_what_is_left(const std::vector<NodeId>& consulted) {
     for (const NodeId id : consulted) {
-        const ledger::Reader store = reader(id);
+        const ledger::LedgerView store = reader(id);
         for (Height height(1); height <= store.head(); ++height)
             if (const auto hash = store.block_hash(height); hash && executed_[height] == *hash)
                 must_stay_[height] = *hash;
@@ -372,7 +372,7 @@ void Drill::attend() {
     for (const NodeId id : all_) {
         const node::Node* node = machine(id).node();
         if (node == nullptr || node->status().state != node::NodeState::stopped) continue;
-        const ledger::Reader store = reader(id);
+        const ledger::LedgerView store = reader(id);
         const bool is_right = std::ranges::any_of(decided_, [&](const chain::Recovery& it) {
             const Height certified = store.certified();
             return certified > it.certified &&
@@ -406,13 +406,13 @@ bool Drill::is_settled() {
 
 void Drill::compare() {
     const NodeId best = newest();
-    const ledger::Reader reference = reader(best);
+    const ledger::LedgerView reference = reader(best);
     for (const auto& [height, hash] : must_stay_)
         if (reference.block_hash(height) && reference.block_hash(height) != hash)
             violated(fmt::format("block {} is gone, though a consulted node had it", height));
     for (const NodeId id : all_) {
         if (std::ranges::find(lost_, id) != lost_.end()) continue;
-        const ledger::Reader store = reader(id);
+        const ledger::LedgerView store = reader(id);
         for (Height height(1); height <= std::min(store.head(), reference.head()); ++height) {
             const auto one = store.block_hash(height), other = reference.block_hash(height);
             if (one && other && *one != *other)

@@ -80,7 +80,7 @@ bool can_recollect(const chain::MemberSet& set, const std::set<NodeId>& nodes,
 
 void BftAtlas::learn(const Machine& machine) {
     if (plan_.lies(machine.id())) return;
-    const ledger::Reader reader = ledger::reader_at_head(machine.store_disk());
+    const ledger::LedgerView reader = ledger::reader_at_head(machine.store_disk());
     const Height head = reader.head();
     Height& had = had_[machine.id()];
     had = std::max(had, head);
@@ -124,7 +124,7 @@ void BftAtlas::survey() {
 // the others.
 bool BftAtlas::is_changing() const {
     for (const auto& [id, machine] : machines_) {
-        const ledger::Reader reader = ledger::reader_at_head(machine->store_disk());
+        const ledger::LedgerView reader = ledger::reader_at_head(machine->store_disk());
         if (reader.head() != head_ || plan_.lies(id)) continue;
         const auto next = ledger::simulate(reader, genesis_, head_,
                                            {.from = {},

@@ -251,7 +251,7 @@ bool Run::are_pieces_spare(NodeId without) const {
 
 /// Whether a member stays that can take over the pieces of this one.
 bool Run::has_keeper_without(NodeId leaving) const {
-    const ledger::Reader reader = ledger::reader_at_head(*view(newest_machine()->id()).store);
+    const ledger::LedgerView reader = ledger::reader_at_head(*view(newest_machine()->id()).store);
     const auto read = ledger::validators_slots(reader);
     const ledger::ArchiveCounts counts = ledger::read_archive_counts(read);
     return counts.ranges == 0 ||

@@ -77,12 +77,13 @@ bool LinkTraffic::are_all_well() const {
 
 ReadNode LinkTraffic::connect(size_t at) {
     const auto& machines = runs_[at]->machines();
-    if (machines.empty()) return [] { return std::optional<ledger::Reader>(); };  // not set up yet
+    if (machines.empty())
+        return [] { return std::optional<ledger::LedgerView>(); };  // not set up yet
     const auto chosen =
         std::next(machines.begin(), static_cast<ptrdiff_t>(random_.below(machines.size())));
-    return [&machine = *chosen->second]() -> std::optional<ledger::Reader> {
+    return [&machine = *chosen->second]() -> std::optional<ledger::LedgerView> {
         if (!machine.up() || machine.paused()) return std::nullopt;
-        return ledger::Reader(machine.store_disk().snapshot());
+        return ledger::LedgerView(machine.store_disk().snapshot());
     };
 }
 

@@ -58,7 +58,7 @@ class LinkTraffic {
 
     void send(size_t at, uint64_t caller, Bytes call, Duration after = {});
     /// What one of its nodes holds now; null if that node is down.
-    [[nodiscard]] std::optional<ledger::Reader> any_reader(size_t at) { return connect(at)(); }
+    [[nodiscard]] std::optional<ledger::LedgerView> any_reader(size_t at) { return connect(at)(); }
     [[nodiscard]] ReadNode connect(size_t at);
     [[nodiscard]] size_t place_of(const Hash32& ledger) const;
     [[nodiscard]] bool are_all_well() const;

@@ -42,7 +42,7 @@ bool lacks_proof_of_its_members(const Run* run) {
     if (!run->plan().is_private_ledger()) return false;
     Height changed, certified;
     for (const auto& [id, machine] : run->machines()) {
-        const ledger::Reader reader = ledger::reader_at_head(machine->store_disk());
+        const ledger::LedgerView reader = ledger::reader_at_head(machine->store_disk());
         changed = std::max(changed, reader.members_since(reader.head()));
         certified = std::max(certified, reader.certified());
     }

@@ -12,7 +12,7 @@
 
 namespace holdfast::sim {
 
-using ReadNode = std::function<std::optional<ledger::Reader>()>;
+using ReadNode = std::function<std::optional<ledger::LedgerView>()>;
 
 /// A ledger as relayers reach it.
 struct RelayedLedger {

@@ -211,7 +211,7 @@ void Run::on_dying(const Machine& machine) {
 // Whether the ledger lists it as a candidate with enough stake, and has not excluded it.
 bool Run::is_candidate(NodeId id, const Machine& machine) const {
     if (!plan_.has_stakes()) return false;
-    const ledger::Reader reader(machine.store_disk().snapshot());
+    const ledger::LedgerView reader(machine.store_disk().snapshot());
     const auto response = ledger::simulate(
         reader, genesis_, reader.head(),
         {.to = ledger::staking_address(), .data = ledger::encode_candidate_call(id)});

@@ -59,9 +59,9 @@ class BundlesObserver final : public Checker {
     void catch_up(NodeId node);
     void learn(const BundleEvent& event);
     void take(const BundleEvent& event);
-    void find_forgotten(const ledger::Reader& reader);
-    void audit(const ledger::Reader& reader);
-    [[nodiscard]] U256 call_view(const ledger::Reader& reader, Bytes call) const;
+    void find_forgotten(const ledger::LedgerView& reader);
+    void audit(const ledger::LedgerView& reader);
+    [[nodiscard]] U256 call_view(const ledger::LedgerView& reader, Bytes call) const;
 
     const Stage& stage_;
     LinkedSteps& all_;
@@ -76,7 +76,7 @@ class BundlesObserver final : public Checker {
 };
 
 void BundlesObserver::catch_up(NodeId node) {
-    const ledger::Reader reader = ledger::reader_at_head(*stage_.view(node).store);
+    const ledger::LedgerView reader = ledger::reader_at_head(*stage_.view(node).store);
     while (height_ < reader.head()) {
         const auto block = reader.block(height_.next());
         const auto receipts = reader.receipts(height_.next());
@@ -127,7 +127,7 @@ void BundlesObserver::take(const BundleEvent& event) {
 }
 
 // Forgetting leaves no log.
-void BundlesObserver::find_forgotten(const ledger::Reader& reader) {
+void BundlesObserver::find_forgotten(const ledger::LedgerView& reader) {
     std::erase_if(open_, [&](const Hash32& name) {
         const auto slot = reader.slot(ledger::links_address(), ledger::status_slot(name), height_);
         if (!slot) return false;
@@ -138,7 +138,7 @@ void BundlesObserver::find_forgotten(const ledger::Reader& reader) {
     });
 }
 
-U256 BundlesObserver::call_view(const ledger::Reader& reader, Bytes call) const {
+U256 BundlesObserver::call_view(const ledger::LedgerView& reader, Bytes call) const {
     const auto response =
         ledger::simulate(reader, stage_.genesis(), height_,
                          {.to = ledger::links_address(), .data = std::move(call)});
@@ -148,7 +148,7 @@ U256 BundlesObserver::call_view(const ledger::Reader& reader, Bytes call) const 
 
 // Gas and other payments also change balances in the ledger's own money. So its purse is all that
 // is not in the contract. The contract counts money from its issuer as the supply of a token.
-void BundlesObserver::audit(const ledger::Reader& reader) {
+void BundlesObserver::audit(const ledger::LedgerView& reader) {
     const auto contract = reader.account(ledger::links_address(), height_);
     if (!contract) return;
     std::vector<std::string> purse, sent;

@@ -124,7 +124,7 @@ Status Process::open() {
     config.state_cache_bytes = portion(config.state_cache_bytes, 4'096);
     look_at_rules();  // the last boot may have executed the vote, and died before it noted that
     // A node that is not a member yet knows the founders from genesis.
-    const ledger::Reader reader(machine_.store_disk_.snapshot());
+    const ledger::LedgerView reader(machine_.store_disk_.snapshot());
     set_peers({.members = reader.members(reader.head()).value_or(context_.genesis.members),
                .followers = {}});
     node_ = TRY(node::Node::open(std::move(config),
@@ -289,7 +289,7 @@ void Process::on_block(const std::shared_ptr<const ledger::Executed>& executed) 
 
 void Process::look_at_rules() {
     if (!machine_.is_old() || machine_.has_parted()) return;
-    const ledger::Reader reader(machine_.store_disk_.snapshot());
+    const ledger::LedgerView reader(machine_.store_disk_.snapshot());
     if (reader.head() > Height{})
         machine_.has_parted_ =
             ledger::rules_after(reader.head(), reader, context_.genesis) > chain::RuleSet{};

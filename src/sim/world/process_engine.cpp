@@ -9,7 +9,7 @@ namespace holdfast::sim {
 
 uint64_t Process::named_key() const {
     if (machine_.keys_ == 1) return 0;
-    const ledger::Reader reader(machine_.store_disk_.snapshot());
+    const ledger::LedgerView reader(machine_.store_disk_.snapshot());
     const auto self = ledger::named_peer(reader, context_.genesis, machine_.id_);
     for (uint64_t number = 1; self && number < machine_.keys_; ++number)
         if (crypto::NodeKey(voting_seed(machine_.id_, number)).public_key() == self->voting_key)

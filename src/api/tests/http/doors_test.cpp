@@ -154,9 +154,10 @@ class MinedBackend : public Backend {
     MinedBackend() { mined_.mine_many(3); }
     [[nodiscard]] const chain::Genesis& genesis() const override { return mined_.chain.genesis(); }
     [[nodiscard]] Hash32 genesis_hash() const override { return mined_.id; }
-    [[nodiscard]] ledger::Reader reader() const override {
+    [[nodiscard]] ledger::LedgerView reader() const override {
         const std::scoped_lock lock(mutex_);
-        return ledger::Reader(std::make_shared<LockedView>(mutex_, mined_.chain.store->snapshot()));
+        return ledger::LedgerView(
+            std::make_shared<LockedView>(mutex_, mined_.chain.store->snapshot()));
     }
     void submit(ledger::TransactionPtr /*one*/, std::function<void(Status)> done) override {
         done({});

@@ -40,7 +40,7 @@ class DecidedHomes : public led::HomesTest {
   protected:
     struct PartBackend : TestBackend {
         explicit PartBackend(led::TestChain& of) : TestBackend(of.genesis()), part(of) {}
-        [[nodiscard]] ledger::Reader reader() const override { return part.reader(); }
+        [[nodiscard]] ledger::LedgerView reader() const override { return part.reader(); }
         led::TestChain& part;
     };
     json::value request_to_first_part(uint64_t account) {

@@ -90,13 +90,13 @@ TEST_F(Queries, LogsAreFoundByTheIndexAsFarAsItGoes) {
 
 /// Rolls back its newest block during a request: at the second access to the store.
 struct ShrinkingBackend : TestBackend {
-    [[nodiscard]] ledger::Reader reader() const override {
+    [[nodiscard]] ledger::LedgerView reader() const override {
         if (looks-- != 0) return TestBackend::reader();
         rolled_back();
         return *before;
     }
     mutable std::atomic<int> looks = -1;
-    std::optional<ledger::Reader> before;
+    std::optional<ledger::LedgerView> before;
     std::function<void()> rolled_back;
 };
 

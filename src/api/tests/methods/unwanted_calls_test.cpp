@@ -46,7 +46,7 @@ class UnwantedCalls : public ::testing::Test {
     OwnMethods methods{
         {{"eth_estimateGas",
           {.name = "eth_estimateGas",
-           .run = LongRead{[](Service&, const Call&, const ledger::Reader&) -> RpcResult {
+           .run = LongRead{[](Service&, const Call&, const ledger::LedgerView&) -> RpcResult {
                ++executed;
                return std::string(response_bytes_max / 3 * 2, '1');
            }}}}}};

@@ -24,7 +24,7 @@ class CountingLoop : public Loop {
 class Disk : public TestBackend {
   public:
     explicit Disk(CountingLoop& loop) : loop_(loop) {}
-    [[nodiscard]] ledger::Reader reader() const override {
+    [[nodiscard]] ledger::LedgerView reader() const override {
         loop_.clock += takes;
         return TestBackend::reader();
     }

@@ -22,7 +22,7 @@ class WindowOfBlocks : public ::testing::Test {
     }
 
     void expect_as_store() {
-        const ledger::Reader reader = rights.chain.reader();
+        const ledger::LedgerView reader = rights.chain.reader();
         const uint64_t head = reader.head().value;
         for (uint64_t back = 0; back < head + 3; back += 1 + back / 30) {
             const Height height(head + 3 - back);

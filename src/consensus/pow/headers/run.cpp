@@ -17,14 +17,14 @@ void fields(auto& codec, Like<Sealed> auto& it) {
 }
 
 Bytes encode(const Run& run) {
-    Writer out;
+    ByteWriter out;
     out.bytes(run.from ? encoded(*run.from) : Bytes{});
     out.list(run.headers, run_headers_max);
     return out.take();
 }
 
 Result<Run> decode_run(ByteView bytes) {
-    Reader in(bytes);
+    ByteReader in(bytes);
     Run run;
     if (const ByteView from = in.bytes(checkpoint_bytes_max); !from.empty())
         run.from = TRY(decoded<Checkpoint>(from));

@@ -147,7 +147,7 @@ class TestMember {
     }
     void respond() {
         if (!payload_request_ || waiting_.empty()) return;
-        Writer out;
+        ByteWriter out;
         out.u64(0);  // its time
         out.raw(Bytes(24, 0));
         out.list(waiting_, SIZE_MAX, [&](const std::string& label) { out.text(label); });
@@ -156,7 +156,7 @@ class TestMember {
     }
     void execute(const consensus::Deliver& it) {
         ASSERT_EQ(it.position.value, blocks_.size() + 1);
-        Reader in(*it.payload);
+        ByteReader in(*it.payload);
         Executed block{.proposer = it.origin.proposer, .time_ms = in.u64()};
         in.raw(24);
         const size_t count = in.left() == 0 ? 0 : in.count(1000);

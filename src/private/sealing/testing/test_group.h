@@ -113,7 +113,7 @@ struct KeyPostParts {
             boxes.push_back(key.box(previous, receiver));
     }
     [[nodiscard]] Bytes post() const {
-        Writer text;
+        ByteWriter text;
         text.fixed(former);
         text.u16(static_cast<uint16_t>(readers.size()));
         for (const ReceiverKey& reader : readers) text.fixed(reader);
@@ -122,7 +122,7 @@ struct KeyPostParts {
     }
     /// `text`: of the sealed part.
     [[nodiscard]] Bytes post_with(ByteView text) const {
-        Writer out;
+        ByteWriter out;
         out.u8(1);
         out.u8(1);
         out.fixed(previous);
