@@ -118,7 +118,7 @@ std::vector<Detector::HeartbeatTo> Detector::tick(Instant now,
     wake_at_ = now + Limits::heartbeat;
     std::vector<HeartbeatTo> beats;
     for (auto& [id, peer] : peers_) {
-        settle(now, id, peer);
+        update_liveness(now, id, peer);
         const auto last_sent = last_sent_at.find(id);
         const Instant next =
             last_sent == last_sent_at.end() ? now : last_sent->second + Limits::heartbeat;
@@ -135,7 +135,7 @@ std::vector<Detector::HeartbeatTo> Detector::tick(Instant now,
 }
 
 // Determines the peer's present state, and when to look again.
-void Detector::settle(Instant now, NodeId id, Peer& peer) {
+void Detector::update_liveness(Instant now, NodeId id, Peer& peer) {
     peer.liveness = peer.is_reported ? Liveness::silent : Liveness::alive;
     if (!peer.suspected_at) {
         wake_at_ = std::min(wake_at_, timeout_at(peer));

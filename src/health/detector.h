@@ -65,7 +65,7 @@ class Detector {
     /// The time until which it counts as alive without further messages.
     [[nodiscard]] Instant timeout_at(const Peer& peer) const;
     [[nodiscard]] bool is_vouched_for(NodeId id, const Peer& peer) const;
-    void settle(Instant now, NodeId id, Peer& peer);
+    void update_liveness(Instant now, NodeId id, Peer& peer);
 
     NodeId self_;
     uint64_t incarnation_;

@@ -55,7 +55,7 @@ std::map<Hash32, Followed> followed_by(const ledger::LedgerView& reader) {
         if (!link) continue;
         Followed followed{.link = *link, .trail = ledger::read_trail(slots, ledger)};
         if (followed.trail && newest) {
-            followed.trail->settle(newest->timestamp);
+            followed.trail->advance_finality(newest->timestamp);
             const ledger::Milestone& final = followed.trail->milestones[followed.trail->final];
             followed.link.height = final.height;
             followed.link.members = final.checkpoint;

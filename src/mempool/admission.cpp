@@ -116,7 +116,7 @@ Status Mempool::Impl::make_space(const Entry& entry, const chain::Account& accou
             return fail(errc::pool_full, "of those that pay as much or more");
         remove(victim, victim.entries.rbegin()->first,
                Error{errc::pool_full, "made room for a better one"});
-        settle(victim);
+        reindex(victim);
     }
     return {};
 }
@@ -170,7 +170,7 @@ Sender* Mempool::Impl::find_sender(const Address& address, const chain::Account&
     if (place->second.nonce == account.nonce && place->second.balance == account.balance)
         return &place->second;
     refresh(place->second, account.nonce, account.balance);
-    settle(place->second);
+    reindex(place->second);
     place = senders.find(address);
     return place == senders.end() ? nullptr : &place->second;
 }
@@ -241,7 +241,7 @@ void Mempool::Impl::insert(const Entry& entry, const chain::Account& account) {
     by_hash.emplace(entry.transaction->hash, Place{&sender, nonce});
     sender.entries.emplace(nonce, entry);
     if (nonce == sender.nonce + sender.ready) count_ready(sender, sender.ready);
-    settle(sender);
+    reindex(sender);
     forget(entry.transaction->hash);
 }
 

@@ -64,7 +64,7 @@ void Mempool::executed(const std::vector<TransactionPtr>& transactions, const U2
             const bool is_it = impl_->by_hash.contains(transaction->hash);
             impl_->remove(place->second, nonce,
                           is_it ? std::nullopt : std::optional(replaced_by(transaction)));
-            impl_->settle(place->second);
+            impl_->reindex(place->second);
         }
         impl_->forget(transaction->hash);
     }
@@ -83,7 +83,7 @@ void Mempool::executed(const std::vector<TransactionPtr>& transactions, const U2
         Sender& sender = impl_->senders.at(address);
         const chain::Account account = impl_->accounts(address);
         impl_->refresh(sender, std::max(account.nonce, next_nonce), account.balance);
-        impl_->settle(sender);
+        impl_->reindex(sender);
     }
 }
 
@@ -95,7 +95,7 @@ void Mempool::rolled_back(const std::vector<chain::Block>& blocks, const U256& b
         Sender& sender = impl_->senders.at(address);
         const chain::Account account = impl_->accounts(address);
         impl_->refresh(sender, account.nonce, account.balance);
-        impl_->settle(sender);
+        impl_->reindex(sender);
     }
     for (const chain::Block& block : blocks)
         for (const TransactionPtr& transaction : block.transactions) impl_->add_back(transaction);
@@ -111,7 +111,7 @@ void Mempool::jumped(const U256& base_fee) {
         impl_->refresh(sender, account.nonce, account.balance,
                        "this one or another with its nonce was executed in a block that this "
                        "node never saw: ask another node");
-        impl_->settle(sender);
+        impl_->reindex(sender);
     }
 }
 
@@ -134,7 +134,7 @@ void Mempool::drop(const Hash32& hash, const Error& reason) {
     }
     Sender& sender = *place->second.sender;
     impl_->remove(sender, place->second.nonce, reason);
-    impl_->settle(sender);
+    impl_->reindex(sender);
 }
 
 TransactionPtr Mempool::find(const Hash32& hash) const {

@@ -81,7 +81,7 @@ std::set<Address> Mempool::Impl::all_senders() const {
     return addresses;
 }
 
-void Mempool::Impl::settle(Sender& sender) {
+void Mempool::Impl::reindex(Sender& sender) {
     unindex_head(sender);
     index_tail(sender);
     if (sender.entries.empty()) {

@@ -119,7 +119,7 @@ struct Mempool::Impl {
     void forget(const Hash32& hash);
     [[nodiscard]] std::set<Address> all_senders() const;
     /// Updates the indexes to the sender's entries, and removes a sender without any.
-    void settle(Sender& sender);
+    void reindex(Sender& sender);
 
     enum class Step { take, skip_sender, stop };
     /// Visits executable entries, best first and in nonce order for each sender, without those in

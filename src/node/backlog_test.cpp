@@ -128,7 +128,7 @@ TEST_F(Backlog, ManyOldBlocksAreDeletedInStepsWithPaymentsBetween) {
     }
     const auto is_halfway = [](Height lowest) { return lowest.value > 0 && lowest.value < 150; };
     EXPECT_GE(std::ranges::count_if(lowest_at_receipts, is_halfway), 3);
-    settle();
+    run_until_idle();
     execute_each(230, 240);
     EXPECT_GT(reader(2).lowest_block(), Height(200));
     EXPECT_EQ(ledger::verify(reader(2), genesis_, {}).problems, std::vector<std::string>{});
@@ -149,14 +149,14 @@ TEST_F(Backlog, FewBlocksAreOrderedAheadOfASlowOne) {
         return machine(1).status().counters.payloads_proposed - before;
     };
     EXPECT_GT(ordered_ahead(), 4U);
-    settle();
+    run_until_idle();
     EXPECT_TRUE(machine(1).node->submit(make_transaction(1, nonce++, account(9), 1)));
     machine(1).node->on_idle();
     while (machine(1).lanes.run_one(env::Lane::journal)) machine(1).node->on_idle();
     clock_.advance(500ms);
     run_and_deliver();
     EXPECT_EQ(ordered_ahead(), 2U);
-    settle();
+    run_until_idle();
     EXPECT_EQ(machine(1).balance(account(9)), U256(nonce));
     EXPECT_GT(ordered_ahead(), 2U);
 }
@@ -185,7 +185,7 @@ TEST_F(Backlog, APaymentDoesNotWaitForPayloadsThatWaitForTheNetwork) {
     }
     EXPECT_EQ(request.ancestors.size(), 2U) << "one is too few to follow two";
     EXPECT_LE(machine(1).node->deadline().value(), clock_.now() + 10ms);
-    settle();
+    run_until_idle();
     EXPECT_EQ(request.ancestors.size(), 3U);
     EXPECT_GT(machine(1).node->deadline().value(), clock_.now());
 }
@@ -208,7 +208,7 @@ TEST_F(Backlog, RightAfterALargeBlockAFewPaymentsWaitBrieflyForOthers) {
     EXPECT_EQ(pay(1), 0U) << "half of the block before";
     EXPECT_EQ(pay(1), 1U);
     EXPECT_LE(machine(1).node->deadline().value(), clock_.now() + 2ms);
-    settle();
+    run_until_idle();
     EXPECT_EQ(pay(0), 0U);
     clock_.advance(2ms);
     EXPECT_EQ(pay(1), 0U) << "after a pause";

@@ -52,12 +52,12 @@ TEST_F(IntakeWithQuota, TakesTheTransactionThatLaterOnesWaitFor) {
     Node& node = *machine(1).node;
     const Bytes limit = ledger::encode_limit({.gas = 2 * 21'000, .period_s = 1'000'000'000});
     ASSERT_TRUE(node.submit(make_transaction(2, 0, ledger::rights_address(), 0, limit)));
-    settle();
+    run_until_idle();
     for (const uint64_t nonce : {1U, 2U})
         ASSERT_TRUE(node.submit(make_transaction(1, nonce, account(9), 1)));
     EXPECT_FALSE(node.submit(make_transaction(1, 3, account(9), 1)));
     EXPECT_TRUE(node.submit(make_transaction(1, 0, account(9), 1)));
-    settle();
+    run_until_idle();
     EXPECT_EQ(machine(1).balance(account(9)), U256(2));
 }
 

@@ -25,7 +25,7 @@ TEST_F(LargeBlocks, ReachANodeThatIsBehind) {
             ASSERT_TRUE(
                 machine(1).node->submit(make_transaction(1, nonce, account(9), 1, Bytes(97'000))));
         sent += count;
-        settle();
+        run_until_idle();
     }
     ASSERT_EQ(machine(1).status().head, Height(2));
     ASSERT_EQ(machine(1).balance(account(9)), U256(sent));
@@ -61,8 +61,8 @@ TEST_F(LargeBlocks, GetNoMoreGasThanANodeCanExecute) {
         for (const uint8_t from : {uint8_t{1}, uint8_t{2}})
             EXPECT_TRUE(machine(1).node->submit(payment_with_gas(from, chain::block_gas_max)));
     });
-    settle();
-    settle();
+    run_until_idle();
+    run_until_idle();
     EXPECT_EQ(machine(1).balance(account(9)), U256(2));
     EXPECT_EQ(machine(1).status().head, Height(2)) << "one block for each";
 }

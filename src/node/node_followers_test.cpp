@@ -33,7 +33,7 @@ class FollowerTest : public NodeTest {
             ledger::encode_bond(four.id, four.voting_key, four.transport_key, four.endpoint);
         EXPECT_TRUE(machine(1).node->submit(
             make_transaction(4, 0, ledger::staking_address(), ethers * one_ether, call)));
-        settle();
+        run_until_idle();
     }
     /// Blocks until the newest ends an epoch.
     void end_epoch() {

@@ -54,7 +54,7 @@ class OpenNodeTest : public NodeTest {
     }
     void meet() {
         introduce();
-        settle();
+        run_until_idle();
     }
     void cut_off(uint64_t id) {
         cut_.insert(id);
@@ -70,10 +70,10 @@ class OpenNodeTest : public NodeTest {
         for (int i = 0; i < blocks; ++i) {
             clock_.advance(1s);
             tick_all();
-            settle();
+            run_until_idle();
             ASSERT_TRUE(machine(id).miner.is_busy()) << "node " << id << " has nothing to work on";
             machine(id).miner.find();
-            settle();
+            run_until_idle();
         }
     }
     [[nodiscard]] ledger::LedgerView reader(uint64_t id) {
@@ -84,7 +84,7 @@ class OpenNodeTest : public NodeTest {
 TEST_F(OpenNodeTest, ATransferIsWorkedForExecutedEverywhereAndFinalOnceItIsBuried) {
     make_open(3);
     EXPECT_TRUE(machine(2).node->submit(make_transaction(1, 0, account(9), 77)));
-    settle();
+    run_until_idle();
     mine(1);
     for (auto& one : machines_) {
         EXPECT_EQ(one->balance(account(9)), U256(77));
@@ -282,7 +282,7 @@ TEST_F(OpenNodeTest, ANodeWhoseStateDiffersBuildsUponNobodysBlocks) {
     machine(3).start();
     meet();
     EXPECT_TRUE(machine(1).node->submit(make_transaction(1, 0, account(9), 1)));
-    settle();
+    run_until_idle();
     mine(1, 2);
     EXPECT_EQ(machine(2).status().head, Height(2));
     EXPECT_EQ(machine(3).status().head, Height(1)) << "block 2 names another state than this one's";
@@ -308,11 +308,11 @@ TEST_F(OpenNodeTest, MiningIsSwitched) {
     make_open(2);
     ASSERT_TRUE(machine(1).miner.is_busy());
     EXPECT_TRUE(machine(1).node->set_mining(false));
-    settle();
+    run_until_idle();
     EXPECT_FALSE(machine(1).miner.is_busy());
     EXPECT_EQ(machine(1).status().agreement.role, "observer");
     EXPECT_TRUE(machine(1).node->set_mining(true));
-    settle();
+    run_until_idle();
     EXPECT_TRUE(machine(1).miner.is_busy());
     EXPECT_EQ(machine(1).status().agreement.role, "miner");
 }
@@ -324,7 +324,7 @@ TEST_F(OpenNodeTest, WhereNobodyMinesNobodyIsReady) {
     EXPECT_TRUE(machine(2).status().is_ready) << "it works alone";
     EXPECT_TRUE(machine(2).status().agreement.note.starts_with("alone: "));
     EXPECT_TRUE(machine(2).node->set_mining(false));
-    settle();
+    run_until_idle();
     EXPECT_FALSE(machine(2).status().is_ready);
     EXPECT_TRUE(machine(2).status().problem.starts_with("no block can come: "))
         << machine(2).status().problem;

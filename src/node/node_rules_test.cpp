@@ -76,7 +76,7 @@ TEST_F(RulesTest, WhatAnOldNodeLeftOutIsAskedOfOthers) {
     ASSERT_TRUE(recovered);
     EXPECT_TRUE(machine(1).node->submit(
         std::make_shared<const chain::RecoveredTransaction>(std::move(*recovered))));
-    settle();
+    run_until_idle();
     ASSERT_EQ(machine(1).balance(account(8)), U256(5));
     ASSERT_EQ(machine(2).balance(account(8)), U256(0));
     // Node 3 meets the old one first.

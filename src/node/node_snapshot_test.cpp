@@ -36,7 +36,7 @@ class SnapshotTest : public NodeTest, public ::testing::WithParamInterface<chain
             EXPECT_TRUE(machine(1).node->submit(
                 make_transaction(voter, nonce, ledger::validators_address(), 0,
                                  ledger::encode_remove_member(NodeId(id)))));
-        settle();
+        run_until_idle();
     }
     ledger::LedgerView reader(uint64_t id) {
         return ledger::LedgerView(machine(id).store.snapshot());

@@ -30,7 +30,7 @@ TEST_F(NodeTest, ANodeFarBehindIsNeverIdleWhileItFetches) {
     cut_.clear();
     slow_.insert(3);
     EXPECT_TRUE(machine(1).node->submit(make_transaction(1, 1500, account(9), 1)));
-    settle();
+    run_until_idle();
     pass(500ms);
     EXPECT_EQ(machine(3).balance(account(9)), U256(1501));
     expect_same_heads();
@@ -185,7 +185,7 @@ TEST_F(NodeTest, ABlockWithoutACertificateIsPassedOverUnlessItChangedTheMembers)
         kept_back = machine(1).status().head.next();
         EXPECT_TRUE(machine(1).node->submit(make_transaction(
             voter, 0, ledger::validators_address(), 0, ledger::encode_remove_member(NodeId(4)))));
-        settle();
+        run_until_idle();
     }
     ASSERT_EQ(machine(2).node->members().members.size(), 3U);
     ASSERT_EQ(machine(2).status().head, kept_back);
@@ -210,7 +210,7 @@ class HasLeft : public NodeTest {
             EXPECT_TRUE(machine(1).node->submit(
                 make_transaction(voter, 0, ledger::validators_address(), 0, call)));
         deaf_to_certificates_ = 2;
-        settle();
+        run_until_idle();
         ASSERT_EQ(machine(2).node->members().members.size(), 2U);
         ASSERT_FALSE(machine(2).engine->members_changed());
     }

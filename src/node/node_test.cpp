@@ -12,7 +12,7 @@ TEST_F(NodeTest, ATransferAtAnyNodeIsExecutedAndCertifiedAtAll) {
     start_all();
     const Address to = account(9);
     EXPECT_TRUE(machine(2).node->submit(make_transaction(1, 0, to, 77)));
-    settle();
+    run_until_idle();
     for (auto& one : machines_) {
         EXPECT_EQ(one->balance(to), U256(77));
         EXPECT_EQ(one->status().head, Height(1));
@@ -29,7 +29,7 @@ TEST_F(NodeTest, WhatAClientBringsAgainIsOfferedOnThoughGossipBroughtItFirst) {
     const TransactionPtr transaction = make_transaction(1, 0, to, 77);
     cut_ = {1};  // which proposes, and does not hear what node 3 admits
     EXPECT_TRUE(machine(3).node->submit(transaction));
-    settle();
+    run_until_idle();
     ASSERT_EQ(machine(2).status().pending_transactions, 1U);
     cut_ = {3};
     EXPECT_FALSE(machine(2).node->submit(transaction)) << "it is known already";
@@ -54,7 +54,7 @@ TEST_F(NodeTest, ARefusedTransactionSaysWhy) {
     make(1);
     start_all();
     EXPECT_TRUE(machine(1).node->submit(make_transaction(1, 0, account(9), 1)));
-    settle();
+    run_until_idle();
     const auto again = machine(1).node->submit(make_transaction(1, 0, account(9), 2));
     ASSERT_FALSE(again);
     EXPECT_EQ(again.error().code, mempool::errc::nonce_too_low);
@@ -68,10 +68,10 @@ TEST_F(NodeTest, WhatIsSubmittedTogetherIsProposedTogether) {
             EXPECT_TRUE(machine(1).node->submit(make_transaction(from, nonce, account(9), 1)));
     };
     submit_two(0);
-    settle();
+    run_until_idle();
     EXPECT_EQ(machine(1).blocks.size(), 2U);
     machine(1).node->together([&] { submit_two(1); });
-    settle();
+    run_until_idle();
     ASSERT_EQ(machine(1).blocks.size(), 3U);
     EXPECT_EQ(machine(1).blocks.back()->block.transactions.size(), 2U);
 }
@@ -122,7 +122,7 @@ TEST_F(NodeTest, ANodeWhoseStateDiffersStopsAndNamesTheRepair) {
         {{env::Column::accounts, to_bytes(key.view()), chain::encode_account(rich)}});
     machine(3).start();
     EXPECT_TRUE(machine(1).node->submit(make_transaction(1, 0, account(9), 1)));
-    settle();
+    run_until_idle();
     ASSERT_TRUE(machine(3).stopped);
     EXPECT_EQ(machine(3).stopped->code, errc::diverged);
     EXPECT_NE(machine(3).stopped->detail.find("init --rejoin"), std::string::npos);
@@ -157,7 +157,7 @@ TEST_F(NodeTest, ALinearizableReadWaitsForExecution) {
     std::optional<Result<Height>> response;
     machine(1).node->read([&](Result<Height> result) { response = std::move(result); });
     EXPECT_FALSE(response);
-    settle();
+    run_until_idle();
     ASSERT_TRUE(response);
     ASSERT_TRUE(response->has_value());
     EXPECT_GE(**response, Height(1));
@@ -167,10 +167,10 @@ TEST_F(NodeTest, ACrashedNodeTakesUpWhereItsDiskStands) {
     make(3);
     start_all();
     EXPECT_TRUE(machine(1).node->submit(make_transaction(1, 0, account(9), 5)));
-    settle();
+    run_until_idle();
     machine(2).crash();
     EXPECT_TRUE(machine(1).node->submit(make_transaction(1, 1, account(9), 5)));
-    settle();
+    run_until_idle();
     machine(2).start();
     pass(5s);
     expect_same_heads();
@@ -198,10 +198,10 @@ TEST_F(NodeTest, TheEngineHearsOfAChangeOfMembersOnceItIsCertified) {
     const Bytes call = ledger::encode_add_member(member(4));
     const Address contract = ledger::validators_address();
     EXPECT_TRUE(machine(1).node->submit(make_transaction(1, 0, contract, 0, call)));
-    settle();
+    run_until_idle();
     EXPECT_FALSE(machine(1).engine->members_changed());
     EXPECT_TRUE(machine(1).node->submit(make_transaction(2, 0, contract, 0, call)));
-    settle();
+    run_until_idle();
     ASSERT_TRUE(machine(1).engine->members_changed());
     EXPECT_EQ(machine(1).engine->members_changed()->members.voters.size(), 4U);
     EXPECT_EQ(machine(1).node->members().members.size(), 4U);
@@ -217,7 +217,7 @@ TEST_F(NodeTest, TheEngineHearsOfAChangeOfMembersOnlyOnceItsCertificateIsFlushed
     for (const uint8_t voter : {uint8_t{1}, uint8_t{2}})
         EXPECT_TRUE(machine(1).node->submit(
             make_transaction(voter, 0, ledger::validators_address(), 0, call)));
-    settle();
+    run_until_idle();
     ASSERT_TRUE(machine(2).engine->members_changed());
     const Height boundary = machine(2).engine->members_changed()->boundary;
     machine(2).crash();
@@ -249,10 +249,10 @@ TEST_F(NodeTest, GarbageFromAPeerIsCountedAndForgotten) {
         if (!bytes.empty()) bytes[0] = static_cast<uint8_t>(1 + random.below(12));
         machine(1).node->on_message(NodeId(2), make_buffer(std::move(bytes)));
     }
-    settle();
+    run_until_idle();
     EXPECT_GT(machine(1).status().counters.messages_refused, 0U);
     EXPECT_TRUE(machine(1).node->submit(make_transaction(1, 0, account(9), 1)));
-    settle();
+    run_until_idle();
     EXPECT_EQ(machine(2).balance(account(9)), U256(1));
 }
 

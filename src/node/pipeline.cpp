@@ -64,8 +64,8 @@ void Pipeline::roll_back(Height above) {
     push_event(PipelineItem::Kind::roll_back, above);
 }
 
-void Pipeline::settle(Height upto) {
-    push_event(PipelineItem::Kind::settle, upto);
+void Pipeline::finalize_upto(Height upto) {
+    push_event(PipelineItem::Kind::finalize_upto, upto);
 }
 
 void Pipeline::push_event(PipelineItem::Kind kind, Height height) {
@@ -92,7 +92,7 @@ std::vector<Buffer> Pipeline::unexecuted() const {
 Height Pipeline::next_height() const {
     if (context_.traits.may_roll_back) {
         for (const auto& item : std::views::reverse(items_))
-            if (item->kind != PipelineItem::Kind::settle) return item->ordered.height.next();
+            if (item->kind != PipelineItem::Kind::finalize_upto) return item->ordered.height.next();
         return context_.head.number.next();
     }
     const Height newest = items_.empty() ? Height{} : items_.back()->ordered.height;
@@ -128,7 +128,7 @@ void Pipeline::execute(const std::shared_ptr<PipelineItem>& item) {
     context_.ports.lanes.run(
         env::Lane::execute,
         [this, item] {
-            if (item->kind == PipelineItem::Kind::settle)
+            if (item->kind == PipelineItem::Kind::finalize_upto)
                 ledger::put_final(context_.ports.store, item->ordered.height);
             else
                 item->taken = ledger_.roll_back(item->ordered.height);

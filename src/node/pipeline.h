@@ -29,7 +29,7 @@ class Pipeline {
     /// A block that a peer executed.
     void deliver_synced(const SyncBlock& block);
     void roll_back(Height above);
-    void settle(Height upto);
+    void finalize_upto(Height upto);
     /// Drops all except the block that is being executed.
     void clear();
 

@@ -10,8 +10,8 @@ namespace holdfast::node {
 struct PipelineItem {
     enum class Kind : uint8_t {
         block,
-        roll_back,  ///< all above the height
-        settle,     ///< all up to the height is final
+        roll_back,      ///< all above the height
+        finalize_upto,  ///< all up to the height is final
     };
     Kind kind = Kind::block;
     ledger::OrderedPayload ordered;

@@ -42,7 +42,7 @@ TEST_F(SyncTest, ASnapshotBringsParametersThatApplyFromTheNextBlock) {
         {account_key(1), account_key(2)});
     EXPECT_TRUE(
         machine(1).node->submit(make_transaction(1, 0, ledger::parameters_address(), 0, call)));
-    settle();
+    run_until_idle();
     for (uint64_t nonce = 1; machine(1).status().head < Height(130); ++nonce)
         execute_each(nonce, nonce + 1);
     cut_ = {1};  // so that no block follows
@@ -94,7 +94,7 @@ TEST_F(SyncTest, LeavesAPeerWhoseSnapshotIsOfNoUse) {
 TEST_F(SyncTest, AlsoAsksWhoSaysNothingByItself) {
     make(5);
     start_all();
-    settle();
+    run_until_idle();
     cut_ = {3};
     execute_each(0, 5);
     cut_.clear();

@@ -24,7 +24,7 @@ class Meeting : public NodeTest {
             if (item.to == NodeId(2) && is_from_engine(item.bytes)) proposal_ = item.bytes;
         };
         mute_ = {1, 2};
-        settle();
+        run_until_idle();
         EXPECT_EQ(machine(1).status().head, Height(1));
         right_ = machine(1).status().head_hash;
         valid_senders_ = {{1, {1}}, {2, {2}}};
@@ -49,11 +49,11 @@ class Meeting : public NodeTest {
         for (uint64_t from = 1; from <= machines_.size(); ++from)
             for (const uint64_t to : {1U, 2U})
                 if (!dishonest.contains(from)) attest_to(to, from, {signed_by(from, right_)});
-        settle();
+        run_until_idle();
         expect_no_harm();
         for (const uint64_t id : {1U, 2U}) EXPECT_EQ(machine(id).status().certified, Height(1));
         EXPECT_TRUE(machine(1).node->submit(make_transaction(1, 1, account(9), 1)));
-        settle();
+        run_until_idle();
         EXPECT_EQ(machine(1).status().head, Height(2)) << machine(1).status().problem;
     }
 

@@ -16,7 +16,7 @@ class WorkFinality final : public Finality {
     void on_message(NodeId from, Message& message) override;
     void on_neighbours() override;
     void on_catch_up(const consensus::CatchUp& wanted) override { work_sync_.on_catch_up(wanted); }
-    void on_final(Height upto) override { parts_.pipeline.settle(upto); }
+    void on_final(Height upto) override { parts_.pipeline.finalize_upto(upto); }
     void on_seal(const consensus::Seal& effect) override;
     void on_cancel(consensus::RequestId request_id) override;
     bool may_check(const consensus::Check& effect) override;

@@ -83,7 +83,7 @@ class Boot {
         step(consensus::Received{from, make_buffer(to_bytes(bytes))});
     }
     /// Everything that it has asked for happens.
-    void settle() {
+    void run_until_idle() {
         constexpr int effects_max = 10'000;
         for (int i = 0; !waiting_.empty(); ++i) {
             CHECK(i < effects_max, "an engine comes to rest");
@@ -287,7 +287,7 @@ void take_step(Boot& boot, ByteReader& in) {
     } else {
         boot.receive(from, in.raw(std::min<size_t>(in.u16(), in.left())));
     }
-    if (!is_host_slow) boot.settle();
+    if (!is_host_slow) boot.run_until_idle();
 }
 
 }  // namespace
@@ -301,6 +301,6 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     ByteReader in(input);
     constexpr int steps_max = 300;
     for (int i = 0; i < steps_max && in.left() > 0; ++i) take_step(boot, in);
-    boot.settle();
+    boot.run_until_idle();
     return 0;
 }

@@ -18,7 +18,7 @@ inline consensus::Members founders() {
 }
 
 // Everything persisted is durable at once.
-inline void settle(consensus::Engine& engine, Instant now, consensus::Effects effects) {
+inline void run_until_idle(consensus::Engine& engine, Instant now, consensus::Effects effects) {
     constexpr int rounds_max = 64;
     for (int i = 0; i < rounds_max && !effects.empty(); ++i) {
         consensus::Effects next;
@@ -43,7 +43,7 @@ void run(ByteView input, Restore restore, CheckDecoder check_decoder, Broken bro
     const auto engine =
         restore(config, {.applied = Height{}, .checkpoint = {}, .members = founders()}, {},
                 consensus::JournalHealth::intact, now, effects);
-    settle(*engine, now, std::move(effects));
+    run_until_idle(*engine, now, std::move(effects));
 
     ByteView rest = input;
     constexpr int messages_max = 64;
@@ -60,7 +60,7 @@ void run(ByteView input, Restore restore, CheckDecoder check_decoder, Broken bro
         engine->step(now,
                      consensus::Received{NodeId(2 + (control & 1)), make_buffer(to_bytes(bytes))},
                      effects);
-        settle(*engine, now, std::move(effects));
+        run_until_idle(*engine, now, std::move(effects));
         effects = {};
         CHECK(broken(*engine).empty(), "bytes from a peer broke an invariant");
     }

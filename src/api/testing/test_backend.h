@@ -140,7 +140,7 @@ class TestBackend : public Backend {
     void roll_back(const std::shared_ptr<const ledger::RolledBack>& taken) {
         rolled_back_listener_(taken);
     }
-    void settle(Height upto) {
+    void finalize_upto(Height upto) {
         const std::scoped_lock lock(mutex_);
         ledger::put_final(*chain_.store, upto);
     }

@@ -24,7 +24,8 @@ Known& Candidates::add(const Candidate& candidate) {
     return known;
 }
 
-const Certificate& Candidates::settle(const Hash32& digest, const Certificate& certificate) {
+const Certificate& Candidates::mark_delivered(const Hash32& digest,
+                                              const Certificate& certificate) {
     if (auto node = open_.extract(digest)) {
         settled_bytes_ += node.mapped().candidate.payload->size();
         order_.push_back(digest);

@@ -28,7 +28,7 @@ class Candidates {
     /// Returns the existing one if it is here already.
     Known& add(const Candidate& candidate);
     /// Marks it as delivered, and keeps the certificate with it.
-    const Certificate& settle(const Hash32& digest, const Certificate& certificate);
+    const Certificate& mark_delivered(const Hash32& digest, const Certificate& certificate);
     /// Drops the oldest delivered ones.
     void forget_old();
 

@@ -100,7 +100,7 @@ class Core final : public consensus::Engine {
     void finalize(const Certificate& certificate);
     void deliver();
     std::optional<std::vector<const Known*>> path_to_final();
-    void settle(const Known& known);
+    void mark_delivered(const Known& known);
     [[nodiscard]] const Certificate* certificate_of(const Known& known) const;
     void prune();
     void on_members(const consensus::MembersChanged& change);

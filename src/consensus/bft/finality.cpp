@@ -95,7 +95,7 @@ void Core::deliver() {
                 catch_up(known->candidate.proposal.height, NodeId{});
             break;
         }
-        settle(*known);
+        mark_delivered(*known);
     }
     prune();
 }
@@ -110,10 +110,11 @@ const Certificate* Core::certificate_of(const Known& known) const {
     return nullptr;
 }
 
-void Core::settle(const Known& known) {
+void Core::mark_delivered(const Known& known) {
     const Candidate& candidate = known.candidate;
     const Proposal& proposal = candidate.proposal;
-    const Certificate& certificate = candidates_.settle(candidate.digest, *certificate_of(known));
+    const Certificate& certificate =
+        candidates_.mark_delivered(candidate.digest, *certificate_of(known));
     delivered_view_ = proposal.place.view;
     delivered_digest_ = candidate.digest;
     ledger_place_ = {};

@@ -29,7 +29,7 @@ void Judge::on_record(AcceptorId acceptor_id, const Record& record) {
     if (record.start) acceptor.start = std::max(acceptor.start, record.start->slot.value);
     for (const Acceptance& one : record.accepted)
         on_accepted(acceptor_id, one.slot.value, one.ballot, bytes_of(one.value));
-    settle();
+    find_chosen();
 }
 
 // P-1B, P-2B: nothing below a promise, and only the chosen value where there is one.
@@ -64,7 +64,7 @@ void Judge::on_proposed(uint64_t slot, const Ballot& ballot, const Bytes& value)
 
 // P-CH: a value is chosen once a majority of the slot's own voters has it on disk in one ballot.
 // These voters follow from what is chosen alpha slots before.
-void Judge::settle() {
+void Judge::find_chosen() {
     for (uint64_t slot = settled_ + 1; slot <= settled_ + alpha_; ++slot) {
         const Configuration& configuration = configuration_at(slot);
         for (const auto& [ballot, acceptor_ids] : accepted_[slot]) {

@@ -96,7 +96,7 @@ void Core::on_durable(consensus::Token token) {
         Block* block = tree_.find(writing_.front().second);
         writing_.pop_front();
         if (block == nullptr || block->seen != 0) continue;
-        tree_.settle(*block);
+        tree_.mark_body_stored(*block);
         changed_ = true;
     }
 }

@@ -44,7 +44,7 @@ std::optional<RestoredState> restore_from_store(const Rules& rules, Height appli
         if (addition.what != Tree::Added::fresh || addition.block->work != checkpoints[i].work)
             return std::nullopt;
         addition.block->validity = Validity::good;
-        tree.settle(*addition.block);
+        tree.mark_body_stored(*addition.block);
     }
     return RestoredState{.tree = std::move(tree), .applied = tip, .last = {}};
 }
@@ -101,7 +101,8 @@ std::optional<RestoredState> restore_state(const Rules& rules, const consensus::
     std::ranges::sort(blocks, {}, [](const auto& one) { return one.second; });
     for (const auto& [record, token] : blocks) {
         Block* block = restored.tree.find(hash_of(*record.header));
-        if (block != nullptr && !block->whole && block->seen == 0) restored.tree.settle(*block);
+        if (block != nullptr && !block->whole && block->seen == 0)
+            restored.tree.mark_body_stored(*block);
     }
     for (auto final = finals.rbegin(); final != finals.rend(); ++final) {
         Block* block = restored.tree.find(*final);

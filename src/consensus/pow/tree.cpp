@@ -62,7 +62,7 @@ Tree::Addition Tree::add(const Header& header, const Block* kept) {
     return {.what = Added::fresh, .block = &block};
 }
 
-void Tree::settle(Block& block) {
+void Tree::mark_body_stored(Block& block) {
     block.seen = ++seen_;
     std::vector<Block*> next{&block};
     while (!next.empty()) {

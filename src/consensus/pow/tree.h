@@ -55,7 +55,7 @@ class Tree {
     /// no room, the lightest end of a branch is dropped, even with its body, but never `kept`.
     Addition add(const Header& header, const Block* kept = nullptr);
     /// The body of a block is here and durable: the block is whole if its ancestors are.
-    void settle(Block& block);
+    void mark_body_stored(Block& block);
     /// The body of a block is no longer here.
     void unsettle(Block& block);
     /// The block and all its descendants, also later ones.

@@ -20,7 +20,7 @@ void add_whole(Tree& tree, const Chain& chain, size_t from = 1) {
         if (addition.what == Added::known) continue;
         ASSERT_EQ(addition.what, Added::fresh);
         addition.block->payload = chain.payload(height);
-        tree.settle(*addition.block);
+        tree.mark_body_stored(*addition.block);
     }
 }
 
@@ -110,18 +110,20 @@ TEST(Tree, WholeOnlyWithAllBodiesBefore) {
     const Chain chain(4);
     Tree tree = empty_tree();
     for (size_t height = 1; height <= 4; ++height) tree.add(chain.header(height));
-    const auto settle = [&](size_t height) { tree.settle(*tree.find(chain.hash(height))); };
+    const auto mark_body_stored = [&](size_t height) {
+        tree.mark_body_stored(*tree.find(chain.hash(height)));
+    };
     const auto whole = [&](size_t height) { return tree.find(chain.hash(height))->whole; };
-    settle(3);
-    settle(2);
+    mark_body_stored(3);
+    mark_body_stored(2);
     EXPECT_FALSE(whole(2) || whole(3));
-    settle(1);
+    mark_body_stored(1);
     EXPECT_TRUE(whole(1) && whole(2) && whole(3));
     EXPECT_FALSE(whole(4));
     tree.unsettle(*tree.find(chain.hash(2)));
     EXPECT_TRUE(whole(1));
     EXPECT_FALSE(whole(2) || whole(3));
-    settle(2);
+    mark_body_stored(2);
     EXPECT_TRUE(whole(3));
 }
 

@@ -62,7 +62,7 @@ class Execution {
             return wrong(fmt::format("transaction {}: {}", executed_.receipts.size(),
                                      describe(applied.error().reason)));
         state_.lay(state);
-        if (has_empty_accounts_) touched.settle(context_.beneficiary, rules_.revision);
+        if (has_empty_accounts_) touched.apply_touches(context_.beneficiary, rules_.revision);
         gas_used_ += applied->gas_used;
         executed_.receipts.push_back({.type = transaction.transaction.type,
                                       .success = applied->success,

@@ -95,7 +95,7 @@ Block first_block(const Genesis& genesis, env::Batch& batch) {
     ledger::UndoRecorder undo;
     Block block{.header = genesis.header, .hash = {}, .transactions = {}, .rest = {}};
     chain::Header& header = block.header;
-    header.state_root = ledger::settle(nothing, state, undo, batch);
+    header.state_root = ledger::commit_state(nothing, state, undo, batch);
     header.ommers_hash = chain::empty_list_hash();
     header.transactions_root = header.receipts_root = chain::empty_trie_root();
     const Revision revision = genesis.forks.at(header).revision;
@@ -184,7 +184,7 @@ Status Import::add(ByteView bytes) {
     if (!executed) return std::unexpected(executed.error());
     env::Batch batch;
     ledger::UndoRecorder undo(ledger::past_from(store_).has_value());
-    const Hash32 root = ledger::settle(store_, state, undo, batch);
+    const Hash32 root = ledger::commit_state(store_, state, undo, batch);
     if (const std::string wrong = difference(header, *executed, root); !wrong.empty())
         return refuse(errc::wrong_result, header.number, wrong);
     block->rest.roots = executed->roots;

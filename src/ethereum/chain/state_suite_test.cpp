@@ -51,7 +51,7 @@ class SuiteState {
         }
         UndoRecorder undo;
         env::Batch batch;
-        settle(nothing, first, undo, batch);
+        commit_state(nothing, first, undo, batch);
         store_.write(std::move(batch));
         hashes_.put(number);
     }
@@ -173,7 +173,7 @@ bool holds(const Json& test, const Json& post, std::string_view fork, Revision r
     if (logs.has_value() == (post.find("expectException") != nullptr)) return false;
     if (logs) {
         given.now().lay(state);
-        touched.settle(block.beneficiary, revision);
+        touched.apply_touches(block.beneficiary, revision);
     }
     return given.root() == fixed_in<Hash32>(post, "hash") &&
            (!logs || *logs == fixed_in<Hash32>(post, "logs"));

@@ -56,7 +56,7 @@ void put_trail(LinksStore& store, const Hash32& ledger, const Trail& trail) {
 
 std::optional<Trail> trail_of(LinksStore& store, const Hash32& ledger) {
     auto trail = read_trail(work_slots(store), ledger);
-    if (trail) trail->settle(store.host().block().timestamp);
+    if (trail) trail->advance_finality(store.host().block().timestamp);
     return trail;
 }
 
@@ -91,7 +91,7 @@ uint64_t Trail::trial_s() const {
     return (pow.final_depth * pow.interval_ms + 999) / 1000;
 }
 
-void Trail::settle(uint64_t now) {
+void Trail::advance_finality(uint64_t now) {
     for (size_t i = milestones.size() - 1; i > final; --i)
         if (milestones.back().height - milestones[i].height >= pow.final_depth &&
             now >= milestones[i].since + trial_s()) {
@@ -193,7 +193,7 @@ Reason follow_work(LinksStore& store, const Hash32& ledger, ByteView run) {
     if (buried.height > all.back().height) all.push_back(buried);
     all.push_back({.height = end_at, .since = now, .checkpoint = name_of_checkpoint(end)});
     trail->work = end.work;
-    trail->settle(now);
+    trail->advance_finality(now);
     thin_out(*trail);
     put_trail(store, ledger, *trail);
     return std::nullopt;

@@ -46,7 +46,7 @@ struct Trail {
     /// How long a chain must have been known.
     [[nodiscard]] uint64_t trial_s() const;
     /// Marks what has become final by now.
-    void settle(uint64_t now);
+    void advance_finality(uint64_t now);
 };
 Hash32 name_of_checkpoint(const pow::Checkpoint& checkpoint);
 

@@ -174,7 +174,7 @@ class MinedWorld {
     }
     Trail trail(const Side& at) {
         auto found = read_trail([&at](const Hash32& key) { return at.slot(key); }, mined_.id);
-        found->settle(at.time());
+        found->advance_finality(at.time());
         return *found;
     }
     void show(LinkedLedger& at) {

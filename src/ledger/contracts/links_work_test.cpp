@@ -65,7 +65,7 @@ class LinksWorkTest : public ::testing::Test {
                 return reader.slot(links_address(), key, reader.head()).value();
             },
             mined.id);
-        found->settle(home.chain.ledger().head_block().header.timestamp);
+        found->advance_finality(home.chain.ledger().head_block().header.timestamp);
         return *found;
     }
     Height final() { return trail().milestones[trail().final].height; }
@@ -145,7 +145,7 @@ TEST(LinksWorkStandstill, IsNoPartOfTheWait) {
         };
         const auto final = [&] {
             auto trail = read_trail(links_slots(home.chain.reader()), mined.id).value();
-            trail.settle(home.chain.ledger().head_block().header.timestamp);
+            trail.advance_finality(home.chain.ledger().head_block().header.timestamp);
             return trail.milestones[trail.final].height;
         };
         home.pass(121);

@@ -73,7 +73,7 @@ Applied Replay::next(evm::Tracer* tracer, const LookAtChanges& look) {
     gas_used_ += applied->gas_used;
     if (look) look(state, state_);
     state_.lay(state);
-    if (creates_touched) touched.settle(context_.beneficiary, rules_.revision);
+    if (creates_touched) touched.apply_touches(context_.beneficiary, rules_.revision);
     return std::move(*applied);
 }
 

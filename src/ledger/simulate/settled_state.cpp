@@ -136,8 +136,8 @@ Hash32 root_with(const env::StateView& view, Height height, Height head,
     return Settling(view, height, head, laid, std::nullopt).run();
 }
 
-Hash32 settle(const env::StateView& store, const OverriddenState& laid, UndoRecorder& undo,
-              env::Batch& batch) {
+Hash32 commit_state(const env::StateView& store, const OverriddenState& laid, UndoRecorder& undo,
+                    env::Batch& batch) {
     return Settling(store, Height{}, Height{}, laid, Writing{undo, batch}).run();
 }
 

@@ -12,7 +12,7 @@ Hash32 root_with(const env::StateView& view, Height height, Height head,
                  const OverriddenState& laid);
 
 /// The same at the head. Also returns the writes, and the old values as undo records.
-Hash32 settle(const env::StateView& store, const OverriddenState& laid, UndoRecorder& undo,
-              env::Batch& batch);
+Hash32 commit_state(const env::StateView& store, const OverriddenState& laid, UndoRecorder& undo,
+                    env::Batch& batch);
 
 }  // namespace holdfast::ledger

@@ -291,7 +291,7 @@ Status Simulation::run(const SimulatedTransaction& requested, SimulatedBlock& in
     evm::Tracer* const tracer = forks_ ? static_cast<evm::Tracer*>(&touched) : &payments;
     Applied applied = execute_transaction(state, counted, *price, rules_, machine(tracer));
     state_.lay(state);
-    if (forks_) touched.settle(context_.beneficiary, rules_.revision);
+    if (forks_) touched.apply_touches(context_.beneficiary, rules_.revision);
     if (rules_.revision < chain::Revision::byzantium)
         roots_.push_back(root_with(reader_.view(), past_blocks_.newest, reader_.head(), state_));
     const evm::Result& ended = payments.result();

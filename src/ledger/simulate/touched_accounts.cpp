@@ -20,7 +20,7 @@ void TouchedAccounts::add(const Touch& touch) {
     ++times_[touch.address];
 }
 
-void TouchedAccounts::settle(const Address& beneficiary, chain::Revision revision) {
+void TouchedAccounts::apply_touches(const Address& beneficiary, chain::Revision revision) {
     const bool creates = revision < chain::Revision::spurious_dragon;
     state_.touch(beneficiary, creates);
     for (const Touch& touch : all_) state_.touch(touch.address, creates);

@@ -19,7 +19,7 @@ class TouchedAccounts final : public evm::Tracer {
 
     /// Creates or deletes the touched accounts. Call it after the transaction's changes were laid
     /// over the state.
-    void settle(const Address& beneficiary, chain::Revision revision);
+    void apply_touches(const Address& beneficiary, chain::Revision revision);
 
     void begin_transaction(ledger::Host& host) override {
         if (other_ != nullptr) other_->begin_transaction(host);

@@ -24,7 +24,7 @@ class ArchiveNodeTest : public NodeTest {
             one->block_bytes_kept = block_bytes_kept;
         }
         start_all();
-        settle();
+        run_until_idle();
     }
     /// Each in a block of its own; some accounts pay for reports as well.
     void execute(int count) {
@@ -32,7 +32,7 @@ class ArchiveNodeTest : public NodeTest {
             const ledger::LedgerView reader(machine(1).store.snapshot());
             const uint64_t nonce = reader.account(account(1), reader.head())->nonce;
             EXPECT_TRUE(machine(1).node->submit(make_transaction(1, nonce, account(9), 1)));
-            settle();
+            run_until_idle();
         }
     }
     /// What its operator says of the member's capacity; 0: none.
@@ -43,7 +43,7 @@ class ArchiveNodeTest : public NodeTest {
         EXPECT_TRUE(machine(1).node->submit(
             make_transaction(from, nonce, ledger::validators_address(), 0,
                              ledger::encode_set_capacity(NodeId(id), gigabytes))));
-        settle();
+        run_until_idle();
     }
     /// Whatever node 1 has in its own blocks now: to be compared with later.
     Bytes body_at(uint64_t height, uint64_t id = 1) {
@@ -140,7 +140,7 @@ TEST_F(ArchivedBlocks, AreRequestedOnlyFromConnectedFollowers) {
         EXPECT_TRUE(machine(1).node->submit(make_transaction(
             id, reader.account(account(id), reader.head())->nonce, ledger::validators_address(), 0,
             ledger::encode_add_member(member(6)))));
-    settle();
+    run_until_idle();
     ASSERT_EQ(machine(1).followers.size(), 1U);
     cut_ = {2, 3, 4, 5};
     pass(10s);
@@ -154,7 +154,7 @@ TEST_F(ArchivedBlocks, AreRequestedOnlyFromConnectedFollowers) {
     EXPECT_EQ(requests, 0U);
     machine(1).node->on_neighbours({NodeId(6)});
     machine(1).node->fetch_range(Height(5), [](const Result<Buffer>&) {});
-    settle();
+    run_until_idle();
     EXPECT_GT(requests, 0U);
 }
 

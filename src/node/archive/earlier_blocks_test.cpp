@@ -122,7 +122,7 @@ TEST_F(BeganWithASnapshot, GetsALargeBlockInParts) {
                 EXPECT_TRUE(machine(1).node->submit(
                     make_transaction(2, nonce, account(9), 0, Bytes(data_bytes))));
         });
-        settle();
+        run_until_idle();
     });
     const auto large = reader_of(3).block(Height(1));
     ASSERT_TRUE(large);
@@ -150,7 +150,7 @@ TEST_F(NodeTest, SealingGoesOnThoughMostBeganWithASnapshot) {
             const ledger::LedgerView reader(machine(2).store.snapshot());
             nonce = reader.account(account(4), reader.head())->nonce;
             EXPECT_TRUE(machine(1).node->submit(make_transaction(4, nonce, account(9), 1)));
-            settle();
+            run_until_idle();
         }
     };
     execute(120);

@@ -22,7 +22,7 @@ class ArrivalsNodeTest : public NodeTest {
         for (const uint64_t id : {1U, 2U}) {
             EXPECT_TRUE(machine(1).node->submit(make_transaction(
                 static_cast<uint8_t>(id), 0, ledger::validators_address(), 0, call)));
-            settle();
+            run_until_idle();
         }
         ASSERT_EQ(machine(1).followers.size(), 1U);
     }
@@ -75,7 +75,7 @@ class StakeArrivalsNodeTest : public NodeTest {
             ledger::encode_bond(four.id, four.voting_key, four.transport_key, four.endpoint);
         ASSERT_TRUE(machine(1).node->submit(
             make_transaction(4, 0, ledger::staking_address(), 1'000'000'000'000'000'000, call)));
-        settle();
+        run_until_idle();
         ASSERT_EQ(machine(1).followers.size(), 1U);
     }
     size_t members() { return machine(1).node->members().members.size(); }

@@ -13,7 +13,7 @@ class FaultReportsNodeTest : public NodeTest {
         make(3, [rules](chain::Genesis& genesis) { genesis.rules = {rules}; });
         for (auto& one : machines_) one->report_key = account_key(static_cast<uint8_t>(one->id));
         start_all();
-        settle();
+        run_until_idle();
     }
     ledger::MemberFaults recorded_faults(uint64_t id) {
         return ledger::faults_of(ledger::LedgerView(machine(1).store.snapshot()), NodeId(id));
@@ -46,7 +46,7 @@ TEST_F(FaultReportsNodeTest, WhoeverStartsTakesTheLedgersWordForIt) {
     ASSERT_NE(recorded_faults(3).silent_since, Height(0));
     machine(2).crash();
     machine(2).start();
-    settle();
+    run_until_idle();
     EXPECT_EQ(machine(2).engine->silent, (std::vector<NodeId>{NodeId(3)}));
     cut_.clear();
     pass(2s);

@@ -17,7 +17,7 @@ class PeersTest : public NodeTest {
     void call_validators(uint8_t from, const Bytes& call) {
         EXPECT_TRUE(machine(1).node->submit(
             make_transaction(from, 0, ledger::validators_address(), 0, call)));
-        settle();
+        run_until_idle();
     }
 };
 

@@ -155,7 +155,7 @@ TEST_F(ReadinessTest, WhoWasRemovedSaysByWhichBlockAlsoAfterARestart) {
     const Address contract = ledger::validators_address();
     EXPECT_TRUE(machine(1).node->submit(make_transaction(1, 0, contract, 0, call)));
     EXPECT_TRUE(machine(1).node->submit(make_transaction(2, 0, contract, 0, call)));
-    settle();
+    run_until_idle();
     ASSERT_EQ(machine(1).node->members().members.size(), 2U);
     const std::string expected =
         fmt::format("removed at block {}: stop this node", machine(3).status().head);
@@ -240,7 +240,7 @@ TEST_F(ReadinessTest, ANodeThatHasJustStartedDoesNotKnowYet) {
     make(3);
     machine(2).start();
     reach(2, {1, 3});
-    settle();
+    run_until_idle();
     EXPECT_FALSE(machine(2).status().is_ready);
     EXPECT_TRUE(machine(2).status().problem.starts_with("starting"));
     machine(2).node->on_message(NodeId(1), claim(1));

@@ -135,10 +135,10 @@ TEST_F(OldCopiesTest, WhereMembersMayLieOneOfThemIsNotEnough) {
     start_all();
     const JournalNotice notice{.yours = {.incarnation = 1, .boot = 1, .last = consensus::Token(9)}};
     for (int i = 0; i < 2; ++i) machine(1).node->on_message(NodeId(2), encode_message(notice));
-    settle();
+    run_until_idle();
     EXPECT_FALSE(machine(1).is_to_start_again);
     machine(1).node->on_message(NodeId(3), encode_message(notice));
-    settle();
+    run_until_idle();
     EXPECT_TRUE(machine(1).is_to_start_again);
 }
 
@@ -147,7 +147,7 @@ TEST_F(OldCopiesTest, WhatWasHeardOutlivesTheProcess) {
     start_all();
     cut_ = {1};
     EXPECT_TRUE(response_to(boot(1, 0, 10)));
-    settle();
+    run_until_idle();
     machine(2).crash();
     machine(2).start();
     const auto remembered = response_to(boot(2, 9, 9));

@@ -23,7 +23,7 @@ class NodeTest : public ::testing::Test {
     Machine& machine(uint64_t id) { return *machines_[id - 1]; }
 
     /// Everything that happens without time passing, and then what waits a little for company.
-    void settle() {
+    void run_until_idle() {
         run_and_deliver();
         clock_.advance(20ms);
         tick_all();
@@ -83,14 +83,14 @@ class NodeTest : public ::testing::Test {
         for (Duration gone{0}; gone < total; gone += 100ms) {
             clock_.advance(100ms);
             tick_all();
-            settle();
+            run_until_idle();
         }
     }
     /// Transfers of 1 from node 1's account to account 9, each in a block of its own.
     void execute_each(uint64_t from_nonce, uint64_t to_nonce) {
         for (uint64_t nonce = from_nonce; nonce < to_nonce; ++nonce) {
             EXPECT_TRUE(machine(1).node->submit(make_transaction(1, nonce, account(9), 1)));
-            settle();
+            run_until_idle();
         }
     }
     /// By the operators of a majority; account 1 sends it.
@@ -104,7 +104,7 @@ class NodeTest : public ::testing::Test {
                 crypto::sign(digest, account_key(static_cast<uint8_t>(id))).value());
         EXPECT_TRUE(machine(1).node->submit(make_transaction(1, nonce, ledger::rules_address(), 0,
                                                              ledger::encode_rules_vote(vote))));
-        settle();
+        run_until_idle();
         ASSERT_EQ(machine(1).status().rules, chain::newest_rules);
     }
     /// Three nodes; the third is cut off for 130 blocks, of which the others keep the newest few.

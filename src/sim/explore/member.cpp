@@ -116,7 +116,7 @@ void Member::take(Act act, Visible& out) {
             if (!bounds_->has_stores) change_disk().blocks.clear();
             return start(out);
     }
-    settle(out);
+    run_until_idle(out);
 }
 
 void Member::take(const Fact& fact, Visible& out) {
@@ -130,7 +130,7 @@ void Member::take(const Fact& fact, Visible& out) {
         const consensus::Base now = base(own.size());
         step(consensus::Synced{now.applied, now.checkpoint, now.members, now.origin}, out);
     }
-    settle(out);
+    run_until_idle(out);
 }
 
 void Member::propose(std::string_view payload, Visible& out) {
@@ -149,7 +149,7 @@ void Member::start(Visible& out) {
     engine_ = protocol_->restore(id_, base(disk_->blocks.size()), disk_->journal, now_, effects);
     schedule(effects, out);
     while (!writing_.empty()) write(out);
-    settle(out);
+    run_until_idle(out);
 }
 
 // --------------------------------------------------------------------------------------- effects
@@ -168,7 +168,7 @@ void Member::step(consensus::Input input, Visible& out) {
 
 // A record waits for the disk only if that can matter: if the member takes inputs meanwhile, or if
 // a crash could erase it after a block or a message has overtaken it.
-void Member::settle(Visible& out) {
+void Member::run_until_idle(Visible& out) {
     const auto may_wait = [this] {
         return bounds_->slow_writes > 0 || (bounds_->has_crashes && writing_.front().is_overtaken);
     };

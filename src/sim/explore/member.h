@@ -75,7 +75,7 @@ class Member {
     void propose(std::string_view payload, Visible& out);
     void start(Visible& out);
     void step(consensus::Input input, Visible& out);
-    void settle(Visible& out);
+    void run_until_idle(Visible& out);
     void schedule(consensus::Effects& effects, Visible& out);
     void carry_out(consensus::Effect& effect, Visible& out);
     void deliver(consensus::Deliver& block, Visible& out);

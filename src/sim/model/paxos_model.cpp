@@ -60,7 +60,7 @@ void PaxosModel::apply(const AcceptorId& acceptor_id, const paxos::Record& recor
         acceptor.rejoined = record.hard_state->identity.rejoined;
     }
     for (const paxos::Acceptance& one : record.accepted) accepted(acceptor_id, one);
-    settle();
+    find_chosen();
 }
 
 void PaxosModel::accepted(const AcceptorId& acceptor_id, const paxos::Acceptance& one) {
@@ -93,8 +93,9 @@ void PaxosModel::accepted(const AcceptorId& acceptor_id, const paxos::Acceptance
 }
 
 // What is chosen alpha slots before a slot decides who its voters are.
-void PaxosModel::settle() {
-    for (uint64_t slot = settled_ + 1; slot <= settled_ + paxos::alpha_slots; ++slot) settle(slot);
+void PaxosModel::find_chosen() {
+    for (uint64_t slot = settled_ + 1; slot <= settled_ + paxos::alpha_slots; ++slot)
+        find_chosen(slot);
     while (chosen_.contains(settled_ + 1)) {
         const Print print = chosen_.at(++settled_).second;
         if (const auto payload = values_.find(print); payload != values_.end())
@@ -106,7 +107,7 @@ void PaxosModel::settle() {
     }
 }
 
-void PaxosModel::settle(uint64_t slot) {
+void PaxosModel::find_chosen(uint64_t slot) {
     const auto ballots = accepted_.find(slot);
     if (ballots == accepted_.end()) return;
     const paxos::Configuration& configuration = configuration_at(slot);

@@ -59,8 +59,8 @@ class PaxosModel {
 
     void apply(const AcceptorId& acceptor_id, const paxos::Record& record, uint64_t token);
     void accepted(const AcceptorId& acceptor_id, const paxos::Acceptance& one);
-    void settle();
-    void settle(uint64_t slot);
+    void find_chosen();
+    void find_chosen(uint64_t slot);
     void on_promise(NodeId from, Acceptor& acceptor, const paxos::Ballot& ballot,
                     const paxos::Promise& promise);
     void on_accepted(NodeId from, Acceptor& acceptor, const paxos::Ballot& ballot,

@@ -70,7 +70,7 @@ TEST_F(Eth, what_may_be_rolled_back_is_latest_and_not_finalized) {
                        {.from = 1, .nonce = 1, .to = led::plain_address(1), .value = U256(7)}),
                    {});
     backend.mine();
-    backend.settle(Height(1));
+    backend.finalize_upto(Height(1));
     const std::string address = hex(led::plain_address(1));
     const auto balance = [&](std::string_view tag) {
         return result("eth_getBalance", fmt::format(R"(["{}","{}"])", address, tag));
@@ -81,7 +81,7 @@ TEST_F(Eth, what_may_be_rolled_back_is_latest_and_not_finalized) {
     const json::value newest = result("eth_getBlockByNumber", R"(["latest",false])");
     const std::string hash(newest.at("transactions").at(0).as_string());
     EXPECT_EQ(result("holdfast_transactionFate", param(hash)).at("final"), false);
-    backend.settle(Height(2));
+    backend.finalize_upto(Height(2));
     EXPECT_EQ(result("holdfast_transactionFate", param(hash)).at("final"), true);
     EXPECT_EQ(balance("finalized"), "0xc");
 }

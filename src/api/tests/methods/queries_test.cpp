@@ -45,13 +45,13 @@ TEST_F(Queries, IdsOfFiltersAreQuantities) {
 
 TEST_F(Queries, LogsUpToFinalizedAreFinal) {
     backend.mine();
-    backend.settle(Height(1));
+    backend.finalize_upto(Height(1));
     mine_log(1);
     const json::value up_to_final =
         result("eth_newFilter", R"([{"fromBlock":"0x0","toBlock":"finalized"}])");
     const std::string filter = param(up_to_final.as_string().c_str());
     EXPECT_EQ(result("eth_getFilterChanges", filter), json::array());
-    backend.settle(Height(2));
+    backend.finalize_upto(Height(2));
     mine_log(2);
     EXPECT_EQ(logs(R"({"fromBlock":"0x0","toBlock":"latest"})"), 3U);
     for (const char* tag : {"finalized", "safe"}) {
@@ -63,7 +63,7 @@ TEST_F(Queries, LogsUpToFinalizedAreFinal) {
     EXPECT_EQ(result("eth_getFilterLogs", filter).as_array().size(), 1U);
     EXPECT_EQ(result("eth_getFilterChanges", filter).as_array().size(), 1U);
     EXPECT_EQ(result("eth_getFilterChanges", filter), json::array());
-    backend.settle(Height(3));
+    backend.finalize_upto(Height(3));
     EXPECT_EQ(result("eth_getFilterChanges", filter).as_array().size(), 2U);
 }
 
@@ -186,7 +186,7 @@ TEST_F(Queries, PendingCountsThePoolHoweverItIsNamed) {
 
 TEST_F(Queries, TheErrorForOldStateNamesTheSettingThatKeepsIt) {
     for (uint64_t i = 0; i < ledger::history_blocks + 2; ++i) backend.mine();
-    backend.settle(backend.reader().head());
+    backend.finalize_upto(backend.reader().head());
     const std::string refusal =
         error("eth_getBalance", fmt::format(R"(["{}","0x1"])", hex(led::plain_address(1))));
     EXPECT_TRUE(refusal.starts_with("-32000 header not found: state is kept from block"))

@@ -46,7 +46,7 @@ class Judge {
     void on_accepted(AcceptorId acceptor_id, uint64_t slot, const Ballot& ballot,
                      const Bytes& value);
     void on_proposed(uint64_t slot, const Ballot& ballot, const Bytes& value);
-    void settle();
+    void find_chosen();
     [[nodiscard]] const Configuration& configuration_at(uint64_t slot) const {
         return std::prev(schedule_.upper_bound(slot))->second;
     }
