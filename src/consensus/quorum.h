@@ -30,7 +30,7 @@ constexpr bool more_than_two_thirds(Weight part, Weight whole) {
     return part * 3 > whole * 2;
 }
 /// At least one voter among them is honest: dishonest voters weigh less than a third.
-constexpr bool holds_an_honest_third(Weight part, Weight whole) {
+constexpr bool includes_honest_voter(Weight part, Weight whole) {
     return part > 0 && part * 3 >= whole;
 }
 
@@ -97,7 +97,7 @@ class WeightTally {
     [[nodiscard]] Weight gathered() const { return gathered_; }
     [[nodiscard]] Weight whole() const { return whole_; }
     [[nodiscard]] bool has_two_thirds() const { return more_than_two_thirds(gathered_, whole_); }
-    [[nodiscard]] bool has_honest_third() const { return holds_an_honest_third(gathered_, whole_); }
+    [[nodiscard]] bool has_honest_third() const { return includes_honest_voter(gathered_, whole_); }
 
   private:
     std::vector<Voter> voters_;

@@ -102,15 +102,15 @@ TEST(Quorum, ExactlyTwoThirdsIsNotEnough) {
     EXPECT_TRUE(more_than_two_thirds(5, 6));
     EXPECT_FALSE(more_than_two_thirds(2, 3));
     EXPECT_TRUE(more_than_two_thirds(3, 4));
-    EXPECT_FALSE(holds_an_honest_third(1, 4));
-    EXPECT_FALSE(holds_an_honest_third(0, 0));
-    EXPECT_TRUE(holds_an_honest_third(2, 6));
+    EXPECT_FALSE(includes_honest_voter(1, 4));
+    EXPECT_FALSE(includes_honest_voter(0, 0));
+    EXPECT_TRUE(includes_honest_voter(2, 6));
     EXPECT_FALSE(more_than_two_thirds(0, 0));
     // Two such parts share more than a third, whatever the whole.
     for (uint64_t whole = 1; whole <= 60; ++whole)
         for (uint64_t part = 0; part <= whole; ++part)
             if (more_than_two_thirds(part, whole)) {
-                ASSERT_TRUE(holds_an_honest_third(2 * part - whole, whole));
+                ASSERT_TRUE(includes_honest_voter(2 * part - whole, whole));
             }
 }
 
@@ -179,12 +179,12 @@ TEST(Quorum, JointOutcome) {
 TEST(Seats, WhoMaySit) {
     const Seat nameless{NodeId(1), 0};
     const Seat named{NodeId(1), 7};
-    EXPECT_TRUE(may_sit(nameless, {.incarnation = 7, .rejoined = false}));
-    EXPECT_FALSE(may_sit(nameless, {.incarnation = 8, .rejoined = true}));
-    EXPECT_TRUE(may_sit(named, {.incarnation = 7, .rejoined = true}));
-    EXPECT_FALSE(may_sit(named, {.incarnation = 8, .rejoined = true}));
-    EXPECT_FALSE(may_sit(nameless, {.incarnation = 0, .rejoined = true})) << "it has no seat";
-    EXPECT_FALSE(may_sit(named, {.incarnation = 0, .rejoined = true}));
+    EXPECT_TRUE(matches_seat(nameless, {.incarnation = 7, .rejoined = false}));
+    EXPECT_FALSE(matches_seat(nameless, {.incarnation = 8, .rejoined = true}));
+    EXPECT_TRUE(matches_seat(named, {.incarnation = 7, .rejoined = true}));
+    EXPECT_FALSE(matches_seat(named, {.incarnation = 8, .rejoined = true}));
+    EXPECT_FALSE(matches_seat(nameless, {.incarnation = 0, .rejoined = true})) << "it has no seat";
+    EXPECT_FALSE(matches_seat(named, {.incarnation = 0, .rejoined = true}));
 }
 
 }  // namespace

@@ -19,7 +19,8 @@ bool are_same_voters(const std::vector<Seat>& now, const std::vector<Seat>& next
 Seat next_seat(NodeId id, const Seat* now, const SenderId& identity, bool has_all) {
     const Seat kept = now != nullptr ? *now : Seat{.id = id, .incarnation = 0};
     const Seat named{.id = id, .incarnation = identity.incarnation};
-    if (now != nullptr && may_sit(*now, identity)) return identity.incarnation == 0 ? kept : named;
+    if (now != nullptr && matches_seat(*now, identity))
+        return identity.incarnation == 0 ? kept : named;
     // Another incarnation: the journal with this seat's promises is gone, so the new one gets the
     // seat as a new voter would.
     const bool nameless = identity.incarnation == 0 && identity.rejoined;

@@ -27,7 +27,7 @@ struct SenderId {
 };
 
 /// A seat without a recorded incarnation belongs to the founder's first journal, and to no other.
-inline bool may_sit(const Seat& seat, const SenderId& identity) {
+inline bool matches_seat(const Seat& seat, const SenderId& identity) {
     return seat.incarnation == 0 ? !identity.rejoined : seat.incarnation == identity.incarnation;
 }
 

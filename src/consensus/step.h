@@ -99,19 +99,20 @@ struct Neighbours {
 };
 /// Members that no node hears, as far as this one knows. Replaces the last list. It is a guess: it
 /// may cost a member its turn, but no promise may depend on it.
-struct Silent {
+struct SilentMembers {
     std::vector<NodeId> members;
 };
 
 /// Parameters of the ledger that have changed, or time-outs that follow the network. Other nodes
 /// may use other ones.
-struct Tuned {
+struct TimingChanged {
     Duration election_timeout{}, heartbeat{};
     Duration delta{}, empty_interval{};
     size_t payload_bytes_max = 0;
 };
 
-using Input = std::variant<Tick, Received, Durable, PayloadReady, Checked, Verified, Synced,
-                           MembersChanged, Read, Admin, Sealed, Neighbours, Silent, Tuned, Signed>;
+using Input =
+    std::variant<Tick, Received, Durable, PayloadReady, Checked, Verified, Synced, MembersChanged,
+                 Read, Admin, Sealed, Neighbours, SilentMembers, TimingChanged, Signed>;
 
 }  // namespace holdfast::consensus

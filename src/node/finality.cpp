@@ -67,7 +67,7 @@ void Finality::tune_engine() {
     const Duration configured = context_.genesis.engine == chain::EngineKind::bft
                                     ? 2 * delta
                                     : milliseconds(parameters.election_timeout_ms);
-    parts_.host.step(consensus::Tuned{
+    parts_.host.step(consensus::TimingChanged{
         .election_timeout = timeout_for(configured, context_.connectivity.round_trip),
         .heartbeat = milliseconds(parameters.heartbeat_ms),
         .delta = delta,

@@ -115,7 +115,9 @@ Node::Node(Config config, const Ports& ports, const chain::Genesis& genesis,
                   .delivered = host_.delivered(),
                   .left_behind = finality_->left_behind()};
           },
-          [this](const std::vector<NodeId>& silent) { host_.step(consensus::Silent{silent}); }),
+          [this](const std::vector<NodeId>& silent) {
+              host_.step(consensus::SilentMembers{silent});
+          }),
       fault_reports_(context_, payer_, [this] { return readiness_.missing(); }),
       arrivals_(context_, payer_, [this] { return state() == NodeState::running; }),
       archive_(

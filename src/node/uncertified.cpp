@@ -64,7 +64,7 @@ size_t UncertifiedBlocks::believed(Height first, std::span<const Hash32> hashes,
             if (const chain::Member* member = members.find(node);
                 member != nullptr && hash == hashes[count - 1])
                 weight += member->weight;
-        if (consensus::holds_an_honest_third(weight, members.total_weight())) return count;
+        if (consensus::includes_honest_voter(weight, members.total_weight())) return count;
     }
     return 0;
 }

@@ -278,7 +278,7 @@ void take_step(Boot& boot, ByteReader& in) {
     if (from == fuzz::tested && is_made) {
         boot.begin();
     } else if (from == fuzz::tested) {
-        boot.step(consensus::Silent{{NodeId(2), NodeId(3), fuzz::byzantine_node}});
+        boot.step(consensus::SilentMembers{{NodeId(2), NodeId(3), fuzz::byzantine_node}});
         boot.step(consensus::Read{});
     } else if (is_made) {
         const uint8_t kind = in.u8();

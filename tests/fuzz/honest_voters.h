@@ -103,7 +103,7 @@ class HonestVoters {
 
     const bft::Config& config_;
     std::vector<bft::Candidate> shown_;
-    std::map<std::pair<NodeId, bft::Place>, bft::VoteRecord> records_;
+    std::map<std::pair<NodeId, bft::EpochView>, bft::VoteRecord> records_;
     std::map<chain::Statement, std::set<NodeId>> signers_;
 };
 

@@ -238,8 +238,8 @@ TEST_F(CheckpointOfARival, IsRefusedWhileTheNodeRuns) {
 TEST_F(CheckpointOfARival, IsRefusedAsAnAnswer) {
     restart_the_others();
     restart_with(far_ahead());
-    cluster.feed(behind,
-                 consensus::Received{NodeId(3), encode(Placed{*decoded<Checkpoint>(rival)})});
+    cluster.feed(behind, consensus::Received{NodeId(3),
+                                             encode(CheckpointHint{*decoded<Checkpoint>(rival)})});
     EXPECT_NE(note(), "");
     expect_progress();
 }
@@ -248,8 +248,8 @@ TEST_F(CheckpointOfARival, GivesWayToThatOfALaterBlock) {
     advance_others(cluster.history().size() + 1);
     restart_the_others();
     restart_with(far_ahead());
-    cluster.feed(behind,
-                 consensus::Received{NodeId(3), encode(Placed{*decoded<Checkpoint>(rival)})});
+    cluster.feed(behind, consensus::Received{NodeId(3),
+                                             encode(CheckpointHint{*decoded<Checkpoint>(rival)})});
     expect_progress();
 }
 
@@ -288,7 +288,7 @@ TEST_F(ForgedCheckpoint, MovesNoNodeThatKnowsItsPlace) {
                                          .epoch = 0,
                                          .view = rival.proposal.place.view,
                                          .digest = rival.proposal.digest()});
-    cluster.feed(behind, consensus::Received{NodeId(3), encode(Placed{rival})});
+    cluster.feed(behind, consensus::Received{NodeId(3), encode(CheckpointHint{rival})});
     EXPECT_EQ(probe("delivered_view"), place);
 }
 

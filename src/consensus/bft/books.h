@@ -41,21 +41,21 @@ inline constexpr View views_ahead_max = 8;
 inline constexpr size_t verifying_max = 4096;
 
 /// A view in which this member may propose, and the parent of that proposal.
-struct Opening {
+struct ProposalSlot {
     View view = 0, parent_view = 0;
     Hash32 parent;
-    bool operator==(const Opening&) const = default;
+    bool operator==(const ProposalSlot&) const = default;
 };
 
 /// A request to the host for a payload.
 struct PayloadRequest {
     consensus::RequestId id;
-    Opening opening;
+    ProposalSlot opening;
     Instant waiting_sent_at;
 };
 
 /// What this node knows from its ledger alone about its place in the sequence of views.
-struct LedgerPlace {
+struct LedgerAnchor {
     std::optional<Checkpoint>
         checkpoint;        ///< it continued from there, and has delivered nothing since
     bool is_lost = false;  ///< the newest block came with a checkpoint that was refused
@@ -64,9 +64,9 @@ struct LedgerPlace {
 enum class Validity : uint8_t { unknown, requested, later, good, bad };
 
 /// A candidate, and how far it is trusted.
-struct Known {
+struct CandidateEntry {
     Candidate candidate;
-    Trust signature = Trust::unchecked;
+    SignatureState signature = SignatureState::unchecked;
     Validity validity = Validity::unknown;
     Instant retry_at;                        ///< if `validity` is later
     std::optional<Certificate> certificate;  ///< once delivered: what went into its checkpoint
@@ -94,35 +94,35 @@ using PendingCheck =
     std::variant<VoteCheck, CertificateCheck, ProposalCheck, EvidenceCheck, CheckpointCheck>;
 
 /// A peer that reported its progress, and got what it lacked.
-struct LastHelp {
-    Instant again_at;
+struct CatchUpThrottle {
+    Instant repeat_at;
     bool here = false;  ///< it was in this epoch
 };
 
 /// A requested candidate.
-struct Fetching {
-    Instant again_at;
+struct PendingFetch {
+    Instant repeat_at;
     uint64_t tries = 0;
 };
 
 /// One question to all members; `reads` wait for the answers.
 struct Round {
     uint64_t number = 0;
-    Instant again_at;
+    Instant repeat_at;
     std::map<NodeId, InquiryReply> responses;
-    std::map<NodeId, Recollected> recollections;
+    std::map<NodeId, RejoinReply> rejoin_replies;
     unsigned attempts = 0;
     std::vector<consensus::ReadId> reads;
 };
 
 /// Served when everything up to `target` is final.
 struct PendingRead {
-    Place target;
+    EpochView target;
     consensus::ReadId id;
 };
 
 /// An own statement that does not count yet.
-struct Unsynced {
+struct UnsyncedVote {
     consensus::Token token;
     SignedStatement signed_statement;
 };

@@ -5,21 +5,21 @@
 
 namespace holdfast::bft {
 
-const Known* Candidates::find(const Hash32& digest) const {
+const CandidateEntry* Candidates::find(const Hash32& digest) const {
     for (const Map* map : {&open_, &settled_})
         if (const auto at = map->find(digest); at != map->end()) return &at->second;
     return nullptr;
 }
 
-Known* Candidates::find(const Hash32& digest) {
+CandidateEntry* Candidates::find(const Hash32& digest) {
     for (Map* map : {&open_, &settled_})
         if (const auto at = map->find(digest); at != map->end()) return &at->second;
     return nullptr;
 }
 
-Known& Candidates::add(const Candidate& candidate) {
-    if (Known* known = find(candidate.digest)) return *known;
-    Known& known = open_[candidate.digest];
+CandidateEntry& Candidates::add(const Candidate& candidate) {
+    if (CandidateEntry* known = find(candidate.digest)) return *known;
+    CandidateEntry& known = open_[candidate.digest];
     known.candidate = candidate;
     return known;
 }
@@ -31,7 +31,7 @@ const Certificate& Candidates::mark_delivered(const Hash32& digest,
         order_.push_back(digest);
         settled_.insert(std::move(node));
     }
-    Known* known = find(digest);
+    CandidateEntry* known = find(digest);
     CHECK(known != nullptr, "what is delivered is here");
     known->certificate = certificate;
     return *known->certificate;

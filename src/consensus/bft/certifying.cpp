@@ -33,11 +33,12 @@ void Core::on_vote(NodeId from, const SignedStatement& signed_statement) {
     // The voter has left the views before. So can this node, once it has their certificates.
     if (statement.view > current_ + 1) announce_at_ = std::min(announce_at_, now_ + config_.delta);
     if (statement.view <= final_view_ || statement.view > current_ + views_ahead_max) return;
-    add_statement(from, signed_statement, Trust::unchecked);
+    add_statement(from, signed_statement, SignatureState::unchecked);
     certify(statement);
 }
 
-void Core::add_statement(NodeId signer, const SignedStatement& signed_statement, Trust trust) {
+void Core::add_statement(NodeId signer, const SignedStatement& signed_statement,
+                         SignatureState trust) {
     if (signed_statement.statement.view <= delivered_view_) return;
     const auto lie =
         slots_[signed_statement.statement.view].add_statement(signer, signed_statement, trust);
@@ -77,7 +78,7 @@ bool Core::is_wanted(const Statement& statement) const {
     if (statement.epoch != epoch_.number || is_closed() || statement.view <= delivered_view_)
         return false;
     if (statement.view <= final_view_) {
-        const Known* known = candidates_.find(statement.digest);
+        const CandidateEntry* known = candidates_.find(statement.digest);
         return statement.kind == StatementKind::notarize && known != nullptr &&
                certificate_of(*known) == nullptr;
     }
@@ -103,7 +104,7 @@ void Core::on_certificate(NodeId from, const Certificate& certificate) {
         const SignedStatement signed_statement{certificate.statement, signature};
         const ReceivedStatement* received =
             here == nullptr ? nullptr : here->find(signer, certificate.statement.kind);
-        if (received != nullptr && received->trust == Trust::good &&
+        if (received != nullptr && received->trust == SignatureState::good &&
             received->signed_statement == signed_statement)
             continue;
         items.push_back(item(signer, signed_statement));
@@ -119,7 +120,7 @@ void Core::accept(const Certificate& certificate, NodeId from) {
     record_.certificates.push_back(certificate);
     // The votes are in a quorum's journals. But where this node may not sign any more, it cannot
     // help to make the certificate again if the others are too few.
-    if (statement.view > final_view_ && place(statement.view) <= gate_.closed())
+    if (statement.view > final_view_ && place(statement.view) <= safety_.closed())
         record_.needs_certificates = true;
     // A node without a vote has no other reason to write.
     if (record_.certificates.size() >= unwritten_max) record_.needs_certificates = true;
@@ -138,8 +139,8 @@ void Core::adopt(const Certificate& certificate) {
     changed_ = true;
     for (const auto& [signer, signature] : certificate.signatures) {
         const SignedStatement signed_statement{statement, signature};
-        if (signer == config_.self && place(statement.view) > gate_.closed() && !forgetful_) {
-            const auto* own = gate_.find(place(statement.view), statement.kind);
+        if (signer == config_.self && place(statement.view) > safety_.closed() && !forgetful_) {
+            const auto* own = safety_.find(place(statement.view), statement.kind);
             if (own == nullptr || own->statement != statement) {
                 silenced_ = true;
                 note_ =
@@ -147,7 +148,7 @@ void Core::adopt(const Certificate& certificate) {
                     "copied the key, and replace the member";
             }
         }
-        add_statement(signer, signed_statement, Trust::good);
+        add_statement(signer, signed_statement, SignatureState::good);
     }
     auto& place_for = slots_[statement.view].of_kind(statement.kind);
     if (place_for) {
@@ -170,11 +171,12 @@ void Core::on_votes_verified(const VoteCheck& check, const std::vector<bool>& va
         for (size_t i = 0; i < check.signers.size() && i < valid.size(); ++i) {
             const ReceivedStatement* received = here->second.find(check.signers[i], statement.kind);
             if (received == nullptr || received->signed_statement.statement != statement ||
-                received->trust != Trust::checking)
+                received->trust != SignatureState::checking)
                 continue;
             if (valid[i]) {
-                here->second.add_statement(
-                    check.signers[i], SignedStatement(received->signed_statement), Trust::good);
+                here->second.add_statement(check.signers[i],
+                                           SignedStatement(received->signed_statement),
+                                           SignatureState::good);
             } else {
                 here->second.drop(check.signers[i], statement.kind);
             }
@@ -216,8 +218,8 @@ void Core::on_verified(const consensus::Verified& verified) {
     } else if (const auto* proposal = std::get_if<ProposalCheck>(&requested)) {
         if (!all) {
             candidates_.open().erase(proposal->digest);
-        } else if (Known* known = candidates_.find(proposal->digest)) {
-            known->signature = Trust::good;
+        } else if (CandidateEntry* known = candidates_.find(proposal->digest)) {
+            known->signature = SignatureState::good;
         }
     } else if (const auto* one = std::get_if<CertificateCheck>(&requested)) {
         on_certificate_verified(*one, all);

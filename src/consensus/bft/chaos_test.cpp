@@ -154,8 +154,8 @@ class Chaos : public consensus::Storm {
             if (!machine.engine || !machine.writing.empty()) return;
             std::map<std::string_view, uint64_t> probe;
             for (const auto& [name, value] : machine.engine->probe()) probe[name] = value;
-            const Place now{.epoch = probe["epoch"], .view = probe["view"]};
-            const Place floor{.epoch = probe["floor_epoch"], .view = probe["floor_view"]};
+            const EpochView now{.epoch = probe["epoch"], .view = probe["view"]};
+            const EpochView floor{.epoch = probe["floor_epoch"], .view = probe["floor_view"]};
             if (probe["forgetful"] != 0 || now <= floor || probe["missing"] != 0) return;
             if (size_ != Size::few && machine.engine->status().role == "abstaining") return;
             if (probe["final_view"] != probe["delivered_view"]) return;

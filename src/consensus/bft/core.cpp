@@ -18,7 +18,7 @@ Core::Core(const Config& config, const consensus::Base& base, RestoredState rest
       incarnation_(config.incarnation),
       forgetful_(restored.forgetful),
       silenced_(!note_.empty() && !restored.forgetful),
-      gate_(std::move(restored.gate)),
+      safety_(std::move(restored.gate)),
       ledger_(base.applied),
       delivered_(base.applied),
       ledger_origin_(base.origin),
@@ -69,9 +69,11 @@ void Core::step(Instant now, consensus::Input input, consensus::Effects& out) {
             [&](const consensus::Sealed&) {},
             // The members are the peers.
             [&](const consensus::Neighbours&) {},
-            [&](const consensus::Silent& in) { silent_ = {in.members.begin(), in.members.end()}; },
+            [&](const consensus::SilentMembers& in) {
+                silent_ = {in.members.begin(), in.members.end()};
+            },
             // A proposal over the limit of another node costs its leader the turn.
-            [&](const consensus::Tuned& in) {
+            [&](const consensus::TimingChanged& in) {
                 config_.delta = in.delta;
                 view_timeout_min_ = in.election_timeout;
                 config_.empty_interval = in.empty_interval;
@@ -105,16 +107,16 @@ void Core::on_received(NodeId from, const Buffer& bytes) {
                    [&](const Propose& m) { on_propose(from, m); },
                    [&](const Vote& m) { on_vote(from, m.signed_statement); },
                    [&](const Certified& m) { on_certificate(from, m.certificate); },
-                   [&](const Waiting& m) { on_waiting(from, m); },
-                   [&](const Standing& m) { on_standing(from, m); },
+                   [&](const LeaderIdle& m) { on_waiting(from, m); },
+                   [&](const ProgressReport& m) { on_progress_report(from, m); },
                    [&](const Fetch& m) { on_fetch(from, m); },
                    [&](const Fetched& m) { on_fetched(from, m); },
-                   [&](const InLedger& m) { catch_up(m.upto, from); },
+                   [&](const SyncHint& m) { catch_up(m.upto, from); },
                    [&](const Inquiry& m) { on_inquiry(from, m); },
                    [&](const InquiryReply& m) { on_inquiry_reply(from, m); },
-                   [&](const Recollect& m) { on_recollect(from, m); },
-                   [&](const Recollected& m) { on_recollected(from, m); },
-                   [&](const Placed& m) { on_placed(m); },
+                   [&](const RejoinRequest& m) { on_rejoin_request(from, m); },
+                   [&](const RejoinReply& m) { on_rejoin_reply(from, m); },
+                   [&](const CheckpointHint& m) { on_placed(m); },
                },
                *body);
 }
@@ -127,7 +129,7 @@ void Core::on_durable(consensus::Token token) {
         const SignedStatement signed_statement = unsynced_.front().signed_statement;
         unsynced_.pop_front();
         if (place_of(signed_statement.statement).epoch != epoch_.number) continue;
-        add_statement(config_.self, signed_statement, Trust::good);
+        add_statement(config_.self, signed_statement, SignatureState::good);
         certify(signed_statement.statement);
     }
 }
@@ -144,7 +146,7 @@ void Core::progress() {
         skip_ahead();
         fetch_notarized();
         remember();
-        recollect();
+        request_rejoin();
         serve_reads();
     } while (changed_);
 }
@@ -163,7 +165,7 @@ void Core::send_to_others(const Body& body, std::vector<consensus::Send>& out,
 // Certificates and answers promise nothing, so they leave at once. Statements are written first.
 void Core::flush(consensus::Effects& out) {
     flush_timer(out);
-    for (const consensus::RequestId request_id : keys_.forget(gate_.floor()))
+    for (const consensus::RequestId request_id : keys_.forget(safety_.floor()))
         requests_.emplace_back(consensus::Cancel{request_id});
     for (auto& effect : sends_) out.emplace_back(std::move(effect));
     for (auto& effect : deliveries_) out.push_back(std::move(effect));
@@ -181,7 +183,7 @@ void Core::flush(consensus::Effects& out) {
             ++next_token_;
         }
         // The statements are in the last part: those before it promise nothing.
-        for (Unsynced& unsynced : unsynced_)
+        for (UnsyncedVote& unsynced : unsynced_)
             if (unsynced.token == consensus::Token{}) unsynced.token = next_token_.previous();
         for (auto& effect : sends_after_) out.emplace_back(std::move(effect));
         if (full) {
@@ -204,13 +206,13 @@ void Core::flush(consensus::Effects& out) {
 Record Core::full_record() const {
     Record record{.incarnation = incarnation_,
                   .forgetful = forgetful_,
-                  .floor = gate_.floor(),
+                  .floor = safety_.floor(),
                   .closed = std::nullopt,
                   .statements = {},
                   .candidates = {},
                   .certificates = {}};
-    if (gate_.closed() > gate_.floor()) record.closed = gate_.closed();
-    for (const auto& [place, recorded] : gate_.all())
+    if (safety_.closed() > safety_.floor()) record.closed = safety_.closed();
+    for (const auto& [place, recorded] : safety_.all())
         recorded.each([&](const SignedStatement& one) {
             if (is_signed(one)) record.statements.push_back(one);
         });
@@ -221,7 +223,7 @@ Record Core::full_record() const {
             record.certificates.push_back(one);
     // Below the floor, no member can help to certify anything again. A final block has its
     // checkpoint in the ledger. A filler has none, so the journal keeps the newest one.
-    const Known* newest = candidates_.find(final_digest_);
+    const CandidateEntry* newest = candidates_.find(final_digest_);
     if (newest != nullptr && newest->candidate.proposal.is_filler() &&
         !candidates_.open().contains(final_digest_))
         record.keep(newest->candidate);
@@ -243,9 +245,9 @@ void Core::flush_timer(consensus::Effects& out) {
     sooner(skip_at());
     if (payload_request_ && payload_request_->opening.view == current_)
         sooner(payload_request_->waiting_sent_at + config_.delta);
-    if (round_) sooner(round_->again_at);
+    if (round_) sooner(round_->repeat_at);
     if (!reads_next_.empty() || !reads_pending_.empty()) sooner(reads_expire_at_);
-    for (const auto& [digest, fetching] : fetching_) sooner(fetching.again_at);
+    for (const auto& [digest, fetching] : fetching_) sooner(fetching.repeat_at);
     for (const auto& [digest, known] : candidates_.open())
         if (known.validity == Validity::later) sooner(known.retry_at);
     if (armed_at_ && *armed_at_ <= next) return;
@@ -283,7 +285,7 @@ consensus::EngineStatus Core::status() const {
     const bool is_voter = epoch_.voter(config_.self) != nullptr;
     // A member that lost its journal counts only in views where it cannot have signed before.
     const bool participates =
-        may_participate() && (is_closed() || place(current_) > gate_.closed());
+        may_participate() && (is_closed() || place(current_) > safety_.closed());
     status.role = !is_voter ? "learner" : participates ? "validator" : "abstaining";
     status.view = current_;
     if (const NodeId id = leader(); id != NodeId{}) status.leader = id;
@@ -296,8 +298,8 @@ consensus::EngineStatus Core::status() const {
     if (!note_.empty() || !is_voter || is_closed()) return status;
     if (ledger_place_.is_lost)
         status.note = "a peer sent the newest block with a forged mark: asking the others for it";
-    for (View view = gate_.closed().view; view >= current_ && status.note.empty(); --view)
-        if (gate_.is_silent(place(view)))
+    for (View view = safety_.closed().view; view >= current_ && status.note.empty(); --view)
+        if (safety_.is_silent(place(view)))
             status.note = fmt::format(
                 "silent until view {} (now {}): earlier votes may be lost; do "
                 "not stop another member",
@@ -312,10 +314,10 @@ consensus::Probe Core::probe() const {
         {"final_view", final_view_},
         {"delivered", delivered_.value},
         {"delivered_view", delivered_view_},
-        {"floor_epoch", gate_.floor().epoch},
-        {"floor_view", gate_.floor().view},
+        {"floor_epoch", safety_.floor().epoch},
+        {"floor_view", safety_.floor().view},
         {"forgetful", forgetful_ ? 1 : 0},
-        {"silent", gate_.is_silent(place(current_)) ? 1 : 0},
+        {"silent", safety_.is_silent(place(current_)) ? 1 : 0},
         {"silenced", silenced_ ? 1 : 0},
         {"slots", slots_.size()},
         {"candidates", candidates_.size()},

@@ -46,14 +46,16 @@ class Core final : public consensus::Engine {
     [[nodiscard]] const Slot* slot(View view) const;
     [[nodiscard]] uint64_t epoch_after(Height height) const;
     [[nodiscard]] bool is_closed() const;
-    [[nodiscard]] Place place(View view) const { return {.epoch = epoch_.number, .view = view}; }
+    [[nodiscard]] EpochView place(View view) const {
+        return {.epoch = epoch_.number, .view = view};
+    }
 
     // voting.cpp: R1, R3, R4, R5
     bool advance_view();
     void enter_view();
     void vote();
     void notarize(View view);
-    void check(Known& known);
+    void check(CandidateEntry& known);
     void on_checked(const consensus::Checked& checked);
     void skip_if_due();
     void skip_ahead();
@@ -65,7 +67,7 @@ class Core final : public consensus::Engine {
     /// Others would wait for the turns of a member that cannot sign, unless it is silent.
     [[nodiscard]] bool is_mute() const { return keys_.is_stuck(now_, config_.delta); }
     [[nodiscard]] bool has_parent(const Proposal& proposal) const;
-    [[nodiscard]] bool fits_parent(const Known& known, Height parent_height) const;
+    [[nodiscard]] bool fits_parent(const CandidateEntry& known, Height parent_height) const;
     [[nodiscard]] std::optional<Height> height_of(View view, const Hash32& digest) const;
     [[nodiscard]] std::optional<Instant> skip_at() const;
     [[nodiscard]] Duration grown_timeout(uint64_t deltas) const;
@@ -73,12 +75,12 @@ class Core final : public consensus::Engine {
     // leading.cpp: R2
     void lead();
     void give_up_lost_turn();
-    void propose(const Opening& opening, const Buffer& payload);
+    void propose(const ProposalSlot& opening, const Buffer& payload);
     void publish(const SignedStatement& signed_statement);
     void on_payload(consensus::RequestId request_id, const Buffer& payload);
     void on_propose(NodeId from, const Propose& propose);
-    void on_waiting(NodeId from, const Waiting& waiting);
-    [[nodiscard]] std::optional<Opening> opening() const;
+    void on_waiting(NodeId from, const LeaderIdle& waiting);
+    [[nodiscard]] std::optional<ProposalSlot> opening() const;
     [[nodiscard]] Hash32 digest_at(View view) const;
     [[nodiscard]] std::vector<Certificate> justification(View parent) const;
 
@@ -92,20 +94,21 @@ class Core final : public consensus::Engine {
     void certify(const Statement& statement);
     void accept(const Certificate& certificate, NodeId from);
     void adopt(const Certificate& certificate);
-    void add_statement(NodeId signer, const SignedStatement& signed_statement, Trust trust);
+    void add_statement(NodeId signer, const SignedStatement& signed_statement,
+                       SignatureState trust);
     void suspect(NodeId signer, const SignedStatement& one, const SignedStatement& other);
     [[nodiscard]] bool is_wanted(const Statement& statement) const;
 
     // finality.cpp: R6, R10
     void finalize(const Certificate& certificate);
     void deliver();
-    std::optional<std::vector<const Known*>> path_to_final();
-    void mark_delivered(const Known& known);
-    [[nodiscard]] const Certificate* certificate_of(const Known& known) const;
+    std::optional<std::vector<const CandidateEntry*>> path_to_final();
+    void mark_delivered(const CandidateEntry& known);
+    [[nodiscard]] const Certificate* certificate_of(const CandidateEntry& known) const;
     void prune();
     void on_members(const consensus::MembersChanged& change);
     void on_synced(const consensus::Synced& synced);
-    void on_placed(const Placed& placed);
+    void on_placed(const CheckpointHint& placed);
     void refuse_checkpoint(const CheckpointBlock& block);
     void finish_sync(Height position, const consensus::Members& members,
                      const Checkpoint& checkpoint);
@@ -114,8 +117,8 @@ class Core final : public consensus::Engine {
 
     // exchange.cpp: R8, R9
     void announce();
-    void on_standing(NodeId from, const Standing& standing);
-    void help(NodeId peer, const Standing& standing);
+    void on_progress_report(NodeId from, const ProgressReport& progress_report);
+    void help(NodeId peer, const ProgressReport& progress_report);
     [[nodiscard]] bool is_durable(const SignedStatement& signed_statement) const;
     void want(const Hash32& digest, NodeId hint);
     void fetch_notarized();
@@ -136,11 +139,11 @@ class Core final : public consensus::Engine {
     void serve_reads();
     void expire_reads();
     void remember();
-    void resume_from(Place floor);
-    void on_recollect(NodeId from, const Recollect& request);
-    void on_recollected(NodeId from, const Recollected& response);
-    void recollect();
-    [[nodiscard]] Place seen() const;
+    void resume_from(EpochView floor);
+    void on_rejoin_request(NodeId from, const RejoinRequest& request);
+    void on_rejoin_reply(NodeId from, const RejoinReply& response);
+    void request_rejoin();
+    [[nodiscard]] EpochView seen() const;
     [[nodiscard]] const Certificate* seen_certificate() const;
 
     Config config_;
@@ -151,7 +154,7 @@ class Core final : public consensus::Engine {
     uint64_t incarnation_ = 0, announcements_ = 0;  ///< announcements since the last progress
     bool forgetful_ = false;  ///< lost its journal, and lacks answers from the others
     bool silenced_ = false;   ///< signs nothing in this run; `note_` has the reason
-    Gate gate_;
+    SafetyRules safety_;
     Epoch epoch_;
     std::map<View, Slot> slots_;          ///< above what is delivered
     View current_ = 1;                    ///< the lowest view that is not cleared
@@ -167,7 +170,7 @@ class Core final : public consensus::Engine {
     /// Up to `ledger_`, the ledger needs nothing. After a sync, that is ahead of `delivered_`.
     Height ledger_, delivered_, closing_height_;
     std::optional<consensus::Origin> ledger_origin_;  ///< of that block, if a sync brought it
-    LedgerPlace ledger_place_;
+    LedgerAnchor ledger_place_;
     Candidates candidates_;
     RestoredState restored_;  ///< of later epochs
     // questions to the host
@@ -180,17 +183,17 @@ class Core final : public consensus::Engine {
     consensus::RequestId last_request_id_;
     std::optional<PayloadRequest> payload_request_;
     std::optional<Candidate> proposing_;  ///< until it is signed
-    std::set<std::pair<NodeId, Place>> accused_;
+    std::set<std::pair<NodeId, EpochView>> accused_;
     Instant announce_at_, reads_expire_at_;
-    std::map<NodeId, LastHelp> last_help_;
-    std::map<Hash32, Fetching> fetching_;
+    std::map<NodeId, CatchUpThrottle> catch_up_throttles_;
+    std::map<Hash32, PendingFetch> fetching_;
     std::optional<Instant> catch_up_again_at_, armed_at_;
     std::optional<Round> round_;
     std::vector<consensus::ReadId> reads_next_;  ///< wait for the next round
     std::vector<PendingRead> reads_pending_;     ///< know their target, wait for finality
     consensus::Token next_token_, durable_;
-    std::deque<Unsynced> unsynced_;  ///< own statements that do not count yet
-    size_t journaled_bytes_ = 0;     ///< since the last full record
+    std::deque<UnsyncedVote> unsynced_;  ///< own statements that do not count yet
+    size_t journaled_bytes_ = 0;         ///< since the last full record
     // output of one step
     bool changed_ = false;
     Record record_;

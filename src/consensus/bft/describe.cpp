@@ -12,7 +12,7 @@ std::string short_of(const Hash32& digest) {
     return to_hex(digest.view().first(digest_bytes_shown));
 }
 
-std::string describe(const Place& place) {
+std::string describe(const EpochView& place) {
     return fmt::format("{}.{}", place.epoch, place.view);
 }
 
@@ -58,8 +58,8 @@ std::string describe_message(ByteView bytes) {
             },
             [](const Vote& m) { return "Vote " + describe(m.signed_statement.statement); },
             [](const Certified& m) { return "Certified " + describe(m.certificate); },
-            [](const Waiting& m) { return "Waiting " + describe(m.place); },
-            [](const Standing& m) {
+            [](const LeaderIdle& m) { return "Waiting " + describe(m.place); },
+            [](const ProgressReport& m) {
                 return fmt::format("Standing at {}.{} final {} height {}", m.floor.epoch, m.current,
                                    describe(m.floor), m.final);
             },
@@ -68,21 +68,21 @@ std::string describe_message(ByteView bytes) {
                 return "Fetched " + describe(m.candidate) +
                        (m.certificate ? " [" + describe(*m.certificate) + "]" : "");
             },
-            [](const InLedger& m) { return fmt::format("InLedger up to {}", m.upto); },
+            [](const SyncHint& m) { return fmt::format("InLedger up to {}", m.upto); },
             [](const Inquiry&) { return std::string("Inquiry"); },
             [](const InquiryReply& m) {
                 return fmt::format("Answer seen {} spoken {}", describe(m.seen),
                                    describe(m.highest_signed));
             },
-            [](const Recollect&) { return std::string("Recollect"); },
-            [](const Recollected& m) {
+            [](const RejoinRequest&) { return std::string("Recollect"); },
+            [](const RejoinReply& m) {
                 std::string text = fmt::format("Recollected above {} spoken {}", describe(m.floor),
                                                m.highest_signed);
                 for (const auto& [view, digest] : m.notarized)
                     text += fmt::format(", notarized {} {}", view, short_of(digest));
                 return text;
             },
-            [](const Placed& m) {
+            [](const CheckpointHint& m) {
                 return fmt::format("Placed {} [{}]", describe(m.checkpoint.proposal),
                                    describe(m.checkpoint.certificate));
             },

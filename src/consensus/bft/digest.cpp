@@ -32,7 +32,7 @@ void put(ByteWriter& out, const Slot& slot, const consensus::Members& members) {
     }
 }
 
-void put(ByteWriter& out, const Known& known) {
+void put(ByteWriter& out, const CandidateEntry& known) {
     out(known.candidate.digest, static_cast<uint8_t>(known.signature),
         static_cast<uint8_t>(known.validity));
     put(out, known.certificate);
@@ -46,7 +46,8 @@ void Core::digest(consensus::Digest& digest) const {
     const auto is_recent = [this](Instant at) { return consensus::is_recent(at, now_); };
     out(config_.self, forgetful_, silenced_, epoch_.number, current_, final_view_, final_digest_,
         delivered_view_, delivered_digest_, delivered_, ledger_,
-        ledger_place_.checkpoint.has_value(), ledger_place_.is_lost, gate_.floor(), gate_.closed());
+        ledger_place_.checkpoint.has_value(), ledger_place_.is_lost, safety_.floor(),
+        safety_.closed());
     put(out, final_certificate_);
     out(skip_at().transform(is_recent), proposal_at_.has_value(), is_recent(announce_at_),
         digest.may_catch_up && catch_up_again_at_ && is_recent(*catch_up_again_at_),
@@ -55,7 +56,7 @@ void Core::digest(consensus::Digest& digest) const {
     for (View view = current_ + 1; view <= digest.view_max; ++view)
         out(idle_leaders_.contains(epoch_.leader_of(view)));
     out.list(silent_, SIZE_MAX);
-    out.list(gate_.all(), SIZE_MAX, [&](const auto& entry) {
+    out.list(safety_.all(), SIZE_MAX, [&](const auto& entry) {
         for (const StatementKind kind : all_kinds) {
             const SignedStatement* signed_statement = entry.second.find(kind);
             out(signed_statement == nullptr ? std::nullopt
@@ -67,17 +68,17 @@ void Core::digest(consensus::Digest& digest) const {
         put(out, entry.second, epoch_.members);
     });
     out.list(candidates_.open(), SIZE_MAX, [&](const auto& entry) { put(out, entry.second); });
-    for (const Known* known = candidates_.find(delivered_digest_); known != nullptr;
+    for (const CandidateEntry* known = candidates_.find(delivered_digest_); known != nullptr;
          known = candidates_.find(known->candidate.proposal.parent))
         put(out, *known);
     for (const auto& [wanted, fetching] : fetching_)
         if (is_missing(wanted)) out(true, wanted);
     out(false);
     for (const consensus::Voter& voter : epoch_.members.voters) {
-        const auto helped = last_help_.find(voter.id);
-        out(helped != last_help_.end() && is_recent(helped->second.again_at));
+        const auto helped = catch_up_throttles_.find(voter.id);
+        out(helped != catch_up_throttles_.end() && is_recent(helped->second.repeat_at));
     }
-    out.list(unsynced_, SIZE_MAX, [&](const Unsynced& one) {
+    out.list(unsynced_, SIZE_MAX, [&](const UnsyncedVote& one) {
         out(one.token - durable_, one.signed_statement.statement);
     });
     if (!digest.may_restart) return;

@@ -17,65 +17,69 @@ constexpr Duration catch_up_again = 1s;
 // ------------------------------------------------------------------------------------- standstill
 
 void Core::announce() {
-    broadcast(Standing{.floor = place(final_view_), .current = current_, .final = delivered_});
+    broadcast(
+        ProgressReport{.floor = place(final_view_), .current = current_, .final = delivered_});
     announcements_ = std::min(announcements_ + 1, announce_growth_max);
     announce_at_ = now_ + grown_timeout(4) * (uint64_t{1} << announcements_);
 }
 
-void Core::on_standing(NodeId from, const Standing& standing) {
-    const bool is_behind = Place{standing.floor.epoch, standing.current} < place(current_) ||
-                           standing.floor < place(final_view_);
-    if (standing.floor.epoch > epoch_.number && !is_closed()) catch_up(standing.final, from);
+void Core::on_progress_report(NodeId from, const ProgressReport& progress_report) {
+    const bool is_behind =
+        EpochView{progress_report.floor.epoch, progress_report.current} < place(current_) ||
+        progress_report.floor < place(final_view_);
+    if (progress_report.floor.epoch > epoch_.number && !is_closed())
+        catch_up(progress_report.final, from);
     if (epoch_.voter(from) == nullptr && !is_behind) return;
     // Rarely, however often it asks; but again if it has reached this epoch since.
-    const bool is_here = standing.floor.epoch >= epoch_.number;
-    LastHelp& helped = last_help_[from];
-    if (now_ < helped.again_at && (helped.here || !is_here)) return;
-    helped = {.again_at = now_ + config_.delta, .here = is_here};
-    help(from, standing);
+    const bool is_here = progress_report.floor.epoch >= epoch_.number;
+    CatchUpThrottle& helped = catch_up_throttles_[from];
+    if (now_ < helped.repeat_at && (helped.here || !is_here)) return;
+    helped = {.repeat_at = now_ + config_.delta, .here = is_here};
+    help(from, progress_report);
 }
 
-void Core::help(NodeId peer, const Standing& standing) {
-    if (standing.floor.epoch < epoch_.number) {
-        if (standing.final >= closing_height_) return;  // it only waits for its own ledger
-        if (closing_ && closing_->statement.epoch == standing.floor.epoch)
+void Core::help(NodeId peer, const ProgressReport& progress_report) {
+    if (progress_report.floor.epoch < epoch_.number) {
+        if (progress_report.final >= closing_height_) return;  // it only waits for its own ledger
+        if (closing_ && closing_->statement.epoch == progress_report.floor.epoch)
             send(peer, Certified{*closing_});
         else
-            send(peer, InLedger{delivered_});
+            send(peer, SyncHint{delivered_});
         return;
     }
-    if (standing.floor.epoch > epoch_.number) return;
-    if (standing.floor.view < final_view_) {
+    if (progress_report.floor.epoch > epoch_.number) return;
+    if (progress_report.floor.view < final_view_) {
         if (final_certificate_)
             send(peer, Certified{*final_certificate_});
         else
-            send(peer, InLedger{delivered_});
+            send(peer, SyncHint{delivered_});
         // A candidate from this node could show the peer the place of its ledger, but after a
         // restart there is only the checkpoint.
-        if (ledger_place_.checkpoint) send(peer, Placed{*ledger_place_.checkpoint});
+        if (ledger_place_.checkpoint) send(peer, CheckpointHint{*ledger_place_.checkpoint});
     }
     size_t helped = 0;
     for (const auto& [view, slot] : slots_) {
-        if (view < standing.current || view <= final_view_ || view > current_) continue;
+        if (view < progress_report.current || view <= final_view_ || view > current_) continue;
         if (++helped > helped_views_max) break;
         for (const auto* one : {&slot.notarized, &slot.skipped})
             if (*one) send(peer, Certified{**one});
-        const auto recorded = gate_.all().find(place(view));
-        if (recorded == gate_.all().end() || (slot.is_cleared() && !slot.notarized)) continue;
+        const auto recorded = safety_.all().find(place(view));
+        if (recorded == safety_.all().end() || (slot.is_cleared() && !slot.notarized)) continue;
         for (const StatementKind kind :
              {StatementKind::notarize, StatementKind::skip, StatementKind::finalize})
             if (const auto* one = recorded->second.find(kind); one != nullptr && is_durable(*one))
                 send(peer, Vote{*one});
     }
-    const auto* own = gate_.find(place(current_), StatementKind::propose);
-    if (own == nullptr || standing.current != current_ || !is_durable(*own)) return;
-    if (const Known* known = candidates_.find(own->statement.digest))
+    const auto* own = safety_.find(place(current_), StatementKind::propose);
+    if (own == nullptr || progress_report.current != current_ || !is_durable(*own)) return;
+    if (const CandidateEntry* known = candidates_.find(own->statement.digest))
         send(peer, Propose{known->candidate, justification(known->candidate.proposal.parent_view)});
 }
 
 // Statements of an earlier list that still wait for the disk must not leave in this one.
 bool Core::is_durable(const SignedStatement& signed_statement) const {
-    return is_signed(signed_statement) && std::ranges::none_of(unsynced_, [&](const Unsynced& one) {
+    return is_signed(signed_statement) &&
+           std::ranges::none_of(unsynced_, [&](const UnsyncedVote& one) {
                return one.signed_statement == signed_statement;
            });
 }
@@ -83,16 +87,16 @@ bool Core::is_durable(const SignedStatement& signed_statement) const {
 // ------------------------------------------------------------------------------------- candidates
 
 bool Core::is_missing(const Hash32& digest) const {
-    const Known* known = candidates_.find(digest);
+    const CandidateEntry* known = candidates_.find(digest);
     if (known == nullptr) return true;
-    const Place where = known->candidate.proposal.place;
+    const EpochView where = known->candidate.proposal.place;
     return where.epoch == epoch_.number && where.view <= final_view_ &&
            where.view > delivered_view_ && certificate_of(*known) == nullptr;
 }
 
 void Core::want(const Hash32& digest, NodeId hint) {
     if (digest.is_zero() || fetching_.contains(digest) || fetching_.size() >= fetching_max) return;
-    fetching_[digest] = {.again_at = now_ + config_.delta, .tries = 1};
+    fetching_[digest] = {.repeat_at = now_ + config_.delta, .tries = 1};
     send(hint != NodeId{} && hint != config_.self ? hint : some_peer(), Fetch{digest});
 }
 
@@ -109,16 +113,16 @@ void Core::fetch_notarized() {
         if (view <= final_view_ || !slot.notarized || fetching_.size() >= fetching_max) continue;
         const Hash32& digest = slot.notarized->statement.digest;
         if (candidates_.find(digest) != nullptr || fetching_.contains(digest)) continue;
-        fetching_[digest] = {.again_at = now_ + config_.delta, .tries = 0};
+        fetching_[digest] = {.repeat_at = now_ + config_.delta, .tries = 0};
     }
 }
 
 void Core::fetch_again() {
     std::erase_if(fetching_, [this](const auto& entry) { return !is_missing(entry.first); });
     for (auto& [digest, fetching] : fetching_) {
-        if (now_ < fetching.again_at) continue;
+        if (now_ < fetching.repeat_at) continue;
         ++fetching.tries;
-        fetching.again_at = now_ + config_.delta * std::min<uint64_t>(fetching.tries, 8);
+        fetching.repeat_at = now_ + config_.delta * std::min<uint64_t>(fetching.tries, 8);
         send(some_peer(), Fetch{digest});
     }
 }
@@ -138,11 +142,11 @@ NodeId Core::some_peer() {
 }
 
 void Core::on_fetch(NodeId from, const Fetch& fetch) {
-    const Known* known = candidates_.find(fetch.digest);
+    const CandidateEntry* known = candidates_.find(fetch.digest);
     if (known == nullptr) {
         if (ledger_place_.checkpoint && fetch.digest == delivered_digest_)
-            send(from, Placed{*ledger_place_.checkpoint});
-        if (delivered_ > Height{}) send(from, InLedger{delivered_});
+            send(from, CheckpointHint{*ledger_place_.checkpoint});
+        if (delivered_ > Height{}) send(from, SyncHint{delivered_});
         return;
     }
     Fetched fetched{known->candidate, std::nullopt};

@@ -27,19 +27,19 @@ void Core::finalize(const Certificate& certificate) {
     final_view_ = statement.view;
     final_digest_ = statement.digest;
     final_certificate_ = certificate;
-    gate_.raise_floor(place(final_view_));
+    safety_.raise_floor(place(final_view_));
     changed_ = true;
 }
 
 // The candidates above the last delivered one, newest first. Below one that follows the ledger,
 // nothing is needed: after a power cut of all members, no node may have the fillers there any more.
 // Null if some are missing: then they are requested.
-std::optional<std::vector<const Known*>> Core::path_to_final() {
-    std::vector<const Known*> path;
+std::optional<std::vector<const CandidateEntry*>> Core::path_to_final() {
+    std::vector<const CandidateEntry*> path;
     Hash32 digest = final_digest_;
     View above = final_view_ + 1;
     while (digest != delivered_digest_) {
-        const Known* known = candidates_.find(digest);
+        const CandidateEntry* known = candidates_.find(digest);
         if (known == nullptr) {
             if (!path.empty() && follows(path.back()->candidate.proposal, ledger_)) return path;
             want(digest, NodeId{});
@@ -85,7 +85,7 @@ void Core::deliver() {
     if (final_digest_ == delivered_digest_ || is_closed()) return;
     auto path = path_to_final();
     if (!path) return;
-    for (const Known* known : std::views::reverse(*path)) {
+    for (const CandidateEntry* known : std::views::reverse(*path)) {
         // If a later certificate made an ancestor final, the ancestor's own comes with its
         // candidate. What is in the ledger needs none.
         if (is_missing(known->candidate.digest)) {
@@ -101,7 +101,7 @@ void Core::deliver() {
 }
 
 // Of either kind; null if there is none yet.
-const Certificate* Core::certificate_of(const Known& known) const {
+const Certificate* Core::certificate_of(const CandidateEntry& known) const {
     if (known.certificate) return &*known.certificate;
     const Slot* here = slot(known.candidate.proposal.place.view);
     if (here == nullptr || known.candidate.proposal.place.epoch != epoch_.number) return nullptr;
@@ -110,7 +110,7 @@ const Certificate* Core::certificate_of(const Known& known) const {
     return nullptr;
 }
 
-void Core::mark_delivered(const Known& known) {
+void Core::mark_delivered(const CandidateEntry& known) {
     const Candidate& candidate = known.candidate;
     const Proposal& proposal = candidate.proposal;
     const Certificate& certificate =
@@ -137,7 +137,7 @@ void Core::mark_delivered(const Known& known) {
 void Core::prune() {
     slots_.erase(slots_.begin(), slots_.upper_bound(delivered_view_));
     std::erase_if(candidates_.open(), [this](const auto& entry) {
-        const Place where = entry.second.candidate.proposal.place;
+        const EpochView where = entry.second.candidate.proposal.place;
         return where.epoch == epoch_.number && where.view <= delivered_view_;
     });
     candidates_.forget_old();
@@ -172,13 +172,13 @@ void Core::start_epoch(uint64_t number, const consensus::Members& members, Heigh
     unsynced_.clear();
     std::erase_if(idle_leaders_, [this](NodeId id) { return epoch_.voter(id) == nullptr; });
     accused_.clear();
-    last_help_.clear();
+    catch_up_throttles_.clear();
     final_view_ = delivered_view_ = checkpoint_view_ = 0;
     final_digest_ = delivered_digest_ = root_digest(config_.genesis, number);
     final_certificate_.reset();
     ledger_place_ = {};
     delivered_ = root;
-    gate_.raise_floor({.epoch = number, .view = 0});
+    safety_.raise_floor({.epoch = number, .view = 0});
     current_ = 1;
     enter_view();
     restore_epoch();
@@ -188,10 +188,10 @@ void Core::start_epoch(uint64_t number, const consensus::Members& members, Heigh
 // What the journal holds of this epoch, from before a restart.
 void Core::restore_epoch() {
     std::vector<Statement> own;
-    for (const auto& [at, recorded] : gate_.all()) {
+    for (const auto& [at, recorded] : safety_.all()) {
         if (at.epoch != epoch_.number) continue;
         recorded.each([&](const SignedStatement& one) {
-            add_statement(config_.self, one, Trust::good);
+            add_statement(config_.self, one, SignatureState::good);
             own.push_back(one.statement);
             // If it proposed early, its vote for that may still be due.
             const View view = one.statement.view;
@@ -201,8 +201,8 @@ void Core::restore_epoch() {
     }
     for (const Candidate& candidate : restored_.candidates) {
         if (candidate.proposal.place.epoch != epoch_.number) continue;
-        Known& known = candidates_.add(candidate);
-        known.signature = Trust::good;
+        CandidateEntry& known = candidates_.add(candidate);
+        known.signature = SignatureState::good;
         known.validity = Validity::good;
     }
     for (const Certificate& certificate : restored_.certificates)
@@ -255,7 +255,7 @@ void Core::refuse_checkpoint(const CheckpointBlock& block) {
     announce_at_ = std::min(announce_at_, now_ + config_.delta);
 }
 
-void Core::on_placed(const Placed& placed) {
+void Core::on_placed(const CheckpointHint& placed) {
     const Proposal& proposal = placed.checkpoint.proposal;
     const bool is_needed = delivered_view_ == 0 || delivered_ < ledger_;
     if (!is_needed || is_closed() || proposal.place.epoch != epoch_.number ||
@@ -282,7 +282,7 @@ void Core::finish_sync(Height position, const consensus::Members& members,
         final_view_ = delivered_view_;
         final_digest_ = delivered_digest_;
         final_certificate_.reset();
-        gate_.raise_floor(place(final_view_));
+        safety_.raise_floor(place(final_view_));
     }
     if (delivered_view_ == final_view_ &&
         checkpoint.certificate.statement.kind == StatementKind::finalize)

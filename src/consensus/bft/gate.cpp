@@ -26,7 +26,7 @@ void VoteRecord::sign(const SignedStatement& signed_statement) {
     by_kind_.at(static_cast<size_t>(signed_statement.statement.kind)) = signed_statement;
 }
 
-bool Gate::allows(const Statement& statement) const {
+bool SafetyRules::allows(const Statement& statement) const {
     if (place_of(statement) <= floor_) return false;
     const auto at = records_.find(place_of(statement));
     if (place_of(statement) <= closed_) {
@@ -36,23 +36,23 @@ bool Gate::allows(const Statement& statement) const {
     return at == records_.end() || at->second.contradiction(statement) == nullptr;
 }
 
-void Gate::record(const SignedStatement& signed_statement) {
+void SafetyRules::record(const SignedStatement& signed_statement) {
     CHECK(allows(signed_statement.statement), "bft: a statement that contradicts an earlier one");
     records_[place_of(signed_statement.statement)].add(signed_statement);
 }
 
-const SignedStatement* Gate::find(Place place, StatementKind kind) const {
+const SignedStatement* SafetyRules::find(EpochView place, StatementKind kind) const {
     const auto at = records_.find(place);
     return at == records_.end() ? nullptr : at->second.find(kind);
 }
 
-void Gate::raise_floor(Place floor) {
+void SafetyRules::raise_floor(EpochView floor) {
     if (floor <= floor_) return;
     floor_ = floor;
     records_.erase(records_.begin(), records_.upper_bound(floor));
 }
 
-Place Gate::highest() const {
+EpochView SafetyRules::highest() const {
     return records_.empty() ? closed() : std::max(closed(), records_.rbegin()->first);
 }
 

@@ -38,7 +38,7 @@ class VoteRecord {
 /// A node's own statements. A forgotten statement must not be contradicted. So nothing is signed up
 /// to a floor, which only rises: at final views, and above what a lost journal may have held. Up to
 /// `closed`, earlier statements stay and none are added.
-class Gate {
+class SafetyRules {
   public:
     [[nodiscard]] bool allows(const Statement& statement) const;
     /// The statement must be allowed.
@@ -48,25 +48,25 @@ class Gate {
         records_.at(place_of(signed_statement.statement)).sign(signed_statement);
     }
     /// The statement in that view, or null.
-    [[nodiscard]] const SignedStatement* find(Place place, StatementKind kind) const;
+    [[nodiscard]] const SignedStatement* find(EpochView place, StatementKind kind) const;
     /// From now on, nothing is signed at or below `floor`.
-    void raise_floor(Place floor);
-    [[nodiscard]] Place floor() const { return floor_; }
-    void close(Place upto) { closed_ = std::max(closed_, upto); }
+    void raise_floor(EpochView floor);
+    [[nodiscard]] EpochView floor() const { return floor_; }
+    void close(EpochView upto) { closed_ = std::max(closed_, upto); }
     /// The highest place where nothing new may be signed.
-    [[nodiscard]] Place closed() const { return std::max(floor_, closed_); }
+    [[nodiscard]] EpochView closed() const { return std::max(floor_, closed_); }
     /// Nothing was signed there, and nothing will be.
-    [[nodiscard]] bool is_silent(Place at) const {
+    [[nodiscard]] bool is_silent(EpochView at) const {
         return at <= closed() && !records_.contains(at);
     }
     /// The highest place at which this node signed anything, or may have.
-    [[nodiscard]] Place highest() const;
+    [[nodiscard]] EpochView highest() const;
     /// Everything above the floor, by ascending place.
-    [[nodiscard]] const std::map<Place, VoteRecord>& all() const { return records_; }
+    [[nodiscard]] const std::map<EpochView, VoteRecord>& all() const { return records_; }
 
   private:
-    std::map<Place, VoteRecord> records_;
-    Place floor_, closed_;
+    std::map<EpochView, VoteRecord> records_;
+    EpochView floor_, closed_;
 };
 
 }  // namespace holdfast::bft

@@ -20,10 +20,10 @@ constexpr unsigned inquiry_attempts_max = 3;
 
 /// Can nothing have been notarized in the view before the questions were asked? Else an honest
 /// member would have reported a vote for it.
-bool is_untouched(const Round& round, const Epoch& epoch, Place at) {
+bool is_untouched(const Round& round, const Epoch& epoch, EpochView at) {
     consensus::Weight responded = 0, most = 0;
     std::map<Hash32, consensus::Weight> voted;
-    for (const auto& [from, one] : round.recollections) {
+    for (const auto& [from, one] : round.rejoin_replies) {
         const consensus::Voter* voter = epoch.voter(from);
         // Up to its floor, it reports nothing.
         if (voter == nullptr || one.floor.epoch != at.epoch || one.floor >= at) continue;
@@ -37,7 +37,7 @@ bool is_untouched(const Round& round, const Epoch& epoch, Place at) {
 }  // namespace
 
 // The newest view that is over.
-Place Core::seen() const {
+EpochView Core::seen() const {
     return place(current_ - 1);
 }
 
@@ -54,7 +54,7 @@ void Core::on_inquiry(NodeId from, const Inquiry& inquiry) {
     if (!may_participate() || is_closed() || is_mute()) return;
     InquiryReply response{.number = inquiry.number,
                           .seen = seen(),
-                          .highest_signed = gate_.highest(),
+                          .highest_signed = safety_.highest(),
                           .certificate = std::nullopt};
     if (const Certificate* one = seen_certificate()) response.certificate = *one;
     send(from, response);
@@ -72,9 +72,9 @@ void Core::inquire() {
         !reads_next_.empty() || (forgetful_ && epoch_.voter(config_.self) != nullptr);
     if (!round_ && is_needed && !is_closed()) {
         round_ = Round{.number = random_.next(),
-                       .again_at = now_,
+                       .repeat_at = now_,
                        .responses = {},
-                       .recollections = {},
+                       .rejoin_replies = {},
                        .attempts = 0,
                        .reads = std::move(reads_next_)};
         reads_next_.clear();
@@ -84,14 +84,14 @@ void Core::inquire() {
                 "tell what it has said: the members begin again from one store, `holdfast init "
                 "--refound --discard`";
     }
-    if (!round_ || now_ < round_->again_at) return;
-    round_->again_at = now_ + config_.delta * 2;
+    if (!round_ || now_ < round_->repeat_at) return;
+    round_->repeat_at = now_ + config_.delta * 2;
     ++round_->attempts;
     for (const consensus::Voter& one : epoch_.members.voters) {
         if (one.id == config_.self) continue;
         if (!round_->responses.contains(one.id)) send(one.id, Inquiry{round_->number});
-        if (forgetful_ && !round_->recollections.contains(one.id))
-            send(one.id, Recollect{round_->number});
+        if (forgetful_ && !round_->rejoin_replies.contains(one.id))
+            send(one.id, RejoinRequest{round_->number});
     }
 }
 
@@ -113,7 +113,7 @@ void Core::on_read(consensus::ReadId id) {
 void Core::serve_reads() {
     if (round_ && !round_->reads.empty()) {
         consensus::Weight weight = may_participate() ? epoch_.voter(config_.self)->weight : 0;
-        Place target = seen();
+        EpochView target = seen();
         for (const auto& [from, response] : round_->responses) {
             if (response.seen > seen() || epoch_.voter(from) == nullptr) continue;
             weight += epoch_.voter(from)->weight;
@@ -171,7 +171,7 @@ void Core::remember() {
     if (!forgetful_ || !round_ || epoch_.voter(config_.self) == nullptr) return;
     consensus::Weight weight = 0;
     bool is_all_reported = true;
-    Place highest = gate_.highest();
+    EpochView highest = safety_.highest();
     for (const auto& [from, response] : round_->responses) {
         // No honest member has signed far beyond what is certified.
         const View plausible = response.seen.view + 1 + epoch_.members.voters.size();
@@ -182,7 +182,7 @@ void Core::remember() {
             continue;
         weight += epoch_.voter(from)->weight;
         highest = std::max(highest, response.highest_signed);
-        is_all_reported = is_all_reported && round_->recollections.contains(from);
+        is_all_reported = is_all_reported && round_->rejoin_replies.contains(from);
     }
     if (!consensus::more_than_two_thirds(weight, epoch_.whole)) return;
     if (!is_all_reported && round_->attempts < inquiry_attempts_max) return;
@@ -198,21 +198,21 @@ void Core::remember() {
     for (const View view : untouched) sign_and_broadcast(StatementKind::skip, view, Hash32{});
     if (!untouched.empty()) {
         HF_SOMETIMES("bft.skipped_what_nobody_notarized");
-        gate_.close(place(last));
+        safety_.close(place(last));
         record_.closed = place(last);
     }
     if (sign_and_broadcast(StatementKind::skip, last + 1, Hash32{})) return;
     // It lacks its voting key, but may have that again after a restart.
-    gate_.close(place(last + 1));
+    safety_.close(place(last + 1));
     record_.closed = place(last + 1);
 }
 
-void Core::resume_from(Place floor) {
-    gate_.raise_floor(floor);
+void Core::resume_from(EpochView floor) {
+    safety_.raise_floor(floor);
     forgetful_ = false;
     record_.incarnation = incarnation_;
     record_.forgetful = false;
-    record_.floor = gate_.floor();
+    record_.floor = safety_.floor();
     note_.clear();
     changed_ = true;
     if (round_->reads.empty()) round_.reset();

@@ -21,7 +21,7 @@ std::vector<std::string> Core::broken_invariants() const {
     expect(is_closed() || epoch_after(delivered_) == epoch_.number, "the height tells the epoch");
     expect(slots_.empty() || slots_.begin()->first > delivered_view_,
            "what is delivered keeps no books");
-    expect(gate_.floor() >= place(final_view_) || is_closed(),
+    expect(safety_.floor() >= place(final_view_) || is_closed(),
            "nothing is said below what is final");
     for (View view = final_view_ + 1; view < current_; ++view) {
         const Slot* here = slot(view);
@@ -35,11 +35,11 @@ std::vector<std::string> Core::broken_invariants() const {
             expect(slot.notarized->statement.digest == slot.finalized->statement.digest,
                    "what is final was notarized");
     }
-    for (const auto& [at, recorded] : gate_.all()) {
+    for (const auto& [at, recorded] : safety_.all()) {
         expect(recorded.find(StatementKind::skip) == nullptr ||
                    recorded.find(StatementKind::finalize) == nullptr,
                "nothing is skipped and finalized");
-        expect(at > gate_.floor(), "below the floor nothing is said");
+        expect(at > safety_.floor(), "below the floor nothing is said");
     }
     expect(grown_timeout(1) <= config_.delta * 8, "timers are capped");
     return broken;

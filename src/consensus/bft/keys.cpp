@@ -45,7 +45,7 @@ std::optional<SignedStatement> Keys::take(const consensus::Signed& response, Ins
     return SignedStatement{requested.mapped(), response.signature};
 }
 
-std::vector<consensus::RequestId> Keys::forget(Place floor) {
+std::vector<consensus::RequestId> Keys::forget(EpochView floor) {
     std::vector<consensus::RequestId> needless;
     for (const auto& [request_id, statement] : requested_)
         if (place_of(statement) <= floor) needless.push_back(request_id);

@@ -27,7 +27,7 @@ class Keys {
         ready_.emplace(signed_statement.statement, signed_statement.signature);
     }
     /// Nothing is signed up to here any more. Returns the requests that are no longer needed.
-    std::vector<consensus::RequestId> forget(Place floor);
+    std::vector<consensus::RequestId> forget(EpochView floor);
     /// The device has signed nothing for so long, although it was asked to.
     [[nodiscard]] bool is_stuck(Instant now, Duration timeout) const {
         return waiting_since_ && now >= *waiting_since_ + timeout;

@@ -16,32 +16,34 @@ constexpr uint64_t cautious_turns = 16;
 // Deviation [Simplex §2]: the next leader proposes early, as soon as it has voted for the parent.
 // Its proposal then travels with the votes, and a view takes one message delay instead of two
 // [Moonshot]. R3 is the same for it, so safety does not depend on this.
-std::optional<Opening> Core::opening() const {
+std::optional<ProposalSlot> Core::opening() const {
     if (!may_participate() || is_closed() || is_mute()) return std::nullopt;
     const auto is_open = [this](View view) {
         // Before it lost its journal, it may have proposed where it is now closed or has skipped.
-        return epoch_.leader_of(view) == config_.self && place(view) > gate_.closed() &&
-               gate_.find(place(view), StatementKind::skip) == nullptr &&
-               gate_.find(place(view), StatementKind::propose) == nullptr;
+        return epoch_.leader_of(view) == config_.self && place(view) > safety_.closed() &&
+               safety_.find(place(view), StatementKind::skip) == nullptr &&
+               safety_.find(place(view), StatementKind::propose) == nullptr;
     };
     if (is_open(current_)) {
         // The parent is the highest notarized view with only skipped views above it.
         View parent = current_ - 1;
         while (parent > final_view_ && !slot(parent)->notarized) --parent;
-        return Opening{.view = current_, .parent_view = parent, .parent = digest_at(parent)};
+        return ProposalSlot{.view = current_, .parent_view = parent, .parent = digest_at(parent)};
     }
-    const SignedStatement* vote = gate_.find(place(current_), StatementKind::notarize);
+    const SignedStatement* vote = safety_.find(place(current_), StatementKind::notarize);
     const bool has_voted = vote != nullptr && is_signed(*vote) &&
-                           gate_.find(place(current_), StatementKind::skip) == nullptr;
+                           safety_.find(place(current_), StatementKind::skip) == nullptr;
     const bool dares = config_.proposes_early && cautious_turns_ == 0;
     if (!has_voted || !dares || !is_open(current_ + 1)) return std::nullopt;
-    return Opening{.view = current_ + 1, .parent_view = current_, .parent = vote->statement.digest};
+    return ProposalSlot{
+        .view = current_ + 1, .parent_view = current_, .parent = vote->statement.digest};
 }
 
 // A view has one proposal, so an early one cannot be replaced if its parent was not notarized.
 void Core::give_up_lost_turn() {
-    const SignedStatement* own = gate_.find(place(current_), StatementKind::propose);
-    const Known* known = own == nullptr ? nullptr : candidates_.find(own->statement.digest);
+    const SignedStatement* own = safety_.find(place(current_), StatementKind::propose);
+    const CandidateEntry* known =
+        own == nullptr ? nullptr : candidates_.find(own->statement.digest);
     if (known == nullptr || has_parent(known->candidate.proposal)) return;
     if (!sign_and_broadcast(StatementKind::skip, current_, Hash32{})) return;
     HF_SOMETIMES("bft.early_proposal_lost_its_parent");
@@ -59,7 +61,7 @@ void Core::lead() {
         if (open->view != current_ || now_ < payload_request_->waiting_sent_at + config_.delta)
             return;
         payload_request_->waiting_sent_at = leader_last_seen_ = now_;
-        return broadcast(Waiting{place(current_)});
+        return broadcast(LeaderIdle{place(current_)});
     }
     const auto height = height_of(open->parent_view, open->parent);
     if (!height) return want(open->parent, NodeId{});
@@ -68,7 +70,7 @@ void Core::lead() {
     std::vector<Buffer> ancestors;
     Hash32 digest = open->parent;
     while (digest != delivered_digest_) {
-        const Known* known = candidates_.find(digest);
+        const CandidateEntry* known = candidates_.find(digest);
         if (known == nullptr) return want(digest, NodeId{});
         const Candidate& candidate = known->candidate;
         if (candidate.proposal.place.view <= delivered_view_) return;  // of another history
@@ -98,7 +100,7 @@ void Core::on_payload(consensus::RequestId request_id, const Buffer& payload) {
 }
 
 // An empty buffer makes a filler: a payload always has some bytes.
-void Core::propose(const Opening& opening, const Buffer& payload) {
+void Core::propose(const ProposalSlot& opening, const Buffer& payload) {
     const auto parent_height = height_of(opening.parent_view, opening.parent);
     if (!parent_height) return;
     const bool is_filler = payload->empty();
@@ -132,8 +134,8 @@ void Core::publish(const SignedStatement& signed_statement) {
     candidate.signature = signed_statement.signature;
     record_.keep(candidate);
     broadcast_after_persist(Propose{candidate, justification(candidate.proposal.parent_view)});
-    Known& known = candidates_.add(candidate);
-    known.signature = Trust::good;
+    CandidateEntry& known = candidates_.add(candidate);
+    known.signature = SignatureState::good;
     known.validity = Validity::good;
     slots_[signed_statement.statement.view].proposed.push_back(candidate.digest);
     if (signed_statement.statement.view == current_) proposal_at_ = now_;
@@ -174,22 +176,22 @@ void Core::on_propose(NodeId from, const Propose& propose) {
                                candidate.signature};
     };
     if (!proposed.empty()) {
-        if (const Known* first = candidates_.find(proposed.front()))
+        if (const CandidateEntry* first = candidates_.find(proposed.front()))
             suspect(from, leader_statement(first->candidate), leader_statement(propose.candidate));
         return;
     }
     proposed.push_back(propose.candidate.digest);
     if (view == current_) proposal_at_ = now_;
     changed_ = true;
-    Known& known = candidates_.add(propose.candidate);
-    if (known.signature != Trust::unchecked) return;
+    CandidateEntry& known = candidates_.add(propose.candidate);
+    if (known.signature != SignatureState::unchecked) return;
     known.candidate.signature = propose.candidate.signature;
-    known.signature = Trust::checking;
+    known.signature = SignatureState::checking;
     verify(ProposalCheck{known.candidate.digest},
            {item(from, leader_statement(propose.candidate))});
 }
 
-void Core::on_waiting(NodeId from, const Waiting& waiting) {
+void Core::on_waiting(NodeId from, const LeaderIdle& waiting) {
     if (waiting.place == place(current_) && from == epoch_.leader_of(current_))
         leader_last_seen_ = now_;
 }

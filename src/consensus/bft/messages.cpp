@@ -22,10 +22,10 @@ void fields(auto& codec, Like<Vote> auto& it) {
 void fields(auto& codec, Like<Certified> auto& it) {
     codec(it.certificate);
 }
-void fields(auto& codec, Like<Waiting> auto& it) {
+void fields(auto& codec, Like<LeaderIdle> auto& it) {
     codec(it.place);
 }
-void fields(auto& codec, Like<Standing> auto& it) {
+void fields(auto& codec, Like<ProgressReport> auto& it) {
     codec(it.floor);
     counters(codec, it.current, it.final);
 }
@@ -35,7 +35,7 @@ void fields(auto& codec, Like<Fetch> auto& it) {
 void fields(auto& codec, Like<Fetched> auto& it) {
     codec(it.candidate, it.certificate);
 }
-void fields(auto& codec, Like<InLedger> auto& it) {
+void fields(auto& codec, Like<SyncHint> auto& it) {
     counters(codec, it.upto);
 }
 void fields(auto& codec, Like<Inquiry> auto& it) {
@@ -44,18 +44,18 @@ void fields(auto& codec, Like<Inquiry> auto& it) {
 void fields(auto& codec, Like<InquiryReply> auto& it) {
     codec(it.number, it.seen, it.highest_signed, it.certificate);
 }
-void fields(auto& codec, Like<Recollect> auto& it) {
+void fields(auto& codec, Like<RejoinRequest> auto& it) {
     codec(it.number);
 }
-void fields(auto& codec, Like<Recollected> auto& it) {
+void fields(auto& codec, Like<RejoinReply> auto& it) {
     codec(it.number, it.floor);
     counters(codec, it.highest_signed);
-    codec.list(it.notarized, recollected_max, [&](auto& one) {
+    codec.list(it.notarized, rejoin_views_max, [&](auto& one) {
         counters(codec, one.first);
         codec(one.second);
     });
 }
-void fields(auto& codec, Like<Placed> auto& it) {
+void fields(auto& codec, Like<CheckpointHint> auto& it) {
     codec(it.checkpoint);
 }
 

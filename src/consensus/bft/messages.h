@@ -9,7 +9,7 @@
 namespace holdfast::bft {
 
 inline constexpr size_t justification_max = 64;
-inline constexpr size_t recollected_max = 1024;
+inline constexpr size_t rejoin_views_max = 1024;
 
 /// A leader's proposal, with the certificates that its parent needs: without them, a member that
 /// left a view by another certificate than the leader could not vote. [commonware, "Fetching
@@ -26,12 +26,12 @@ struct Certified {
     Certificate certificate;
 };
 /// The leader is alive, but has nothing to propose yet.
-struct Waiting {
-    Place place;
+struct LeaderIdle {
+    EpochView place;
 };
 /// The sender's progress, for members that can help it or need its help: R8.
-struct Standing {
-    Place floor;
+struct ProgressReport {
+    EpochView floor;
     View current = 0;
     Height final;
 };
@@ -44,7 +44,7 @@ struct Fetched {
     std::optional<Certificate> certificate;  ///< of its notarization or finality, if known
 };
 /// What the receiver needs is only in the sender's ledger, up to this height: sync blocks.
-struct InLedger {
+struct SyncHint {
     Height upto;
 };
 /// Asks what may be final by now, for a read, or what the sender may have signed, if it lost its
@@ -56,33 +56,34 @@ struct Inquiry {
 /// (none at an epoch's root), and the highest at which it has signed anything, or may have.
 struct InquiryReply {
     uint64_t number = 0;
-    Place seen;
-    Place highest_signed;
+    EpochView seen;
+    EpochView highest_signed;
     std::optional<Certificate> certificate;
 };
 
 /// Asks what the sender may have signed: it lost its journal.
-struct Recollect {
+struct RejoinRequest {
     uint64_t number = 0;  ///< as in an Inquiry
 };
 /// How far the sender has signed, and what it has notarized above `floor`. Up to there, views are
 /// final, or it knows nothing of them.
-struct Recollected {
+struct RejoinReply {
     uint64_t number = 0;
-    Place floor;
+    EpochView floor;
     View highest_signed = 0;
     std::vector<std::pair<View, Hash32>> notarized;  ///< by ascending view
 };
 
 /// The place of the receiver's newest block in the sequence of views: from a node that has
 /// continued from there itself, and has no later certificate.
-struct Placed {
+struct CheckpointHint {
     Checkpoint checkpoint;
 };
 
 /// New kinds come last: an older program drops what it does not know.
-using Body = std::variant<Propose, Vote, Certified, Waiting, Standing, Fetch, Fetched, InLedger,
-                          Inquiry, InquiryReply, Recollect, Recollected, Placed>;
+using Body =
+    std::variant<Propose, Vote, Certified, LeaderIdle, ProgressReport, Fetch, Fetched, SyncHint,
+                 Inquiry, InquiryReply, RejoinRequest, RejoinReply, CheckpointHint>;
 
 Buffer encode(const Body& body);
 /// Errors: codec_errc.

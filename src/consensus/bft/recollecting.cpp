@@ -21,7 +21,7 @@ namespace holdfast::bft {
 namespace {
 
 /// Null if one of them has notarized nothing there, or something else.
-std::optional<Hash32> notarized_by_all(const std::map<NodeId, Recollected>& reported, View view) {
+std::optional<Hash32> notarized_by_all(const std::map<NodeId, RejoinReply>& reported, View view) {
     std::optional<Hash32> common;
     for (const auto& [from, one] : reported) {
         const auto at = std::ranges::lower_bound(one.notarized, view, {},
@@ -35,16 +35,16 @@ std::optional<Hash32> notarized_by_all(const std::map<NodeId, Recollected>& repo
 
 }  // namespace
 
-void Core::on_recollect(NodeId from, const Recollect& request) {
+void Core::on_rejoin_request(NodeId from, const RejoinRequest& request) {
     if (!may_participate() || is_closed() || epoch_.voter(from) == nullptr) return;
     // Where a quorum does not need all, a node that lost its own journal may not know what it has
     // notarized in views where its gate is closed.
     const bool is_unanimous = epoch_.is_unanimous();
-    Recollected response{.number = request.number,
-                         .floor = is_unanimous ? gate_.floor() : gate_.closed(),
-                         .highest_signed = gate_.highest().view,
+    RejoinReply response{.number = request.number,
+                         .floor = is_unanimous ? safety_.floor() : safety_.closed(),
+                         .highest_signed = safety_.highest().view,
                          .notarized = {}};
-    for (const auto& [at, recorded] : gate_.all()) {
+    for (const auto& [at, recorded] : safety_.all()) {
         // A vote that a power cut can still erase has helped no certificate yet. The asker would
         // repeat it, could never skip that view, and might be the only one with that vote.
         const SignedStatement* one = recorded.find(StatementKind::notarize);
@@ -52,8 +52,8 @@ void Core::on_recollect(NodeId from, const Recollect& request) {
             response.notarized.emplace_back(at.view, one->statement.digest);
     }
     // Nothing was final for very long: the oldest views are left out.
-    if (response.notarized.size() > recollected_max) {
-        const auto keep = response.notarized.end() - recollected_max;
+    if (response.notarized.size() > rejoin_views_max) {
+        const auto keep = response.notarized.end() - rejoin_views_max;
         response.floor = place(std::prev(keep)->first);
         response.notarized.erase(response.notarized.begin(), keep);
     }
@@ -62,18 +62,18 @@ void Core::on_recollect(NodeId from, const Recollect& request) {
     send(from, response);
 }
 
-void Core::on_recollected(NodeId from, const Recollected& response) {
+void Core::on_rejoin_reply(NodeId from, const RejoinReply& response) {
     if (!round_ || round_->number != response.number || epoch_.voter(from) == nullptr) return;
-    round_->recollections.insert_or_assign(from, response);
+    round_->rejoin_replies.insert_or_assign(from, response);
     changed_ = true;
 }
 
-void Core::recollect() {
+void Core::request_rejoin() {
     if (!forgetful_ || !round_ || is_closed() || epoch_.voter(config_.self) == nullptr ||
         !epoch_.is_unanimous())
         return;
     // In another epoch, all members are asked again.
-    std::erase_if(round_->recollections,
+    std::erase_if(round_->rejoin_replies,
                   [this](const auto& entry) { return entry.second.floor.epoch != epoch_.number; });
     // A read relies on this node to know everything that was final when it was asked. So it must
     // have seen what all others have.
@@ -81,12 +81,12 @@ void Core::recollect() {
         if (one.id == config_.self) continue;
         const auto response = round_->responses.find(one.id);
         if (response == round_->responses.end() || response->second.seen > seen() ||
-            !round_->recollections.contains(one.id))
+            !round_->rejoin_replies.contains(one.id))
             return;
     }
-    Place floor = gate_.floor();
+    EpochView floor = safety_.floor();
     View last = 0;
-    for (const auto& [from, reported] : round_->recollections) {
+    for (const auto& [from, reported] : round_->rejoin_replies) {
         floor = std::max(floor, reported.floor);
         // It can be one view ahead of them, and may have skipped or led the next one early.
         last = std::max(last, reported.highest_signed + 2);
@@ -94,7 +94,7 @@ void Core::recollect() {
     std::map<View, Hash32> notarized;
     std::vector<Statement> own;
     for (View view = floor.view + 1; view <= last; ++view) {
-        const auto digest = notarized_by_all(round_->recollections, view);
+        const auto digest = notarized_by_all(round_->rejoin_replies, view);
         own.push_back(skip_in(place(view)));
         if (!digest) continue;
         notarized.emplace(view, *digest);
@@ -113,12 +113,12 @@ void Core::recollect() {
         if (one == notarized.end()) {
             sign_and_broadcast(StatementKind::skip, view, Hash32{});
         } else if (sign_and_broadcast(StatementKind::notarize, view, one->second)) {
-            Known& known = *candidates_.find(one->second);
+            CandidateEntry& known = *candidates_.find(one->second);
             known.validity = Validity::good;  // as all others have found
             record_.keep(known.candidate);
         }
     }
-    gate_.close(place(last));
+    safety_.close(place(last));
     record_.closed = place(last);
 }
 

@@ -13,9 +13,9 @@ struct Record {
     /// The last journal was lost, and it is not known yet what this node had signed.
     bool forgetful = false;
     /// Nothing more is signed at or below this.
-    std::optional<Place> floor;
+    std::optional<EpochView> floor;
     /// Up to here, nothing is signed but what this record and those before it hold.
-    std::optional<Place> closed;
+    std::optional<EpochView> closed;
     std::vector<SignedStatement> statements;
     /// What was proposed or voted for: a quorum's journals keep every payload that may be final.
     std::vector<Candidate> candidates;
@@ -46,7 +46,7 @@ Result<Record> decode_record(ByteView bytes);
 struct RestoredState {
     std::optional<uint64_t> incarnation;
     bool forgetful = false;
-    Gate gate;
+    SafetyRules gate;
     std::vector<Candidate> candidates;
     std::vector<Certificate> certificates;
     consensus::Token last;  ///< 0 if the journal is empty

@@ -27,7 +27,7 @@ TEST(Records, AreSplitBeforeTheyOutgrowTheJournal) {
     constexpr View views = 3;
     Record record;
     record.incarnation = 7;
-    record.floor = Place{.epoch = 0, .view = 1};
+    record.floor = EpochView{.epoch = 0, .view = 1};
     for (View view = 1; view <= views; ++view) record.candidates.push_back(full_block(view));
     const Statement skip{.kind = StatementKind::skip, .epoch = 0, .view = 2, .digest = {}};
     record.statements.push_back({skip, {}});
@@ -50,7 +50,7 @@ TEST(Records, StayForgetfulIfTheLastPartIsTorn) {
     lost.forgetful = true;
     Record found;
     found.incarnation = 7;
-    found.floor = Place{.epoch = 0, .view = 9};
+    found.floor = EpochView{.epoch = 0, .view = 9};
     for (View view = 1; view <= 2; ++view) found.candidates.push_back(full_block(view));
     const std::vector<Record> parts = split(found);
     ASSERT_EQ(parts.size(), 2U);

@@ -98,7 +98,7 @@ std::vector<const Found*> path(const AllFound& all, const Found& tip, const Root
 /// parent, that rival may be final.
 bool may_hide_rival(const AllFound& all, const Found& one) {
     const Proposal& proposal = one.candidate.proposal;
-    const Place before{.epoch = proposal.place.epoch, .view = proposal.place.view - 1};
+    const EpochView before{.epoch = proposal.place.epoch, .view = proposal.place.view - 1};
     const auto is_rival = [&](const auto& other) {
         return other.second.candidate.proposal.place == before && other.first != proposal.parent;
     };

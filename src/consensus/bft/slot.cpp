@@ -7,7 +7,7 @@ namespace holdfast::bft {
 
 std::optional<SignedStatement> Slot::add_statement(NodeId signer,
                                                    const SignedStatement& signed_statement,
-                                                   Trust trust) {
+                                                   SignatureState trust) {
     auto& of_signer = received_[signer];
     std::optional<SignedStatement> contradicted;
     for (const auto& earlier : of_signer)
@@ -15,7 +15,7 @@ std::optional<SignedStatement> Slot::add_statement(NodeId signer,
             chain::conflict(earlier->signed_statement.statement, signed_statement.statement))
             contradicted = earlier->signed_statement;
     auto& place = of_signer.at(static_cast<size_t>(signed_statement.statement.kind));
-    if (!place || (trust == Trust::good && place->trust != Trust::good))
+    if (!place || (trust == SignatureState::good && place->trust != SignatureState::good))
         place = ReceivedStatement{.signed_statement = signed_statement, .trust = trust};
     return contradicted;
 }
@@ -28,7 +28,7 @@ const ReceivedStatement* Slot::find(NodeId signer, StatementKind kind) const {
 }
 
 void Slot::mark_checking(NodeId signer, StatementKind kind) {
-    received_.at(signer).at(static_cast<size_t>(kind))->trust = Trust::checking;
+    received_.at(signer).at(static_cast<size_t>(kind))->trust = SignatureState::checking;
 }
 
 void Slot::drop(NodeId signer, StatementKind kind) {
@@ -44,13 +44,13 @@ Slot::Support Slot::support(const Statement& statement, const consensus::Members
         const auto& place = at->second.at(static_cast<size_t>(statement.kind));
         if (!place || place->signed_statement.statement != statement) continue;
         switch (place->trust) {
-            case Trust::good:
+            case SignatureState::good:
                 support.good += voter.weight;
                 break;
-            case Trust::checking:
+            case SignatureState::checking:
                 support.checking += voter.weight;
                 break;
-            case Trust::unchecked:
+            case SignatureState::unchecked:
                 support.unchecked.push_back(voter.id);
                 break;
         }
@@ -62,7 +62,8 @@ Certificate Slot::certificate(const Statement& statement) const {
     Certificate certificate{.statement = statement, .signatures = {}};
     for (const auto& [signer, by_kind] : received_) {
         const auto& place = by_kind.at(static_cast<size_t>(statement.kind));
-        if (place && place->trust == Trust::good && place->signed_statement.statement == statement)
+        if (place && place->trust == SignatureState::good &&
+            place->signed_statement.statement == statement)
             certificate.signatures.emplace_back(signer, place->signed_statement.signature);
     }
     return certificate;

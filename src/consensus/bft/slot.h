@@ -9,7 +9,7 @@
 
 namespace holdfast::bft {
 
-enum class Trust : uint8_t {
+enum class SignatureState : uint8_t {
     unchecked,  ///< came from its signer, so only that can be blamed if it is bad
     checking,
     good,
@@ -17,7 +17,7 @@ enum class Trust : uint8_t {
 
 struct ReceivedStatement {
     SignedStatement signed_statement;
-    Trust trust = Trust::unchecked;
+    SignatureState trust = SignatureState::unchecked;
 };
 
 class Slot {
@@ -27,7 +27,7 @@ class Slot {
     /// replaced.
     std::optional<SignedStatement> add_statement(NodeId signer,
                                                  const SignedStatement& signed_statement,
-                                                 Trust trust);
+                                                 SignatureState trust);
     /// Null if the signer has no statement of the kind.
     [[nodiscard]] const ReceivedStatement* find(NodeId signer, StatementKind kind) const;
     /// The signature of what was found is being checked.

@@ -14,8 +14,8 @@ TEST(Slot, GivesWhatWasSaidBeforeEvenIfItHasMadeRoom) {
     first.statement.digest.bytes[0] = 1;
     second.statement.digest.bytes[0] = 2;
     Slot slot;
-    EXPECT_FALSE(slot.add_statement(NodeId(3), first, Trust::unchecked));
-    const auto lie = slot.add_statement(NodeId(3), second, Trust::good);
+    EXPECT_FALSE(slot.add_statement(NodeId(3), first, SignatureState::unchecked));
+    const auto lie = slot.add_statement(NodeId(3), second, SignatureState::good);
     ASSERT_TRUE(lie);
     EXPECT_EQ(*lie, first);
     EXPECT_EQ(slot.find(NodeId(3), StatementKind::notarize)->signed_statement, second);

@@ -25,13 +25,13 @@ inline constexpr size_t payload_bytes_max = size_t{12} * 1024 * 1024;
 inline constexpr size_t voters_max = 1024;
 
 /// A place in the sequence of views.
-struct Place {
+struct EpochView {
     uint64_t epoch = 0;
     View view = 0;
-    auto operator<=>(const Place&) const = default;
+    auto operator<=>(const EpochView&) const = default;
 };
 
-void fields(auto& codec, Like<Place> auto& it) {
+void fields(auto& codec, Like<EpochView> auto& it) {
     consensus::counters(codec, it.epoch, it.view);
 }
 
@@ -41,16 +41,16 @@ inline bool is_vote(const Statement& statement) {
            statement.view <= ordinal_max && statement.epoch <= ordinal_max;
 }
 
-inline Statement skip_in(Place place) {
+inline Statement skip_in(EpochView place) {
     return {.kind = StatementKind::skip, .epoch = place.epoch, .view = place.view, .digest = {}};
 }
-inline Place place_of(const Statement& statement) {
+inline EpochView place_of(const Statement& statement) {
     return {.epoch = statement.epoch, .view = statement.view};
 }
 
 /// A leader's proposal, with the hash of its payload.
 struct Proposal {
-    Place place;
+    EpochView place;
     View parent_view = 0;
     Hash32 parent;        ///< digest of the parent; the epoch's root if `parent_view` is 0
     Height height;        ///< of the block; a filler has its parent's

@@ -36,7 +36,7 @@ bool Core::advance_view() {
     // After a lost journal, a member skips views far ahead. Such a skip leaves only from the view
     // before on, like any other: the next recovery could not know of it, and might contradict it.
     for (View view = std::max(before + 2, current_); view <= current_ + 1; ++view) {
-        const SignedStatement* skip = gate_.find(place(view), StatementKind::skip);
+        const SignedStatement* skip = safety_.find(place(view), StatementKind::skip);
         if (skip != nullptr && is_durable(*skip)) broadcast(Vote{*skip});
     }
     enter_view();
@@ -86,15 +86,15 @@ void Core::on_signed(const consensus::Signed& response) {
     if (!signed_statement) return;
     changed_ = true;
     if (forgetful_)
-        return keys_.keep(*signed_statement);  // `remember` and `recollect` need several
+        return keys_.keep(*signed_statement);  // `remember` and `request_rejoin` need several
     const Statement& statement = signed_statement->statement;
-    const auto* own = gate_.find(place_of(statement), statement.kind);
+    const auto* own = safety_.find(place_of(statement), statement.kind);
     if (!may_participate() || is_closed() || own == nullptr || own->statement != statement) return;
     // A proposal for a view that is over is of no use.
     if (statement.kind == StatementKind::propose &&
         (statement.view < current_ || proposing_->digest != statement.digest))
         return;
-    gate_.sign(*signed_statement);
+    safety_.sign(*signed_statement);
     publish(*signed_statement);
 }
 
@@ -102,10 +102,10 @@ void Core::on_signed(const consensus::Signed& response) {
 bool Core::sign_and_broadcast(StatementKind kind, View view, const Hash32& digest) {
     if (!may_participate() || is_closed()) return false;
     const Statement statement{.kind = kind, .epoch = epoch_.number, .view = view, .digest = digest};
-    if (!gate_.allows(statement) || gate_.find(place(view), kind) != nullptr) return false;
+    if (!safety_.allows(statement) || safety_.find(place(view), kind) != nullptr) return false;
     const auto signature = sign(statement);
     const SignedStatement signed_statement{statement, signature.value_or(crypto::NodeSignature{})};
-    gate_.record(signed_statement);
+    safety_.record(signed_statement);
     if (signature) publish(signed_statement);
     changed_ = true;
     return true;
@@ -125,11 +125,11 @@ void Core::vote() {
 
 // R3. Also allowed after a skip, which excludes only finalizing.
 void Core::notarize(View view) {
-    if (gate_.find(place(view), StatementKind::notarize) != nullptr) return;
+    if (safety_.find(place(view), StatementKind::notarize) != nullptr) return;
     for (const Hash32& digest : slots_.at(view).proposed) {
-        Known* here = candidates_.find(digest);
-        if (here == nullptr || here->signature != Trust::good) continue;
-        Known& known = *here;
+        CandidateEntry* here = candidates_.find(digest);
+        if (here == nullptr || here->signature != SignatureState::good) continue;
+        CandidateEntry& known = *here;
         const Proposal& proposal = known.candidate.proposal;
         if (known.validity == Validity::bad || !has_parent(proposal)) continue;
         const auto parent_height = height_of(proposal.parent_view, proposal.parent);
@@ -171,12 +171,12 @@ Hash32 Core::digest_at(View view) const {
 
 std::optional<Height> Core::height_of(View view, const Hash32& digest) const {
     if (view == delivered_view_ && digest == delivered_digest_) return delivered_;
-    const Known* known = candidates_.find(digest);
+    const CandidateEntry* known = candidates_.find(digest);
     if (known == nullptr) return std::nullopt;
     return known->candidate.proposal.height;
 }
 
-bool Core::fits_parent(const Known& known, Height parent_height) const {
+bool Core::fits_parent(const CandidateEntry& known, Height parent_height) const {
     const Proposal& proposal = known.candidate.proposal;
     if (proposal.is_filler()) return proposal.height == parent_height;
     const bool may_grow = epoch_after(parent_height) == epoch_.number;
@@ -184,7 +184,7 @@ bool Core::fits_parent(const Known& known, Height parent_height) const {
            known.candidate.payload->size() <= config_.payload_bytes_max;
 }
 
-void Core::check(Known& known) {
+void Core::check(CandidateEntry& known) {
     if (known.candidate.proposal.is_filler()) {
         known.validity = Validity::good;
         changed_ = true;
@@ -193,7 +193,7 @@ void Core::check(Known& known) {
     known.validity = Validity::requested;
     ++last_request_id_;
     checking_.emplace(last_request_id_, known.candidate.digest);
-    const Known* parent = candidates_.find(known.candidate.proposal.parent);
+    const CandidateEntry* parent = candidates_.find(known.candidate.proposal.parent);
     requests_.emplace_back(
         consensus::Check{.request_id = last_request_id_,
                          .parent = parent == nullptr ? nullptr : parent->candidate.payload,
@@ -203,7 +203,7 @@ void Core::check(Known& known) {
 void Core::on_checked(const consensus::Checked& checked) {
     const auto requested = checking_.find(checked.request_id);
     if (requested == checking_.end()) return;
-    Known* known = candidates_.find(requested->second);
+    CandidateEntry* known = candidates_.find(requested->second);
     checking_.erase(requested);
     if (known == nullptr) return;
     switch (checked.verdict) {
@@ -226,8 +226,8 @@ void Core::on_checked(const consensus::Checked& checked) {
 // it only up to a limit.
 std::optional<Instant> Core::skip_at() const {
     if (!may_participate() || is_closed()) return std::nullopt;
-    if (gate_.find(place(current_), StatementKind::skip) != nullptr ||
-        !gate_.allows(skip_in(place(current_))))
+    if (safety_.find(place(current_), StatementKind::skip) != nullptr ||
+        !safety_.allows(skip_in(place(current_))))
         return std::nullopt;
     const NodeId leader = epoch_.leader_of(current_);
     const Duration grown = grown_for(current_ - final_view_, config_.delta, grown_view_timeout / 2);
@@ -244,14 +244,14 @@ void Core::skip_if_due() {
     if (const Slot* here = slot(current_)) {
         // After an invalid proposal, or if the leader gives up, there is nothing to wait for.
         const auto is_bad = [this](const Hash32& digest) {
-            const Known* known = candidates_.find(digest);
+            const CandidateEntry* known = candidates_.find(digest);
             return known != nullptr && known->validity == Validity::bad;
         };
         if (!here->proposed.empty() && std::ranges::all_of(here->proposed, is_bad)) due = true;
         const bool gives_up =
             here->find(epoch_.leader_of(current_), StatementKind::skip) != nullptr;
         const auto has_chance = [this](const Hash32& digest) {
-            const Known* known = candidates_.find(digest);
+            const CandidateEntry* known = candidates_.find(digest);
             return known != nullptr && has_parent(known->candidate.proposal);
         };
         if (gives_up && std::ranges::none_of(here->proposed, has_chance)) due = true;

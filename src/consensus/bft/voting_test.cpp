@@ -18,10 +18,10 @@ TEST(SlowNetwork, OnlyTheSkipComesLater) {
     const NodeId leader = cluster.machine(NodeId(1)).engine->leader();
     const NodeId other(leader.value % 4 + 1);
     for (const NodeId id : {leader, other})
-        cluster.feed(id, consensus::Tuned{.election_timeout = 900ms,
-                                          .delta = 150ms,
-                                          .empty_interval = 1s,
-                                          .payload_bytes_max = 1'000'000});
+        cluster.feed(id, consensus::TimingChanged{.election_timeout = 900ms,
+                                                  .delta = 150ms,
+                                                  .empty_interval = 1s,
+                                                  .payload_bytes_max = 1'000'000});
     const Instant began = cluster.now();
     // The time until a node sends such a message, if it hears nothing.
     const auto time_until = [&]<class Message>(NodeId id, const Message&) {
@@ -33,7 +33,7 @@ TEST(SlowNetwork, OnlyTheSkipComesLater) {
             cluster.ring(id);
         return cluster.now() - began;
     };
-    EXPECT_EQ(time_until(leader, Waiting{}), 150ms);
+    EXPECT_EQ(time_until(leader, LeaderIdle{}), 150ms);
     EXPECT_EQ(time_until(other, Vote{}), 900ms);
 }
 

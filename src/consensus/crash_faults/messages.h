@@ -8,7 +8,7 @@
 namespace holdfast::consensus {
 
 /// The sender no longer has what the receiver needs.
-struct Behind {
+struct CatchUpNotice {
     Height upto;
     uint64_t round = 0;
 };
@@ -29,7 +29,7 @@ struct ReadReply {
     Height height;
 };
 
-void fields(auto& codec, Like<Behind> auto& it) {
+void fields(auto& codec, Like<CatchUpNotice> auto& it) {
     counters(codec, it.upto);
     codec(it.round);
 }

@@ -77,7 +77,7 @@ struct IgnoredInputs {
     void operator()(const Verified&) const {}
     void operator()(const Sealed&) const {}
     void operator()(const Neighbours&) const {}
-    void operator()(const Silent&) const {}
+    void operator()(const SilentMembers&) const {}
     void operator()(const Signed&) const {}
 };
 

@@ -91,7 +91,7 @@ std::optional<Instant> ReadQueue::deadline() const {
 }
 
 void ReadQueue::refuse_all(const std::string& why) {
-    for (const Served& read : served_) {
+    for (const QueuedRead& read : served_) {
         if (read.requester == NodeId{})
             refuse(read.local, why);
         else
@@ -106,7 +106,7 @@ void ReadQueue::refuse_all(const std::string& why) {
 }
 
 void ReadQueue::begin_round(uint64_t round, Height height, uint64_t voters) {
-    for (Served& read : served_) {
+    for (QueuedRead& read : served_) {
         if (read.round != 0) continue;
         read.round = round;
         read.height = height;
@@ -115,13 +115,13 @@ void ReadQueue::begin_round(uint64_t round, Height height, uint64_t voters) {
 }
 
 void ReadQueue::confirm_by(uint64_t voters) {
-    for (Served& read : served_)
+    for (QueuedRead& read : served_)
         if (read.voters != voters) read.round = 0;
 }
 
 bool ReadQueue::serve(uint64_t confirmed) {
     while (!served_.empty() && served_.front().round != 0 && served_.front().round <= confirmed) {
-        const Served& read = served_.front();
+        const QueuedRead& read = served_.front();
         if (read.requester == NodeId{})
             out_.responses.emplace_back(ReadAt{.id = read.local, .height = read.height});
         else

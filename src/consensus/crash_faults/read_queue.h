@@ -50,7 +50,7 @@ class ReadQueue {
     }
 
   private:
-    struct Served {
+    struct QueuedRead {
         uint64_t round = 0;  ///< 0: not started
         NodeId requester;    ///< 0: a read of this node, `local`
         ReadId local;
@@ -63,9 +63,9 @@ class ReadQueue {
 
     const ThisNode& self_;
     Output out_;
-    std::deque<Served> served_;     ///< oldest first
-    std::deque<ReadId> waiting_;    ///< for the leader: not forwarded yet
-    std::deque<ReadId> forwarded_;  ///< covered by request `number_`
+    std::deque<QueuedRead> served_;  ///< oldest first
+    std::deque<ReadId> waiting_;     ///< for the leader: not forwarded yet
+    std::deque<ReadId> forwarded_;   ///< covered by request `number_`
     uint64_t number_ = 0;
     Instant expire_at_;
 };

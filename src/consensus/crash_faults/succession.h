@@ -25,8 +25,8 @@ struct NextVoters {
 template <class Peer>
 const Peer* peer_in(const Seat& seat, const std::map<NodeId, Peer>& peers) {
     const auto peer = peers.find(seat.id);
-    const bool sits =
-        peer != peers.end() && peer->second.has_responded && may_sit(seat, peer->second.identity);
+    const bool sits = peer != peers.end() && peer->second.has_responded &&
+                      matches_seat(seat, peer->second.identity);
     return sits ? &peer->second : nullptr;
 }
 
@@ -40,7 +40,7 @@ struct Transfer {
 /// What a leader knows. It uses `has_responded`, `last_seen`, `identity`, `match` and `leaving` of
 /// a `Peer`.
 template <class Peer>
-struct Succession {
+struct Reconfiguration {
     const ThisNode& self;
     const std::map<NodeId, Peer>& peers;
     uint64_t epoch = 0;                        ///< of the present voters
@@ -131,7 +131,7 @@ struct Succession {
     [[nodiscard]] std::string note() const {
         for (const Seat& seat : voters)
             if (const Peer* peer = responding_peer(seat.id);
-                peer != nullptr && !may_sit(seat, peer->identity))
+                peer != nullptr && !matches_seat(seat, peer->identity))
                 return fmt::format(
                     "node {} came back without its journal: it learns before it votes", seat.id);
         if (self.desired.epoch <= epoch) return {};
@@ -149,8 +149,9 @@ struct Succession {
         if (id != self.id && peer == nullptr) return now != nullptr ? *now : Seat{.id = id};
         const SenderId& its_identity = id == self.id ? self.identity : peer->identity;
         const Seat next = next_seat(id, now, its_identity, id == self.id || has_all(*peer));
-        has_replaced_journal = has_replaced_journal ||
-                               (now != nullptr && !may_sit(*now, its_identity) && next != *now);
+        has_replaced_journal =
+            has_replaced_journal ||
+            (now != nullptr && !matches_seat(*now, its_identity) && next != *now);
         return next;
     }
 };

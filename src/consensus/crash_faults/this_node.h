@@ -49,7 +49,7 @@ struct ThisNode {
 
     [[nodiscard]] bool leads() const { return role == Role::leader; }
     [[nodiscard]] bool sits_in(const Seat& seat) const {
-        return seat.id == id && may_sit(seat, identity);
+        return seat.id == id && matches_seat(seat, identity);
     }
 
     [[nodiscard]] BootId boot_id() const { return {identity.incarnation, boot}; }
@@ -106,7 +106,7 @@ struct ThisNode {
 };
 
 /// Timers that run go on as they are.
-void tune(auto& config, ThisNode& self, const Tuned& now) {
+void tune(auto& config, ThisNode& self, const TimingChanged& now) {
     config.election_timeout = now.election_timeout;
     self.set_usual_timeout(now.election_timeout);
     config.heartbeat = now.heartbeat;

@@ -141,7 +141,7 @@ Accepted Core::standing(uint64_t round) const {
     }
 }
 
-void Core::on_behind(NodeId from, const Header& header, const Behind& behind) {
+void Core::on_behind(NodeId from, const Header& header, const CatchUpNotice& behind) {
     if (!follow(from, header)) return;
     send_after_persist(from, standing(behind.round));
     out_.catch_up(behind.upto, from);

@@ -11,7 +11,7 @@ const Seat* Configuration::find(NodeId id) const {
 
 bool Configuration::seats(NodeId id, const SenderId& identity) const {
     const Seat* seat = find(id);
-    return seat != nullptr && may_sit(*seat, identity);
+    return seat != nullptr && matches_seat(*seat, identity);
 }
 
 Configuration Configuration::founding(const consensus::Members& members) {

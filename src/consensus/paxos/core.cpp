@@ -41,7 +41,7 @@ void Core::step(Instant now, consensus::Input input, consensus::Effects& out) {
                    [&](const consensus::MembersChanged& in) { learn_members(in.members); },
                    [&](const consensus::Read& in) { reads_.begin(in.id); },
                    [&](const consensus::Admin& in) { on_admin(in); },
-                   [&](const consensus::Tuned& in) { consensus::tune(config_, self_, in); },
+                   [&](const consensus::TimingChanged& in) { consensus::tune(config_, self_, in); },
                    consensus::IgnoredInputs{},
                },
                input);
@@ -83,7 +83,7 @@ void Core::on_received(NodeId from, const Buffer& bytes) {
                    [&](const Accept& m) { on_accept(from, theirs, m); },
                    [&](const Accepted& m) { on_accepted(from, theirs, m); },
                    [&](const Decided& m) { on_decided(m); },
-                   [&](const Behind& m) { on_behind(from, theirs, m); },
+                   [&](const CatchUpNotice& m) { on_behind(from, theirs, m); },
                    [&](const Campaign&) { on_campaign(from); },
                    [&](const ReadRequest& m) { reads_.on_request(from, m); },
                    [&](const ReadReply& m) {

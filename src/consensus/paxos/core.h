@@ -53,7 +53,7 @@ class Core final : public consensus::Engine {
     void on_prepare(NodeId from, const Header& header, const Prepare& prepare);
     void send_promise(NodeId to, Slot first, bool granted);
     void on_accept(NodeId from, const Header& header, const Accept& accept);
-    void on_behind(NodeId from, const Header& header, const Behind& behind);
+    void on_behind(NodeId from, const Header& header, const CatchUpNotice& behind);
     bool follow(NodeId from, const Header& header);
     bool store(Slot slot, const Value& value);
     void learn();
@@ -114,7 +114,7 @@ class Core final : public consensus::Engine {
         return slots_.configuration_at(slots_.chosen().next());
     }
     [[nodiscard]] bool seated() const;
-    [[nodiscard]] consensus::Succession<Peer> succession() const;
+    [[nodiscard]] consensus::Reconfiguration<Peer> succession() const;
 
     // reads.cpp
     void begin_read_round();
@@ -131,7 +131,8 @@ class Core final : public consensus::Engine {
             } else if (peer == peers_.end() || !peer->second.has_responded) {
                 values.push_back(fallback);
             } else {
-                values.push_back(may_sit(seat, peer->second.identity) ? value(peer->second) : T{});
+                values.push_back(matches_seat(seat, peer->second.identity) ? value(peer->second)
+                                                                           : T{});
             }
         }
         return consensus::reached_by_majority(std::move(values), T{});

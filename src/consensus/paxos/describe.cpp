@@ -62,7 +62,7 @@ struct BodyPrinter {
         const auto value_of = [&](size_t i) -> const Value& { return m.decided[i].value; };
         return "Decided" + describe_values(m.decided, slot_of, value_of);
     }
-    std::string operator()(const Behind& m) const {
+    std::string operator()(const CatchUpNotice& m) const {
         return fmt::format("Behind b={} upto={}", ballot, m.upto);
     }
     std::string operator()(const Campaign&) const { return fmt::format("Campaign b={}", ballot); }

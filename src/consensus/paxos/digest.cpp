@@ -61,8 +61,8 @@ void Core::digest(consensus::Digest& digest) const {
     out.list(promises, SIZE_MAX);
     out.list(recovered_, SIZE_MAX);
     for (const auto& [id, peer] : peers_) {
-        out(id, peer.identity, peer.has_responded, static_cast<uint8_t>(peer.pace), peer.requested,
-            peer.match, peer.next, peer.chosen_sent, peer.round,
+        out(id, peer.identity, peer.has_responded, static_cast<uint8_t>(peer.send_mode),
+            peer.requested, peer.match, peer.next, peer.chosen_sent, peer.round,
             consensus::is_recent(peer.last_seen, self_.now), peer.leaving.has_value());
         out.list(peer.beyond, SIZE_MAX);
     }

@@ -66,12 +66,12 @@ void Core::become_leader() {
     reads_.lead();
     // All peers learn at once which node leads.
     for (auto& [id, peer] : peers_)
-        if (peer.pace == Pace::stream) send_empty_accept(id, peer, true);
+        if (peer.send_mode == SendMode::stream) send_empty_accept(id, peer, true);
 }
 
 void Core::count_poll(NodeId from, const SenderId& identity, bool granted) {
     for (size_t i = 0; i < polled_.size(); ++i)
-        if (polled_[i].id == from && may_sit(polled_[i], identity)) polls_.record(i, granted);
+        if (polled_[i].id == from && matches_seat(polled_[i], identity)) polls_.record(i, granted);
     const consensus::Outcome outcome = polls_.outcome();
     if (outcome == consensus::Outcome::lost) become_follower(NodeId{});
     if (outcome == consensus::Outcome::won) become_candidate(false);

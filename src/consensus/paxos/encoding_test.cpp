@@ -63,7 +63,7 @@ std::vector<Body> some_bodies() {
                      .sent = Slot(7),
                      .round = 5},
             Decided{.decided = some_acceptances()},
-            Behind{.upto = Height(5), .round = 6},
+            CatchUpNotice{.upto = Height(5), .round = 6},
             Campaign{},
             ReadRequest{.requester = {7, 1}, .number = 2},
             ReadReply{.requester = {7, 1}, .number = 2, .granted = true, .height = Height(3)}};

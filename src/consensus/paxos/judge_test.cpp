@@ -72,8 +72,8 @@ void Judge::find_chosen() {
                 return std::ranges::any_of(acceptor_ids, [&](AcceptorId acceptor_id) {
                     const Acceptor& acceptor = acceptors_.at(acceptor_id);
                     return acceptor.node == seat.id &&
-                           may_sit(seat,
-                                   {.incarnation = acceptor_id, .rejoined = acceptor.rejoined});
+                           matches_seat(
+                               seat, {.incarnation = acceptor_id, .rejoined = acceptor.rejoined});
                 });
             });
             if (static_cast<size_t>(count) * 2 <= configuration.voters.size()) continue;

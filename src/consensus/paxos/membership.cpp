@@ -66,10 +66,11 @@ void Core::propose_configuration(const Configuration& configuration) {
         propose(own_value(Kind::filler, make_buffer({})));
 }
 
-consensus::Succession<Peer> Core::succession() const {
+consensus::Reconfiguration<Peer> Core::succession() const {
     const Configuration& now = now_in_force();
     return {self_, peers_, now.epoch, now.voters, [this](const Peer& peer) {
-                return peer.pace == Pace::stream && peer.match + config_.alpha >= next_slot_;
+                return peer.send_mode == SendMode::stream &&
+                       peer.match + config_.alpha >= next_slot_;
             }};
 }
 

@@ -73,15 +73,15 @@ struct Accepted {
 struct Decided {
     std::vector<Acceptance> decided;
 };
-using consensus::Behind;
+using consensus::CatchUpNotice;
 /// Campaign at once.
 struct Campaign {};
 using consensus::BootId;
 using consensus::ReadReply;
 using consensus::ReadRequest;
 
-using Body = std::variant<Poll, PollReply, Prepare, Promise, Accept, Accepted, Decided, Behind,
-                          Campaign, ReadRequest, ReadReply>;
+using Body = std::variant<Poll, PollReply, Prepare, Promise, Accept, Accepted, Decided,
+                          CatchUpNotice, Campaign, ReadRequest, ReadReply>;
 struct Message {
     Header header;
     Body body;

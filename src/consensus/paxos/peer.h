@@ -11,7 +11,7 @@ namespace holdfast::paxos {
 using consensus::Role;
 
 /// How a proposer sends to a peer.
-enum class Pace : uint8_t {
+enum class SendMode : uint8_t {
     requesting,  ///< phase 1: its promise is not here yet, or not complete
     stream,      ///< phase 2: a window of messages in flight
     behind,      ///< what it needs is forgotten here: it must catch up by other means
@@ -21,7 +21,7 @@ enum class Pace : uint8_t {
 struct Peer {
     SenderId identity;
     bool has_responded = false;  ///< under this ballot; only then is `identity` known
-    Pace pace = Pace::requesting;
+    SendMode send_mode = SendMode::requesting;
     Slot requested;         ///< where its requested promise starts; 0: not requested yet
     Slot match;             ///< it has accepted everything up to here
     std::set<Slot> beyond;  ///< and these: the slots between are lost or late

@@ -70,11 +70,11 @@ void Core::advance_chosen() {
 // Optimization: pipelining. Slots are independent, so values follow each other without waiting for
 // answers, up to the window. [PMS §3] [PML §4.2]
 void Core::replicate(NodeId id, Peer& peer) {
-    if (peer.pace == Pace::requesting) {
+    if (peer.send_mode == SendMode::requesting) {
         if (peer.requested == Slot{}) request_promise(id, peer, false);
         return;
     }
-    while (peer.pace == Pace::stream && peer.next < next_slot_ &&
+    while (peer.send_mode == SendMode::stream && peer.next < next_slot_ &&
            peer.in_flight.size() < config_.messages_in_flight_max)
         send_accept(id, peer);
 }
@@ -83,7 +83,7 @@ void Core::replicate(NodeId id, Peer& peer) {
 // propose them in a higher ballot changes nothing.
 void Core::send_accept(NodeId id, Peer& peer) {
     if (peer.next <= slots_.start().slot) {
-        peer.pace = Pace::behind;
+        peer.send_mode = SendMode::behind;
         HF_SOMETIMES("paxos.peer_behind");
         return send_behind(id);
     }
@@ -130,7 +130,7 @@ void Core::send_empty_accept(NodeId id, Peer& peer, bool wants_reply) {
 }
 
 void Core::send_behind(NodeId id) {
-    send(id, Behind{.upto = out_.delivered, .round = round_});
+    send(id, CatchUpNotice{.upto = out_.delivered, .round = round_});
 }
 
 // Heartbeat: repeats whatever a lost message left undone.
@@ -142,9 +142,9 @@ void Core::beat() {
         return peer.second.leaving && *peer.second.leaving <= self_.now;
     });
     for (auto& [id, peer] : peers_) {
-        if (peer.pace == Pace::requesting) {
+        if (peer.send_mode == SendMode::requesting) {
             request_promise(id, peer, false);
-        } else if (peer.pace == Pace::behind) {
+        } else if (peer.send_mode == SendMode::behind) {
             send_behind(id);
         } else {
             send_empty_accept(id, peer, true);
@@ -157,7 +157,7 @@ void Core::beat() {
 void Core::send_chosen() {
     if (notice_.is_held(self_.now)) return;
     for (auto& [id, peer] : peers_)
-        if (peer.pace == Pace::stream && peer.chosen_sent < slots_.chosen())
+        if (peer.send_mode == SendMode::stream && peer.chosen_sent < slots_.chosen())
             send_empty_accept(id, peer, false);
 }
 
@@ -205,7 +205,7 @@ Peer* Core::note_response(NodeId from, const Header& header, uint64_t round) {
 void Core::on_accepted(NodeId from, const Header& header, const Accepted& accepted) {
     Peer* peer = note_response(from, header, accepted.round);
     if (peer == nullptr || !self_.leads() || !accepted.granted) return;
-    if (peer->pace == Pace::requesting) return;
+    if (peer->send_mode == SendMode::requesting) return;
     const Slot end = next_slot_.previous();
     // Answers may arrive in any order, but what is on the peer's disk never shrinks.
     peer->match = std::max(peer->match, std::min(accepted.durable, end));
@@ -215,12 +215,13 @@ void Core::on_accepted(NodeId from, const Header& header, const Accepted& accept
     while (peer->beyond.contains(peer->match.next())) ++peer->match;
     std::erase_if(peer->beyond, [&](Slot one) { return one <= peer->match; });
     std::erase_if(peer->in_flight, [&](Slot last) { return peer->has(last); });
-    const bool back = peer->pace == Pace::behind && accepted.reached >= slots_.start().slot;
-    const bool lost =
-        peer->pace == Pace::stream && accepted.sent != Slot{} && accepted.reached < accepted.sent;
+    const bool back =
+        peer->send_mode == SendMode::behind && accepted.reached >= slots_.start().slot;
+    const bool lost = peer->send_mode == SendMode::stream && accepted.sent != Slot{} &&
+                      accepted.reached < accepted.sent;
     if (!back && !lost) return;
     if (lost) HF_SOMETIMES("paxos.lost_message_noticed");
-    peer->pace = Pace::stream;
+    peer->send_mode = SendMode::stream;
     peer->next = std::min(accepted.reached, end).next();
     peer->in_flight.clear();
 }

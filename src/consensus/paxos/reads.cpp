@@ -9,8 +9,8 @@ void Core::begin_read_round() {
     reads_.begin_round(round_, slots_.chosen_position(),
                        slots_.schedule().at(slots_.chosen().next()).from.value);
     for (auto& [id, peer] : peers_) {
-        if (peer.pace == Pace::behind) send_behind(id);
-        if (peer.pace == Pace::stream) send_empty_accept(id, peer, true);
+        if (peer.send_mode == SendMode::behind) send_behind(id);
+        if (peer.send_mode == SendMode::stream) send_empty_accept(id, peer, true);
     }
 }
 

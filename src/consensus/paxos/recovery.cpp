@@ -26,7 +26,7 @@ void Core::count_own_promise() {
 void Core::on_promise(NodeId from, const Header& header, const Promise& promise) {
     Peer* peer = note_response(from, header, 0);
     if (peer == nullptr || !promise.granted) return;
-    if (peer->pace != Pace::requesting || promise.first != peer->requested) return;
+    if (peer->send_mode != SendMode::requesting || promise.first != peer->requested) return;
     if (promise.start >= promise.first) {
         // It has forgotten slots that are still open here. They are chosen, but its promise does
         // not contain their values. So it does not count until this node has learnt them.
@@ -40,7 +40,7 @@ void Core::on_promise(NodeId from, const Header& header, const Promise& promise)
         return request_promise(from, *peer, false);
     }
     promises_.emplace_back(from, peer->identity);
-    peer->pace = Pace::stream;
+    peer->send_mode = SendMode::stream;
     peer->match = std::min(promise.chosen, next_slot_.previous());
     peer->next = peer->match.next();
     // A peer that promises late learns at once that there is a leader.
@@ -82,7 +82,7 @@ bool Core::promised_by_quorum(Slot slot) const {
     const std::vector<Seat>& voters = slots_.configuration_at(slot).voters;
     const auto promised = std::ranges::count_if(voters, [&](const Seat& seat) {
         return std::ranges::any_of(promises_, [&](const auto& one) {
-            return one.first == seat.id && may_sit(seat, one.second);
+            return one.first == seat.id && matches_seat(seat, one.second);
         });
     });
     return static_cast<size_t>(promised) >= consensus::majority(voters.size());

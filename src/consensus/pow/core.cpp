@@ -52,9 +52,9 @@ void Core::step(Instant now, consensus::Input input, consensus::Effects& out) {
                    [&](const consensus::Admin& in) { on_admin(in); },
                    [&](const consensus::Sealed& in) { on_sealed(in); },
                    [&](const consensus::Neighbours& in) { on_neighbours(in); },
-                   [&](const consensus::Silent&) {},
+                   [&](const consensus::SilentMembers&) {},
                    // There are no votes and no members.
-                   [&](const consensus::Tuned&) {},
+                   [&](const consensus::TimingChanged&) {},
                    [&](const consensus::Verified&) {},
                    [&](const consensus::MembersChanged&) {},
                    [&](const consensus::Signed&) {},
@@ -210,8 +210,9 @@ std::string Core::note() const {
     const std::chrono::milliseconds timeout(config_.rules.final_depth * config_.rules.interval_ms);
     if (old_since_ && now_ >= *old_since_ + timeout)
         return "far behind, and nobody keeps the blocks between: `holdfast restore` a newer backup";
-    const bool is_behind = std::ranges::any_of(
-        peers_, [](const auto& one) { return one.second.standing == Peer::Standing::far_ahead; });
+    const bool is_behind = std::ranges::any_of(peers_, [](const auto& one) {
+        return one.second.chain_status == Peer::ChainStatus::far_ahead;
+    });
     if (catch_up_again_at_ && is_behind) return "far behind: the ledger syncs blocks from peers";
     if (old_since_)
         return fmt::format(

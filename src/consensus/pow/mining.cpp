@@ -68,14 +68,14 @@ bool Core::may_be_left_behind(WallMillis time_ms) {
     }
     if (!old_since_) {
         old_since_ = now_;
-        for (auto& [id, peer] : peers_) peer.standing = Peer::Standing::unknown;
+        for (auto& [id, peer] : peers_) peer.chain_status = Peer::ChainStatus::unknown;
     }
-    const auto stand = [&](Peer::Standing standing) {
+    const auto stand = [&](Peer::ChainStatus chain_status) {
         return std::ranges::any_of(
-            peers_, [&](const auto& one) { return one.second.standing == standing; });
+            peers_, [&](const auto& one) { return one.second.chain_status == chain_status; });
     };
-    const bool is_level = stand(Peer::Standing::known),
-               is_behind = stand(Peer::Standing::far_ahead);
+    const bool is_level = stand(Peer::ChainStatus::known),
+               is_behind = stand(Peer::ChainStatus::far_ahead);
     const bool is_over = now_ >= *old_since_ + std::chrono::milliseconds(timeout_ms);
     if (is_behind ? is_level && is_over : is_level || is_over) return false;
     HF_SOMETIMES("pow.asks_before_it_mines");

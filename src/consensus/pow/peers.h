@@ -18,7 +18,11 @@ struct Peer {
     std::optional<Instant> headers_due;  ///< when a pending HeadersRequest expires
     bool has_more = false;               ///< more headers, after its tip
     /// What its last answer showed of its chain. Far ahead: its headers do not connect to ours.
-    enum class Standing : uint8_t { unknown, known, far_ahead } standing = Standing::unknown;
+    enum class ChainStatus : uint8_t {
+        unknown,
+        known,
+        far_ahead
+    } chain_status = ChainStatus::unknown;
     std::optional<Instant> muted_until;
     size_t bodies_requested = 0;  ///< and not received yet
     /// It did not send these bodies, so it is not asked again. True: it answered that it has none.

@@ -146,7 +146,7 @@ void Core::on_headers(NodeId from, const Headers& headers) {
         peer.tip = block->hash;
     }
     peer.has_more = headers.more;
-    peer.standing = Peer::Standing::known;
+    peer.chain_status = Peer::ChainStatus::known;
 }
 
 // The ledger fetches old history. What is not final here may be on another chain than the peer's,
@@ -160,8 +160,9 @@ void Core::on_gap(NodeId from, const Gap& gap) {
     // fetches blocks, and checks how much work is in the peer's chain.
     const bool has_parted = gap.first <= tree_.final().height() + 1;
     const bool has_less = gap.tip < delivered_->height() || has_parted;
-    if (has_less) peer.standing = Peer::Standing::known;
-    if (!has_less && gap.tip > delivered_->height()) peer.standing = Peer::Standing::far_ahead;
+    if (has_less) peer.chain_status = Peer::ChainStatus::known;
+    if (!has_less && gap.tip > delivered_->height())
+        peer.chain_status = Peer::ChainStatus::far_ahead;
     if (!has_less || gap.tip >= delivered_->height()) catch_up(gap.tip, from);
 }
 
@@ -198,7 +199,7 @@ void Core::expire_requests() {
         if (peer.headers_due && now_ >= *peer.headers_due) {
             peer.headers_due.reset();
             peer.requested = true;
-            peer.standing = Peer::Standing::unknown;
+            peer.chain_status = Peer::ChainStatus::unknown;
         }
         if (peer.muted_until && now_ >= *peer.muted_until) peer.muted_until.reset();
     }

@@ -14,8 +14,8 @@ const Seat* Configuration::find_outgoing(NodeId id) const {
 bool Configuration::seats(NodeId id, const SenderId& identity) const {
     const Seat* incoming = find(id);
     const Seat* leaving = find_outgoing(id);
-    return (incoming != nullptr && may_sit(*incoming, identity)) ||
-           (leaving != nullptr && may_sit(*leaving, identity));
+    return (incoming != nullptr && matches_seat(*incoming, identity)) ||
+           (leaving != nullptr && matches_seat(*leaving, identity));
 }
 
 Configuration Configuration::founding(const consensus::Members& members) {

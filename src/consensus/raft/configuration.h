@@ -10,7 +10,7 @@
 namespace holdfast::raft {
 
 using consensus::counters;
-using consensus::may_sit;
+using consensus::matches_seat;
 using consensus::Seat;
 using consensus::SenderId;
 using consensus::voters_max;

@@ -43,7 +43,7 @@ void Core::step(Instant now, consensus::Input input, consensus::Effects& out) {
                    [&](const consensus::MembersChanged& in) { learn_members(in.members); },
                    [&](const consensus::Read& in) { reads_.begin(in.id); },
                    [&](const consensus::Admin& in) { on_admin(in); },
-                   [&](const consensus::Tuned& in) { consensus::tune(config_, self_, in); },
+                   [&](const consensus::TimingChanged& in) { consensus::tune(config_, self_, in); },
                    consensus::IgnoredInputs{},
                },
                input);
@@ -73,7 +73,7 @@ void Core::on_received(NodeId from, const Buffer& bytes) {
     if (from == self_.id || from == NodeId{}) return;
     const auto message = decode(*bytes);
     if (!message) return;
-    if (const auto* ahead = std::get_if<Ahead>(&message->body)) return on_ahead(from, *ahead);
+    if (const auto* ahead = std::get_if<AheadNotice>(&message->body)) return on_ahead(from, *ahead);
     if (!accept_term(from, *message)) return;
     const Header& theirs = message->header;
     std::visit(Overload{
@@ -81,13 +81,13 @@ void Core::on_received(NodeId from, const Buffer& bytes) {
                    [&](const VoteReply& m) { on_vote_reply(from, theirs, m); },
                    [&](const Append& m) { on_append(from, m); },
                    [&](const AppendReply& m) { on_append_reply(from, theirs, m); },
-                   [&](const Behind& m) { on_behind(from, m); },
+                   [&](const CatchUpNotice& m) { on_behind(from, m); },
                    [&](const TimeoutNow&) { on_timeout_now(from); },
                    [&](const ReadRequest& m) { reads_.on_request(from, m); },
                    [&](const ReadReply& m) {
                        if (!reads_.on_reply(from, m)) HF_SOMETIMES("raft.read_refused");
                    },
-                   [&](const Ahead&) {},  // handled above
+                   [&](const AheadNotice&) {},  // handled above
                },
                message->body);
 }
@@ -101,7 +101,7 @@ bool Core::accept_term(NodeId from, const Message& message) {
         // An old leader learns from the answer's term that its own is over. [Raft §5.1]
         if (const auto* append = std::get_if<Append>(&message.body)) {
             send(from, AppendReply{.index = append->previous.index, .hint = {}});
-        } else if (std::holds_alternative<Behind>(message.body)) {
+        } else if (std::holds_alternative<CatchUpNotice>(message.body)) {
             send(from, AppendReply{});
         }
         return vote != nullptr;
@@ -195,9 +195,9 @@ consensus::EngineStatus Core::status() const {
     const Configuration& configuration = log_.configuration();
     const bool has_seat = configuration.seats(self_.id, self_.identity);
     const Seat* outgoing = configuration.find_outgoing(self_.id);
-    consensus::EngineStatus status =
-        self_.status(has_seat, !configuration.joint() ||
-                                   (outgoing != nullptr && may_sit(*outgoing, self_.identity)));
+    consensus::EngineStatus status = self_.status(
+        has_seat,
+        !configuration.joint() || (outgoing != nullptr && matches_seat(*outgoing, self_.identity)));
     status.view = hard_state_.term.value;
     status.final = std::max(log_.position_at(commit_), out_.delivered);
     status.last = std::max(log_.last_position(), out_.delivered);

@@ -62,7 +62,7 @@ class Core final : public consensus::Engine {
     void on_vote_reply(NodeId from, const Header& header, const VoteReply& reply);
     void on_timeout_now(NodeId from);
     void send_ahead(NodeId to);
-    void on_ahead(NodeId from, const Ahead& ahead);
+    void on_ahead(NodeId from, const AheadNotice& ahead);
     [[nodiscard]] bool may_campaign() const;
     void check_quorum_contact();
 
@@ -81,7 +81,7 @@ class Core final : public consensus::Engine {
     void on_refusal(Peer& peer, const AppendReply& reply);
     // replication.cpp, the follower's side
     void on_append(NodeId from, const Append& append);
-    void on_behind(NodeId from, const Behind& behind);
+    void on_behind(NodeId from, const CatchUpNotice& behind);
     bool store_entries(const Append& append);
     void refuse_append(NodeId to, const Append& append);
     void follow(NodeId leader);
@@ -98,7 +98,7 @@ class Core final : public consensus::Engine {
     void leave_if_removed();
     void drive_transfer();
     void on_admin(const consensus::Admin& admin);
-    [[nodiscard]] consensus::Succession<Peer> succession() const;
+    [[nodiscard]] consensus::Reconfiguration<Peer> succession() const;
 
     // reads.cpp
     void begin_read_round();

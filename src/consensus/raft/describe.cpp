@@ -41,7 +41,7 @@ struct BodyPrinter {
         return fmt::format("AppendReply term={} refused={} hint={}{}", term, m.index,
                            describe(m.hint), round);
     }
-    std::string operator()(const Behind& m) const {
+    std::string operator()(const CatchUpNotice& m) const {
         return fmt::format("Behind term={} upto={}", term, m.upto);
     }
     std::string operator()(const TimeoutNow&) const {
@@ -55,7 +55,7 @@ struct BodyPrinter {
                    ? fmt::format("ReadReply term={} number={} height={}", term, m.number, m.height)
                    : fmt::format("ReadReply term={} number={} refused", term, m.number);
     }
-    std::string operator()(const Ahead& m) const {
+    std::string operator()(const AheadNotice& m) const {
         return fmt::format("Ahead term={} upto={}", term, m.upto);
     }
 };

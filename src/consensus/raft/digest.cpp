@@ -44,8 +44,8 @@ void Core::digest(consensus::Digest& digest) const {
             for (const auto response : tally->responses()) out(static_cast<uint8_t>(response));
     if (self_.leads()) out(term_start_, round_, transfer_.has_value());
     for (const auto& [id, peer] : peers_) {
-        out(id, peer.identity, peer.has_responded, static_cast<uint8_t>(peer.pace), peer.probing,
-            peer.match, peer.next, peer.commit_sent, peer.round,
+        out(id, peer.identity, peer.has_responded, static_cast<uint8_t>(peer.send_mode),
+            peer.probing, peer.match, peer.next, peer.commit_sent, peer.round,
             consensus::is_recent(peer.last_seen, self_.now), peer.leaving.has_value());
     }
 }

@@ -93,7 +93,7 @@ void Core::count_own_vote() {
 void Core::count_vote(NodeId voter, const SenderId& identity, bool granted) {
     const auto count = [&](const std::vector<Seat>& seats, consensus::VoteTally& tally) {
         for (size_t i = 0; i < seats.size(); ++i)
-            if (seats[i].id == voter && may_sit(seats[i], identity)) tally.record(i, granted);
+            if (seats[i].id == voter && matches_seat(seats[i], identity)) tally.record(i, granted);
     };
     count(log_.configuration().voters, tally_incoming_);
     count(log_.configuration().outgoing, tally_outgoing_);
@@ -129,7 +129,7 @@ void Core::on_vote_request(NodeId from, const Header& header, const VoteRequest&
     const bool log_is_current = request.last >= log_.last();
     // Asked as the voter that this journal was, or as one that is lost: only the former may answer.
     const bool seat_is_ours =
-        may_sit({.id = self_.id, .incarnation = request.seat_incarnation}, self_.identity);
+        matches_seat({.id = self_.id, .incarnation = request.seat_incarnation}, self_.identity);
     // A poll asks about the term after the asker's. [RaftDiss §9.6]
     const bool granted = header.term == hard_state_.term && !loyal && log_is_current &&
                          seat_is_ours && (!is_vote || vote_is_free);
@@ -170,11 +170,11 @@ void Core::on_timeout_now(NodeId from) {
 // The asker cannot reach the leader, but we can. This may last, since a leader that a quorum
 // answers is not replaced. So the asker gets the missing blocks from us.
 void Core::send_ahead(NodeId to) {
-    if (out_.delivered != Height{}) send(to, Ahead{out_.delivered});
+    if (out_.delivered != Height{}) send(to, AheadNotice{out_.delivered});
 }
 
 // If the leader is only late, or was just replaced, a leader sends everything itself.
-void Core::on_ahead(NodeId from, const Ahead& ahead) {
+void Core::on_ahead(NodeId from, const AheadNotice& ahead) {
     constexpr int timeouts_to_wait = 4;
     const Instant wait_until = self_.leader_last_seen + timeouts_to_wait * self_.election_timeout;
     if (self_.leads() || self_.now < wait_until) return;
@@ -190,7 +190,7 @@ void Core::check_quorum_contact() {
             if (seat.id == self_.id) return self_.now;
             const auto peer = peers_.find(seat.id);
             if (peer == peers_.end() || !peer->second.has_responded) return self_.leader_since;
-            return may_sit(seat, peer->second.identity) ? peer->second.last_seen : Instant{};
+            return matches_seat(seat, peer->second.identity) ? peer->second.last_seen : Instant{};
         },
         self_.now);
     if (contact + self_.election_timeout > self_.now) return;

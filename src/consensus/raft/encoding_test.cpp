@@ -43,11 +43,11 @@ std::vector<Body> some_bodies() {
         VoteReply{.ballot = Ballot::vote, .granted = true},
         some_append(),
         AppendReply{.accepted = true, .index = Index(3), .hint = {Term(1), Index(2)}, .round = 4},
-        Behind{.upto = Height(5), .round = 6},
+        CatchUpNotice{.upto = Height(5), .round = 6},
         TimeoutNow{},
         ReadRequest{.requester = {7, 1}, .number = 2},
         ReadReply{.requester = {7, 1}, .number = 2, .granted = true, .height = Height(3)},
-        Ahead{.upto = Height(9)}};
+        AheadNotice{.upto = Height(9)}};
 }
 
 const Header header{.term = Term(3), .identity = {.incarnation = 77, .rejoined = true}};

@@ -86,11 +86,11 @@ class Log {
 
     Checkpoint start_;
     std::deque<Slot> entries_;
-    struct Held {
+    struct IndexedChange {
         Index at;
         Change change;
     };
-    std::deque<Held> changes_;  ///< those in `entries_`
+    std::deque<IndexedChange> changes_;  ///< those in `entries_`
     Index durable_index_;
     consensus::Token start_token_;
     uint64_t bytes_end_ = 0;

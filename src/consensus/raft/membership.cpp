@@ -52,10 +52,10 @@ void Core::append_configuration(const Configuration& configuration) {
     refresh_peers();
 }
 
-consensus::Succession<Peer> Core::succession() const {
+consensus::Reconfiguration<Peer> Core::succession() const {
     const Configuration& now = log_.configuration();
     return {self_, peers_, now.epoch, now.voters, [this](const Peer& peer) {
-                return peer.pace == Pace::replicate &&
+                return peer.send_mode == SendMode::replicate &&
                        peer.match + config_.entries_in_flight_max >= log_.last_index();
             }};
 }

@@ -49,7 +49,7 @@ void fields(auto& codec, Like<AppendReply> auto& it) {
     counters(codec, it.index);
     codec(it.hint, it.round);
 }
-void fields(auto& codec, Like<Ahead> auto& it) {
+void fields(auto& codec, Like<AheadNotice> auto& it) {
     counters(codec, it.upto);
 }
 void fields(auto& codec, Like<Header> auto& it) {

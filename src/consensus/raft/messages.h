@@ -46,20 +46,20 @@ struct AppendReply {
     EntryId hint;  ///< refused: the last entry here that may fit
     uint64_t round = 0;
 };
-using consensus::Behind;
+using consensus::CatchUpNotice;
 /// Campaign at once. [RaftDiss §3.10]
 struct TimeoutNow {};
 /// Sent by a node that refuses a vote because it hears a leader: the candidate can get the blocks
 /// up to here from it. This is about the ledger, so it is valid in any term.
-struct Ahead {
+struct AheadNotice {
     Height upto;
 };
 using consensus::BootId;
 using consensus::ReadReply;
 using consensus::ReadRequest;
 
-using Body = std::variant<VoteRequest, VoteReply, Append, AppendReply, Behind, TimeoutNow,
-                          ReadRequest, ReadReply, Ahead>;
+using Body = std::variant<VoteRequest, VoteReply, Append, AppendReply, CatchUpNotice, TimeoutNow,
+                          ReadRequest, ReadReply, AheadNotice>;
 struct Message {
     Header header;
     Body body;

@@ -8,7 +8,7 @@ namespace holdfast::raft {
 using consensus::Role;
 
 /// How a leader sends to a peer.
-enum class Pace : uint8_t {
+enum class SendMode : uint8_t {
     probe,      ///< it is unknown where the logs diverge: one message at a time
     replicate,  ///< known: a window of messages in flight
     behind,     ///< what it needs is no longer in the log: it must catch up by other means
@@ -18,7 +18,7 @@ enum class Pace : uint8_t {
 struct Peer {
     SenderId identity;
     bool has_responded = false;  ///< in this term; only then is `identity` known
-    Pace pace = Pace::probe;
+    SendMode send_mode = SendMode::probe;
     bool probing = false;  ///< a probe is in flight
     Index match;
     Index next;

@@ -38,12 +38,13 @@ void Core::append_own(EntryKind kind, Buffer data, Duration notice_delay) {
 // waiting for answers, up to the window. [RaftDiss §10.2.2]
 void Core::replicate(NodeId id, Peer& peer) {
     // Ask a new peer at once where its log ends.
-    if (!peer.has_responded && peer.pace == Pace::probe && !peer.probing) send_append(id, peer);
+    if (!peer.has_responded && peer.send_mode == SendMode::probe && !peer.probing)
+        send_append(id, peer);
     while (peer.next <= log_.last_index()) {
-        const bool has_capacity = peer.pace == Pace::probe
+        const bool has_capacity = peer.send_mode == SendMode::probe
                                       ? !peer.probing
                                       : peer.in_flight.size() < config_.appends_in_flight_max;
-        if (peer.pace == Pace::behind || !has_capacity) return;
+        if (peer.send_mode == SendMode::behind || !has_capacity) return;
         send_append(id, peer);
     }
 }
@@ -52,13 +53,13 @@ void Core::replicate(NodeId id, Peer& peer) {
 void Core::send_append(NodeId id, Peer& peer, bool wants_reply) {
     const Index previous = peer.next.previous();
     if (previous < log_.start().index) {
-        peer.pace = Pace::behind;
+        peer.send_mode = SendMode::behind;
         HF_SOMETIMES("raft.peer_behind");
         send_behind(id);
         return;
     }
-    const bool window_full =
-        peer.pace == Pace::replicate && peer.in_flight.size() >= config_.appends_in_flight_max;
+    const bool window_full = peer.send_mode == SendMode::replicate &&
+                             peer.in_flight.size() >= config_.appends_in_flight_max;
     Append append{.previous = {*log_.term_at(previous), previous},
                   .commit = commit_,
                   .round = round_,
@@ -75,7 +76,7 @@ void Core::send_append(NodeId id, Peer& peer, bool wants_reply) {
     if (!append.entries.empty()) append.wants_reply = true;
     const Index reaches = previous + append.entries.size();
     peer.commit_sent = std::min(commit_, reaches);
-    if (peer.pace == Pace::probe) {
+    if (peer.send_mode == SendMode::probe) {
         peer.probing = true;
     } else if (!append.entries.empty()) {
         peer.in_flight.push_back(reaches);
@@ -96,7 +97,7 @@ void Core::send_append(NodeId id, Peer& peer, bool wants_reply) {
 }
 
 void Core::send_behind(NodeId id) {
-    send(id, Behind{.upto = out_.delivered, .round = round_});
+    send(id, CatchUpNotice{.upto = out_.delivered, .round = round_});
 }
 
 // Heartbeat: proves that the leader is alive, reveals lost appends (the next one does not fit), and
@@ -113,7 +114,7 @@ void Core::beat() {
 
 void Core::send_to_all() {
     for (auto& [id, peer] : peers_) {
-        if (peer.pace == Pace::behind) {
+        if (peer.send_mode == SendMode::behind) {
             send_behind(id);
         } else {
             send_append(id, peer);
@@ -127,7 +128,7 @@ void Core::send_commit() {
     if (notice_.is_held(self_.now)) return;
     for (auto& [id, peer] : peers_) {
         const bool news = peer.commit_sent < std::min(commit_, peer.next.previous());
-        if (peer.pace == Pace::replicate && news) send_append(id, peer, false);
+        if (peer.send_mode == SendMode::replicate && news) send_append(id, peer, false);
     }
 }
 
@@ -182,27 +183,27 @@ void Core::on_append_reply(NodeId from, const Header& header, const AppendReply&
     while (!peer.in_flight.empty() && peer.in_flight.front() <= peer.match)
         peer.in_flight.pop_front();
     peer.next = std::max(peer.next, peer.match.next());
-    if (peer.next > log_.start().index) peer.pace = Pace::replicate;
+    if (peer.next > log_.start().index) peer.send_mode = SendMode::replicate;
     peer.probing = false;
 }
 
 // The logs diverge at or before the refused place. The follower's hint skips whole terms that
 // cannot match. [Raft §5.3]
 void Core::on_refusal(Peer& peer, const AppendReply& reply) {
-    if (peer.pace == Pace::behind) {
+    if (peer.send_mode == SendMode::behind) {
         if (reply.hint.index < log_.start().index || reply.hint.index > log_.last_index()) return;
     } else {
         // Later answers have overtaken this refusal: acting on it would only send entries again.
-        const bool stale = reply.index <= peer.match ||
-                           (peer.pace == Pace::probe && reply.index != peer.next.previous());
+        const bool stale = reply.index <= peer.match || (peer.send_mode == SendMode::probe &&
+                                                         reply.index != peer.next.previous());
         if (stale) return;
     }
     const EntryId agree = log_.last_not_above(reply.hint.index, reply.hint.term);
     const Index before_refused = reply.index.value == 0 ? Index{} : reply.index.previous();
     const Index from =
-        peer.pace == Pace::behind ? agree.index : std::min(agree.index, before_refused);
+        peer.send_mode == SendMode::behind ? agree.index : std::min(agree.index, before_refused);
     peer.next = std::max(peer.match, from).next();
-    peer.pace = Pace::probe;
+    peer.send_mode = SendMode::probe;
     peer.probing = false;
     peer.in_flight.clear();
 }
@@ -264,11 +265,11 @@ void Core::refuse_append(NodeId to, const Append& append) {
                          .round = append.round});
 }
 
-void Core::on_behind(NodeId from, const Behind& behind) {
+void Core::on_behind(NodeId from, const CatchUpNotice& behind) {
     if (self_.leads()) return;
     follow(from);
     // The hint is what is known to match. With a later entry that does not, the leader would probe,
-    // be refused and send Behind again, without a pause and ahead of all blocks.
+    // be refused and send CatchUpNotice again, without a pause and ahead of all blocks.
     const EntryId committed{*log_.term_at(commit_), commit_};
     send(from,
          AppendReply{.index = log_.last_index().next(), .hint = committed, .round = behind.round});

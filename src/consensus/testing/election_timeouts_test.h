@@ -7,7 +7,7 @@
 
 namespace holdfast::consensus {
 
-inline Tuned with_timeout(Duration timeout) {
+inline TimingChanged with_timeout(Duration timeout) {
     return {.election_timeout = timeout, .heartbeat = timeout / 3, .payload_bytes_max = 1000};
 }
 

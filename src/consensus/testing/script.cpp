@@ -421,7 +421,7 @@ void Run::on_read(const Words& words) {
 }
 
 void Run::on_unreachable(const Words& words) {
-    Silent silent;
+    SilentMembers silent;
     for (size_t i = 1; i < words.size(); ++i) silent.members.push_back(node(words.at(i)));
     for (auto& [id, machine] : cluster_->machines()) cluster_->feed(id, silent);
 }

@@ -7,7 +7,7 @@ namespace holdfast::consensus {
 
 class SlowDisks {
   public:
-    SlowDisks(const Family& family, uint64_t nodes, const Tuned& tuned, uint64_t seed = 0)
+    SlowDisks(const Family& family, uint64_t nodes, const TimingChanged& tuned, uint64_t seed = 0)
         : cluster_(family, {{"seed", seed}}, {}) {
         Members members;
         for (NodeId id(1); id.value <= nodes; ++id)

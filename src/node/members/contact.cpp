@@ -21,7 +21,7 @@ std::string changes_text(uint64_t changes) {
     return fmt::format(" ({} changes since the last line)", changes);
 }
 
-Contact::Contact(const Context& context, Connectivity& connectivity, Silent silent)
+Contact::Contact(const Context& context, Connectivity& connectivity, OnSilent silent)
     : context_(context),
       connectivity_(connectivity),
       silent_(std::move(silent)),
@@ -245,7 +245,7 @@ Height Contact::others_at() const {
     uint64_t weight = 0;
     for (const auto& [height, of_one] : claimed) {
         weight += of_one;
-        if (!may_lie || consensus::holds_an_honest_third(weight, total)) return height;
+        if (!may_lie || consensus::includes_honest_voter(weight, total)) return height;
     }
     return {};
 }

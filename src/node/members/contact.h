@@ -14,9 +14,9 @@ namespace holdfast::node {
 class Contact {
   public:
     /// Gets the members that no node hears, after each change.
-    using Silent = std::function<void(const std::vector<NodeId>&)>;
+    using OnSilent = std::function<void(const std::vector<NodeId>&)>;
 
-    Contact(const Context& context, Connectivity& connectivity, Silent silent);
+    Contact(const Context& context, Connectivity& connectivity, OnSilent silent);
 
     /// All peers that this node can reach. Until the first call, all count as reachable.
     void on_neighbours(std::vector<NodeId> reachable);
@@ -73,7 +73,7 @@ class Contact {
 
     const Context& context_;
     Connectivity& connectivity_;
-    Silent silent_;
+    OnSilent silent_;
     health::Detector detector_;
     std::optional<uint64_t> watched_epoch_;  ///< of the members that it watches
     std::vector<NodeId> reported_silent_;

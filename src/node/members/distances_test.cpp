@@ -13,7 +13,7 @@ class DistancesTest : public NodeTest {
         make(5);
         machine(1).restore = [this](const RestoreArguments&) {
             return std::make_unique<ScriptedEngine>([this](const auto& input, consensus::Effects&) {
-                if (const auto* tuned = std::get_if<consensus::Tuned>(&input))
+                if (const auto* tuned = std::get_if<consensus::TimingChanged>(&input))
                     tuned_.push_back(*tuned);
             });
         };
@@ -48,7 +48,7 @@ class DistancesTest : public NodeTest {
     Instant suspended_until_;
     uint64_t off_by_ = 0;
     std::multimap<Instant, Response> responses_;
-    std::vector<consensus::Tuned> tuned_;
+    std::vector<consensus::TimingChanged> tuned_;
 };
 
 TEST_F(DistancesTest, HalfOfATimeOutRemainsAfterARoundTrip) {

@@ -38,7 +38,7 @@ Status Turns::check(NodeId from, const chain::Recoveries& all, size_t next) {
     for (const chain::Member& member : context_.members.members)
         if (reporters.contains(member.id)) weight += member.weight;
     if (rule == chain::QuorumRule::majority ||
-        consensus::holds_an_honest_third(weight, context_.members.total_weight()))
+        consensus::includes_honest_voter(weight, context_.members.total_weight()))
         return {};
     return approved;
 }

@@ -22,7 +22,7 @@ class Readiness {
     };
 
     Readiness(const Context& context, Connectivity& connectivity, std::function<Facts()> facts,
-              Contact::Silent silent);
+              Contact::OnSilent silent);
 
     void on_neighbours(std::vector<NodeId> reachable);
     void on_message(NodeId from, const Message& message);

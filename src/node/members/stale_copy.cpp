@@ -163,7 +163,7 @@ void OldCopies::judge(NodeId from, const JournalBoot& remembered) {
     for (const chain::Member& member : context_.members.members)
         if (contradicted_by_.contains(member.id)) weight += member.weight;
     if (context_.genesis.quorum_rule() == chain::QuorumRule::majority ||
-        consensus::holds_an_honest_third(weight, context_.members.total_weight()))
+        consensus::includes_honest_voter(weight, context_.members.total_weight()))
         begin_anew();
 }
 

@@ -41,7 +41,8 @@ class DictatorEngine final : public consensus::Engine {
             members_changed_ = *changed;
         if (auto* synced = std::get_if<consensus::Synced>(&input))
             if (synced->position >= next_) next_ = synced->position.next();
-        if (auto* reported = std::get_if<consensus::Silent>(&input)) silent = reported->members;
+        if (auto* reported = std::get_if<consensus::SilentMembers>(&input))
+            silent = reported->members;
         if (std::holds_alternative<consensus::Durable>(input) && self_.value == 1)
             request_payload(out);
     }

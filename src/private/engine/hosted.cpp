@@ -51,25 +51,26 @@ class Engine final : public consensus::Engine {
     }
 
     void step(Instant now, consensus::Input input, Effects& out) override {
-        std::visit(
-            Overload{
-                [&](consensus::Received& it) { on_received(now, it, out); },
-                [&](consensus::PayloadReady& it) { on_payload(now, it, out); },
-                [&](const consensus::Read& it) { on_read(now, it.id, out); },
-                [&](const consensus::MembersChanged& it) {
-                    members_ = it.members;
-                    put_off_the_empty_one();
-                },
-                [&](const consensus::Tuned& it) { config_.empty_interval = it.empty_interval; },
-                [&](const consensus::Synced& it) {
-                    at_ = it.position;
-                    checkpoint_ = it.checkpoint;
-                    members_ = it.members;
-                    follow(now, out);
-                },
-                [&](const auto&) {},
-            },
-            input);
+        std::visit(Overload{
+                       [&](consensus::Received& it) { on_received(now, it, out); },
+                       [&](consensus::PayloadReady& it) { on_payload(now, it, out); },
+                       [&](const consensus::Read& it) { on_read(now, it.id, out); },
+                       [&](const consensus::MembersChanged& it) {
+                           members_ = it.members;
+                           put_off_the_empty_one();
+                       },
+                       [&](const consensus::TimingChanged& it) {
+                           config_.empty_interval = it.empty_interval;
+                       },
+                       [&](const consensus::Synced& it) {
+                           at_ = it.position;
+                           checkpoint_ = it.checkpoint;
+                           members_ = it.members;
+                           follow(now, out);
+                       },
+                       [&](const auto&) {},
+                   },
+                   input);
         on_time(now, out);
         arm(out);
     }

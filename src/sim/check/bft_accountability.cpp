@@ -70,7 +70,7 @@ class Accountability final : public Checker {
     std::shared_ptr<BftModel> bft_;
     Hash32 genesis_;
     bool names_;
-    std::map<std::pair<NodeId, bft::Place>, Signatures> signatures_;
+    std::map<std::pair<NodeId, bft::EpochView>, Signatures> signatures_;
     std::map<Height, uint64_t> delivered_;
 };
 

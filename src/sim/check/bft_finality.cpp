@@ -55,8 +55,8 @@ class Finality final : public Checker {
     void delivered(NodeId node, const consensus::Deliver& deliver);
 
     std::shared_ptr<BftModel> bft_;
-    std::map<bft::Place, Statement> finals_;  ///< for which a quorum was possible
-    std::map<Height, bft::Place> places_;     ///< of each block, as first delivered
+    std::map<bft::EpochView, Statement> finals_;  ///< for which a quorum was possible
+    std::map<Height, bft::EpochView> places_;     ///< of each block, as first delivered
 };
 
 void Finality::delivered(NodeId node, const consensus::Deliver& deliver) {

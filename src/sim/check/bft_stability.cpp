@@ -45,7 +45,7 @@ class BftStability final : public Checker {
         consensus::Token on_disk;
         Height shown;  ///< executed, so visible to clients
         Height held;   ///< shown, and its payload was durable
-        bft::Place view, final;
+        bft::EpochView view, final;
         Height delivered;
     };
     static Record read(const consensus::JournalRecord& stored);
@@ -116,7 +116,7 @@ void BftStability::on_effects(NodeId node, const consensus::Engine& engine,
                 machine.records.pop_front();
         }
     }
-    bft::Place view, final;
+    bft::EpochView view, final;
     Height delivered;
     for (const auto& [name, value] : engine.probe()) {
         if (name == "epoch") view.epoch = final.epoch = value;

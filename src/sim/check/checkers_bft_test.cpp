@@ -389,7 +389,7 @@ TEST_F(BftCheckers, BoundsSeeALoudStandstill) {
     engines_[one].probe_of = {{"epoch", 0}, {"view", 1}, {"verifying", 5000}};
     effects(one, {});
     flags("bft-bounds");
-    const Buffer bytes = bft::encode(bft::Waiting{});
+    const Buffer bytes = bft::encode(bft::LeaderIdle{});
     const std::vector<consensus::Effect> many(3000, consensus::Send{two, bytes});
     engines_[two].probe_of = {{"epoch", 0}, {"view", 1}};
     effects(two, many);

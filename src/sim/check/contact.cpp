@@ -22,7 +22,7 @@ class Contact final : public Checker {
         silent_.erase(node);
     }
     void on_input(NodeId node, const consensus::Input& input) override {
-        if (const auto* reported = std::get_if<consensus::Silent>(&input))
+        if (const auto* reported = std::get_if<consensus::SilentMembers>(&input))
             silent_[node] = reported->members;
     }
     [[nodiscard]] std::string waits_for() const override;

@@ -27,7 +27,7 @@ class ElectionSafety final : public Checker {
         if (!parsed) return;
         // Only leaders send these.
         if (std::holds_alternative<raft::Append>(parsed->body) ||
-            std::holds_alternative<raft::Behind>(parsed->body))
+            std::holds_alternative<raft::CatchUpNotice>(parsed->body))
             led(from, parsed->header.term.value);
     }
 

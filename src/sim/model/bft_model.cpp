@@ -163,7 +163,7 @@ bool BftModel::can_be_certified(const Statement& statement) {
     return is_quorum(part, whole);
 }
 
-std::set<Statement> BftModel::statements_at(bft::Place place) const {
+std::set<Statement> BftModel::statements_at(bft::EpochView place) const {
     std::set<Statement> all;
     const auto at = books_.find(place);
     if (at == books_.end()) return all;
@@ -171,7 +171,7 @@ std::set<Statement> BftModel::statements_at(bft::Place place) const {
     return all;
 }
 
-std::optional<Statement> BftModel::final_from(bft::Place place) {
+std::optional<Statement> BftModel::final_from(bft::EpochView place) {
     for (auto at = books_.lower_bound(place); at != books_.end() && at->first.epoch == place.epoch;
          ++at)
         for (const Statement& one : statements_at(at->first))

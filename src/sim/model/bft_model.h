@@ -54,9 +54,9 @@ class BftModel {
     /// Whether the members that signed it are a quorum, together with all dishonest ones.
     [[nodiscard]] bool can_be_certified(const chain::Statement& statement);
     /// Everything that honest members have signed there.
-    [[nodiscard]] std::set<chain::Statement> statements_at(bft::Place place) const;
+    [[nodiscard]] std::set<chain::Statement> statements_at(bft::EpochView place) const;
     /// The lowest final proposal at or above the place in its epoch: a quorum for it was possible.
-    [[nodiscard]] std::optional<chain::Statement> final_from(bft::Place place);
+    [[nodiscard]] std::optional<chain::Statement> final_from(bft::EpochView place);
     /// The highest view of the epoch in which an honest member has signed anything.
     [[nodiscard]] bft::View highest_view(uint64_t epoch) const;
     /// Null if no honest node ever had or sent it.
@@ -82,7 +82,7 @@ class BftModel {
     std::map<uint64_t, chain::MemberSet> sets_;  ///< by epoch
     std::map<NodeId, std::vector<Written>> pending_;
     std::map<NodeId, consensus::Token> newest_;
-    std::map<bft::Place, std::map<NodeId, std::set<chain::Statement>>> books_;
+    std::map<bft::EpochView, std::map<NodeId, std::set<chain::Statement>>> books_;
     std::map<Hash32, bft::Proposal> proposals_;
     std::map<Hash32, std::set<NodeId>> holders_;
     std::vector<News> news_;

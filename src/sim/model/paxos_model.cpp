@@ -116,7 +116,7 @@ void PaxosModel::find_chosen(uint64_t slot) {
             return std::ranges::any_of(acceptor_ids, [&](const AcceptorId& acceptor_id) {
                 const bool rejoined = acceptors_.at(acceptor_id).rejoined;
                 return acceptor_id.first == seat.id &&
-                       may_sit(seat, {acceptor_id.second, rejoined});
+                       matches_seat(seat, {acceptor_id.second, rejoined});
             });
         });
         if (2 * static_cast<size_t>(count) <= configuration.voters.size()) continue;

@@ -67,7 +67,7 @@ struct Candidate {
     uint64_t duty_epoch = 0, proposed = 0, missed = 0;
     uint64_t turn_at = 0, silence = 0;  ///< seconds
     Height silent_from;
-    [[nodiscard]] bool may_sit() const {
+    [[nodiscard]] bool matches_seat() const {
         return listed && !jailed && !is_excluded && !has_to_arrive;
     }
     void await(uint64_t rules, Height height) {
@@ -353,7 +353,8 @@ U256 StakeModel::close(const BlockEnd& block) {
 void StakeModel::end_epoch(const BlockEnd& block) {
     std::vector<std::pair<NodeId, const Candidate*>> order;
     for (const auto& [id, it] : candidates_)
-        if (it.may_sit() && it.share_pool.coins >= rules().stake_min) order.emplace_back(id, &it);
+        if (it.matches_seat() && it.share_pool.coins >= rules().stake_min)
+            order.emplace_back(id, &it);
     // Absent candidates get no seat, or with delegated stake only one that is left over.
     if (!is_delegated())
         std::erase_if(order, [&](const auto& one) { return is_absent(*one.second, block); });
@@ -386,7 +387,7 @@ void StakeModel::end_epoch(const BlockEnd& block) {
 
 void StakeModel::consequences_of_absence(const BlockEnd& block, const Weights& next) {
     for (auto& [id, it] : candidates_) {
-        if (!it.may_sit() || !is_absent(it, block)) continue;
+        if (!it.matches_seat() || !is_absent(it, block)) continue;
         if (!is_delegated())
             send_to_jail(it, epoch_of(block.height));
         else if (!next.contains(id))

@@ -32,7 +32,7 @@ class Stories {
     };
     void decide(Duration now, const bft::Certificate& certificate);
 
-    std::map<bft::Place, Round> rounds_;  ///< those in which a dishonest member proposed
+    std::map<bft::EpochView, Round> rounds_;  ///< those in which a dishonest member proposed
 };
 
 }  // namespace holdfast::sim

@@ -68,8 +68,8 @@ bool is_more_than_two_thirds(const chain::MemberSet& set, const std::set<NodeId>
 }
 
 /// Two or three members that need each other for everything tell one of them what it has forgotten.
-bool can_recollect(const chain::MemberSet& set, const std::set<NodeId>& nodes,
-                   const std::set<NodeId>& intact) {
+bool can_help_rejoin(const chain::MemberSet& set, const std::set<NodeId>& nodes,
+                     const std::set<NodeId>& intact) {
     size_t forgetful = 0;
     for (const chain::Member& member : set.members) {
         if (!nodes.contains(member.id) || 3 * member.weight < set.total_weight()) return false;
@@ -162,7 +162,7 @@ bool BftAtlas::enough(const std::set<NodeId>& nodes, NodeId lost) const {
     std::erase_if(intact, [this](NodeId id) { return plan_.lies(id); });
     return std::ranges::all_of(sets_, [&](const auto& item) {
         return is_more_than_two_thirds(item.second, intact) ||
-               can_recollect(item.second, nodes, intact);
+               can_help_rejoin(item.second, nodes, intact);
     });
 }
 
@@ -261,7 +261,7 @@ std::string BftAtlas::hopeless(const std::vector<NodeId>& core) {
     });
     for (const auto& [epoch, set] : sets_) {
         if (epoch < newest_epoch() && has_begun) continue;
-        if (!is_more_than_two_thirds(set, voting) && !can_recollect(set, there, voting))
+        if (!is_more_than_two_thirds(set, voting) && !can_help_rejoin(set, there, voting))
             return "two thirds of the weight or less are there and may vote";
     }
     // New members may be far behind, and first need blocks from those that left.

@@ -15,7 +15,7 @@ namespace {
 using chain::Statement;
 using chain::StatementKind;
 
-std::string place_text(bft::Place place) {
+std::string place_text(bft::EpochView place) {
     return fmt::format("{{epoch: {}, view: {}}}", place.epoch, place.view);
 }
 
@@ -81,7 +81,7 @@ class SimplexObserver final : public Checker {
     struct Written {
         consensus::Token token;
         std::vector<Statement> statements;  ///< not the ones that the journal already has
-        std::optional<bft::Place> rejoins_above;
+        std::optional<bft::EpochView> rejoins_above;
         bool is_added = false;
     };
     struct Journal {
@@ -100,7 +100,7 @@ class SimplexObserver final : public Checker {
     void deliver(NodeId node, const consensus::Deliver& delivery);
     void send(NodeId from, const Statement& statement);
     void send(NodeId from, const bft::Certificate& certificate);
-    void reach(bft::Place place);
+    void reach(bft::EpochView place);
     size_t number_of(const Hash32& hash) { return hash.is_zero() ? 0 : numbers_.of(hash); }
     std::string text_of(const Statement& statement);
     std::string text_of(const bft::Proposal& proposal);
@@ -137,7 +137,7 @@ std::string SimplexObserver::text_of(const bft::Proposal& proposal) {
 }
 
 // An epoch begins before the first step in it. If no ledger has its committee, it does not.
-void SimplexObserver::reach(bft::Place place) {
+void SimplexObserver::reach(bft::EpochView place) {
     bounds_.epochs = std::max(bounds_.epochs, place.epoch + 1);
     bounds_.views = std::max(bounds_.views, place.view);
     for (; epochs_begun_ <= place.epoch; ++epochs_begun_) {
@@ -161,7 +161,7 @@ void SimplexObserver::write(NodeId node, const consensus::Persist& persist) {
         if (journal.statements.insert(it.statement).second)
             written.statements.push_back(it.statement);
     if (journal.is_lost && record->floor && !record->forgetful)
-        written.rejoins_above = std::max(*record->floor, record->closed.value_or(bft::Place{}));
+        written.rejoins_above = std::max(*record->floor, record->closed.value_or(bft::EpochView{}));
     journal.unsynced.push_back(std::move(written));
     add_statements(node);
 }
@@ -177,7 +177,7 @@ void SimplexObserver::add_statements(NodeId node) {
 
 // What the record has beyond the views of the silence and one early skip are ordinary votes.
 void SimplexObserver::rejoin(NodeId node, Written& record) {
-    const bft::Place last = *std::exchange(record.rejoins_above, std::nullopt);
+    const bft::EpochView last = *std::exchange(record.rejoins_above, std::nullopt);
     if (std::exchange(journals_[node].is_lost, false)) {
         const Statement early = bft::skip_in({.epoch = last.epoch, .view = last.view + 1});
         std::vector<std::string> again;
@@ -202,7 +202,7 @@ void SimplexObserver::on_disk_synced(NodeId node, consensus::Token token) {
 }
 
 void SimplexObserver::sign(NodeId node, const Statement& statement) {
-    const bft::Place place = bft::place_of(statement);
+    const bft::EpochView place = bft::place_of(statement);
     reach(place);
     const std::string at = place_text(place);
     if (statement.kind == StatementKind::skip) return add(fmt::format("skip({}, {})", node, at));
@@ -232,9 +232,10 @@ void SimplexObserver::on_send(NodeId from, NodeId /*to*/, ByteView message) {
         send(from, *it->certificate);
     if (const auto* it = std::get_if<bft::Fetched>(body); it != nullptr && it->certificate)
         send(from, *it->certificate);
-    if (const auto* it = std::get_if<bft::Placed>(body)) send(from, it->checkpoint.certificate);
+    if (const auto* it = std::get_if<bft::CheckpointHint>(body))
+        send(from, it->checkpoint.certificate);
     if (const auto* it = std::get_if<bft::Propose>(body)) {
-        const bft::Place place = it->candidate.proposal.place;
+        const bft::EpochView place = it->candidate.proposal.place;
         send(from, Statement{.kind = StatementKind::propose,
                              .epoch = place.epoch,
                              .view = place.view,

@@ -225,12 +225,12 @@ void ByzantineNode::rewrite(bft::Body body, NodeId to, std::vector<Buffer>& out)
                    [&](bft::Certified& it) {
                        if (!random_.chance(withholds_, 100)) out.push_back(message(it));
                    },
-                   [&](bft::Standing& it) {
+                   [&](bft::ProgressReport& it) {
                        if (exaggerates) it.final = it.final + random_.between(1, 2000);
                        if (exaggerates) it.current += random_.between(0, 50);
                        out.push_back(message(it));
                    },
-                   [&](bft::InLedger& it) {
+                   [&](bft::SyncHint& it) {
                        if (exaggerates) it.upto = it.upto + random_.between(1, 2000);
                        out.push_back(message(it));
                    },
@@ -244,14 +244,14 @@ void ByzantineNode::rewrite(bft::Body body, NodeId to, std::vector<Buffer>& out)
                        out.push_back(message(it));
                    },
                    // Claims that it has voted for nothing.
-                   [&](bft::Recollected& it) {
+                   [&](bft::RejoinReply& it) {
                        if (exaggerates) it.notarized.clear();
                        out.push_back(message(it));
                    },
-                   [&](bft::Placed& it) {
+                   [&](bft::CheckpointHint& it) {
                        Bytes checkpoint = encoded(it.checkpoint);
                        if (exaggerates) forge_checkpoint(checkpoint);
-                       out.push_back(message(bft::Placed{
+                       out.push_back(message(bft::CheckpointHint{
                            decoded<bft::Checkpoint>(checkpoint).value_or(it.checkpoint)}));
                    },
                    [&](auto& it) { out.push_back(message(it)); },
@@ -259,7 +259,7 @@ void ByzantineNode::rewrite(bft::Body body, NodeId to, std::vector<Buffer>& out)
                body);
 }
 
-const bft::Proposal* ByzantineNode::some_older(bft::Place place, Random& random) const {
+const bft::Proposal* ByzantineNode::some_older(bft::EpochView place, Random& random) const {
     if (proposals_.empty()) return nullptr;
     const bft::Proposal& it = proposals_[some_recent(proposals_.size(), random)];
     return it.place.epoch == place.epoch && it.place.view < place.view ? &it : nullptr;
@@ -277,7 +277,7 @@ void ByzantineNode::forge_proposal(bft::Propose propose, NodeId to, std::vector<
                                                          .view = candidate.proposal.place.view,
                                                          .digest = candidate.digest}),
                        candidate.signature);
-    const bft::Place place = candidate.proposal.place;
+    const bft::EpochView place = candidate.proposal.place;
     Random common = draw(common_seed_, "proposal", place.epoch, place.view);
     const bool to_all = common.chance(1, 2);
     Random& rng = to_all ? common : random_;

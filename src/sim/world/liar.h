@@ -49,7 +49,7 @@ class ByzantineNode {
     [[nodiscard]] bool betrays(const bft::Certificate& certificate) const;
     [[nodiscard]] Buffer message(const bft::Body& body) const;
     [[nodiscard]] chain::SignedStatement sign_statement(const chain::Statement& statement) const;
-    [[nodiscard]] const bft::Proposal* some_older(bft::Place place, Random& random) const;
+    [[nodiscard]] const bft::Proposal* some_older(bft::EpochView place, Random& random) const;
     [[nodiscard]] Hash32 some_digest(const chain::Statement& beside);
 
     NodeId self_;

@@ -85,10 +85,10 @@ void mix_one(Mixer& to, const consensus::Sealed& input) {
 void mix_one(Mixer& to, const consensus::Neighbours& input) {
     for (const NodeId id : input.reachable) to.number(id.value);
 }
-void mix_one(Mixer& to, const consensus::Silent& input) {
+void mix_one(Mixer& to, const consensus::SilentMembers& input) {
     for (const NodeId id : input.members) to.number(id.value);
 }
-void mix_one(Mixer& to, const consensus::Tuned& input) {
+void mix_one(Mixer& to, const consensus::TimingChanged& input) {
     to.number(static_cast<uint64_t>(input.election_timeout.count()));
     to.number(static_cast<uint64_t>(input.delta.count()));
     to.number(input.payload_bytes_max);

@@ -24,7 +24,7 @@ class Watched final : public consensus::Engine {
     void step(Instant now, consensus::Input input, consensus::Effects& out) override {
         const Plan& plan = watch_.plan();
         if (plan.misled_percent > 0 && misleads_.below(100) < plan.misled_percent) {
-            consensus::Silent silent;
+            consensus::SilentMembers silent;
             for (uint64_t id = 1; id <= plan.nodes; ++id)
                 if (misleads_.chance(1, 2)) silent.members.emplace_back(id);
             step_on(now, silent, out);
