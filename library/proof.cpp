@@ -57,7 +57,7 @@ Checked check(std::string_view file, std::string_view genesis_hash) {
         return checked;
     }
     const auto proof = chain::parse_proof(file, chain::Form::strict);
-    const auto proven = proof ? chain::check_proof(*proof, *genesis, pow::check_burial)
+    const auto proven = proof ? chain::check_proof(*proof, *genesis, pow::check_work_proof)
                               : Result<chain::Proven>(std::unexpected(proof.error()));
     if (!proven) {
         checked.problem = describe(proven.error());

@@ -103,12 +103,12 @@ Status check_signers(const Proof& proof, const Hash32& genesis, Proven& proven) 
 }
 
 /// Signatures do not count here, so there may be none.
-Status check_work(const Proof& proof, const CheckBurial& check_burial, Proven& proven) {
+Status check_work(const Proof& proof, const CheckWorkProof& check_work_proof, Proven& proven) {
     if (!proof.work || !proof.history.empty() || !proof.recoveries.empty() ||
         !proof.block.signatures.empty())
         return fail(errc::proof_invalid, "work decides in this ledger, and nothing else");
-    if (!check_burial) return fail(errc::proof_invalid, "nobody is here who can judge work");
-    proven.work = TRY(check_burial(proof.genesis, proof.block.header, *proof.work));
+    if (!check_work_proof) return fail(errc::proof_invalid, "nobody is here who can judge work");
+    proven.work = TRY(check_work_proof(proof.genesis, proof.block.header, *proof.work));
     return {};
 }
 
@@ -132,7 +132,7 @@ Result<ProvenSlot> check_slot(const Header& header, const SlotClaim& claim) {
 }
 
 Result<Proven> check_proof(const Proof& proof, const Hash32& genesis,
-                           const CheckBurial& check_burial) {
+                           const CheckWorkProof& check_work_proof) {
     const Hash32 found = genesis_hash(proof.genesis);
     if (found != genesis)
         return fail(errc::proof_other_genesis,
@@ -154,7 +154,7 @@ Result<Proven> check_proof(const Proof& proof, const Hash32& genesis,
                   .signed_weight = 0,
                   .work = {},
                   .value = {}};
-    TRY(proof.genesis.is_pow() ? check_work(proof, check_burial, proven)
+    TRY(proof.genesis.is_pow() ? check_work(proof, check_work_proof, proven)
                                : check_signers(proof, found, proven));
 
     proven.value = TRY(check_claim(header, proof.claim, loosest_rules(proof.genesis)));

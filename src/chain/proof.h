@@ -43,25 +43,25 @@ using Claim = std::variant<AccountClaim, SlotClaim, ReceiptClaim>;
 
 /// The work on a block: the engine's checkpoints of it, of the next block, whose payload contains
 /// its hash, and of those on top.
-struct Burial {
+struct WorkProof {
     Hash32 payload;  ///< SHA-256 of the next block's payload after that hash
     std::vector<Bytes> checkpoints;
-    bool operator==(const Burial&) const = default;
+    bool operator==(const WorkProof&) const = default;
 };
 struct ProvenWork {
     uint64_t blocks = 0;  ///< on top of the one in question
     U256 hashes;          ///< that these took on average, all together
 };
 /// Only the engine can read its checkpoints. Errors: errc::proof_invalid.
-using CheckBurial =
-    std::function<Result<ProvenWork>(const Genesis&, const Header& block, const Burial&)>;
+using CheckWorkProof =
+    std::function<Result<ProvenWork>(const Genesis&, const Header& block, const WorkProof&)>;
 
 struct Proof {
     Genesis genesis;
     std::vector<MemberChange> history;  ///< every change before `block`, the oldest first
     Recoveries recoveries;              ///< recoveries of the ledger after a lost quorum
     CertifiedHeader block;              ///< without signatures with proof of work...
-    std::optional<Burial> work;         ///< ...and this instead
+    std::optional<WorkProof> work;      ///< ...and this instead
     Claim claim;
     bool operator==(const Proof&) const = default;
 };
@@ -103,9 +103,9 @@ struct Proven {
 };
 
 /// Needs nothing else. Returns the first error with its place: one of certificate.h, errc::proof_*,
-/// or of decoding. With proof of work, nothing is proven without `check_burial`.
+/// or of decoding. With proof of work, nothing is proven without `check_work_proof`.
 Result<Proven> check_proof(const Proof& proof, const Hash32& genesis,
-                           const CheckBurial& check_burial = {});
+                           const CheckWorkProof& check_work_proof = {});
 
 // The file is JSON, with bytes as hex after 0x. A proof has one form, so that any changed byte is
 // noticed.
@@ -120,7 +120,7 @@ std::string proof_to_json(const Proof& proof);
 std::string to_json(const CertifiedHeader& block);
 std::string to_json(const MemberChange& change);
 std::string to_json(const Claim& claim);
-std::string to_json(const Burial& work);
+std::string to_json(const WorkProof& work);
 
 enum class Form : uint8_t {
     strict,  ///< as proof_to_json writes it, to the byte

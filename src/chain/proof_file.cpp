@@ -166,9 +166,9 @@ class ProofReader {
             refuse("members:", describe(members.error()));
         return result;
     }
-    Burial work(const Json& json) {
+    WorkProof work(const Json& json) {
         want_fields(json, "work", {"payload", "marks"});
-        Burial result;
+        WorkProof result;
         result.payload = fixed<Hash32>(bytes_of(json, "payload"), "payload");
         result.checkpoints = path(json, "marks", proof_checkpoints_max);
         return result;
@@ -233,7 +233,7 @@ std::string to_json(const CertifiedHeader& block) {
     return fmt::format("{{{}}}", header_fields(block));
 }
 
-std::string to_json(const Burial& work) {
+std::string to_json(const WorkProof& work) {
     return fmt::format("{{\"payload\": {},\n \"marks\": {}}}", hex_text(work.payload.view()),
                        path_text(work.checkpoints));
 }

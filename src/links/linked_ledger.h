@@ -34,7 +34,7 @@ struct Report {
 /// How far a ledger follows another one.
 struct Followed {
     ledger::Link link;
-    std::optional<ledger::Trail> trail = {};  ///< null: members sign there
+    std::optional<ledger::TrackedChain> tracked = {};  ///< null: members sign there
 };
 
 struct NewBundles {
@@ -43,7 +43,7 @@ struct NewBundles {
 };
 
 /// The work on top of a block.
-struct WorkOnTop {
+struct ConfirmingWork {
     Hash32 checkpoint;  ///< of that block, as milestones name it
     Height head;
     U256 work;  ///< up to the head
@@ -82,7 +82,7 @@ class LinkedLedger {
     virtual Result<std::vector<chain::MemberStep>> member_steps(const ledger::Link& known) = 0;
     /// What another ledger needs to admit it.
     virtual Result<Bytes> encoded_genesis() = 0;
-    virtual Result<WorkOnTop> work_on_top(Height height, uint64_t headers_max) = 0;
+    virtual Result<ConfirmingWork> confirming_work(Height height, uint64_t headers_max) = 0;
     /// Of its newest block, in seconds.
     virtual Result<uint64_t> time() = 0;
     virtual Result<chain::RuleSet> rules() = 0;

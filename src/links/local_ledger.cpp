@@ -53,10 +53,11 @@ std::map<Hash32, Followed> followed_by(const ledger::LedgerView& reader) {
     for (const Hash32& ledger : ledger::read_linked_ledgers(slots)) {
         const auto link = ledger::read_link(slots, ledger);
         if (!link) continue;
-        Followed followed{.link = *link, .trail = ledger::read_trail(slots, ledger)};
-        if (followed.trail && newest) {
-            followed.trail->advance_finality(newest->timestamp);
-            const ledger::Milestone& final = followed.trail->milestones[followed.trail->final];
+        Followed followed{.link = *link, .tracked = ledger::read_tracked_chain(slots, ledger)};
+        if (followed.tracked && newest) {
+            followed.tracked->advance_finality(newest->timestamp);
+            const ledger::TrackedBlock& final =
+                followed.tracked->milestones[followed.tracked->final];
             followed.link.height = final.height;
             followed.link.members = final.checkpoint;
         }
@@ -143,13 +144,13 @@ Result<Bytes> LocalLedger::encoded_genesis() {
     return chain::encode_genesis(TRY(access_.whole_genesis()));
 }
 
-Result<WorkOnTop> LocalLedger::work_on_top(Height height, uint64_t headers_max) {
+Result<ConfirmingWork> LocalLedger::confirming_work(Height height, uint64_t headers_max) {
     const auto reader = TRY(read());
-    const auto found = TRY(ledger::work_on_top(reader, height, headers_max));
-    return WorkOnTop{.checkpoint = found.block,
-                     .head = found.head,
-                     .work = found.work,
-                     .run = found.run.headers.empty() ? Bytes() : encode(found.run)};
+    const auto found = TRY(ledger::confirming_work(reader, height, headers_max));
+    return ConfirmingWork{.checkpoint = found.block,
+                          .head = found.head,
+                          .work = found.work,
+                          .run = found.run.headers.empty() ? Bytes() : encode(found.run)};
 }
 
 Result<uint64_t> LocalLedger::time() {

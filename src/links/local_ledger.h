@@ -43,7 +43,7 @@ class LocalLedger : public LinkedLedger {
     Result<chain::MemberSet> members() override;
     Result<std::vector<chain::MemberStep>> member_steps(const ledger::Link& known) override;
     Result<Bytes> encoded_genesis() override;
-    Result<WorkOnTop> work_on_top(Height height, uint64_t headers_max) override;
+    Result<ConfirmingWork> confirming_work(Height height, uint64_t headers_max) override;
     Result<uint64_t> time() override;
     Result<chain::RuleSet> rules() override;
     Result<bool> has_gone_back() override;

@@ -168,9 +168,9 @@ void Relayer::read_work() {
         for (LinkedLedger* at : ledgers_.all()) {
             if (at == other) continue;
             const Followed* known = followed(*at, other->ledger());
-            if (known != nullptr && known->trail)
+            if (known != nullptr && known->tracked)
                 views_.emplace(Pair{at->ledger(), other->ledger()},
-                               WorkRelayer::look(*known->trail, *other, names));
+                               WorkRelayer::look(*known->tracked, *other, names));
             else if (!names.empty())
                 report_unknown(*at, *other);
         }
@@ -360,7 +360,7 @@ void Relayer::show_work() {
         LinkedLedger* at = ledgers_.find(pair.first);
         LinkedLedger* other = ledgers_.find(pair.second);
         if (at == nullptr || other == nullptr) continue;
-        auto call = work_.next_call(*at, *other, view.trail, now_, timeout_for(pair.first));
+        auto call = work_.next_call(*at, *other, view.tracked, now_, timeout_for(pair.first));
         if (!call)
             round_.problems.push_back({other->name(), call.error()});
         else if (*call)
@@ -373,7 +373,7 @@ Duration Relayer::timeout_for(const Hash32& ledger) const {
     constexpr int64_t blocks = 4;  // with proof of work, one may be late
     uint64_t interval_ms = 0;
     for (const auto& [pair, view] : views_)
-        if (pair.second == ledger) interval_ms = view.trail.pow.interval_ms;
+        if (pair.second == ledger) interval_ms = view.tracked.pow.interval_ms;
     return std::max<Duration>(
         repeat_after, blocks * std::chrono::milliseconds(static_cast<int64_t>(interval_ms)));
 }

@@ -14,10 +14,10 @@ constexpr uint64_t unseen_max = pow::run_headers_max / 4;
 
 }  // namespace
 
-WorkRelayer::View WorkRelayer::look(const ledger::Trail& trail, LinkedLedger& other,
+WorkRelayer::View WorkRelayer::look(const ledger::TrackedChain& tracked, LinkedLedger& other,
                                     const std::vector<Hash32>& bundles) {
-    View view{.trail = trail, .reports = {}};
-    const Height proves = trail.milestones[trail.final].height;
+    View view{.tracked = tracked, .reports = {}};
+    const Height proves = tracked.milestones[tracked.final].height;
     if (proves == Height{} || bundles.empty()) return view;
     // If the block is too old to be proven, newer headers will be sent.
     auto reports = other.reports(bundles, proves.previous());
@@ -45,9 +45,9 @@ bool WorkRelayer::is_proven_by(LinkedLedger& other, const std::map<Hash32, Wante
            });
 }
 
-bool WorkRelayer::is_due(LinkedLedger& at, LinkedLedger& other, const ledger::Trail& trail,
+bool WorkRelayer::is_due(LinkedLedger& at, LinkedLedger& other, const ledger::TrackedChain& tracked,
                          Height head) {
-    const Height last = trail.milestones.back().height;
+    const Height last = tracked.milestones.back().height;
     if (head <= last) return false;
     if (head - last >= unseen_max) return true;
     const auto wanted = wanted_.find({at.ledger(), other.ledger()});
@@ -57,48 +57,48 @@ bool WorkRelayer::is_due(LinkedLedger& at, LinkedLedger& other, const ledger::Tr
         return is_proven_by(other, wanted->second, head);
     const auto time = at.time();
     // A milestone that has been known for long enough lacks only blocks on top.
-    return time && std::ranges::any_of(trail.milestones, [&](const ledger::Milestone& one) {
-               return one.height > trail.milestones[trail.final].height &&
-                      *time >= one.since + trail.trial_s() &&
-                      last - one.height < trail.pow.final_depth &&
-                      head - one.height >= trail.pow.final_depth;
+    return time && std::ranges::any_of(tracked.milestones, [&](const ledger::TrackedBlock& one) {
+               return one.height > tracked.milestones[tracked.final].height &&
+                      *time >= one.since + tracked.trial_s() &&
+                      last - one.height < tracked.pow.final_depth &&
+                      head - one.height >= tracked.pow.final_depth;
            });
 }
 
 Result<std::optional<Bytes>> WorkRelayer::next_call(LinkedLedger& at, LinkedLedger& other,
-                                                    const ledger::Trail& trail, Instant now,
-                                                    Duration timeout) {
+                                                    const ledger::TrackedChain& tracked,
+                                                    Instant now, Duration timeout) {
     const Pair pair{at.ledger(), other.ledger()};
-    size_t place = trail.milestones.size();
-    Result<WorkOnTop> found = fail(errc::other_work);
+    size_t place = tracked.milestones.size();
+    Result<ConfirmingWork> found = fail(errc::other_work);
     // The newest milestone that is on the other ledger's chain.
     do {
         --place;
-        found = other.work_on_top(trail.milestones[place].height, 0);
-        if (found && found->checkpoint == trail.milestones[place].checkpoint) break;
-        if (place == trail.final)
-            return found
-                       ? fail(errc::other_work,
-                              fmt::format("{} holds another chain of {} for final, above block {}: "
-                                          "is this node on the right one? See `holdfast link list`",
-                                          at.name(), other.name(), trail.milestones[place].height))
-                       : std::unexpected(found.error());
+        found = other.confirming_work(tracked.milestones[place].height, 0);
+        if (found && found->checkpoint == tracked.milestones[place].checkpoint) break;
+        if (place == tracked.final)
+            return found ? fail(errc::other_work,
+                                fmt::format(
+                                    "{} holds another chain of {} for final, above block {}: "
+                                    "is this node on the right one? See `holdfast link list`",
+                                    at.name(), other.name(), tracked.milestones[place].height))
+                         : std::unexpected(found.error());
     } while (true);
-    const Height head = found->head, from = trail.milestones[place].height;
-    const bool is_other_chain = place + 1 != trail.milestones.size();
-    if (is_other_chain ? found->work <= trail.work : !is_due(at, other, trail, head)) {
+    const Height head = found->head, from = tracked.milestones[place].height;
+    const bool is_other_chain = place + 1 != tracked.milestones.size();
+    if (is_other_chain ? found->work <= tracked.work : !is_due(at, other, tracked, head)) {
         due_.erase(pair);
         return std::optional<Bytes>();
     }
     Due& due = due_.try_emplace(pair, Due{.since = now, .sent = {}, .work = {}}).first->second;
-    const bool is_in_flight = due.sent && due.work == trail.work && now < *due.sent + timeout;
-    const uint64_t on_trial = from - trail.milestones[trail.final].height;
+    const bool is_in_flight = due.sent && due.work == tracked.work && now < *due.sent + timeout;
+    const uint64_t on_trial = from - tracked.milestones[tracked.final].height;
     if (is_in_flight || now < due.since + wait_ || on_trial >= pow::run_headers_max)
         return std::optional<Bytes>();
-    auto shown = TRY(other.work_on_top(from, pow::run_headers_max - on_trial));
+    auto shown = TRY(other.confirming_work(from, pow::run_headers_max - on_trial));
     if (shown.run.empty()) return std::optional<Bytes>();
     due.sent = now;
-    due.work = trail.work;
+    due.work = tracked.work;
     return ledger::encode_follow_work(other.ledger(), shown.run);
 }
 

@@ -12,10 +12,10 @@ class WorkRelayer {
 
     /// What a ledger knows of another one with proof of work.
     struct View {
-        ledger::Trail trail;
+        ledger::TrackedChain tracked;
         std::map<Hash32, Report> reports;  ///< by bundle, with statements that it accepts
     };
-    static View look(const ledger::Trail& trail, LinkedLedger& other,
+    static View look(const ledger::TrackedChain& tracked, LinkedLedger& other,
                      const std::vector<Hash32>& bundles);
 
     /// `at` needs proof of what `other` says about this bundle now.
@@ -27,7 +27,7 @@ class WorkRelayer {
     /// The headers that `at` needs now, as a call; null: none. The same ones are not sent again
     /// before `timeout` has passed. Errors: those of LinkedLedger, errc::other_work.
     Result<std::optional<Bytes>> next_call(LinkedLedger& at, LinkedLedger& other,
-                                           const ledger::Trail& trail, Instant now,
+                                           const ledger::TrackedChain& tracked, Instant now,
                                            Duration timeout);
 
   private:
@@ -41,8 +41,8 @@ class WorkRelayer {
         chain::BundleStatus status = chain::BundleStatus::unknown;
         uint64_t since = 0;  ///< for `unknown`: it counts only from the deadline on
     };
-    [[nodiscard]] bool is_due(LinkedLedger& at, LinkedLedger& other, const ledger::Trail& trail,
-                              Height head);
+    [[nodiscard]] bool is_due(LinkedLedger& at, LinkedLedger& other,
+                              const ledger::TrackedChain& tracked, Height head);
     /// Once a chain up to `height` is final, it proves everything that is wanted.
     [[nodiscard]] static bool is_proven_by(LinkedLedger& other,
                                            const std::map<Hash32, Wanted>& wanted, Height height);

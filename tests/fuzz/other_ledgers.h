@@ -109,18 +109,18 @@ class MinedLedger {
         rules_ = pow::rules_for(id, genesis_time_s, founding.pow);
     }
     /// So many blocks on top of the end of an earlier run, or of genesis.
-    pow::Run mine(size_t after, size_t blocks) {
-        pow::Run run{.from = ends_[after % ends_.size()], .headers = {}};
-        pow::Climber climber(rules_, run.from);
+    pow::HeaderChain mine(size_t after, size_t blocks) {
+        pow::HeaderChain run{.from = ends_[after % ends_.size()], .headers = {}};
+        pow::HeaderVerifier header_verifier(rules_, run.from);
         for (size_t i = 0; i < blocks; ++i) {
             pow::Sealed next{.payload = {},
                              .miner = NodeId(ends_.size()),
-                             .time_ms = climber.checkpoint().header.time_ms + 1000,
+                             .time_ms = header_verifier.checkpoint().header.time_ms + 1000,
                              .nonce = 0};
-            while (!climber.climb(next)) ++next.nonce;
+            while (!header_verifier.verify_next(next)) ++next.nonce;
             run.headers.push_back(next);
         }
-        ends_.emplace_back(climber.checkpoint());
+        ends_.emplace_back(header_verifier.checkpoint());
         return run;
     }
 

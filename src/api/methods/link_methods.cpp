@@ -45,13 +45,13 @@ void put_part(JsonOut& out, const ledger::BundlePart& part, Height height) {
     out.key("time").number(part.time);
 }
 
-void put_trail(JsonOut& out, const ledger::Trail& trail) {
-    out.key("work").quantity(trail.work);
-    out.key("finalDepth").number(trail.pow.final_depth);
-    out.key("intervalMs").number(trail.pow.interval_ms);
-    out.key("trialSeconds").number(trail.trial_s());
+void put_tracked_chain(JsonOut& out, const ledger::TrackedChain& tracked) {
+    out.key("work").quantity(tracked.work);
+    out.key("finalDepth").number(tracked.pow.final_depth);
+    out.key("intervalMs").number(tracked.pow.interval_ms);
+    out.key("trialSeconds").number(tracked.trial_s());
     out.key("milestones").array();
-    for (const ledger::Milestone& one : trail.milestones)
+    for (const ledger::TrackedBlock& one : tracked.milestones)
         out.object()
             .key("height")
             .number(one.height.value)
@@ -132,14 +132,15 @@ RpcResult linked_ledgers(Service& service, const Call&, const ledger::LedgerView
     for (const Hash32& ledger : ledger::read_linked_ledgers(ledger::links_slots(reader))) {
         const auto followed = all.find(ledger);
         if (followed == all.end()) continue;
-        const auto& [link, trail] = followed->second;
+        const auto& [link, tracked] = followed->second;
         out.object();
         out.key("ledger").data(ledger);
         out.key("engine").text(chain::to_string(link.engine));
-        out.key("rule").text(trail ? "work" : chain::to_string(chain::quorum_rule_of(link.engine)));
+        out.key("rule").text(tracked ? "work"
+                                     : chain::to_string(chain::quorum_rule_of(link.engine)));
         out.key("height").number(link.height.value);
         out.key("members").data(link.members);
-        if (trail) put_trail(out, *trail);
+        if (tracked) put_tracked_chain(out, *tracked);
         if (differences) put_debts(out, *differences, ledger);
         out.end_object();
     }
@@ -170,13 +171,13 @@ RpcResult encoded_genesis(Service& service, const Call&) {
     return out.data(ByteView(chain::encode_genesis(*genesis))).take();
 }
 
-RpcResult work_on_top(Service&, const Call& call, const ledger::LedgerView& reader) {
+RpcResult confirming_work(Service&, const Call& call, const ledger::LedgerView& reader) {
     const auto height = call.params().quantity(0);
     if (!height) return std::unexpected(height.error());
     const auto headers = call.params().quantity_or(1, pow::run_headers_max);
     if (!headers) return std::unexpected(headers.error());
-    const auto found = ledger::work_on_top(reader, Height(*height),
-                                           std::min<uint64_t>(*headers, pow::run_headers_max));
+    const auto found = ledger::confirming_work(reader, Height(*height),
+                                               std::min<uint64_t>(*headers, pow::run_headers_max));
     if (!found) return rpc_fail(found.error());
     JsonOut out;
     out.object();

@@ -135,7 +135,7 @@ const std::vector<Method>& table() {
              &method::transaction_status},  // former name of the next
             {"holdfast_transactionStatus", 1, &method::transaction_status},
             {"holdfast_transferLeadership", 1, &method::transfer_leadership, other, operators},
-            {"holdfast_workOnTop", 2, &method::work_on_top},
+            {"holdfast_workOnTop", 2, &method::confirming_work},
             {"net_listening", 0, &method::listening, other, anyone},
             {"net_peerCount", 0, &method::peer_count, other, anyone},
             {"net_version", 0, &method::net_version, other, anyone},

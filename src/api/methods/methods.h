@@ -145,7 +145,7 @@ RpcResult member_steps(Service& service, const Call& call, const ledger::LedgerV
 RpcResult encoded_genesis(Service& service, const Call& call);
 RpcResult open_bundles(Service& service, const Call& call, const ledger::LedgerView& reader);
 RpcResult linked_ledgers(Service& service, const Call& call, const ledger::LedgerView& reader);
-RpcResult work_on_top(Service& service, const Call& call, const ledger::LedgerView& reader);
+RpcResult confirming_work(Service& service, const Call& call, const ledger::LedgerView& reader);
 RpcResult parameters(Service& service, const Call& call, const ledger::LedgerView& reader);
 RpcResult parts(Service& service, const Call& call, const ledger::LedgerView& reader);
 RpcResult home(Service& service, const Call& call, const ledger::LedgerView& reader);

@@ -237,7 +237,7 @@ Result<ExitCode> write_proof(const ProofArguments& options, ProofQuery::Kind kin
         return fail(errc::rpc_malformed, "the node returned a proof of something else");
     // The nodes are not trusted, so check the proof in the same way as its reader will.
     const Hash32 genesis = chain::genesis_hash(proof.genesis);
-    const auto proven = TRY(chain::check_proof(proof, genesis, pow::check_burial));
+    const auto proven = TRY(chain::check_proof(proof, genesis, pow::check_work_proof));
     const std::string text = chain::proof_to_json(proof);
     TRY(chain::parse_proof(text, chain::Form::strict));
     TRY(storage::write_file(options.out, view_of(text), 0644));

@@ -72,12 +72,12 @@ Result<std::optional<ClosedLink>> closed_work_link(const links::Followed& follow
                                                    LinkedNode& other) {
     const ledger::Link& known = followed.link;
     if (known.height == Height{}) return std::nullopt;
-    const auto there = other.work_on_top(known.height, 0);
+    const auto there = other.confirming_work(known.height, 0);
     if (!there && there.error().code == errc::rpc_unreachable)
         return std::unexpected(there.error());
     // The node may be behind, or may have deleted that block.
     if (!there || there->checkpoint == known.members ||
-        there->head < known.height + followed.trail->pow.final_depth)
+        there->head < known.height + followed.tracked->pow.final_depth)
         return std::nullopt;
     ClosedLink link{.known = known, .reopened = known};
     link.reopened.members = link.reopened.instance = there->checkpoint;
@@ -93,7 +93,7 @@ Result<std::optional<ClosedLink>> closed_link(LinkedNode& at, LinkedNode& other)
     ledger::Link& known = found->second.link;
     const U256 instance = TRY(at.slot(ledger::link_instance_slot(other.ledger())));
     known.instance = {instance.to_big_endian()};
-    if (found->second.trail) return closed_work_link(found->second, other);
+    if (found->second.tracked) return closed_work_link(found->second, other);
     const auto recoveries = TRY(other.recoveries());
     ClosedLink link{.known = known, .reopened = {}};
     if (recoveries.empty() || recoveries.back().name() == link.known.instance) return std::nullopt;

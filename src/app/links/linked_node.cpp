@@ -75,19 +75,19 @@ Result<links::Report> report_in(const RpcClient& client, const RpcResponse& resp
     return report;
 }
 
-ledger::Trail trail_in(const json::value& link, const json::array& milestones) {
-    ledger::Trail trail;
-    trail.pow.final_depth = number_at(link, "/finalDepth");
-    trail.pow.interval_ms = number_at(link, "/intervalMs");
-    trail.work = amount_at(link, "/work");
+ledger::TrackedChain tracked_chain_in(const json::value& link, const json::array& milestones) {
+    ledger::TrackedChain tracked;
+    tracked.pow.final_depth = number_at(link, "/finalDepth");
+    tracked.pow.interval_ms = number_at(link, "/intervalMs");
+    tracked.work = amount_at(link, "/work");
     for (const json::value& one : milestones) {
-        trail.milestones.push_back({.height = Height(number_at(one, "/height")),
-                                    .since = number_at(one, "/since"),
-                                    .checkpoint = hash_at(one, "/mark")});
-        if (trail.milestones.back().height.value <= number_at(link, "/height"))
-            trail.final = trail.milestones.size() - 1;
+        tracked.milestones.push_back({.height = Height(number_at(one, "/height")),
+                                      .since = number_at(one, "/since"),
+                                      .checkpoint = hash_at(one, "/mark")});
+        if (tracked.milestones.back().height.value <= number_at(link, "/height"))
+            tracked.final = tracked.milestones.size() - 1;
     }
-    return trail;
+    return tracked;
 }
 
 std::vector<json::array> each(const std::vector<Address>& accounts, const char* block = nullptr) {
@@ -256,7 +256,7 @@ Result<std::map<Hash32, links::Followed>> LinkedNode::followed() {
                                           .members = hash_at(one, "/members"),
                                           .instance = {}}};
         if (const json::array& milestones = list_at(one, "/milestones"); !milestones.empty())
-            followed.trail = trail_in(one, milestones);
+            followed.tracked = tracked_chain_in(one, milestones);
         all.emplace(hash_at(one, "/ledger"), std::move(followed));
     }
     return all;
@@ -306,14 +306,14 @@ Result<Bytes> LinkedNode::encoded_genesis() {
     return std::move(*bytes);
 }
 
-Result<links::WorkOnTop> LinkedNode::work_on_top(Height height, uint64_t headers_max) {
+Result<links::ConfirmingWork> LinkedNode::confirming_work(Height height, uint64_t headers_max) {
     const auto response =
         TRY(client_.call("holdfast_workOnTop", {U256(height.value).to_hex_quantity(),
                                                 U256(headers_max).to_hex_quantity()}));
-    return links::WorkOnTop{.checkpoint = hash_at(response, "/mark"),
-                            .head = Height(number_at(response, "/head")),
-                            .work = amount_at(response, "/work"),
-                            .run = from_hex(text_at(response, "/run")).value_or(Bytes())};
+    return links::ConfirmingWork{.checkpoint = hash_at(response, "/mark"),
+                                 .head = Height(number_at(response, "/head")),
+                                 .work = amount_at(response, "/work"),
+                                 .run = from_hex(text_at(response, "/run")).value_or(Bytes())};
 }
 
 Result<uint64_t> LinkedNode::time_at(std::string_view block) {

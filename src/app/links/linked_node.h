@@ -62,7 +62,7 @@ class LinkedNode final : public links::LinkedLedger {
     Result<chain::MemberSet> members() override;
     Result<std::vector<chain::MemberStep>> member_steps(const ledger::Link& known) override;
     Result<Bytes> encoded_genesis() override;
-    Result<links::WorkOnTop> work_on_top(Height height, uint64_t headers_max) override;
+    Result<links::ConfirmingWork> confirming_work(Height height, uint64_t headers_max) override;
     Result<uint64_t> time() override { return time_at("latest"); }
     /// Of the newest block, or of "finalized".
     Result<uint64_t> time_at(std::string_view block);

@@ -7,8 +7,9 @@
 
 namespace holdfast::pow {
 
-Result<chain::ProvenWork> check_burial(const chain::Genesis& genesis, const chain::Header& block,
-                                       const chain::Burial& work) {
+Result<chain::ProvenWork> check_work_proof(const chain::Genesis& genesis,
+                                           const chain::Header& block,
+                                           const chain::WorkProof& work) {
     const Rules rules = config_for(genesis).rules;
     const auto bad = [](std::string what) {
         return fail(chain::errc::proof_invalid, "the work: " + std::move(what));

@@ -10,9 +10,9 @@ namespace {
 constexpr uint64_t depth = 3;
 
 /// Blocks 1 to 8 of a ledger; the one in question is 2.
-class BurialTest : public ::testing::Test {
+class WorkProofTest : public ::testing::Test {
   protected:
-    BurialTest() {
+    WorkProofTest() {
         genesis_.engine = chain::EngineKind::pow;
         genesis_.pow = {.hashes = 8,
                         .hashes_min = 2,
@@ -44,44 +44,44 @@ class BurialTest : public ::testing::Test {
         }
     }
     void expect_refused(std::string_view expected_text) {
-        const auto proven = check_burial(genesis_, block_, work_);
+        const auto proven = check_work_proof(genesis_, block_, work_);
         ASSERT_FALSE(proven) << expected_text;
         EXPECT_NE(proven.error().detail.find(expected_text), std::string::npos)
             << describe(proven.error());
     }
     chain::Genesis genesis_;
     chain::Header block_;
-    chain::Burial work_;
+    chain::WorkProof work_;
 };
 
-TEST_F(BurialTest, WorkOnTopSpeaksForABlock) {
-    const auto proven = check_burial(genesis_, block_, work_);
+TEST_F(WorkProofTest, WorkOnTopSpeaksForABlock) {
+    const auto proven = check_work_proof(genesis_, block_, work_);
     ASSERT_TRUE(proven) << describe(proven.error());
     EXPECT_EQ(proven->blocks, 6U);
     EXPECT_GE(proven->hashes, U256(6 * 2));
 }
 
-TEST_F(BurialTest, AndForNoOther) {
+TEST_F(WorkProofTest, AndForNoOther) {
     block_.state_root.bytes[0] ^= 1;
     expect_refused("on top of another block");
 }
 
-TEST_F(BurialTest, NorWithAnotherPayload) {
+TEST_F(WorkProofTest, NorWithAnotherPayload) {
     work_.payload = {};
     expect_refused("on top of another block");
 }
 
-TEST_F(BurialTest, ItMustBeDeepEnough) {
+TEST_F(WorkProofTest, ItMustBeDeepEnough) {
     work_.checkpoints.resize(depth);
     expect_refused("3 are asked for");
 }
 
-TEST_F(BurialTest, AndHangTogether) {
+TEST_F(WorkProofTest, AndHangTogether) {
     work_.checkpoints.erase(work_.checkpoints.begin() + 2);
     expect_refused("nobody worked for");
 }
 
-TEST_F(BurialTest, ItIsOfTheBlockInQuestion) {
+TEST_F(WorkProofTest, ItIsOfTheBlockInQuestion) {
     work_.checkpoints.erase(work_.checkpoints.begin());
     expect_refused("of another block");
 }

@@ -94,7 +94,8 @@ Page block_page(const Context& context, Height height) {
     return page_of(
         title,
         fmt::format(
-            R"({}{}<div class="top"><h1>{}</h1>{}</div>{}{})", names.trail({grouped(height.value)}),
+            R"({}{}<div class="top"><h1>{}</h1>{}</div>{}{})",
+            names.tracked({grouped(height.value)}),
             notice(replaces ? names.translate("explorer.rolled_back.block") : ""), title,
             names.neighbours(height, head), height == Height{} ? "" : steps_line(steps),
             columns(

@@ -157,10 +157,11 @@ Page matches_page(const Context& context, std::string_view typed, const Pattern&
     for (size_t i = 0; i < std::min(lines.size(), matches_shown); ++i) all += lines[i];
     const std::string rest =
         count > matches_shown ? paragraph(names.translate("explorer.matches.more")) : "";
-    return page_of(names.translate("explorer.search"),
-                   fmt::format("{}<h1>{}</h1>{}", names.trail({names.translate("explorer.search")}),
-                               names.translate("explorer.matches.for", {user_text(typed)}),
-                               names.panel("explorer.matches", rows(all) + rest)));
+    return page_of(
+        names.translate("explorer.search"),
+        fmt::format("{}<h1>{}</h1>{}", names.tracked({names.translate("explorer.search")}),
+                    names.translate("explorer.matches.for", {user_text(typed)}),
+                    names.panel("explorer.matches", rows(all) + rest)));
 }
 
 }  // namespace

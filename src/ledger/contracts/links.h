@@ -24,7 +24,7 @@ namespace holdfast::ledger {
 ///                           by any account; `genesis` in the encoding of chain::encode_genesis.
 ///                           With an allowance, only by the account that this ledger's genesis
 ///                           names: this much of our money counts as being there
-///   follow(bytes32 ledger, bytes step)           a chain::MemberStep, or a pow::Run
+///   follow(bytes32 ledger, bytes step)           a chain::MemberStep, or a pow::HeaderChain
 ///   followAll(bytes32 ledger, bytes steps)       from rules 8 on: a list of such steps. Those
 ///                           that are followed already are skipped
 ///   agree(bytes32 bundle)   the caller agrees to what the bundle takes from it; `begin` and

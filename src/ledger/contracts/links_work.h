@@ -27,20 +27,20 @@ namespace holdfast::ledger {
 inline constexpr uint64_t linked_depth_max = 128;
 inline constexpr size_t milestones_max = 10;
 
-struct Milestone {
+struct TrackedBlock {
     Height height;
     uint64_t since = 0;  ///< when it became known here, in seconds, plus each standstill since
     Hash32 checkpoint;   ///< its SHA-256; for genesis the ledger's name
-    bool operator==(const Milestone&) const = default;
+    bool operator==(const TrackedBlock&) const = default;
 };
 
-struct Trail {
+struct TrackedChain {
     uint64_t timestamp = 0;
     chain::PowParameters pow;
-    std::vector<Milestone> milestones;  ///< the lowest first, at least one
-    size_t final = 0;                   ///< place of the newest that counts
-    U256 work;                          ///< up to the last one
-    bool operator==(const Trail&) const = default;
+    std::vector<TrackedBlock> milestones;  ///< the lowest first, at least one
+    size_t final = 0;                      ///< place of the newest that counts
+    U256 work;                             ///< up to the last one
+    bool operator==(const TrackedChain&) const = default;
 
     [[nodiscard]] pow::Rules rules(const Hash32& ledger) const;
     /// How long a chain must have been known.
@@ -51,9 +51,9 @@ struct Trail {
 Hash32 name_of_checkpoint(const pow::Checkpoint& checkpoint);
 
 /// Null: the ledger is not known, or its members sign.
-std::optional<Trail> read_trail(const ReadSlot& read, const Hash32& ledger);
+std::optional<TrackedChain> read_tracked_chain(const ReadSlot& read, const Hash32& ledger);
 
-/// `run`: an encoded pow::Run.
+/// `run`: an encoded pow::HeaderChain.
 Bytes encode_follow_work(const Hash32& ledger, ByteView run);
 
 Reason admit_work(LinksStore& store, const Hash32& ledger, const chain::Founding& founding);

@@ -172,17 +172,19 @@ class MinedWorld {
         ++taken_back;
         mined_.mine_many(blocks + 1, since_the_last() / (blocks + 1) + 1);
     }
-    Trail trail(const Side& at) {
-        auto found = read_trail([&at](const Hash32& key) { return at.slot(key); }, mined_.id);
+    TrackedChain tracked(const Side& at) {
+        auto found =
+            read_tracked_chain([&at](const Hash32& key) { return at.slot(key); }, mined_.id);
         found->advance_finality(at.time());
         return *found;
     }
     void show(LinkedLedger& at) {
-        const Trail known = trail(side_of(at.id));
+        const TrackedChain known = tracked(side_of(at.id));
         for (size_t place = known.milestones.size(); place-- > known.final;) {
             const Height height = known.milestones[place].height;
             if (height > mined_.chain.ledger().head()) continue;
-            const WorkOnTop found = work_on_top(mined_.chain.reader(), height, 100).value();
+            const ConfirmingWork found =
+                confirming_work(mined_.chain.reader(), height, 100).value();
             if (found.block != known.milestones[place].checkpoint) continue;
             if (found.work > known.work) {
                 EXPECT_EQ(at.call(carries, encode_follow_work(mined_.id, encode(found.run))), "");
@@ -206,7 +208,7 @@ class MinedWorld {
                     continue;
                 }
                 parts.erase(informed.id);
-                const Trail known = trail(at);
+                const TrackedChain known = tracked(at);
                 const Height final = known.milestones[known.final].height;
                 const LedgerView reader = mined_.chain.reader();
                 if (final == Height{} || final.previous() < reader.oldest_state()) continue;

@@ -54,13 +54,13 @@ class LinksWorkTest : public ::testing::Test {
                          .amount = ether}};
         bundle.deadline = mined.chain.genesis().timestamp + 3600;
     }
-    std::string follow(const pow::Run& run) {
+    std::string follow(const pow::HeaderChain& run) {
         return home.call(anybody, encode_follow_work(mined.id, encode(run)));
     }
     /// As the contract would read it now.
-    Trail trail() {
+    TrackedChain tracked() {
         const LedgerView reader = home.chain.reader();
-        auto found = read_trail(
+        auto found = read_tracked_chain(
             [&](const Hash32& key) {
                 return reader.slot(links_address(), key, reader.head()).value();
             },
@@ -68,7 +68,7 @@ class LinksWorkTest : public ::testing::Test {
         found->advance_finality(home.chain.ledger().head_block().header.timestamp);
         return *found;
     }
-    Height final() { return trail().milestones[trail().final].height; }
+    Height final() { return tracked().milestones[tracked().final].height; }
     std::string prepare(const chain::StorageProof& proof) {
         return home.call(anybody, encode_prepare(bundle, proof));
     }
@@ -124,7 +124,7 @@ TEST_F(LinksWorkTest, AHeavierChainReplacesALighterOneThatDoesNotCountYet) {
     mined.mine_many(8);
     ASSERT_EQ(follow(rival.run()), "");
     ASSERT_EQ(follow(mined.run()), "");
-    EXPECT_EQ(trail().milestones.back().height, mined.chain.ledger().head());
+    EXPECT_EQ(tracked().milestones.back().height, mined.chain.ledger().head());
     EXPECT_EQ(follow(rival.run()), "as much work is known already");
     EXPECT_EQ(follow(mined.run()), "as much work is known already");
     wait();
@@ -144,9 +144,9 @@ TEST(LinksWorkStandstill, IsNoPartOfTheWait) {
             return home.call(0, encode_follow_work(mined.id, encode(one.run())));
         };
         const auto final = [&] {
-            auto trail = read_trail(links_slots(home.chain.reader()), mined.id).value();
-            trail.advance_finality(home.chain.ledger().head_block().header.timestamp);
-            return trail.milestones[trail.final].height;
+            auto tracked = read_tracked_chain(links_slots(home.chain.reader()), mined.id).value();
+            tracked.advance_finality(home.chain.ledger().head_block().header.timestamp);
+            return tracked.milestones[tracked.final].height;
         };
         home.pass(121);
         EXPECT_EQ(standstill_s(links_slots(home.chain.reader())) > 0, rules == 8)
@@ -220,7 +220,7 @@ TEST_F(LinksWorkTest, ManyEasyBlocksWeighLessThanAFewThatWereHard) {
     ASSERT_EQ(follow(rival.run()), "");
     mined.mine_many(12);
     ASSERT_EQ(follow(mined.run()), "");
-    EXPECT_EQ(trail().milestones.back().height, mined.chain.ledger().head());
+    EXPECT_EQ(tracked().milestones.back().height, mined.chain.ledger().head());
 }
 
 TEST_F(LinksWorkTest, WhatIsKnownOfAHeavierChainWasKnownBefore) {
@@ -235,12 +235,12 @@ TEST_F(LinksWorkTest, WhatIsKnownOfAHeavierChainWasKnownBefore) {
 
 TEST_F(LinksWorkTest, NobodyCanMakeAnythingUp) {
     mined.mine_many(5);
-    pow::Run forged = mined.run();
+    pow::HeaderChain forged = mined.run();
     forged.headers.back().payload.bytes[0] ^= 1;
     while (true) {  // some nonce seals it by chance
-        pow::Climber climber(mined.rules(), {});
+        pow::HeaderVerifier header_verifier(mined.rules(), {});
         bool is_good = true;
-        for (const pow::Sealed& one : forged.headers) is_good = climber.climb(one);
+        for (const pow::Sealed& one : forged.headers) is_good = header_verifier.verify_next(one);
         if (!is_good) break;
         ++forged.headers.back().nonce;
     }
@@ -279,8 +279,8 @@ TEST_F(LinksWorkTest, AWordIsOfTheBlockThatWorkWasDoneOn) {
 TEST_F(LinksWorkTest, WhoeverFollowsKeepsLittleHoweverOftenHeIsTold) {
     for (int i = 0; i < 60; ++i) {
         mined.mine_many(1 + static_cast<uint64_t>(i) % 4, 200);
-        ASSERT_EQ(follow(mined.run(trail().milestones.back().height)), "");
-        ASSERT_LE(trail().milestones.size(), milestones_max);
+        ASSERT_EQ(follow(mined.run(tracked().milestones.back().height)), "");
+        ASSERT_LE(tracked().milestones.size(), milestones_max);
         if (i > 20) {
             EXPECT_GT(final(), Height(20));
         }

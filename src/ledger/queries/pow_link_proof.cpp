@@ -43,10 +43,11 @@ Result<chain::StorageProof> pow_link_proof(const LedgerView& reader, const Hash3
                                                         .checkpoint = std::move(*checkpoint)}};
 }
 
-Result<WorkOnTop> work_on_top(const LedgerView& reader, Height height, size_t headers_max) {
+Result<ConfirmingWork> confirming_work(const LedgerView& reader, Height height,
+                                       size_t headers_max) {
     const Height head = reader.head();
     if (height > head) return fail(errc::unknown_height, fmt::format("the newest is {}", head));
-    WorkOnTop found{.block = reader.genesis(), .head = head, .work = {}, .run = {}};
+    ConfirmingWork found{.block = reader.genesis(), .head = head, .work = {}, .run = {}};
     if (height > Height(0)) {
         auto from = TRY(checkpoint_at(reader, height));
         found.block = name_of_checkpoint(from);

@@ -13,14 +13,14 @@ Result<chain::StorageProof> pow_link_proof(const LedgerView& reader, const Hash3
                                            Height height);
 
 /// The proof of work on top of a block.
-struct WorkOnTop {
+struct ConfirmingWork {
     Hash32 block;  ///< the name that milestones have
     Height head;
     U256 work;  ///< up to the head
-    pow::Run run;
+    pow::HeaderChain run;
 };
 /// With at most `headers_max` headers. Errors: errc::unknown_height, also if the node has deleted
 /// the block's checkpoint.
-Result<WorkOnTop> work_on_top(const LedgerView& reader, Height height, size_t headers_max);
+Result<ConfirmingWork> confirming_work(const LedgerView& reader, Height height, size_t headers_max);
 
 }  // namespace holdfast::ledger

@@ -11,7 +11,7 @@
 namespace holdfast::ledger {
 namespace {
 
-constexpr uint64_t burial_blocks_max = chain::proof_checkpoints_max - 1;
+constexpr uint64_t work_proof_blocks_max = chain::proof_checkpoints_max - 1;
 
 std::optional<chain::CertifiedHeader> certified_header(const LedgerView& reader, Height height) {
     auto header = reader.header(height);
@@ -33,10 +33,10 @@ std::optional<chain::CertifiedHeader> newest_certified(const LedgerView& reader)
 }
 
 /// The blocks on top, as many as the newest final block has.
-std::optional<chain::Burial> burial_of(const LedgerView& reader, Height height) {
+std::optional<chain::WorkProof> work_proof_of(const LedgerView& reader, Height height) {
     if (!reader.is_final_by_work()) return std::nullopt;
-    chain::Burial work;
-    const Height upto = height + std::min(reader.head() - reader.final(), burial_blocks_max);
+    chain::WorkProof work;
+    const Height upto = height + std::min(reader.head() - reader.final(), work_proof_blocks_max);
     for (Height at = height; at <= upto; ++at)
         if (auto checkpoint = reader.checkpoint(at))
             work.checkpoints.push_back(std::move(*checkpoint));
@@ -175,7 +175,7 @@ Result<Evidence> prove_account(const LedgerView& reader, const Address& address,
                                std::optional<Height> height) {
     auto block = TRY(block_to_prove(reader, height));
     auto proof = TRY(reader.proof(address, {}, block.header.number));
-    auto work = burial_of(reader, block.header.number);
+    auto work = work_proof_of(reader, block.header.number);
     return Evidence{.block = std::move(block),
                     .work = std::move(work),
                     .claim = chain::AccountClaim{.address = address,
@@ -186,7 +186,7 @@ Result<Evidence> prove_slot(const LedgerView& reader, const Address& address, co
                             std::optional<Height> height) {
     auto block = TRY(block_to_prove(reader, height));
     auto proof = TRY(reader.proof(address, {slot}, block.header.number));
-    auto work = burial_of(reader, block.header.number);
+    auto work = work_proof_of(reader, block.header.number);
     return Evidence{.block = std::move(block),
                     .work = std::move(work),
                     .claim = chain::SlotClaim{.address = address,
@@ -207,7 +207,7 @@ Result<Evidence> prove_receipt(const LedgerView& reader, const Hash32& transacti
     for (const auto& item : block->transactions) raw.push_back(item->raw);
     const auto encoded = chain::receipt_items(block->header, block->transactions, *receipts);
     return Evidence{.block = std::move(certified),
-                    .work = burial_of(reader, place->height),
+                    .work = work_proof_of(reader, place->height),
                     .claim = chain::ReceiptClaim{.transaction = transaction,
                                                  .index = place->index,
                                                  .transaction_proof = proof_at(raw, place->index),

@@ -18,7 +18,7 @@ inline constexpr Errc history_unknown{
 /// A certified or final block, and a claim about it.
 struct Evidence {
     chain::CertifiedHeader block;
-    std::optional<chain::Burial> work;  ///< only with proof of work, in place of signatures
+    std::optional<chain::WorkProof> work;  ///< only with proof of work, in place of signatures
     chain::Claim claim;
 };
 

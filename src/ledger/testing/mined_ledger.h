@@ -19,15 +19,15 @@ class MinedLedger {
     Executed mine(std::vector<TransactionPtr> transactions = {}, uint64_t after_ms = 1000) {
         OrderedPayload payload = chain.payload(std::move(transactions));
         const auto parent = checkpoint();
-        pow::Climber climber(rules_, parent);
-        payload.time_ms = climber.checkpoint().header.time_ms + after_ms;
+        pow::HeaderVerifier header_verifier(rules_, parent);
+        payload.time_ms = header_verifier.checkpoint().header.time_ms + after_ms;
         const Hash32 name = chain::header_hash(chain.ledger().head_block().header);
         pow::Sealed sealed{.payload = consensus::payload_digest(name.view(), payload.payload_hash),
                            .miner = {},
                            .time_ms = payload.time_ms,
                            .nonce = 0};
-        while (!climber.climb(sealed)) ++sealed.nonce;
-        payload.checkpoint = encoded(climber.checkpoint());
+        while (!header_verifier.verify_next(sealed)) ++sealed.nonce;
+        payload.checkpoint = encoded(header_verifier.checkpoint());
         Executed executed = chain.ledger().execute(payload);
         const uint64_t depth = chain.genesis().pow.final_depth;
         if (const Height head = chain.ledger().head(); head.value > depth)
@@ -58,8 +58,9 @@ class MinedLedger {
         return pow_link_proof(reader, bundle, height.value_or(reader.final().previous())).value();
     }
     /// The headers with which another ledger can follow this one from a block on.
-    [[nodiscard]] pow::Run run(Height after = {}, size_t headers_max = pow::run_headers_max) {
-        return work_on_top(chain.reader(), after, headers_max).value().run;
+    [[nodiscard]] pow::HeaderChain run(Height after = {},
+                                       size_t headers_max = pow::run_headers_max) {
+        return confirming_work(chain.reader(), after, headers_max).value().run;
     }
     [[nodiscard]] std::optional<pow::Checkpoint> checkpoint() {
         const auto bytes = chain.reader().checkpoint(chain.ledger().head());

@@ -276,11 +276,11 @@ Status GroupClient::learn_keys(Instant now) {
         key_places_.push_back(post.place());
         key_posts_.push_back(std::move(post.data));
     }
-    for (const sealing::Trail& trail : key_search_.find(key_posts_))
-        if (trail.genesis == setup_.counting.genesis) {
+    for (const sealing::KeyChain& key_chain : key_search_.find(key_posts_))
+        if (key_chain.genesis == setup_.counting.genesis) {
             HF_SOMETIMES("group.learnt_keys");
-            counting_.learn(trail.keys);
-            keys_known_ = key_places_[trail.newest];
+            counting_.learn(key_chain.keys);
+            keys_known_ = key_places_[key_chain.newest];
         }
     return {};
 }

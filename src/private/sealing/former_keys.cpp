@@ -67,7 +67,7 @@ Result<GroupKey> open_key(ByteView post, std::span<const SealingKey> own) {
     return open_any_box(TRY(read_key_post(post)), own);
 }
 
-std::vector<Trail> KeySearch::find(std::span<const Bytes> posts) {
+std::vector<KeyChain> KeySearch::find(std::span<const Bytes> posts) {
     Posts known;
     std::vector<Hash32> ids;
     for (const Bytes& post : posts) {
@@ -76,7 +76,7 @@ std::vector<Trail> KeySearch::find(std::span<const Bytes> posts) {
         if (read) known.by_id.emplace(ids.back(), known.all.size());
         known.all.push_back(read ? std::optional(Posts::One{*read, {}}) : std::nullopt);
     }
-    std::vector<Trail> trails;
+    std::vector<KeyChain> key_chains;
     for (size_t place = posts.size(); place-- > 0;) {
         if (!known.all[place] || known.all[place]->genesis || strange_.contains(ids[place]))
             continue;
@@ -88,12 +88,13 @@ std::vector<Trail> KeySearch::find(std::span<const Bytes> posts) {
         std::vector<KnownKey> keys;
         const auto genesis = known.walk(place, *key, keys);
         if (!genesis) continue;
-        auto trail = std::ranges::find(trails, *genesis, &Trail::genesis);
-        if (trail == trails.end())
-            trail = trails.insert(trail, {.genesis = *genesis, .keys = {}, .newest = place});
-        trail->keys.insert(trail->keys.end(), keys.begin(), keys.end());
+        auto key_chain = std::ranges::find(key_chains, *genesis, &KeyChain::genesis);
+        if (key_chain == key_chains.end())
+            key_chain =
+                key_chains.insert(key_chain, {.genesis = *genesis, .keys = {}, .newest = place});
+        key_chain->keys.insert(key_chain->keys.end(), keys.begin(), keys.end());
     }
-    return trails;
+    return key_chains;
 }
 
 }  // namespace holdfast::sealing

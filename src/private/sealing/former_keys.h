@@ -18,7 +18,7 @@ Result<GroupKey> open_key(ByteView post, std::span<const SealingKey> own);
 
 /// Keys that lead back to a genesis. Some may be false: anyone can seal a box for this node. So
 /// give all of them to judge_key_post, as OwnKeys::known, and judge all posts from the beginning.
-struct Trail {
+struct KeyChain {
     Hash32 genesis;  ///< its hash
     std::vector<KnownKey> keys;
     size_t newest = 0;  ///< the last post that leads there
@@ -31,7 +31,7 @@ class KeySearch {
     /// One trail for each genesis. `posts`: key posts in the order of the shared ledger, without
     /// copies, also those of others. Call it again when there are more: to find out that a post
     /// does not open takes much longer than to remember it.
-    std::vector<Trail> find(std::span<const Bytes> posts);
+    std::vector<KeyChain> find(std::span<const Bytes> posts);
 
   private:
     std::vector<SealingKey> own_;

@@ -216,8 +216,8 @@ Follower read_again(const std::vector<Posted>& posts, OwnKeys own, const Hash32&
     std::vector<Bytes> key_posts;
     for (const Posted& one : posts)
         if (kind_of(one.post) == PostKind::key) key_posts.push_back(one.post);
-    for (const Trail& trail : KeySearch(own.sealing).find(key_posts))
-        if (trail.genesis == genesis) own.known = trail.keys;
+    for (const KeyChain& key_chain : KeySearch(own.sealing).find(key_posts))
+        if (key_chain.genesis == genesis) own.known = key_chain.keys;
     Follower follower{.own = std::move(own), .now = {}, .group = {}, .counted = {}, .stopped = {}};
     for (const Posted& one : posts) follower.read(one);
     return follower;

@@ -58,8 +58,8 @@ std::vector<Founded> founded_in(const std::vector<FoundPost>& posts, NodeId self
     for (const FoundPost& one : posts)
         if (std::ranges::find(all, one.post.data) == all.end()) all.push_back(one.post.data);
     sealing::OwnKeys keys{.member = self, .sealing = own, .known = {}};
-    for (const sealing::Trail& trail : sealing::KeySearch(own).find(all))
-        keys.known.insert(keys.known.end(), trail.keys.begin(), trail.keys.end());
+    for (const sealing::KeyChain& key_chain : sealing::KeySearch(own).find(all))
+        keys.known.insert(keys.known.end(), key_chain.keys.begin(), key_chain.keys.end());
     std::vector<Founded> found;
     std::set<Hash32> seen;
     for (const FoundPost& one : posts) {

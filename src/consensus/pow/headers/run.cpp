@@ -16,16 +16,16 @@ void fields(auto& codec, Like<Sealed> auto& it) {
     codec(it.nonce);
 }
 
-Bytes encode(const Run& run) {
+Bytes encode(const HeaderChain& run) {
     ByteWriter out;
     out.bytes(run.from ? encoded(*run.from) : Bytes{});
     out.list(run.headers, run_headers_max);
     return out.take();
 }
 
-Result<Run> decode_run(ByteView bytes) {
+Result<HeaderChain> decode_run(ByteView bytes) {
     ByteReader in(bytes);
-    Run run;
+    HeaderChain run;
     if (const ByteView from = in.bytes(checkpoint_bytes_max); !from.empty())
         run.from = TRY(decoded<Checkpoint>(from));
     in.list(run.headers, run_headers_max);
@@ -34,13 +34,13 @@ Result<Run> decode_run(ByteView bytes) {
     return run;
 }
 
-Climber::Climber(const Rules& rules, const std::optional<Checkpoint>& from)
+HeaderVerifier::HeaderVerifier(const Rules& rules, const std::optional<Checkpoint>& from)
     : rules_(rules),
       checkpoint_(from ? *from
                        : Checkpoint{.header = genesis_header(rules), .work = {}, .times = {}}),
       hash_(from ? hash_of(from->header) : rules.genesis) {}
 
-bool Climber::climb(const Sealed& next) {
+bool HeaderVerifier::verify_next(const Sealed& next) {
     const Header& before = checkpoint_.header;
     Header header{.parent = hash_,
                   .height = before.height.next(),

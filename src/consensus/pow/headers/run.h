@@ -15,26 +15,26 @@ struct Sealed {
     bool operator==(const Sealed&) const = default;
 };
 
-struct Run {
+struct HeaderChain {
     std::optional<Checkpoint> from;  ///< what the first one follows; null: genesis
     std::vector<Sealed> headers;
-    bool operator==(const Run&) const = default;
+    bool operator==(const HeaderChain&) const = default;
 };
 /// So many fit into a transaction.
 inline constexpr size_t run_headers_max = 2000;
 
-Bytes encode(const Run& run);
+Bytes encode(const HeaderChain& run);
 /// Errors: codec_errc. There is at least one header, and `from` is well formed and sealed.
-Result<Run> decode_run(ByteView bytes);
+Result<HeaderChain> decode_run(ByteView bytes);
 
 /// Follows a chain from block to block.
-class Climber {
+class HeaderVerifier {
   public:
     /// `from` is trusted; null: genesis.
-    Climber(const Rules& rules, const std::optional<Checkpoint>& from);
+    HeaderVerifier(const Rules& rules, const std::optional<Checkpoint>& from);
 
     /// False, without any change, if it is not sealed or its time is not above the median.
-    bool climb(const Sealed& next);
+    bool verify_next(const Sealed& next);
 
     [[nodiscard]] const Checkpoint& checkpoint() const { return checkpoint_; }
     /// The block's name.

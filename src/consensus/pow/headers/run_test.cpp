@@ -21,54 +21,57 @@ Rules run_rules() {
 }
 
 /// With the first nonce that seals it.
-Sealed sealed_on(Climber& climber, uint64_t after_ms) {
+Sealed sealed_on(HeaderVerifier& header_verifier, uint64_t after_ms) {
     Sealed next{.payload = {{9}},
                 .miner = NodeId(4),
-                .time_ms = climber.checkpoint().header.time_ms + after_ms,
+                .time_ms = header_verifier.checkpoint().header.time_ms + after_ms,
                 .nonce = 0};
-    while (!climber.climb(next)) ++next.nonce;
+    while (!header_verifier.verify_next(next)) ++next.nonce;
     return next;
 }
 
-TEST(Run, AChainToldInShortIsTheSameChain) {
+TEST(HeaderChain, AChainToldInShortIsTheSameChain) {
     const Rules rules = run_rules();
-    Climber climber(rules, {});
+    HeaderVerifier header_verifier(rules, {});
     std::optional<Checkpoint> before;
     for (int i = 0; i < 30; ++i) {
-        sealed_on(climber, i % 3 == 0 ? 5000 : 200);
-        EXPECT_TRUE(follows(rules, before, climber.checkpoint())) << i;
-        EXPECT_EQ(climber.hash(), hash_of(climber.checkpoint().header));
-        before = climber.checkpoint();
+        sealed_on(header_verifier, i % 3 == 0 ? 5000 : 200);
+        EXPECT_TRUE(follows(rules, before, header_verifier.checkpoint())) << i;
+        EXPECT_EQ(header_verifier.hash(), hash_of(header_verifier.checkpoint().header));
+        before = header_verifier.checkpoint();
     }
-    EXPECT_EQ(decoded<Checkpoint>(encoded(climber.checkpoint())), climber.checkpoint());
+    EXPECT_EQ(decoded<Checkpoint>(encoded(header_verifier.checkpoint())),
+              header_verifier.checkpoint());
 }
 
-TEST(Run, NothingIsTakenWithoutWorkOrInThePast) {
+TEST(HeaderChain, NothingIsTakenWithoutWorkOrInThePast) {
     const Rules rules = run_rules();
-    Climber climber(rules, {});
-    for (int i = 0; i < 12; ++i) sealed_on(climber, 1000);
-    const Checkpoint checkpoint = climber.checkpoint();
-    Climber other(rules, checkpoint);
+    HeaderVerifier header_verifier(rules, {});
+    for (int i = 0; i < 12; ++i) sealed_on(header_verifier, 1000);
+    const Checkpoint checkpoint = header_verifier.checkpoint();
+    HeaderVerifier other(rules, checkpoint);
     Sealed next = sealed_on(other, 1000);
     // One of the next nonces seals nothing.
     while (true) {
         ++next.nonce;
-        Climber trial(rules, checkpoint);
-        if (!trial.climb(next)) break;
+        HeaderVerifier trial(rules, checkpoint);
+        if (!trial.verify_next(next)) break;
     }
-    EXPECT_FALSE(climber.climb(next));
+    EXPECT_FALSE(header_verifier.verify_next(next));
     next.time_ms = checkpoint.times[5];  // the median of eleven
-    for (next.nonce = 0; next.nonce < 100; ++next.nonce) EXPECT_FALSE(climber.climb(next));
-    EXPECT_EQ(climber.checkpoint(), checkpoint);
+    for (next.nonce = 0; next.nonce < 100; ++next.nonce)
+        EXPECT_FALSE(header_verifier.verify_next(next));
+    EXPECT_EQ(header_verifier.checkpoint(), checkpoint);
 }
 
-TEST(Run, ComesBackUnchanged) {
+TEST(HeaderChain, ComesBackUnchanged) {
     const Rules rules = run_rules();
-    Climber climber(rules, {});
-    pow::Run run{.from = {}, .headers = {sealed_on(climber, 1000)}};
+    HeaderVerifier header_verifier(rules, {});
+    pow::HeaderChain run{.from = {}, .headers = {sealed_on(header_verifier, 1000)}};
     EXPECT_EQ(decode_run(encode(run)), run);
-    const Checkpoint from = climber.checkpoint();
-    run = {.from = from, .headers = {sealed_on(climber, 1000), sealed_on(climber, 1000)}};
+    const Checkpoint from = header_verifier.checkpoint();
+    run = {.from = from,
+           .headers = {sealed_on(header_verifier, 1000), sealed_on(header_verifier, 1000)}};
     const Bytes bytes = encode(run);
     EXPECT_EQ(decode_run(bytes), run);
     for (size_t size = 0; size < bytes.size(); ++size)
