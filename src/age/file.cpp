@@ -81,7 +81,7 @@ uint64_t Decryption::plain_bytes() const {
     return payload_bytes_ - chunks_ * tag_bytes;
 }
 
-Decryption::Place Decryption::place_of(uint64_t chunk) const {
+Decryption::ChunkExtent Decryption::place_of(uint64_t chunk) const {
     CHECK(chunk < chunks_, "the file has this chunk");
     const uint64_t before = chunk * sealed_bytes;
     return {.offset = start_ + before,

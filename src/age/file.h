@@ -31,7 +31,7 @@ class Encryption {
 /// Decrypts any part of a file. The caller reads the encrypted bytes.
 class Decryption {
   public:
-    struct Place {
+    struct ChunkExtent {
         uint64_t offset = 0;  ///< in the file
         size_t bytes = 0;
     };
@@ -44,7 +44,7 @@ class Decryption {
     [[nodiscard]] uint64_t plain_bytes() const;
     [[nodiscard]] uint64_t chunks() const { return chunks_; }
     /// Where a chunk of the file is. It has chunk_bytes of the decrypted bytes, or less at the end.
-    [[nodiscard]] Place place_of(uint64_t chunk) const;
+    [[nodiscard]] ChunkExtent place_of(uint64_t chunk) const;
     /// Errors: errc::damaged.
     [[nodiscard]] Result<Bytes> open(uint64_t chunk, ByteView sealed) const;
 

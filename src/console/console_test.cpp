@@ -313,7 +313,7 @@ TEST_F(Console, ShowsStrangersNoAddresses) {
     for (const std::string note :
          {"/secret/key.pem: gone", "10.0.0.3:1 is silent", "no pkcs11:a"}) {
         Overview noted{.reason = note};
-        hide_places(noted);
+        redact_locations(noted);
         EXPECT_EQ(noted.reason, "") << note;
     }
 }

@@ -85,17 +85,17 @@ std::string& lab_url() {
 
 std::string tabs_of(const Frame& frame, const Texts& texts, const Links& links) {
     std::string tabs;
-    const auto tab = [&](Place place, const std::string& link, std::string_view name) {
+    const auto tab = [&](NavTab place, const std::string& link, std::string_view name) {
         tabs += fmt::format(R"(<a href="{}"{}>{}</a>)", link,
                             frame.place == place ? R"( aria-current="page")" : "",
                             texts.translate(name));
     };
     const std::string node = escaped(frame.node);
-    tab(Place::health, node + links.to("/console"), "health");
-    tab(Place::blocks, node + links.to("/console/blocks"), "explorer");
+    tab(NavTab::health, node + links.to("/console"), "health");
+    tab(NavTab::blocks, node + links.to("/console/blocks"), "explorer");
     const std::string language = "?lang=" + texts.translate("code");
-    if (frame.place == Place::lab || !lab_url().empty())
-        tab(Place::lab, lab_url() + language, "lab");
+    if (frame.place == NavTab::lab || !lab_url().empty())
+        tab(NavTab::lab, lab_url() + language, "lab");
     return tabs;
 }
 

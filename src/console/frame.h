@@ -48,10 +48,10 @@ class Links {
     std::string language_, pass_, typed_, range_, drawn_;
 };
 
-enum class Place : uint8_t { health, blocks, lab, other };
+enum class NavTab : uint8_t { health, blocks, lab, other };
 
 struct Frame {
-    Place place = Place::other;
+    NavTab place = NavTab::other;
     std::string title;
     std::string main, foot;  ///< HTML
     bool is_live = false;    ///< renewed every second

@@ -205,7 +205,7 @@ Overview overview_of(const node::NodeStatus& status, chain::EngineKind engine,
 
 // A reason may name a file, a device or an address anywhere in its text. Only the name of its error
 // is free of them.
-void hide_places(Overview& overview) {
+void redact_locations(Overview& overview) {
     for (MemberView& member : overview.members) {
         member.endpoint.clear();
         if (!member.vitals) continue;

@@ -96,7 +96,7 @@ struct Overview {
 Overview overview_of(const node::NodeStatus& status, chain::EngineKind engine,
                      std::span<const Contact> contacts);
 /// Removes all addresses and names of files, for a client that may not read the ledger.
-void hide_places(Overview& overview);
+void redact_locations(Overview& overview);
 /// Up to the name of the first error that has details: "it waits: a.b" of "it waits: a.b: c".
 std::string without_details(std::string_view reason);
 

@@ -43,7 +43,7 @@ class Page {
           overview_(overview_of(facts.status, facts.genesis.engine, facts.contacts)),
           verdict_(verdict_of(overview_, facts.status, texts)),
           self_(fmt::format("{}", facts.status.self)) {
-        if (!facts.is_for_reader) hide_places(overview_);
+        if (!facts.is_for_reader) redact_locations(overview_);
         others_ = other_nodes(overview_, facts.api);
     }
 
@@ -91,7 +91,7 @@ class Page {
 
   private:
     std::string frame(const std::string& foot) {
-        return framed({.place = Place::health,
+        return framed({.place = NavTab::health,
                        .title = verdict_.title,
                        .main = std::move(html_),
                        .foot = foot,

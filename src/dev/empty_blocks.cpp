@@ -56,7 +56,8 @@ chain::Header EmptyBlocks::header(Height height) const {
 }
 
 std::optional<Height> EmptyBlocks::find(const Hash32& hash) const {
-    auto place = std::ranges::lower_bound(places_, read_big_endian(hash.view()), {}, &Place::start);
+    auto place =
+        std::ranges::lower_bound(places_, read_big_endian(hash.view()), {}, &HashIndexEntry::start);
     for (; place != places_.end() && place->start == read_big_endian(hash.view()); ++place)
         if (place->index < hashes_.size() && hashes_[place->index] == hash)
             return first() + place->index;

@@ -33,10 +33,10 @@ class EmptyBlocks {
     [[nodiscard]] std::optional<Bytes> record(env::Column column, ByteView key) const;
 
   private:
-    struct Place {
+    struct HashIndexEntry {
         uint64_t start;  ///< of the hash
         uint32_t index;
-        auto operator<=>(const Place&) const = default;
+        auto operator<=>(const HashIndexEntry&) const = default;
     };
     [[nodiscard]] chain::Header make(size_t index, const Hash32& parent, uint64_t base_fee) const;
 
@@ -45,7 +45,7 @@ class EmptyBlocks {
     uint64_t seconds_;
     std::vector<Hash32> hashes_;
     std::vector<uint64_t> base_fees_;
-    std::vector<Place> places_;  ///< ascending
+    std::vector<HashIndexEntry> places_;  ///< ascending
 };
 
 }  // namespace holdfast::dev

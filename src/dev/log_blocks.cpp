@@ -18,8 +18,8 @@ void LogBlocks::roll_back(Height newest) {
 }
 
 // A range that ends with the newest block known here: a block made meanwhile is looked at itself.
-std::optional<api::LogPlaces::Found> LogBlocks::find(const api::LogFilter& /*filter*/,
-                                                     Height from) const {
+std::optional<api::LogLocator::Found> LogBlocks::find(const api::LogFilter& /*filter*/,
+                                                      Height from) const {
     constexpr size_t at_once_max = 1024;
     const MutexLock lock(mutex_);
     if (from > newest_) return std::nullopt;

@@ -7,7 +7,7 @@
 
 namespace holdfast::dev {
 
-class LogBlocks final : public api::LogPlaces {
+class LogBlocks final : public api::LogLocator {
   public:
     /// Blocks in their order. Empty ones between them may be left out.
     void add(const chain::Header& header);

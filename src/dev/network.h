@@ -44,7 +44,7 @@ class Network final : public api::Backend {
     void mine_each(Duration interval);
     [[nodiscard]] Duration interval() const;
     [[nodiscard]] Report& report() { return report_; }
-    [[nodiscard]] const api::LogPlaces& log_places() const { return log_blocks_; }
+    [[nodiscard]] const api::LogLocator& log_locator() const { return log_blocks_; }
 
     // api::Backend
     /// As the ledger began, except that transactions need no chain id: a ledger that an earlier

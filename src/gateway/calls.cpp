@@ -27,11 +27,12 @@ std::expected<api::CallRequest, api::RpcError> call_in(const api::Params& params
 
 }  // namespace
 
-boost::asio::awaitable<CodePlaces> GatewayRouter::code_of(Address address, bool is_linearizable) {
-    if (is_precompiled(address)) co_return CodePlaces{};
+boost::asio::awaitable<CodeLocations> GatewayRouter::code_of(Address address,
+                                                             bool is_linearizable) {
+    if (is_precompiled(address)) co_return CodeLocations{};
     const Contract* known = contracts_.find(address);
     if (known != nullptr && Clock::now() < known->until)
-        co_return CodePlaces{.ledgers = known->ledgers, .unknown = std::nullopt};
+        co_return CodeLocations{.ledgers = known->ledgers, .unknown = std::nullopt};
     const View view = co_await look(address, is_linearizable);
     co_return code_in(view.seen, view.silent);
 }
@@ -44,7 +45,7 @@ boost::asio::awaitable<std::optional<api::RpcError>> GatewayRouter::refusal(Addr
     if (const Contract* known = contracts_.find(to); known != nullptr && is_there(known->ledgers))
         co_return std::nullopt;
     const View view = co_await look(to, false);
-    const CodePlaces contracts = contracts_in(view.seen, view.silent);
+    const CodeLocations contracts = contracts_in(view.seen, view.silent);
     if (contracts.unknown) co_return ledgers_.silence_of(*contracts.unknown);
     if (contracts.ledgers.empty() || is_there(contracts.ledgers)) co_return std::nullopt;
     const std::string there = ledgers_.name_of(contracts.ledgers.front());
@@ -61,7 +62,7 @@ boost::asio::awaitable<api::RpcResult> GatewayRouter::simulate(RoutedCall routed
     if (!wanted) co_return std::unexpected(wanted.error());
     if (block_of(routed) == Block::hashed) co_return co_await by_hash(routed);
     const bool waits = is_linearizable(routed);
-    CodePlaces places;
+    CodeLocations places;
     if (wanted->call.to) places = co_await code_of(*wanted->call.to, waits);
     if (places.unknown) co_return std::unexpected(ledgers_.silence_of(*places.unknown));
     if (places.ledgers.size() == 1) co_return co_await forward(routed, places.ledgers.front());

@@ -6,13 +6,13 @@
 
 namespace holdfast::gateway {
 
-Gateway::Gateway(const Places& places, const Hash32& own_ledger, uint64_t timeout_ms)
+Gateway::Gateway(const Upstreams& places, const Hash32& own_ledger, uint64_t timeout_ms)
     : work_(boost::asio::make_work_guard(io_)),
       ledgers_(io_, places.own, own_ledger, places.others),
       router_(io_, ledgers_, timeout_ms, places.bring_home),
       methods_(router_.methods()) {}
 
-Result<std::unique_ptr<Gateway>> Gateway::start(api::ServerConfig config, const Places& places,
+Result<std::unique_ptr<Gateway>> Gateway::start(api::ServerConfig config, const Upstreams& places,
                                                 api::Backend& backend, const Logger& logger) {
     std::unique_ptr<Gateway> gateway(
         new Gateway(places, backend.genesis_hash(), config.request_timeout_ms));

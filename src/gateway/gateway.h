@@ -14,14 +14,14 @@ namespace holdfast::gateway {
 
 class Gateway {
   public:
-    struct Places {
+    struct Upstreams {
         std::string own;  ///< this node's API
         std::vector<Endpoint> others;
         /// Gets accounts whose money is not on their home ledger, on the gateway's thread.
         std::function<void(const Address&)> bring_home;
     };
     /// `backend` must outlive it. Errors: api::errc::cannot_listen.
-    static Result<std::unique_ptr<Gateway>> start(api::ServerConfig config, const Places& places,
+    static Result<std::unique_ptr<Gateway>> start(api::ServerConfig config, const Upstreams& places,
                                                   api::Backend& backend, const Logger& logger);
     /// Cancels pending requests.
     ~Gateway();
@@ -31,7 +31,7 @@ class Gateway {
     [[nodiscard]] uint16_t port() const { return server_->port(); }
 
   private:
-    Gateway(const Places& places, const Hash32& own_ledger, uint64_t timeout_ms);
+    Gateway(const Upstreams& places, const Hash32& own_ledger, uint64_t timeout_ms);
 
     boost::asio::io_context io_{1};
     boost::asio::executor_work_guard<boost::asio::io_context::executor_type> work_;

@@ -52,7 +52,7 @@ GatewayRouter::ledgers_with_logs(std::vector<Address> addresses, bool is_lineari
     if (addresses.empty() || addresses.size() > looked_up_max) co_return everywhere;
     std::set<Hash32> wanted;
     for (const Address& address : addresses) {
-        const CodePlaces places = co_await code_of(address, is_linearizable);
+        const CodeLocations places = co_await code_of(address, is_linearizable);
         if (places.unknown) co_return std::unexpected(ledgers_.silence_of(*places.unknown));
         // The contract may be created later, or the account may have borrowed code before.
         if (places.ledgers.empty()) co_return everywhere;

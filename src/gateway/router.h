@@ -21,7 +21,7 @@ class GatewayRouter {
     /// Requests at once; further ones get the error api.overloaded.
     static constexpr size_t upstream_calls_max = 4'096;
 
-    /// `bring_home` may be null: see Gateway::Places.
+    /// `bring_home` may be null: see Gateway::Upstreams.
     GatewayRouter(boost::asio::io_context& io, GatewayLedgers& ledgers, uint64_t timeout_ms,
                   std::function<void(const Address&)> bring_home)
         : io_(io),
@@ -94,7 +94,7 @@ class GatewayRouter {
     Awaitable<std::expected<Hash32, api::RpcError>> settled_home_of(Address address,
                                                                     bool is_linearizable);
     /// As `code_in`, with a cache.
-    Awaitable<CodePlaces> code_of(Address address, bool is_linearizable);
+    Awaitable<CodeLocations> code_of(Address address, bool is_linearizable);
     /// The error for a transaction from that ledger to the address. Null: it can be sent.
     Awaitable<std::optional<api::RpcError>> refusal(Address to, Hash32 at);
 

@@ -35,9 +35,9 @@ std::optional<uint64_t> number_of(const json::object& filter, std::string_view n
     return number ? std::optional(*number) : std::nullopt;
 }
 
-CodePlaces places_in(std::span<const Sight> seen, std::span<const Hash32> silent,
-                     bool (*counts)(CodeKind)) {
-    CodePlaces places;
+CodeLocations places_in(std::span<const Sight> seen, std::span<const Hash32> silent,
+                        bool (*counts)(CodeKind)) {
+    CodeLocations places;
     for (const Sight& sight : seen)
         if (counts(sight.code)) places.ledgers.push_back(sight.ledger);
     if (places.ledgers.empty() && !silent.empty() && !is_account_in(seen))
@@ -116,11 +116,11 @@ bool is_account_in(std::span<const Sight> seen) {
     });
 }
 
-CodePlaces code_in(std::span<const Sight> seen, std::span<const Hash32> silent) {
+CodeLocations code_in(std::span<const Sight> seen, std::span<const Hash32> silent) {
     return places_in(seen, silent, [](CodeKind kind) { return kind != CodeKind::none; });
 }
 
-CodePlaces contracts_in(std::span<const Sight> seen, std::span<const Hash32> silent) {
+CodeLocations contracts_in(std::span<const Sight> seen, std::span<const Hash32> silent) {
     return places_in(seen, silent, [](CodeKind kind) { return kind == CodeKind::contract; });
 }
 

@@ -52,14 +52,14 @@ bool is_settled(std::span<const Sight> seen);
 bool is_account_in(std::span<const Sight> seen);
 
 /// Where an address has code.
-struct CodePlaces {
+struct CodeLocations {
     std::vector<Hash32> ledgers;
     std::optional<Hash32> unknown;  ///< none has, but this ledger does not answer
 };
 /// The code that a call finds there.
-CodePlaces code_in(std::span<const Sight> seen, std::span<const Hash32> silent);
+CodeLocations code_in(std::span<const Sight> seen, std::span<const Hash32> silent);
 /// Only contracts: a payment to the address may be meant for one.
-CodePlaces contracts_in(std::span<const Sight> seen, std::span<const Hash32> silent);
+CodeLocations contracts_in(std::span<const Sight> seen, std::span<const Hash32> silent);
 /// `wished` if it is one of them, otherwise the first; null: there are none.
 std::optional<Hash32> best_of(std::span<const Hash32> places, const Hash32& wished);
 

@@ -130,16 +130,16 @@ std::optional<std::vector<chain::Receipt>> decode_receipts(ByteView record) {
     return receipts;
 }
 
-Bytes encode_place(const TransactionPlace& place) {
+Bytes encode_place(const TxLocation& place) {
     ByteWriter out(12);
     out.ordinal(place.height);
     out.u32(place.index);
     return out.take();
 }
 
-std::optional<TransactionPlace> decode_place(ByteView record) {
+std::optional<TxLocation> decode_place(ByteView record) {
     ByteReader in(record);
-    const TransactionPlace place{.height = in.ordinal<Height>(), .index = in.u32()};
+    const TxLocation place{.height = in.ordinal<Height>(), .index = in.u32()};
     if (!in.finish()) return std::nullopt;
     return place;
 }

@@ -30,7 +30,7 @@ env::Batch index_of(Height height, const BlockRecords& records);
 Bytes encode_header_record(const Hash32& hash, const chain::Header& header);
 Bytes encode_body(const std::vector<std::shared_ptr<const chain::RecoveredTransaction>>& body);
 Bytes encode_receipts(const std::vector<chain::Receipt>& receipts);
-Bytes encode_place(const TransactionPlace& place);
+Bytes encode_place(const TxLocation& place);
 Bytes encode_head(const Head& head);
 
 /// Null: the bytes are not in the encoders' form.
@@ -42,7 +42,7 @@ std::optional<std::vector<ByteView>> body_transactions(ByteView record);
 /// Only the hashes of the transactions: what pruning needs. None if the record is malformed.
 std::vector<Hash32> body_hashes(ByteView record);
 std::optional<std::vector<chain::Receipt>> decode_receipts(ByteView record);
-std::optional<TransactionPlace> decode_place(ByteView record);
+std::optional<TxLocation> decode_place(ByteView record);
 std::optional<Head> decode_head(ByteView record);
 
 /// Erases all keys of the column.

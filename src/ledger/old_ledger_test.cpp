@@ -160,7 +160,7 @@ class Twin {
         for (Height height = std::max(now.lowest_block(), Height(1)); height <= head;
              height = height + 7)
             for (const TransactionPtr& one : original_.payloads[height.value].transactions)
-                EXPECT_EQ(now.place_of(one->hash).value_or(TransactionPlace{}).height, height);
+                EXPECT_EQ(now.place_of(one->hash).value_or(TxLocation{}).height, height);
     }
     [[nodiscard]] LedgerView reader() const { return LedgerView(store_.snapshot()); }
 

@@ -20,7 +20,7 @@ constexpr size_t block_cost_bytes = 128;
 
 }  // namespace
 
-void prune_bodies(env::StateStore& store, Height keep_from, Places places) {
+void prune_bodies(env::StateStore& store, Height keep_from, TxIndexPolicy places) {
     const uint64_t pruned = meta_number(store, pruned_key).value_or(0);
     const uint64_t lowest = meta_number(store, keys::lowest_block).value_or(0);
     if (keep_from.value <= pruned) return;
@@ -33,7 +33,8 @@ void prune_bodies(env::StateStore& store, Height keep_from, Places places) {
     const auto head = head_record ? decode_head(*head_record) : std::nullopt;
     const Height end = std::min(keep_from, head ? head->height.next() : keep_from);
     const uint64_t archived = meta_number(store, keys::archived).value_or(0);
-    const Height first = places == Places::stay ? end : Height(std::max(pruned, archived + 1));
+    const Height first =
+        places == TxIndexPolicy::stay ? end : Height(std::max(pruned, archived + 1));
     for (Height height = first; height < end; ++height) {
         const auto body = store.get(Column::blocks, keys::block_part(BlockPart::body, height));
         if (!body) continue;

@@ -109,7 +109,7 @@ std::optional<Height> LedgerView::height_of(const Hash32& block_hash) const {
     return Height(ByteReader(*record).u64());
 }
 
-std::optional<TransactionPlace> LedgerView::place_of(const Hash32& transaction_hash) const {
+std::optional<TxLocation> LedgerView::place_of(const Hash32& transaction_hash) const {
     const auto record = view_->get(Column::hashes, transaction_hash.view());
     const auto place = record ? decode_place(*record) : std::nullopt;
     if (!place || place->height < lowest_block()) return std::nullopt;

@@ -20,7 +20,7 @@ namespace holdfast::ledger {
 /// For how many blocks back the state can be read (balances, nonces, slots, proofs).
 inline constexpr uint64_t history_blocks = 256;
 
-struct TransactionPlace {
+struct TxLocation {
     Height height;
     uint32_t index = 0;
 };
@@ -53,7 +53,7 @@ class LedgerView {
     [[nodiscard]] std::optional<std::vector<chain::Receipt>> receipts(Height height) const;
     [[nodiscard]] std::optional<Bytes> checkpoint(Height height) const;
     [[nodiscard]] std::optional<Height> height_of(const Hash32& block_hash) const;
-    [[nodiscard]] std::optional<TransactionPlace> place_of(const Hash32& transaction_hash) const;
+    [[nodiscard]] std::optional<TxLocation> place_of(const Hash32& transaction_hash) const;
     [[nodiscard]] std::optional<chain::Certificate> certificate(Height height) const;
     /// The block has no certificate of its own. A later one covers it, because it includes its hash
     /// through the parents.

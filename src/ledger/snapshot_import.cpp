@@ -143,7 +143,7 @@ void install(env::StateStore& store, const Plan& plan) {
     const Height height = plan.block.header.number;
     // Places of transactions stay: the archive may get these blocks later, and nothing would index
     // them again.
-    prune_bodies(store, height, Places::stay);
+    prune_bodies(store, height, TxIndexPolicy::stay);
     install_state(store, plan);
     install_history(store, plan.changes);
     keep_deciding_members(store, plan);

@@ -25,7 +25,7 @@ class AccountMoverTest : public ledger::testing::HomesTest {
     }
 
     std::vector<QueryCounts> queries;
-    std::vector<Ledgers::Place> places;
+    std::vector<Ledgers::Connector> places;
     Instant now{1h};
 };
 

@@ -10,8 +10,8 @@ constexpr Duration first_pause = 500ms, longest_pause = 10s;
 
 }  // namespace
 
-Ledgers::Ledgers(std::vector<Place> places, std::string own) : own_(std::move(own)) {
-    for (Place& place : places) {
+Ledgers::Ledgers(std::vector<Connector> places, std::string own) : own_(std::move(own)) {
+    for (Connector& place : places) {
         slots_.emplace_back();
         slots_.back().place = std::move(place);
     }

@@ -10,12 +10,12 @@ namespace holdfast::links {
 
 class Ledgers {
   public:
-    struct Place {
+    struct Connector {
         std::string name;
         std::function<Result<std::unique_ptr<LinkedLedger>>()> connect;
     };
     /// `own`: name of the place whose bundles this relayer looks after first; empty: all are equal.
-    explicit Ledgers(std::vector<Place> places, std::string own = {});
+    explicit Ledgers(std::vector<Connector> places, std::string own = {});
 
     /// Tries those that are away. Returns those that have come back.
     std::vector<Hash32> connect(Instant now, std::vector<Problem>& problems);
@@ -29,7 +29,7 @@ class Ledgers {
 
   private:
     struct Slot {
-        Place place;
+        Connector place;
         std::unique_ptr<LinkedLedger> ledger;
         std::optional<Error> reason;  ///< why it is away
         Duration pause{};             ///< between two attempts

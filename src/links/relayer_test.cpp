@@ -31,7 +31,7 @@ class RelayerTest : public ::testing::Test {
         EXPECT_EQ(all[1]->admit(*all[0]), "");
     }
     Ledgers ledgers(std::string own = {}) {
-        std::vector<Ledgers::Place> places;
+        std::vector<Ledgers::Connector> places;
         for (size_t i = 0; i < all.size(); ++i)
             places.push_back(place_of(std::string(1, static_cast<char>('a' + i)), *all[i],
                                       relayer_key, queries[i]));

@@ -47,7 +47,7 @@ class WorkRelayerTest : public ::testing::Test {
         }
     }
     Ledgers ledgers() {
-        std::vector<Ledgers::Place> places;
+        std::vector<Ledgers::Connector> places;
         places.push_back(place_of("signing", signing, relayer_key, queries));
         places.push_back(place_of(
             "mined", mined.chain.genesis(), [this] { return mined.chain.reader(); },

@@ -132,8 +132,8 @@ LogIndex::SectionPtr LogIndex::section_with(Height height) const {
     return height <= section->upto() ? section : nullptr;
 }
 
-std::optional<api::LogPlaces::Found> LogIndex::find(const api::LogFilter& filter,
-                                                    Height from) const {
+std::optional<api::LogLocator::Found> LogIndex::find(const api::LogFilter& filter,
+                                                     Height from) const {
     const SectionPtr section = section_with(from);
     if (section == nullptr) return std::nullopt;
     std::vector<std::vector<uint64_t>> groups;
@@ -145,7 +145,7 @@ std::optional<api::LogPlaces::Found> LogIndex::find(const api::LogFilter& filter
     add_group(0, filter.addresses);
     for (size_t i = 0; i < filter.topics.size(); ++i) add_group(i + 1, filter.topics[i]);
     if (groups.empty()) return std::nullopt;
-    LogPlaces::Found found{.upto = section->upto(), .blocks = section->find(groups)};
+    LogLocator::Found found{.upto = section->upto(), .blocks = section->find(groups)};
     std::erase_if(found.blocks, [from](Height height) { return height < from; });
     return found;
 }

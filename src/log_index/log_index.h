@@ -17,7 +17,7 @@ struct Limits {
 };
 
 /// Any thread may search it; one thread opens and extends it.
-class LogIndex final : public api::LogPlaces, public ledger::AccountIndex {
+class LogIndex final : public api::LogLocator, public ledger::AccountIndex {
   public:
     explicit LogIndex(std::filesystem::path folder, const Limits& limits = {})
         : folder_(std::move(folder)), limits_(limits) {}
@@ -27,9 +27,9 @@ class LogIndex final : public api::LogPlaces, public ledger::AccountIndex {
     /// Adds the next few final blocks. False: there are not enough yet. Errors: those of `open`.
     Result<bool> index_next(const ledger::LedgerView& reader);
 
-    // LogPlaces
-    [[nodiscard]] std::optional<LogPlaces::Found> find(const api::LogFilter& filter,
-                                                       Height from) const override;
+    // LogLocator
+    [[nodiscard]] std::optional<LogLocator::Found> find(const api::LogFilter& filter,
+                                                        Height from) const override;
     [[nodiscard]] uint64_t count_unknown(Height from, Height to) const override;
     [[nodiscard]] const ledger::AccountIndex* accounts() const override { return this; }
 

@@ -238,7 +238,7 @@ void Mempool::Impl::insert(const Entry& entry, const chain::Account& account) {
     bytes += entry.bytes();
     sender.total_cost += entry.cost;
     sender.counted_gas += entry.counted_gas;
-    by_hash.emplace(entry.transaction->hash, Place{&sender, nonce});
+    by_hash.emplace(entry.transaction->hash, PoolPosition{&sender, nonce});
     sender.entries.emplace(nonce, entry);
     if (nonce == sender.nonce + sender.ready) count_ready(sender, sender.ready);
     reindex(sender);

@@ -136,12 +136,12 @@ struct Mempool::Impl {
     size_t bytes = 0;
     size_t ready = 0;
 
-    struct Place {
+    struct PoolPosition {
         Sender* sender = nullptr;
         uint64_t nonce = 0;
     };
     std::unordered_map<Address, Sender, SeededHasher> senders;
-    std::unordered_map<Hash32, Place, SeededHasher> by_hash;
+    std::unordered_map<Hash32, PoolPosition, SeededHasher> by_hash;
     std::set<Priced, HighestFirst> full_tip_heads, limited_heads;
     std::set<Priced, LowestFirst> thresholds;  ///< of all heads
     /// Only a full pool needs the next two. They are dropped again when it is empty.

@@ -74,7 +74,7 @@ std::optional<WriteLayer::Found> WriteLayer::next(Column column, ByteView key, b
     ReadLock lock(mutex_);
     Table& entries = table(column);
     put_in_order(entries, lock);
-    const auto key_of = [](const Place& place) { return ByteView(place.entry->key); };
+    const auto key_of = [](const SortedEntry& place) { return ByteView(place.entry->key); };
     auto place = after ? std::ranges::upper_bound(entries.in_order, key, ByteOrder(), key_of)
                        : std::ranges::lower_bound(entries.in_order, key, ByteOrder(), key_of);
     for (; place != entries.in_order.end(); ++place)
@@ -101,7 +101,7 @@ const WriteLayer::Version* WriteLayer::upto(const Version& newest, uint64_t at) 
     return version;
 }
 
-bool WriteLayer::Place::operator<(const Place& other) const {
+bool WriteLayer::SortedEntry::operator<(const SortedEntry& other) const {
     if (first_bytes != other.first_bytes) return first_bytes < other.first_bytes;
     return ByteOrder()(entry->key, other.entry->key);
 }

@@ -67,16 +67,16 @@ class WriteLayer {
     struct Equal {
         bool operator()(ByteView a, ByteView b) const { return equal(a, b); }
     };
-    struct Place {
+    struct SortedEntry {
         uint64_t first_bytes;  ///< of the key: enough to distinguish most keys
         const Entry* entry;
-        bool operator<(const Place& other) const;
+        bool operator<(const SortedEntry& other) const;
     };
     /// Nearly all reads are for one key, so entries are sorted only when a caller needs the next.
     struct Table {
         std::deque<Entry> entries;  ///< never moved
         boost::unordered_flat_map<ByteView, Entry*, Hasher, Equal> by_key;
-        std::vector<Place> in_order;  ///< complete if it has as many, since none is removed
+        std::vector<SortedEntry> in_order;  ///< complete if it has as many, since none is removed
     };
 
     static const Version* upto(const Version& newest, uint64_t at);

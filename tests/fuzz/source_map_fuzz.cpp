@@ -14,7 +14,7 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     if (!origins) return 0;
     std::string text;
     for (const trace::Origin& origin : *origins) {
-        const trace::Place& place = origin.place;
+        const trace::SourceRange& place = origin.place;
         const char jump = "-io"[static_cast<size_t>(origin.jump)];
         fmt::format_to(std::back_inserter(text), "{}{}:{}:{}:{}", text.empty() ? "" : ";",
                        place.begin, place.size, place.file, jump);

@@ -84,15 +84,15 @@ RpcResult get_block_receipts(Service& service, const Call& call, const ledger::L
 namespace {
 
 /// The transaction at a place in a block, as parameters 0 and 1 name it. Null block: there is none.
-std::expected<PlacedTransaction, RpcError> transaction_at(Service& service, const Call& call,
-                                                          const ledger::LedgerView& reader) {
+std::expected<IncludedTransaction, RpcError> transaction_at(Service& service, const Call& call,
+                                                            const ledger::LedgerView& reader) {
     const auto index = call.params().quantity(1);
     if (!index) return std::unexpected(index.error());
     const auto block = named_block(service, call, reader);
     if (!block) return std::unexpected(block.error());
     if (*block == nullptr || *index >= (*block)->block.transactions.size())
-        return PlacedTransaction{};
-    return PlacedTransaction{.block = *block, .index = *index};
+        return IncludedTransaction{};
+    return IncludedTransaction{.block = *block, .index = *index};
 }
 
 }  // namespace

@@ -16,7 +16,7 @@ constexpr size_t searched_transactions_max = 100'000;
 constexpr uint64_t found_max = 255;  ///< on one page
 
 const ledger::AccountIndex* index_of(const Service& service) {
-    const LogPlaces* places = service.config().log_places;
+    const LogLocator* places = service.config().log_locator;
     return places == nullptr ? nullptr : places->accounts();
 }
 
@@ -91,13 +91,13 @@ std::expected<SearchQuery, RpcError> read_search(const Call& call) {
     return SearchQuery{*who, *block, *size};
 }
 
-RpcResult found_page(const std::vector<PlacedTransaction>& found, bool is_first, bool is_last) {
+RpcResult found_page(const std::vector<IncludedTransaction>& found, bool is_first, bool is_last) {
     JsonOut out;
     out.object().key("txs").array();
-    for (const PlacedTransaction& it : found)
+    for (const IncludedTransaction& it : found)
         write_transaction(out, *it.block->block.transactions[it.index], &it.block->block, it.index);
     out.end_array().key("receipts").array();
-    for (const PlacedTransaction& it : found) {
+    for (const IncludedTransaction& it : found) {
         write_receipt_fields(out.object(), *it.block, it.index, logs_before(*it.block, it.index));
         out.key("timestamp").number(it.block->block.header.timestamp).end_object();
     }
@@ -106,7 +106,7 @@ RpcResult found_page(const std::vector<PlacedTransaction>& found, bool is_first,
 }
 
 /// Newest first.
-void add_found(const BlockPtr& block, const Address& who, std::vector<PlacedTransaction>& found) {
+void add_found(const BlockPtr& block, const Address& who, std::vector<IncludedTransaction>& found) {
     if (block == nullptr) return;
     for (size_t i = block->block.transactions.size(); i-- > 0;)
         if (involves_address(*block, i, who)) found.push_back({block, i});
@@ -144,7 +144,7 @@ RpcResult creator_within(Service& service, const ledger::LedgerView& reader, Hei
 
 // For the newest blocks, the state shows which one has it. Older blocks are searched one by one.
 // Null: no transaction has this sender and nonce.
-std::expected<std::optional<PlacedTransaction>, RpcError> find_by_nonce(
+std::expected<std::optional<IncludedTransaction>, RpcError> find_by_nonce(
     Service& service, const Call& call, const ledger::LedgerView& reader) {
     const auto sender = call.params().address(0);
     if (!sender) return std::unexpected(sender.error());
@@ -165,7 +165,7 @@ std::expected<std::optional<PlacedTransaction>, RpcError> find_by_nonce(
         const auto& transactions = block->block.transactions;
         for (size_t i = 0; i < transactions.size(); ++i)
             if (transactions[i]->sender == *sender && transactions[i]->transaction.nonce == *nonce)
-                return PlacedTransaction{block, i};
+                return IncludedTransaction{block, i};
     }
     // Some accounts start with a nonce that no transaction has used.
     if (height.value == 0) return std::nullopt;
@@ -181,7 +181,7 @@ RpcResult search_before(Service& service, const Call& call, const ledger::Ledger
     const bool is_first = requested->block == 0 || requested->block > head.value;
     BlockSearch search(service, reader, requested->who);
     Height height = search.down_from(is_first ? head : Height(requested->block - 1));
-    std::vector<PlacedTransaction> found;
+    std::vector<IncludedTransaction> found;
     // Genesis has no transactions.
     while (height.value > 0 && found.size() < requested->size && search.may_look_at(height)) {
         add_found(search.look_at(height), requested->who, found);
@@ -198,9 +198,9 @@ RpcResult search_after(Service& service, const Call& call, const ledger::LedgerV
     BlockSearch search(service, reader, requested->who);
     Height height = search.up_from(
         std::max(Height(std::min(requested->block, head.value) + 1), search.lowest()));
-    std::vector<PlacedTransaction> found;
+    std::vector<IncludedTransaction> found;
     while (height <= head && found.size() < requested->size && search.may_look_at(height)) {
-        std::vector<PlacedTransaction> here;
+        std::vector<IncludedTransaction> here;
         add_found(search.look_at(height), requested->who, here);
         found.insert(found.begin(), here.begin(), here.end());
         height = search.up_from(height.next());

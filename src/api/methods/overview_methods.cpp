@@ -89,7 +89,7 @@ std::string recent_overview(Service& service, const node::NodeStatus& status, bo
         if (auto kept = telemetry->overviews().find(variant)) return std::move(*kept);
     console::Overview overview =
         console::overview_of(status, service.backend().genesis().engine, contacts_of(service));
-    if (!is_reader) console::hide_places(overview);
+    if (!is_reader) console::redact_locations(overview);
     std::string text =
         overview_json(overview, status, is_reader ? service.config().config_file : "");
     if (telemetry) telemetry->overviews().keep(variant, text);

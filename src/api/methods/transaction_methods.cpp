@@ -55,7 +55,8 @@ void get_transaction(Service& service, const Call& call) {
     if (!hash) return call.reply(std::unexpected(hash.error()));
     look_up(
         service, *hash,
-        [call](const std::optional<PlacedTransaction>& placed, const PendingTransaction& pending) {
+        [call](const std::optional<IncludedTransaction>& placed,
+               const PendingTransaction& pending) {
             if (placed) return call.reply(transaction_json(*placed));
             if (pending.transaction == nullptr) return call.reply("null");
             JsonOut out;
@@ -70,7 +71,8 @@ void get_raw_transaction(Service& service, const Call& call) {
     if (!hash) return call.reply(std::unexpected(hash.error()));
     look_up(
         service, *hash,
-        [call](const std::optional<PlacedTransaction>& placed, const PendingTransaction& pending) {
+        [call](const std::optional<IncludedTransaction>& placed,
+               const PendingTransaction& pending) {
             const ledger::TransactionPtr found =
                 placed ? placed->block->block.transactions[placed->index] : pending.transaction;
             call.reply(found == nullptr ? std::string("null") : json_data(found->raw));
@@ -83,7 +85,7 @@ void transaction_status(Service& service, const Call& call) {
     if (!hash) return call.reply(std::unexpected(hash.error()));
     look_up(
         service, *hash,
-        [call, self = service.shared_from_this()](const std::optional<PlacedTransaction>& placed,
+        [call, self = service.shared_from_this()](const std::optional<IncludedTransaction>& placed,
                                                   const PendingTransaction& pending) {
             JsonOut out;
             out.object().key("status");

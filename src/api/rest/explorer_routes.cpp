@@ -48,7 +48,7 @@ void write_page(Service& service, const Visit& visit, MakeExplorerPage make) {
     service.read(
         [self = service.shared_from_this(), visit,
          make = std::move(make)](const ledger::LedgerView& reader) {
-            const LogPlaces* places = self->config().log_places;
+            const LogLocator* places = self->config().log_locator;
             const explorer::Context context{
                 .reader = reader,
                 .genesis = self->backend().genesis(),
@@ -103,7 +103,7 @@ void get_found_page(Service& service, const RestRequest& request, std::string_vi
     look_up(
         service, *hash,
         [weak = service.weak_from_this(), visit, typed, hash](
-            const std::optional<PlacedTransaction>& placed, const PendingTransaction& pooled) {
+            const std::optional<IncludedTransaction>& placed, const PendingTransaction& pooled) {
             const auto self = weak.lock();
             if (self == nullptr) return;
             const explorer::Unconfirmed known{pooled.transaction, pooled.dropped_because,

@@ -154,7 +154,7 @@ void get_account(Service& service, const RestRequest&, std::string_view argument
 }
 
 /// `may_read`: if false, it has only hash and status.
-std::string executed_json(const Hash32& hash, const PlacedTransaction& placed,
+std::string executed_json(const Hash32& hash, const IncludedTransaction& placed,
                           bool may_read = true) {
     JsonOut out;
     out.object().key("hash").data(hash).key("status");
@@ -171,7 +171,7 @@ void get_transaction(Service& service, const RestRequest&, std::string_view argu
     if (!hash) return reply(rest_error(400, "api.bad_request", "32 bytes as hex behind 0x"));
     look_up(
         service, *hash,
-        [hash = *hash, reply](const std::optional<PlacedTransaction>& placed,
+        [hash = *hash, reply](const std::optional<IncludedTransaction>& placed,
                               const PendingTransaction& pending) {
             if (placed) return reply(ok(executed_json(hash, *placed)));
             JsonOut out;

@@ -31,7 +31,7 @@ void OlderBlocks::roll_back(Height from) {
     }
 }
 
-void OlderBlocks::forget(Places::iterator place) {
+void OlderBlocks::forget(LruList::iterator place) {
     transactions_ -= (*place)->block.transactions.size();
     places_.erase((*place)->block.header.number);
     blocks_.erase(place);
@@ -98,12 +98,12 @@ BlockPtr BlockCache::newest() const {
     return recent_.empty() ? nullptr : recent_.back();
 }
 
-std::optional<PlacedTransaction> BlockCache::recent_transaction(const Hash32& hash) const {
+std::optional<IncludedTransaction> BlockCache::recent_transaction(const Hash32& hash) const {
     const MutexLock lock(mutex_);
     const auto found = index_.find(hash);
     if (found == index_.end()) return std::nullopt;
     const auto [height, index] = found->second;
-    return PlacedTransaction{recent_[height - recent_.front()->block.header.number], index};
+    return IncludedTransaction{recent_[height - recent_.front()->block.header.number], index};
 }
 
 BlockPtr BlockCache::load(const ledger::LedgerView& reader, Height height) {
@@ -125,8 +125,8 @@ BlockPtr BlockCache::load(const ledger::LedgerView& reader, Height height) {
     return loaded;
 }
 
-std::optional<PlacedTransaction> BlockCache::load_transaction(const ledger::LedgerView& reader,
-                                                              const Hash32& hash) {
+std::optional<IncludedTransaction> BlockCache::load_transaction(const ledger::LedgerView& reader,
+                                                                const Hash32& hash) {
     if (auto placed = recent_transaction(hash)) return placed;
     const auto place = reader.place_of(hash);
     if (!place) return std::nullopt;
@@ -134,7 +134,7 @@ std::optional<PlacedTransaction> BlockCache::load_transaction(const ledger::Ledg
     if (block == nullptr || place->index >= block->block.transactions.size() ||
         place->index >= block->receipts.size())
         return std::nullopt;
-    return PlacedTransaction{std::move(block), place->index};
+    return IncludedTransaction{std::move(block), place->index};
 }
 
 }  // namespace holdfast::api

@@ -31,11 +31,11 @@ class OlderBlocks {
     void roll_back(Height from);
 
   private:
-    using Places = std::list<BlockPtr>;
-    void forget(Places::iterator place);
+    using LruList = std::list<BlockPtr>;
+    void forget(LruList::iterator place);
 
-    Places blocks_;  ///< most recently used first
-    std::unordered_map<Height, Places::iterator> places_;
+    LruList blocks_;  ///< most recently used first
+    std::unordered_map<Height, LruList::iterator> places_;
     size_t transactions_ = 0;
 };
 
@@ -49,14 +49,14 @@ class BlockCache {
     [[nodiscard]] BlockPtr recent(Height height) const;
     /// The cached blocks of the range, without gaps.
     [[nodiscard]] std::vector<BlockPtr> recent(Height from, Height to) const;
-    [[nodiscard]] std::optional<PlacedTransaction> recent_transaction(const Hash32& hash) const;
+    [[nodiscard]] std::optional<IncludedTransaction> recent_transaction(const Hash32& hash) const;
     [[nodiscard]] BlockPtr newest() const;
 
     /// From memory, or read through `reader`. Null: unknown, or pruned. A block that was read has
     /// neither `left_out` nor `members`.
     BlockPtr load(const ledger::LedgerView& reader, Height height);
-    std::optional<PlacedTransaction> load_transaction(const ledger::LedgerView& reader,
-                                                      const Hash32& hash);
+    std::optional<IncludedTransaction> load_transaction(const ledger::LedgerView& reader,
+                                                        const Hash32& hash);
 
   private:
     void forget_oldest() REQUIRES(mutex_);

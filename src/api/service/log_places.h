@@ -10,9 +10,9 @@ class AccountIndex;
 namespace holdfast::api {
 
 /// Thread-safe.
-class LogPlaces {
+class LogLocator {
   public:
-    virtual ~LogPlaces() = default;
+    virtual ~LogLocator() = default;
 
     /// The blocks up to `upto` that may have matching logs; no others there have any.
     struct Found {

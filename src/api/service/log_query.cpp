@@ -89,7 +89,7 @@ std::unexpected<RpcError> range_too_large(std::string_view why, const BlockRange
 
 RpcResult find_logs_between(Service& service, const ledger::LedgerView& reader,
                             const LogFilter& filter, Height from, Height to) {
-    const LogPlaces* places = service.config().log_places;
+    const LogLocator* places = service.config().log_locator;
     const bool is_any =
         filter.addresses.empty() &&
         std::ranges::all_of(filter.topics, [](const auto& it) { return it.empty(); });
@@ -104,7 +104,7 @@ RpcResult find_logs_between(Service& service, const ledger::LedgerView& reader,
     const std::vector<BlockPtr> recent = service.blocks().recent(from, to);
     const Height older_end = recent.empty() ? to.next() : recent.front()->block.header.number;
     for (Height height = from; height < older_end;) {
-        LogPlaces::Found next{.upto = height, .blocks = {height}};
+        LogLocator::Found next{.upto = height, .blocks = {height}};
         if (places != nullptr) next = places->find(filter, height).value_or(std::move(next));
         for (const Height block : next.blocks)
             if (block < older_end)

@@ -234,7 +234,7 @@ void send_and_wait(Service& service, Bytes raw, Instant deadline,
         ->start(service, std::move(raw));
 }
 
-std::string outcome_json(const PlacedTransaction& placed) {
+std::string outcome_json(const IncludedTransaction& placed) {
     const chain::Block& block = placed.block->block;
     JsonOut out;
     out.object().key("transactionHash").data(block.transactions[placed.index]->hash);

@@ -32,11 +32,11 @@ void send_and_wait(Service& service, Bytes raw, Instant deadline,
 
 /// What a client without the right to read gets about its transaction: the block, and whether it
 /// succeeded. A receipt has logs, and a contract can log all that it reads.
-std::string outcome_json(const PlacedTransaction& placed);
+std::string outcome_json(const IncludedTransaction& placed);
 /// The same for a whole receipt from another node. Other text stays unchanged.
 std::string outcome_json(const std::string& receipt);
 
-using Found = std::function<void(std::optional<PlacedTransaction>, const PendingTransaction&)>;
+using Found = std::function<void(std::optional<IncludedTransaction>, const PendingTransaction&)>;
 /// Finds it in a block, in the pool, or nowhere.
 void look_up(Service& service, const Hash32& hash, const Found& found,
              const std::function<void(const Error&)>& failed);

@@ -273,14 +273,14 @@ std::string block_json(const chain::Block& block, Transactions transactions) {
     return out.take();
 }
 
-std::string transaction_json(const PlacedTransaction& placed) {
+std::string transaction_json(const IncludedTransaction& placed) {
     JsonOut out(1024);
     const chain::Block& block = placed.block->block;
     write_transaction(out, *block.transactions[placed.index], &block, placed.index);
     return out.take();
 }
 
-std::string receipt_json(const PlacedTransaction& placed) {
+std::string receipt_json(const IncludedTransaction& placed) {
     JsonOut out(1536);
     write_receipt(out, *placed.block, placed.index, logs_before(*placed.block, placed.index));
     return out.take();

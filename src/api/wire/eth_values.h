@@ -40,8 +40,8 @@ void write_log(JsonOut& out, const chain::Log& log, const chain::Block& block,
 void write_access_list(JsonOut& out, const std::vector<chain::AccessListEntry>& list);
 
 std::string block_json(const chain::Block& block, Transactions transactions);
-std::string transaction_json(const PlacedTransaction& placed);
-std::string receipt_json(const PlacedTransaction& placed);
+std::string transaction_json(const IncludedTransaction& placed);
+std::string receipt_json(const IncludedTransaction& placed);
 std::string receipts_json(const ledger::Executed& executed);
 /// Index of the first log of receipt `index` within its block.
 size_t logs_before(const ledger::Executed& executed, size_t index);

@@ -9,7 +9,7 @@ namespace holdfast::api {
 
 using BlockPtr = std::shared_ptr<const ledger::Executed>;
 
-struct PlacedTransaction {
+struct IncludedTransaction {
     BlockPtr block;
     size_t index = 0;
 };

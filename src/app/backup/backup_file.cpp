@@ -216,7 +216,7 @@ bool is_backup_file(const std::string& place) {
 Result<std::unique_ptr<storage::Objects>> open_vault(const std::string& place,
                                                      const age::Identities& identities) {
     if (is_backup_file(place)) return open_backup_file(place, identities);
-    return open_place(place);
+    return open_location(place);
 }
 
 }  // namespace holdfast::app

@@ -34,7 +34,7 @@ Result<std::unique_ptr<storage::Objects>> open_backup_file(const std::filesystem
 
 /// Whether this is a file, and not a folder or bucket.
 bool is_backup_file(const std::string& place);
-/// A vault in any of these. Errors: those of open_place and open_backup_file.
+/// A vault in any of these. Errors: those of open_location and open_backup_file.
 Result<std::unique_ptr<storage::Objects>> open_vault(const std::string& place,
                                                      const age::Identities& identities);
 

@@ -140,7 +140,7 @@ Result<VaultBackup> unlock(storage::Objects& vault, VaultBackup locked,
 
 }  // namespace
 
-Result<std::unique_ptr<storage::Objects>> open_place(const std::string& place) {
+Result<std::unique_ptr<storage::Objects>> open_location(const std::string& place) {
     auto as_written = TRY(storage::open_objects(place));
     const std::string decoded = percent_decoded(place);
     if (!storage::is_bucket(place) || decoded == place) return as_written;

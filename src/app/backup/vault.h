@@ -33,7 +33,7 @@ inline constexpr std::string_view encrypted_marker = "encrypted.txt";
 /// Like storage::open_objects. Earlier programs put the name of a bucket's folder into the URL
 /// unchanged, so their users wrote "a%20b" for "a b". Such a name still means the decoded folder,
 /// if only that one has backups.
-Result<std::unique_ptr<storage::Objects>> open_place(const std::string& place);
+Result<std::unique_ptr<storage::Objects>> open_location(const std::string& place);
 
 struct AddedBackup {
     VaultBackup backup;

@@ -219,7 +219,7 @@ Result<ExitCode> back_up_increment(const BackupArguments& options) {
         auto recipients = TRY(read_recipients(options.recipients));
         cipher.emplace(std::move(recipients), TRY(label_secret()));
     }
-    const auto vault = TRY(open_place(options.folder));
+    const auto vault = TRY(open_location(options.folder));
     auto origin = TRY(find_origin(options));
     const auto added = TRY(add_to(*vault, origin, cipher ? &*cipher : nullptr));
     return print_added(options, added, origin);

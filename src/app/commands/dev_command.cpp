@@ -91,7 +91,7 @@ ExitCode run_dev(DevArguments options) {
     config.request_timeout_ms = 300'000;
     config.is_for_one = true;
     config.own_methods = &methods;
-    config.log_places = &(*network)->log_places();
+    config.log_locator = &(*network)->log_locator();
     auto server = api::Server::start(std::move(config), **network, {});
     if (!server) return report(server.error());
     print_welcome(options, *ledger, (*server)->port());

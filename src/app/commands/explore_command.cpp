@@ -38,11 +38,11 @@ ExitCode run_explore(const ExploreArguments& options) {
     if (!explorer) return report(explorer.error());
     const api::OwnMethods methods = ethereum::explorer_methods();
     // Without it, or in a folder that cannot be written, eth_getLogs takes fewer blocks.
-    log_index::LogIndex log_places(std::filesystem::path(options.folder) / "log_index");
-    const log_index::Follower follower(log_places, [&] { return (*explorer)->reader(); }, {});
+    log_index::LogIndex log_locator(std::filesystem::path(options.folder) / "log_index");
+    const log_index::Follower follower(log_locator, [&] { return (*explorer)->reader(); }, {});
     api::ServerConfig config = options.serving.config();
     config.own_methods = &methods;
-    config.log_places = &log_places;
+    config.log_locator = &log_locator;
     const auto server = api::Server::start(std::move(config), **explorer, {});
     if (!server) return report(server.error());
     fmt::print(

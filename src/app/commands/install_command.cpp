@@ -22,7 +22,7 @@ std::string check_name(const std::string& name) {
 }
 
 Result<ExitCode> install(const std::string& folder, const std::string& name) {
-    ServicePlace place;
+    ServiceLayout place;
     std::string service = "holdfast";
     if (!name.empty()) {
         place.settings /= name;

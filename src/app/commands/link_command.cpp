@@ -201,7 +201,7 @@ volatile std::sig_atomic_t is_interrupted = 0;
 Result<ExitCode> run_relay(const LinkArguments& options) {
     TRY(read_account_key(options.key));
     const auto places = TRY(places_of(options));
-    links::Ledgers relayed(places_by_rpc(places)), moved(places_by_rpc(places));
+    links::Ledgers relayed(rpc_connectors(places)), moved(rpc_connectors(places));
     links::Relayer relayer(relayed);
     links::AccountMover mover(moved, random_number());
     std::signal(SIGINT, [](int) { is_interrupted = 1; });

@@ -11,8 +11,8 @@
 
 namespace holdfast::app {
 
-Result<std::vector<LedgerPlace>> places_of(const LinkArguments& options, size_t least) {
-    std::vector<LedgerPlace> places;
+Result<std::vector<LedgerEndpoint>> places_of(const LinkArguments& options, size_t least) {
+    std::vector<LedgerEndpoint> places;
     for (const std::string& text : options.ledgers) {
         auto place = parse_ledger_place(text);
         if (!place)
@@ -34,7 +34,7 @@ Result<std::vector<LedgerPlace>> places_of(const LinkArguments& options, size_t 
 Result<LinkedNodes> connect_all(const LinkArguments& options) {
     const auto places = TRY(places_of(options));
     LinkedNodes nodes;
-    for (const LedgerPlace& place : places) {
+    for (const LedgerEndpoint& place : places) {
         nodes.push_back(TRY(LinkedNode::connect(place)));
     }
     return nodes;
@@ -44,7 +44,7 @@ Result<LinkedNodes> connect_some(const LinkArguments& options) {
     const auto places = TRY(places_of(options, 1));
     LinkedNodes nodes;
     std::optional<Error> last;
-    for (const LedgerPlace& place : places) {
+    for (const LedgerEndpoint& place : places) {
         auto node = LinkedNode::connect(place);
         if (node) {
             nodes.push_back(std::move(*node));

@@ -22,7 +22,7 @@ inline constexpr Errc link_argument{"links.argument"};  ///< what was typed make
 
 using LinkedNodes = std::vector<std::unique_ptr<LinkedNode>>;
 
-Result<std::vector<LedgerPlace>> places_of(const LinkArguments& options, size_t least = 2);
+Result<std::vector<LedgerEndpoint>> places_of(const LinkArguments& options, size_t least = 2);
 Result<LinkedNodes> connect_all(const LinkArguments& options);
 /// Those that answer, one at least: what a payment waits for can be seen, and it can be cancelled,
 /// while the other ledger is away. Says on the terminal who is.

@@ -60,9 +60,9 @@ Duration longest_pause(const links::AccountMover::Round& moves) {
 
 }  // namespace
 
-std::vector<links::Ledgers::Place> places_by_rpc(const std::vector<LedgerPlace>& places) {
-    std::vector<links::Ledgers::Place> all;
-    for (const LedgerPlace& place : places)
+std::vector<links::Ledgers::Connector> rpc_connectors(const std::vector<LedgerEndpoint>& places) {
+    std::vector<links::Ledgers::Connector> all;
+    for (const LedgerEndpoint& place : places)
         all.push_back({.name = place.name,
                        .connect = [place]() -> Result<std::unique_ptr<links::LinkedLedger>> {
                            return LinkedNode::connect(place);
@@ -94,8 +94,8 @@ Instant time_now() {
     return Instant(std::chrono::duration_cast<Duration>(time));
 }
 
-std::vector<links::Ledgers::Place> LinkService::places_of(const Setup& setup,
-                                                          const std::shared_ptr<Shared>& shared) {
+std::vector<links::Ledgers::Connector> LinkService::places_of(
+    const Setup& setup, const std::shared_ptr<Shared>& shared) {
     links::LocalLedger::Access access{
         .read = [own = setup.own] { return std::optional(own.read()); },
         .whole_genesis = setup.own.whole_genesis,
@@ -128,7 +128,7 @@ std::vector<links::Ledgers::Place> LinkService::places_of(const Setup& setup,
         TRY(check_links_rules(own_place, rules));
         return ledger;
     };
-    auto places = places_by_rpc(setup.others);
+    auto places = rpc_connectors(setup.others);
     places.insert(places.begin(), {.name = std::string(own_place), .connect = connect});
     return places;
 }
@@ -201,8 +201,8 @@ void LinkService::work() {
     }
 }
 
-Result<std::vector<LedgerPlace>> linked_places(const Config& config) {
-    std::vector<LedgerPlace> places;
+Result<std::vector<LedgerEndpoint>> linked_endpoints(const Config& config) {
+    std::vector<LedgerEndpoint> places;
     for (const std::string& text : config.links.ledgers) {
         auto place = parse_ledger_place(text);
         if (!place)
@@ -221,8 +221,8 @@ Result<std::unique_ptr<LinkService>> start_links(const Config& config,
     if (config.report_key.empty())
         return fail(errc::config_invalid, "links.ledgers needs report_key, which pays");
     const auto key = TRY(read_account_key(config.key_source(config.report_key)));
-    auto places = TRY(linked_places(config));
-    for (LedgerPlace& place : places) {
+    auto places = TRY(linked_endpoints(config));
+    for (LedgerEndpoint& place : places) {
         place.key = key;
         place.own_ledger = chain::genesis_hash(genesis);
     }

@@ -18,7 +18,7 @@
 namespace holdfast::app {
 
 /// A relayer's places, all reached by JSON-RPC.
-std::vector<links::Ledgers::Place> places_by_rpc(const std::vector<LedgerPlace>& places);
+std::vector<links::Ledgers::Connector> rpc_connectors(const std::vector<LedgerEndpoint>& places);
 /// As an operator reads it.
 std::string problem_text(const links::Problem& problem);
 /// The problems of this round, as text, that were not in `last`. From then on `last` has all of
@@ -47,7 +47,7 @@ class LinkService {
     struct Setup {
         const chain::Genesis& genesis;
         OwnLedger own;
-        std::vector<LedgerPlace> others;
+        std::vector<LedgerEndpoint> others;
         crypto::AccountKey key;  ///< pays
         Duration wait;           ///< for the nodes of this ledger that come first
     };
@@ -63,8 +63,8 @@ class LinkService {
 
   private:
     struct Shared;
-    static std::vector<links::Ledgers::Place> places_of(const Setup& setup,
-                                                        const std::shared_ptr<Shared>& shared);
+    static std::vector<links::Ledgers::Connector> places_of(const Setup& setup,
+                                                            const std::shared_ptr<Shared>& shared);
     void work();
     void compare_totals();
 
@@ -83,7 +83,7 @@ class LinkService {
 };
 
 /// links.ledgers. Errors: errc::config_invalid.
-Result<std::vector<LedgerPlace>> linked_places(const Config& config);
+Result<std::vector<LedgerEndpoint>> linked_endpoints(const Config& config);
 
 /// Null: the settings name no other ledgers. Errors: errc::config_invalid, those of its key.
 Result<std::unique_ptr<LinkService>> start_links(const Config& config,

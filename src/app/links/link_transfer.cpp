@@ -92,8 +92,8 @@ Result<FarReceipt> run_bundle(LinkedNode& here, LinkedNode& there, std::vector<c
                        .waits_for = {},
                        .within_s = within_s};
     if (how.is_relayed) return receipt;
-    links::Ledgers ledgers(places_by_rpc({{here.name(), here.client().address(), how.key},
-                                          {there.name(), there.client().address(), how.key}}));
+    links::Ledgers ledgers(rpc_connectors({{here.name(), here.client().address(), how.key},
+                                           {there.name(), there.client().address(), how.key}}));
     links::Relayer relayer(ledgers);
     relayer.relay_only(bundle);
     const auto end = std::chrono::steady_clock::now() + std::chrono::milliseconds(how.wait_ms);

@@ -108,7 +108,7 @@ Status outcome_of(const RpcResponse& response) {
 
 }  // namespace
 
-std::optional<LedgerPlace> parse_ledger_place(std::string_view text) {
+std::optional<LedgerEndpoint> parse_ledger_place(std::string_view text) {
     const size_t sign = text.find('=');
     if (sign == std::string_view::npos || sign == 0 || sign + 1 == text.size()) return std::nullopt;
     const std::string_view name = text.substr(0, sign);
@@ -116,7 +116,8 @@ std::optional<LedgerPlace> parse_ledger_place(std::string_view text) {
         return std::isalnum(c) != 0 || c == '-' || c == '_';
     };
     if (!std::ranges::all_of(name, is_plain)) return std::nullopt;
-    return LedgerPlace{.name = std::string(name), .endpoint = std::string(text.substr(sign + 1))};
+    return LedgerEndpoint{.name = std::string(name),
+                          .endpoint = std::string(text.substr(sign + 1))};
 }
 
 Status check_links_rules(std::string_view where, chain::RuleSet rules) {
@@ -127,13 +128,13 @@ Status check_links_rules(std::string_view where, chain::RuleSet rules) {
                             where, rules.number));
 }
 
-LinkedNode::LinkedNode(const LedgerPlace& place)
+LinkedNode::LinkedNode(const LedgerEndpoint& place)
     : place_(place), client_(place.endpoint, timeout_ms) {
     if (place.key) client_.read_as(*place.key);
     if (place.own_ledger) client_.sign_no_pass_for(*place.own_ledger);
 }
 
-Result<std::unique_ptr<LinkedNode>> LinkedNode::connect(const LedgerPlace& place) {
+Result<std::unique_ptr<LinkedNode>> LinkedNode::connect(const LedgerEndpoint& place) {
     std::unique_ptr<LinkedNode> node(new LinkedNode(place));
     const auto rules = TRY(node->rules());
     TRY(check_links_rules(node->client_.url(), rules));

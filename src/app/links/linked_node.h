@@ -20,12 +20,12 @@ inline constexpr Errc old_rules{"links.old_rules"};     ///< too old to link a p
 inline constexpr const char* ledgers_variable = "HOLDFAST_LEDGERS";
 
 /// "NAME=HOST:PORT"; null: it is not.
-struct LedgerPlace {
+struct LedgerEndpoint {
     std::string name, endpoint;
     std::optional<crypto::AccountKey> key = {};  ///< reads there if only readers may, and pays
     std::optional<Hash32> own_ledger = {};       ///< of the caller: others get no pass for it
 };
-std::optional<LedgerPlace> parse_ledger_place(std::string_view text);
+std::optional<LedgerEndpoint> parse_ledger_place(std::string_view text);
 
 /// Errors: errc::links_unknown.
 Status check_links_rules(std::string_view where, chain::RuleSet rules);
@@ -33,7 +33,7 @@ Status check_links_rules(std::string_view where, chain::RuleSet rules);
 class LinkedNode final : public links::LinkedLedger {
   public:
     /// Errors: rpc.*, errc::links_unknown.
-    static Result<std::unique_ptr<LinkedNode>> connect(const LedgerPlace& place);
+    static Result<std::unique_ptr<LinkedNode>> connect(const LedgerEndpoint& place);
 
     [[nodiscard]] RpcClient& client() { return client_; }
     /// Whether another ledger keeps its blocks.
@@ -80,14 +80,14 @@ class LinkedNode final : public links::LinkedLedger {
     Result<std::vector<chain::MemberStep>> steps_after(Height after);
 
   private:
-    explicit LinkedNode(const LedgerPlace& place);
+    explicit LinkedNode(const LedgerEndpoint& place);
     /// From the members with the hash `known` on.
 
     /// As many as one answer has, from that place on. Returns how many those are, with those that
     /// cannot be read any more.
     CallResult<size_t> read_bundles(uint64_t from, std::map<Hash32, chain::Bundle>& into);
 
-    LedgerPlace place_;
+    LedgerEndpoint place_;
     RpcClient client_;
     Hash32 ledger_;
     uint64_t chain_id_ = 0;

@@ -408,9 +408,9 @@ Status RunningNode::open_node(const EngineMaker& maker) {
 
 Status RunningNode::open_api() {
     auto settings = TRY(api_settings(config_));
-    log_places_.emplace(config_.path(config_.data) / "log_index");
-    log_follower_.emplace(*log_places_, [this] { return adapter_->reader(); }, logger_);
-    settings.log_places = &*log_places_;
+    log_locator_.emplace(config_.path(config_.data) / "log_index");
+    log_follower_.emplace(*log_locator_, [this] { return adapter_->reader(); }, logger_);
+    settings.log_locator = &*log_locator_;
     settings.sources = &sources_.emplace(config_.path(config_.data) / "contracts");
     settings.telemetry = telemetry_;
     offer_lab(genesis_);
@@ -418,8 +418,8 @@ Status RunningNode::open_api() {
     server_ = TRY(api::Server::start(settings, *adapter_, logger_));
     links_ = TRY(start_links(config_, genesis_, adapter_->own_ledger(), logger_));
     if (config_.listen.gateway.empty()) return {};
-    gateway::Gateway::Places places{.own = own_api(settings, api_port())};
-    for (const LedgerPlace& other : TRY(linked_places(config_)))
+    gateway::Gateway::Upstreams places{.own = own_api(settings, api_port())};
+    for (const LedgerEndpoint& other : TRY(linked_endpoints(config_)))
         places.others.push_back({.name = other.name, .url = other.endpoint});
     if (LinkService* service = links_.get())
         places.bring_home = [service](const Address& account) { service->look_at(account); };

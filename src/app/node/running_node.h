@@ -131,7 +131,7 @@ class RunningNode {
     std::set<NodeId> connected_;          ///< only for the core thread
     std::unique_ptr<NodeAdapter> adapter_;
     std::optional<solidity::SourceFolder> sources_;
-    std::optional<log_index::LogIndex> log_places_;
+    std::optional<log_index::LogIndex> log_locator_;
     std::optional<log_index::Follower> log_follower_;
     std::unique_ptr<net::Network> network_;
     std::unique_ptr<node::Node> node_;

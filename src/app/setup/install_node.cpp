@@ -278,7 +278,7 @@ fs::path left_by_interrupted_move(const fs::path& data) {
     return {};
 }
 
-Result<Installed> install_node(const fs::path& folder, const ServicePlace& place) {
+Result<Installed> install_node(const fs::path& folder, const ServiceLayout& place) {
     auto config = TRY(read_config(folder / "config.toml"));
     const fs::path genesis = config.path(config.genesis);
     TRY(read_genesis(genesis));

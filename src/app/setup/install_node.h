@@ -15,7 +15,7 @@ inline constexpr Errc install_no_user{"install.no_user"};  ///< the service's us
 
 /// Where a service finds its node, and which user it has: the same as in
 /// packaging/holdfast.service.in.
-struct ServicePlace {
+struct ServiceLayout {
     std::filesystem::path settings = "/etc/holdfast";
     std::filesystem::path data = "/var/lib/holdfast";
     std::string user = "holdfast";
@@ -30,7 +30,7 @@ struct Installed {
 /// Copies settings, genesis and keys, and moves the data, because two nodes must never continue
 /// from one journal. Keys and data then belong to the service's user. After an error, everything is
 /// as it was. Errors: errc::install_*, config.*, genesis.*, storage.*.
-Result<Installed> install_node(const std::filesystem::path& folder, const ServicePlace& place);
+Result<Installed> install_node(const std::filesystem::path& folder, const ServiceLayout& place);
 
 /// Between two of its steps, a move to another disk leaves no folder `data`, but others next to it.
 /// A node that was then founded again would forget its votes. Empty: there is none.

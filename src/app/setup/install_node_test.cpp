@@ -40,7 +40,7 @@ struct FakeMachine {
     }
     TestFolder folder;
     fs::path node = folder / "ledger/node1";
-    ServicePlace place;
+    ServiceLayout place;
 };
 
 uid_t owner_of(const fs::path& path) {

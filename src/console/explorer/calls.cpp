@@ -123,8 +123,7 @@ std::string item_of(Names& names, const SeenCall& call) {
 }  // namespace
 
 std::optional<Replayed> replayed(const Context& context, Names& names,
-                                 const ledger::TransactionPlace& place,
-                                 const chain::Receipt& receipt) {
+                                 const ledger::TxLocation& place, const chain::Receipt& receipt) {
     if (receipt.cumulative_gas_used > replay_gas_max) return std::nullopt;
     const auto replay = ledger::Replay::begin(context.reader, context.genesis, place.height);
     if (!replay) return std::nullopt;

@@ -12,7 +12,6 @@ struct Replayed {
 };
 /// Null: the state is gone, or the transactions up to this one used too much gas.
 std::optional<Replayed> replayed(const Context& context, Names& names,
-                                 const ledger::TransactionPlace& place,
-                                 const chain::Receipt& receipt);
+                                 const ledger::TxLocation& place, const chain::Receipt& receipt);
 
 }  // namespace holdfast::console::explorer

@@ -102,7 +102,7 @@ std::string pager(std::string_view links) {
 
 Page page_of(std::string title, std::string_view main, bool is_live) {
     Page page;
-    page.frame.place = Place::blocks;
+    page.frame.place = NavTab::blocks;
     page.frame.title = std::move(title);
     page.frame.main = fmt::format(R"(<div class="explorer">{}</div>)", main);
     page.frame.is_live = is_live;

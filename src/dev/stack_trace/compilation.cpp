@@ -53,9 +53,9 @@ std::string_view text_in(const json::object& from, std::string_view name) {
     return text == nullptr ? std::string_view() : view_of(*text);
 }
 
-Place place_of(const json::object& node) {
+SourceRange place_of(const json::object& node) {
     const auto read = read_source_map(text_in(node, "src"), 1);
-    return read ? read->front().place : Place{};
+    return read ? read->front().place : SourceRange{};
 }
 
 // ---------------------------------------------------------------------------------- definitions
@@ -245,13 +245,13 @@ Result<Compilation> read_compilation(const json::value& input, const json::value
     return made;
 }
 
-size_t Source::line_of(const Place& place) const {
+size_t Source::line_of(const SourceRange& place) const {
     return static_cast<size_t>(std::ranges::lower_bound(line_ends, place.begin) -
                                line_ends.begin()) +
            1;
 }
 
-const Function* Source::enclosing_function(const Place& place) const {
+const Function* Source::enclosing_function(const SourceRange& place) const {
     const auto after = std::ranges::upper_bound(
         functions, place.begin, {}, [](const Function& one) { return one.place.begin; });
     if (after == functions.begin()) return nullptr;
@@ -260,12 +260,12 @@ const Function* Source::enclosing_function(const Place& place) const {
     return uint64_t{place.begin} + place.size <= end ? &function : nullptr;
 }
 
-bool Source::is_definition(const Place& place) const {
+bool Source::is_definition(const SourceRange& place) const {
     const Function* const function = enclosing_function(place);
     return function != nullptr && function->place == place;
 }
 
-const Source* Compilation::source_of(const Place& place) const {
+const Source* Compilation::source_of(const SourceRange& place) const {
     const auto found = sources.find(place.file);
     return found == sources.end() ? nullptr : &found->second;
 }

@@ -19,7 +19,7 @@ inline constexpr Errc bad_compilation{"dev.bad_compilation"};
 
 /// A function, a modifier, or a public variable with the function that reads it.
 struct Function {
-    Place place;
+    SourceRange place;
     std::string name;
     bool is_free = false;  ///< outside contracts
     bool is_modifier = false;
@@ -31,13 +31,13 @@ struct Source {
     std::string name;
     std::vector<uint32_t> line_ends = {};
     std::vector<Function> functions = {};  ///< by place: they do not overlap
-    std::vector<Place> contracts = {};
+    std::vector<SourceRange> contracts = {};
 
-    [[nodiscard]] size_t line_of(const Place& place) const;  ///< from 1 on
+    [[nodiscard]] size_t line_of(const SourceRange& place) const;  ///< from 1 on
     /// Null if it is in none.
-    [[nodiscard]] const Function* enclosing_function(const Place& place) const;
+    [[nodiscard]] const Function* enclosing_function(const SourceRange& place) const;
     /// Whether it is a whole function: no statement is there.
-    [[nodiscard]] bool is_definition(const Place& place) const;
+    [[nodiscard]] bool is_definition(const SourceRange& place) const;
     bool operator==(const Source&) const = default;
 };
 
@@ -60,7 +60,7 @@ struct Compilation {
     std::vector<Contract> contracts;
     std::map<std::string, CustomError> errors;  ///< by selector, in hex
 
-    [[nodiscard]] const Source* source_of(const Place& place) const;
+    [[nodiscard]] const Source* source_of(const SourceRange& place) const;
     [[nodiscard]] size_t size_bytes() const;  ///< about what it takes in memory
     bool operator==(const Compilation&) const = default;
 };

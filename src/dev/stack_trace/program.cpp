@@ -31,7 +31,7 @@ Program::Program(Compiled compiled, bool creates)
         const bool is_whole =
             source != nullptr &&
             std::ranges::find(source->contracts, origin.place) != source->contracts.end();
-        if (is_whole && whole_ == Place()) whole_ = origin.place;
+        if (is_whole && whole_ == SourceRange()) whole_ = origin.place;
         if (is_whole || source == nullptr) origin.place = {};
         origins_[position] = origin;
         position += instruction_bytes(code[position]);
@@ -42,14 +42,14 @@ Origin Program::origin_at(uint64_t position) const {
     return position < origins_.size() ? origins_[position] : Origin();
 }
 
-std::vector<std::string> Program::lines(std::span<const InnerCall> inner, const Place& at,
+std::vector<std::string> Program::lines(std::span<const InnerCall> inner, const SourceRange& at,
                                         ByteView selector) const {
     std::vector<std::string> lines;
-    const auto is_definition = [&](const Place& place) {
+    const auto is_definition = [&](const SourceRange& place) {
         const Source* const source = compiled_.compilation->source_of(place);
         return source != nullptr && source->is_definition(place);
     };
-    Place now = at;
+    SourceRange now = at;
     for (const InnerCall& call : std::views::reverse(inner)) {
         // The compiler also calls functions of its own, for example to add with a check. And it can
         // enter the outermost function twice.
@@ -63,7 +63,7 @@ std::vector<std::string> Program::lines(std::span<const InnerCall> inner, const 
     return lines;
 }
 
-bool Program::is_in_other_method(const Place& at, ByteView selector) const {
+bool Program::is_in_other_method(const SourceRange& at, ByteView selector) const {
     const auto& methods = compiled_.contract->methods;
     const auto called = methods.find(to_hex(selector));
     const Source* const source = compiled_.compilation->source_of(at);
@@ -74,8 +74,8 @@ bool Program::is_in_other_method(const Place& at, ByteView selector) const {
            });
 }
 
-void Program::add_lines(std::vector<std::string>& lines, const Place& at,
-                        const Place& entered) const {
+void Program::add_lines(std::vector<std::string>& lines, const SourceRange& at,
+                        const SourceRange& entered) const {
     const Source* const source = compiled_.compilation->source_of(at);
     const Function* const function = source == nullptr ? nullptr : source->enclosing_function(at);
     if (function == nullptr) {
@@ -91,7 +91,8 @@ void Program::add_lines(std::vector<std::string>& lines, const Place& at,
         lines.push_back(line(*other, *other->enclosing_function(entered), entered));
 }
 
-std::string Program::line(const Source& source, const Function& function, const Place& at) const {
+std::string Program::line(const Source& source, const Function& function,
+                          const SourceRange& at) const {
     const std::string prefix = function.is_free ? "" : compiled_.contract->name + ".";
     return fmt::format("{}{} ({}:{})", prefix, function.name, source.name, source.line_of(at));
 }

@@ -9,8 +9,8 @@ namespace holdfast::dev::stack_trace {
 
 /// A jump into a function of the same contract.
 struct InnerCall {
-    Place from;
-    Place to;  ///< where the function begins: its definition, unless the compiler added it
+    SourceRange from;
+    SourceRange to;  ///< where the function begins: its definition, unless the compiler added it
 };
 
 class Program {
@@ -22,24 +22,25 @@ class Program {
     [[nodiscard]] Origin origin_at(uint64_t position) const;
     /// "Token.transfer (contracts/Token.sol:12)" for each function that runs while the code is `at`
     /// a place, the innermost first. `selector`: of the function that was called.
-    [[nodiscard]] std::vector<std::string> lines(std::span<const InnerCall> inner, const Place& at,
-                                                 ByteView selector) const;
+    [[nodiscard]] std::vector<std::string> lines(std::span<const InnerCall> inner,
+                                                 const SourceRange& at, ByteView selector) const;
 
   private:
     /// Whether it belongs to another function than the one that was called: the optimizer merges
     /// their code where it is equal.
-    [[nodiscard]] bool is_in_other_method(const Place& at, ByteView selector) const;
+    [[nodiscard]] bool is_in_other_method(const SourceRange& at, ByteView selector) const;
     /// `entered`: the definition of the function that was called, or nothing.
-    void add_lines(std::vector<std::string>& lines, const Place& at, const Place& entered) const;
+    void add_lines(std::vector<std::string>& lines, const SourceRange& at,
+                   const SourceRange& entered) const;
     [[nodiscard]] std::string line(const Source& source, const Function& function,
-                                   const Place& at) const;
+                                   const SourceRange& at) const;
     /// For code that runs before the function.
     [[nodiscard]] std::string line_outside(ByteView selector) const;
 
     Compiled compiled_;
     bool creates_;
     std::vector<Origin> origins_;  ///< by position in the code
-    Place whole_;                  ///< the contract
+    SourceRange whole_;            ///< the contract
 };
 
 }  // namespace holdfast::dev::stack_trace

@@ -54,8 +54,9 @@ class ProgramTest : public ::testing::Test {
         return {compilations.find(code, creates).value(), creates};
     }
     Compilations compilations;
-    const Place contract{3, 0, 35}, f{3, 18, 3}, receive{3, 24, 3}, modifier{3, 30, 3};
-    const Place in_f{3, 19, 1}, in_receive{3, 25, 1}, in_modifier{3, 31, 1}, in_half{3, 37, 2};
+    const SourceRange contract{3, 0, 35}, f{3, 18, 3}, receive{3, 24, 3}, modifier{3, 30, 3};
+    const SourceRange in_f{3, 19, 1}, in_receive{3, 25, 1}, in_modifier{3, 31, 1},
+        in_half{3, 37, 2};
 };
 
 TEST_F(ProgramTest, NamesEachFunctionThatRuns) {

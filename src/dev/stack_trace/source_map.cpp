@@ -54,7 +54,7 @@ struct Entry {
         }
         return true;
     }
-    [[nodiscard]] Place place() const {
+    [[nodiscard]] SourceRange place() const {
         if (std::ranges::find(numbers, -1) != numbers.end()) return {};
         return {numbers[2], static_cast<uint32_t>(numbers[0]), static_cast<uint32_t>(numbers[1])};
     }

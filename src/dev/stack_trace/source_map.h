@@ -10,17 +10,17 @@
 namespace holdfast::dev::stack_trace {
 
 /// A part of a source file.
-struct Place {
+struct SourceRange {
     int32_t file = -1;  ///< the compiler's number for it; -1: code that the compiler added
     uint32_t begin = 0, size = 0;  ///< in bytes
 
-    bool operator==(const Place&) const = default;
+    bool operator==(const SourceRange&) const = default;
 };
 
 enum class Jump : uint8_t { other, into_function, out_of_function };
 
 struct Origin {
-    Place place;
+    SourceRange place;
     Jump jump = Jump::other;
     bool operator==(const Origin&) const = default;
 };

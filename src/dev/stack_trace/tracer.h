@@ -25,7 +25,7 @@ class Tracer final : public evm::Tracer {
         evm::Exit exit = evm::Exit::stop;
         evm::Exit first_exit = evm::Exit::stop;  ///< of the innermost call
         Bytes output;
-        Place at;                             ///< where the caller was
+        SourceRange at;                       ///< where the caller was
         std::optional<Address> without_code;  ///< the reason: a call to this account
         std::optional<CustomError> error;     ///< the reason, if it is known
     };
@@ -39,11 +39,11 @@ class Tracer final : public evm::Tracer {
         Bytes selector;
         bool has_begun = false;
         std::shared_ptr<const Program> program = {};  ///< null: unknown code
-        Place at = {};
+        SourceRange at = {};
         std::vector<InnerCall> inner = {};
         Failure failure = {};                      ///< the last one among the calls that it made
         std::optional<Address> without_code = {};  ///< the last account that it wanted to call
-        Place without_code_at = {};
+        SourceRange without_code_at = {};
     };
     std::shared_ptr<const Program> program_of(const evm::Frame& frame);
     void look_at_callee(Running& call, const Address& callee);

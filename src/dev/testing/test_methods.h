@@ -28,7 +28,7 @@ class DevMethods : public ::testing::Test {
         auto serving = api::Server::start({.listen = "127.0.0.1:0",
                                            .is_for_one = true,
                                            .own_methods = &methods,
-                                           .log_places = &network->log_places()},
+                                           .log_locator = &network->log_locator()},
                                           *network, {});
         ASSERT_TRUE(serving);
         server = std::move(*serving);

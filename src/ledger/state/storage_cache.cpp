@@ -23,7 +23,7 @@ Buffer stored_node(const env::StateView& store, env::Column column, ByteView key
 StorageCache::StorageCache(const env::StateView& store, size_t bytes_max, uint64_t seed)
     : store_(store),
       is_forked_(is_forked(store)),
-      slots_(entries_in(bytes_max / 3, sizeof(std::pair<Place, U256>)), PlaceHasher{{seed}}),
+      slots_(entries_in(bytes_max / 3, sizeof(std::pair<CacheKey, U256>)), CacheKeyHasher{{seed}}),
       trie_of_(0, KeyHasher{seed}),
       tries_bytes_max_(bytes_max / 3 * 2) {}
 

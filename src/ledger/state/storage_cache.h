@@ -26,10 +26,10 @@ class StorageCache {
     void clear();
 
   private:
-    using Place = std::pair<Hash32, Hash32>;
-    struct PlaceHasher {
+    using CacheKey = std::pair<Hash32, Hash32>;
+    struct CacheKeyHasher {
         KeyHasher of_key;
-        size_t operator()(const Place& place) const noexcept {
+        size_t operator()(const CacheKey& place) const noexcept {
             return KeyHasher{of_key(place.first)}(place.second);
         }
     };
@@ -43,7 +43,7 @@ class StorageCache {
 
     const env::StateView& store_;
     bool is_forked_;  ///< then the column of slots also has some that are in no trie here
-    GenerationCache<Place, U256, PlaceHasher> slots_;
+    GenerationCache<CacheKey, U256, CacheKeyHasher> slots_;
     std::list<CachedTrie> tries_;  ///< most recently changed first
     std::unordered_map<Hash32, std::list<CachedTrie>::iterator, KeyHasher> trie_of_;
     size_t tries_bytes_ = 0, tries_bytes_max_;

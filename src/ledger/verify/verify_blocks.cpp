@@ -10,7 +10,7 @@ namespace {
 constexpr size_t signatures_at_once = 512;
 
 struct ClaimedSender {
-    TransactionPlace place;
+    TxLocation place;
     Address sender;
 };
 

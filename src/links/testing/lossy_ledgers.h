@@ -104,7 +104,7 @@ class LossyLedgers {
         Height certified = {};
     };
     struct Worker {
-        Worker(const std::vector<Ledgers::Place>& places, uint64_t seed)
+        Worker(const std::vector<Ledgers::Connector>& places, uint64_t seed)
             : relayed(places), moved(places), relayer(relayed), mover(moved, seed) {}
         Ledgers relayed, moved;
         Relayer relayer;
@@ -140,8 +140,8 @@ class LossyLedgers {
         return done;
     }
 
-    std::vector<Ledgers::Place> places() {
-        std::vector<Ledgers::Place> all;
+    std::vector<Ledgers::Connector> places() {
+        std::vector<Ledgers::Connector> all;
         for (size_t side = 0; side < sides_.size(); ++side) {
             const chain::Genesis& genesis = sides_[side].chain->genesis();
             const LocalLedger::Access access{

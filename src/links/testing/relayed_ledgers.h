@@ -54,9 +54,10 @@ class CountedLedger final : public LocalLedger {
 };
 
 /// As relayers reach the chain that `read` and `call` belong to.
-inline Ledgers::Place place_of(std::string name, const chain::Genesis& genesis,
-                               std::function<ledger::LedgerView()> read,
-                               std::function<std::string(Bytes call)> call, QueryCounts& queries) {
+inline Ledgers::Connector place_of(std::string name, const chain::Genesis& genesis,
+                                   std::function<ledger::LedgerView()> read,
+                                   std::function<std::string(Bytes call)> call,
+                                   QueryCounts& queries) {
     const auto connect = [=, &queries]() -> Result<std::unique_ptr<LinkedLedger>> {
         if (queries.is_away) return fail(errc::no_response);
         LocalLedger::Access access{
@@ -83,8 +84,8 @@ inline Ledgers::Place place_of(std::string name, const chain::Genesis& genesis,
 }
 
 /// Its transactions are paid by `payer`.
-inline Ledgers::Place place_of(std::string name, TestLedger& ledger, uint64_t payer,
-                               QueryCounts& queries) {
+inline Ledgers::Connector place_of(std::string name, TestLedger& ledger, uint64_t payer,
+                                   QueryCounts& queries) {
     return place_of(
         std::move(name), ledger.chain.genesis(),
         [&ledger] {

@@ -135,8 +135,8 @@ class RestartingWorld {
     RestartingLedger bank, shop, branch;
 
   private:
-    std::vector<Ledgers::Place> places() {
-        std::vector<Ledgers::Place> found;
+    std::vector<Ledgers::Connector> places() {
+        std::vector<Ledgers::Connector> found;
         for (RestartingLedger* one : all())
             found.push_back(place_of(
                 std::to_string(found.size()), one->chain.genesis(),

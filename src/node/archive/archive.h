@@ -55,7 +55,7 @@ class Archive {
     PieceChallenges challenges_;
     Sealer sealer_;
     PieceKeeper keeper_;
-    OldPlaces places_;
+    IndexBackfill places_;
     EarlierBlocks earlier_;
     Instant looked_at_, keep_at_;
     bool is_followed_ = true;  ///< the map is up to date with the ledger

@@ -27,7 +27,7 @@ bool has_all_headers(const env::StateView& view, Height from, Height upto) {
 
 }  // namespace
 
-void OldPlaces::on_tick() {
+void IndexBackfill::on_tick() {
     if (is_busy_ || context_.now() < next_) return;
     const env::StateStore& store = context_.ports.store;
     if (!noted_) {
@@ -40,11 +40,11 @@ void OldPlaces::on_tick() {
     if (known_ > *noted_ && began != Height{}) note_known();
 }
 
-std::optional<Instant> OldPlaces::deadline() const {
+std::optional<Instant> IndexBackfill::deadline() const {
     return is_busy_ || left() == 0 ? std::nullopt : std::optional(next_);
 }
 
-void OldPlaces::look_at(const ArchiveMap::Range& range) {
+void IndexBackfill::look_at(const ArchiveMap::Range& range) {
     if (range.bytes == 0) {
         next_ = context_.now() + 1s;
         return;
@@ -65,7 +65,7 @@ void OldPlaces::look_at(const ArchiveMap::Range& range) {
         });
 }
 
-void OldPlaces::write(const Buffer& whole) {
+void IndexBackfill::write(const Buffer& whole) {
     if (whole == nullptr) {
         is_busy_ = false;
         next_ = context_.now() + pause_after_failure;
@@ -87,7 +87,7 @@ void OldPlaces::write(const Buffer& whole) {
         });
 }
 
-void OldPlaces::note_known() {
+void IndexBackfill::note_known() {
     noted_ = known_;
     context_.ports.store.write(
         {{env::Column::meta, to_bytes(keys::places_known), ledger::encode_number(known_)}});

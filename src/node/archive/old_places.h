@@ -7,9 +7,9 @@
 
 namespace holdfast::node {
 
-class OldPlaces {
+class IndexBackfill {
   public:
-    OldPlaces(const Context& context, const ArchiveMap& map, RangeGather& gather)
+    IndexBackfill(const Context& context, const ArchiveMap& map, RangeGather& gather)
         : context_(context), map_(map), gather_(gather) {}
 
     void on_tick();

@@ -120,8 +120,8 @@ Counting::Outcome Counting::take_key(const Post& post) {
         verdict);
 }
 
-std::optional<sealing::PostPlace> Counting::sealed_for(const sealing::PostPlace& transaction,
-                                                       uint64_t block) {
+std::optional<sealing::SenderNonce> Counting::sealed_for(const sealing::SenderNonce& transaction,
+                                                         uint64_t block) {
     const SharedRecovery* recovery = nullptr;
     for (const SharedRecovery& one : recoveries_)
         if (one.height < block) recovery = &one;
@@ -136,8 +136,8 @@ std::optional<sealing::PostPlace> Counting::sealed_for(const sealing::PostPlace&
     Bytes both = to_bytes(recovery->name.view());
     append(both, transaction.sender.view());
     const Hash32 hash = crypto::sha256(both);
-    return sealing::PostPlace{.sender = *Address::from(hash.view().first(Address::size_bytes)),
-                              .nonce = transaction.nonce};
+    return sealing::SenderNonce{.sender = *Address::from(hash.view().first(Address::size_bytes)),
+                                .nonce = transaction.nonce};
 }
 
 Counting::Outcome Counting::take_payload(const Post& post) {

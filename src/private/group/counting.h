@@ -78,8 +78,8 @@ class Counting {
     /// that includes the shared ledger's newest recovery: its discarded transactions are valid
     /// again, and a post among them could credit a discarded deposit. Null: the rules depend on a
     /// private block that is not executed yet.
-    std::optional<sealing::PostPlace> sealed_for(const sealing::PostPlace& transaction,
-                                                 uint64_t block = UINT64_MAX);
+    std::optional<sealing::SenderNonce> sealed_for(const sealing::SenderNonce& transaction,
+                                                   uint64_t block = UINT64_MAX);
 
     /// The post after the last one.
     Outcome take(const Post& post);
@@ -100,7 +100,7 @@ class Counting {
     Setup setup_;
     std::vector<sealing::KnownKey> known_;
     std::optional<sealing::KeyInForce> key_;
-    Place key_place_;
+    TxPosition key_place_;
     Height key_height_;
     Height height_;  ///< of the newest payload
     std::optional<Height> unconfirmed_from_;

@@ -10,10 +10,10 @@
 namespace holdfast::group {
 
 /// A transaction on the shared ledger.
-struct Place {
+struct TxPosition {
     uint64_t block = 0;
     uint64_t index = 0;  ///< in its block
-    auto operator<=>(const Place&) const = default;
+    auto operator<=>(const TxPosition&) const = default;
 };
 
 struct SharedBlock {
@@ -30,7 +30,7 @@ struct Post {
     uint64_t nonce = 0;
     Bytes data;
 
-    [[nodiscard]] Place place() const { return {.block = block.number, .index = index}; }
+    [[nodiscard]] TxPosition place() const { return {.block = block.number, .index = index}; }
 };
 
 /// A chain::Recovery of the shared ledger. Blocks after `height` are of a new instance.
@@ -54,9 +54,9 @@ class Host {
     virtual Result<std::optional<SharedBlock>> block(uint64_t number) = 0;
     /// The posts after `after`, in order, and up to the end of block `upto`; perhaps only the first
     /// of them. Empty: there are none. Errors, if this node no longer has all of those blocks.
-    virtual Result<std::vector<Post>> posts(const Place& after, uint64_t upto) = 0;
+    virtual Result<std::vector<Post>> posts(const TxPosition& after, uint64_t upto) = 0;
     /// All posts with group keys after that place.
-    virtual Result<std::vector<Post>> key_posts(const Place& after, uint64_t upto) = 0;
+    virtual Result<std::vector<Post>> key_posts(const TxPosition& after, uint64_t upto) = 0;
 
     /// The account that pays for the posts of this member.
     [[nodiscard]] virtual Address payer() const = 0;

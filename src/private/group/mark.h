@@ -9,14 +9,14 @@
 namespace holdfast::group {
 
 struct Checkpoint {
-    Place place;                ///< of the payload
+    TxPosition place;           ///< of the payload
     Hash32 block_hash;          ///< of its block, in case the shared ledger goes back
-    Place key;                  ///< of the post with the key that opens it
+    TxPosition key;             ///< of the post with the key that opens it
     Height key_height;          ///< the newest private block when that key came into force
     bool is_key_shown = false;  ///< see sealing::KeyRecord
     bool operator==(const Checkpoint&) const = default;
 };
-void fields(auto& codec, Like<Place> auto& it) {
+void fields(auto& codec, Like<TxPosition> auto& it) {
     codec(it.block, it.index);
 }
 void fields(auto& codec, Like<Checkpoint> auto& it) {

@@ -18,12 +18,12 @@ constexpr uint64_t ahead_max = 64;
 constexpr Duration search_again_after = 5s;
 
 /// Posts after this place begin with the one at `place`.
-Place before(const Place& place) {
+TxPosition before(const TxPosition& place) {
     if (place.index > 0) return {.block = place.block, .index = place.index - 1};
     return {.block = place.block - 1, .index = UINT64_MAX};
 }
 
-Place end_of(uint64_t block) {
+TxPosition end_of(uint64_t block) {
     return {.block = block, .index = UINT64_MAX};
 }
 
@@ -76,7 +76,7 @@ Status GroupClient::find_place(Instant now) {
     return {};
 }
 
-Result<Post> GroupClient::key_post_at(const Place& place) {
+Result<Post> GroupClient::key_post_at(const TxPosition& place) {
     if (auto kept = setup_.records.key_post(place)) return std::move(*kept);
     const auto posts = TRY(host_.posts(before(place), place.block));
     if (posts.empty() || posts.front().place() != place)
@@ -270,7 +270,7 @@ bool GroupClient::take_approval(const Counting::Approval& approval, Round& round
 Status GroupClient::learn_keys(Instant now) {
     if (searched_at_ && now < *searched_at_ + search_again_after) return {};
     searched_at_ = now;
-    const Place after = key_places_.empty() ? Place{} : key_places_.back();
+    const TxPosition after = key_places_.empty() ? TxPosition{} : key_places_.back();
     for (Post& post : TRY(host_.key_posts(after, newest_.number))) {
         if (!key_ids_.insert(sealing::id_of(post.data)).second) continue;
         key_places_.push_back(post.place());

@@ -11,7 +11,7 @@ namespace {
 
 const std::string recoveries_record = "recoveries";
 
-std::string key_post_record(const Place& place) {
+std::string key_post_record(const TxPosition& place) {
     return fmt::format("key-post-{}-{}", place.block, place.index);
 }
 
@@ -48,7 +48,7 @@ Status Records::keep_recoveries(std::span<const SharedRecovery> all) const {
     return write_record(write_, recoveries_record, std::move(record));
 }
 
-std::optional<Post> Records::key_post(const Place& place) const {
+std::optional<Post> Records::key_post(const TxPosition& place) const {
     const auto record = read_record(read_, key_post_record(place));
     if (!record) return std::nullopt;
     Post post;

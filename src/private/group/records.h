@@ -28,7 +28,7 @@ class Records {
     [[nodiscard]] std::optional<std::set<Hash32>> recoveries() const;
     Status keep_recoveries(std::span<const SharedRecovery> all) const;
 
-    [[nodiscard]] std::optional<Post> key_post(const Place& place) const;
+    [[nodiscard]] std::optional<Post> key_post(const TxPosition& place) const;
     Status keep_key_post(const Post& post) const;
 
   private:

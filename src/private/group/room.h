@@ -83,7 +83,7 @@ class GroupClient {
 
     // reading.cpp
     Status find_place(Instant now);
-    Result<Post> key_post_at(const Place& place);
+    Result<Post> key_post_at(const TxPosition& place);
     /// `last`: the block of the last post that was taken. Errors: errc::rolled_back.
     Status check_recoveries(const SharedBlock& last);
     /// Errors: errc::rolled_back, if the last post that was taken is gone.
@@ -122,10 +122,10 @@ class GroupClient {
     Outbox outbox_;
 
     std::optional<private_engine::Follow> follow_;  ///< where to begin, until that place is found
-    Place at_;                                      ///< everything up to here is read
+    TxPosition at_;                                 ///< everything up to here is read
     Bytes checkpoint_;                              ///< of the last payload
     struct Taken {
-        Place place;
+        TxPosition place;
         SharedBlock block;
     };
     std::optional<Taken> last_;  ///< null: the engine has not said yet where to begin
@@ -143,11 +143,11 @@ class GroupClient {
 
     sealing::KeySearch key_search_;
     std::vector<Bytes> key_posts_;  ///< that were searched, and their places
-    std::vector<Place> key_places_;
+    std::vector<TxPosition> key_places_;
     std::set<Hash32> key_ids_;
-    Place keys_known_;  ///< keys of posts up to here are known, if they count
+    TxPosition keys_known_;  ///< keys of posts up to here are known, if they count
     std::optional<Instant> searched_at_;
-    std::optional<Place> closed_at_;  ///< the key post there did not open then
+    std::optional<TxPosition> closed_at_;  ///< the key post there did not open then
 
     std::vector<consensus::ReadId> reads_;
     std::deque<Item> waiting_;  ///< to be posted: a payload, messages, or both

@@ -14,7 +14,7 @@ namespace {
 
 struct Posted {
     Bytes post;
-    PostPlace place;
+    SenderNonce place;
     uint64_t time_s = 0;
 };
 
@@ -196,7 +196,7 @@ class History {
                 new_keys_.emplace(change.member, change.sealing_key);
             }
         }
-        const PostPlace place{testing::filled<Address>(1), posts_.size()};
+        const SenderNonce place{testing::filled<Address>(1), posts_.size()};
         const Bytes bytes{static_cast<uint8_t>(change.kind), change.member, change.sealing_key};
         const auto draft = draft_payload_post(
             *founder_.now, place,

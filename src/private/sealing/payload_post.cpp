@@ -30,7 +30,7 @@ size_t padded(size_t bytes) {
 }
 
 /// All that the sealed part depends on, though it is not all in the post.
-Bytes bound_to(const Hash32& key_post, const PostPlace& place) {
+Bytes bound_to(const Hash32& key_post, const SenderNonce& place) {
     ByteWriter out;
     out(post_version, static_cast<uint8_t>(PostKind::payload), key_post, place.sender, place.nonce);
     return out.take();
@@ -52,7 +52,7 @@ size_t content_bytes_within(size_t post_bytes) {
     return text_bytes - crypto::NodeSignature::size_bytes - inner_bytes_min;
 }
 
-Result<PayloadDraft> draft_payload_post(const KeyInForce& now, const PostPlace& place,
+Result<PayloadDraft> draft_payload_post(const KeyInForce& now, const SenderNonce& place,
                                         const Content& content) {
     if (content.bytes.size() > content_bytes_max)
         return fail(errc::too_large, fmt::format("the content has {} bytes, and {} fit a post",
@@ -77,7 +77,7 @@ Bytes finish_payload_post(const PayloadDraft& draft, const crypto::NodeSignature
     return post;
 }
 
-Result<Content> open_payload_post(ByteView post, const KeyInForce& now, const PostPlace& place) {
+Result<Content> open_payload_post(ByteView post, const KeyInForce& now, const SenderNonce& place) {
     if (kind_of(post) != PostKind::payload || post.size() < clear_bytes)
         return fail(errc::malformed, "not a payload post of version 1");
     const Bytes bound = bound_to(now.record.post, place);

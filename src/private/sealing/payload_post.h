@@ -26,7 +26,7 @@ inline constexpr size_t content_bytes_max = 130'799;
 size_t content_bytes_within(size_t post_bytes);
 
 /// The transaction on the shared ledger. No two have the same, so a copied post does not open.
-struct PostPlace {
+struct SenderNonce {
     Address sender;
     uint64_t nonce = 0;
 };
@@ -40,13 +40,13 @@ struct PayloadDraft {
     GroupKey key;
 };
 /// Errors: errc::too_large.
-Result<PayloadDraft> draft_payload_post(const KeyInForce& now, const PostPlace& place,
+Result<PayloadDraft> draft_payload_post(const KeyInForce& now, const SenderNonce& place,
                                         const Content& content);
 Bytes finish_payload_post(const PayloadDraft& draft, const crypto::NodeSignature& signature);
 
 /// `place`: from the transaction, which must have been sent to the inbox itself. An error means
 /// that the post does not count, on any node: errc::malformed, errc::other_key,
 /// errc::does_not_open, errc::not_a_member, errc::bad_signature.
-Result<Content> open_payload_post(ByteView post, const KeyInForce& now, const PostPlace& place);
+Result<Content> open_payload_post(ByteView post, const KeyInForce& now, const SenderNonce& place);
 
 }  // namespace holdfast::sealing

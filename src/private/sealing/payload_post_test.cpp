@@ -18,10 +18,10 @@ KeyInForce new_key() {
                                                testing::own_keys(1)));
 }
 
-const PostPlace here{.sender = testing::filled<Address>(0x11), .nonce = 7};
+const SenderNonce here{.sender = testing::filled<Address>(0x11), .nonce = 7};
 
 Bytes payload_post(const Content& content, const KeyInForce& now = new_key(),
-                   const PostPlace& place = here, uint8_t signer = 2) {
+                   const SenderNonce& place = here, uint8_t signer = 2) {
     const auto draft = draft_payload_post(now, place, content);
     return finish_payload_post(draft.value(), testing::voting_key(signer).sign(draft->message));
 }
@@ -31,7 +31,7 @@ Content content_from(uint8_t member, Bytes bytes) {
 }
 
 /// Why a post does not count, such as "private.other_key".
-std::string reading(ByteView post, const KeyInForce& now, const PostPlace& place = here) {
+std::string reading(ByteView post, const KeyInForce& now, const SenderNonce& place = here) {
     const auto content = open_payload_post(post, now, place);
     return content ? "counts" : std::string(content.error().code.name);
 }
@@ -68,9 +68,9 @@ TEST(PayloadPost, HidesItsSize) {
 TEST(PayloadPost, CountsInOneTransactionOnly) {
     const KeyInForce now = new_key();
     const Bytes post = payload_post(hello, now);
-    const PostPlace copied{.sender = testing::filled<Address>(0x12), .nonce = here.nonce};
-    const PostPlace repeated{.sender = here.sender, .nonce = here.nonce + 1};
-    for (const PostPlace& place : {copied, repeated})
+    const SenderNonce copied{.sender = testing::filled<Address>(0x12), .nonce = here.nonce};
+    const SenderNonce repeated{.sender = here.sender, .nonce = here.nonce + 1};
+    for (const SenderNonce& place : {copied, repeated})
         EXPECT_EQ(reading(post, now, place), "private.does_not_open");
 }
 
@@ -139,7 +139,7 @@ TEST(PayloadPost, UsesEachNonceForOneText) {
     Random random(1);
     std::map<Bytes, Bytes> posts;
     for (int i = 0; i < 300; ++i) {
-        const PostPlace place{.sender = here.sender, .nonce = random.below(20)};
+        const SenderNonce place{.sender = here.sender, .nonce = random.below(20)};
         const Bytes post =
             payload_post(content_from(2, {static_cast<uint8_t>(random.below(8))}), now, place);
         const Bytes nonce = to_bytes(ByteView(post).subspan(34, 24));

@@ -81,7 +81,7 @@ Result<std::vector<PlacedCard>> Cards::signed_by(NodeId member) {
 
 // No other account can repeat an operator's transaction, so approved cards need no numbers.
 Result<std::optional<PlacedCard>> Cards::in_force(NodeId member,
-                                                  std::optional<group::Place> before) {
+                                                  std::optional<group::TxPosition> before) {
     auto cards = TRY(signed_by(member));
     std::erase_if(cards, [&](const PlacedCard& one) { return before && one.place >= *before; });
     const auto approved = std::ranges::find(cards.rbegin(), cards.rend(), true,  //
@@ -101,7 +101,7 @@ Result<std::optional<PlacedCard>> Cards::in_force(NodeId member,
     return cards[static_cast<size_t>(newest - old.data())];
 }
 
-Result<Cards::Match> Cards::compare(const chain::Member& entry, const group::Place& founded) {
+Result<Cards::Match> Cards::compare(const chain::Member& entry, const group::TxPosition& founded) {
     const auto then = TRY(in_force(entry.id, founded));
     if (then && sealing::is_on_card(entry, then->card)) return Match::same;
     for (const PlacedCard& one : TRY(signed_by(entry.id)))

@@ -21,7 +21,7 @@ Result<Hash32> fetch_first_block(RpcClient& shared);
 
 struct PlacedCard {
     sealing::Card card;
-    group::Place place;
+    group::TxPosition place;
     crypto::NodePublicKey signer;  ///< the member's voting key at that place
     bool is_approved = false;      ///< the member's operator sent it
 };
@@ -41,12 +41,12 @@ class Cards {
     /// The last approved card before this place; null `before`: now. If the member has none, an old
     /// card counts until the key that signed it is replaced. Null: none counts.
     Result<std::optional<PlacedCard>> in_force(NodeId member,
-                                               std::optional<group::Place> before = {});
+                                               std::optional<group::TxPosition> before = {});
 
     enum class Match : uint8_t { same, other_keys, no_card };
     /// Compares an entry of a genesis with the card in force when the ledger was founded. An
     /// operator can also confirm the keys later, with a new card.
-    Result<Match> compare(const chain::Member& entry, const group::Place& founded);
+    Result<Match> compare(const chain::Member& entry, const group::TxPosition& founded);
 
     /// For the member's next card. Older programs take the card with the highest number.
     Result<uint64_t> next_number(NodeId member);

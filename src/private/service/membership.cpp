@@ -47,7 +47,7 @@ bool is_name(std::string_view name) {
 
 struct Founded {
     chain::Genesis genesis;
-    group::Place place;  ///< of the first key post
+    group::TxPosition place;  ///< of the first key post
 };
 
 /// The private ledgers that these key posts created, and that the keys open. A later member finds
@@ -209,7 +209,7 @@ Result<std::vector<PrivateMember::Found>> PrivateMember::list(
 
 Result<std::optional<Error>> PrivateMember::refusal_of(const Found& ledger,
                                                        std::span<const InboxClaim> claims,
-                                                       const group::Place& place) {
+                                                       const group::TxPosition& place) {
     if (!ledger.moved_to) return compare(ledger.genesis, place);
     if (ledgers_known_from_ > 0)
         return Error{errc::private_pruned,

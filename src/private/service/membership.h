@@ -113,10 +113,11 @@ class PrivateMember {
     /// As private ledgers list it. Errors: errc::private_no_member, errc::private_no_card.
     Result<chain::Member> member_on_card(NodeId id);
     /// Null if its members have the keys of their cards at the time of its first key post.
-    Result<std::optional<Error>> compare(const chain::Genesis& genesis, const group::Place& place);
+    Result<std::optional<Error>> compare(const chain::Genesis& genesis,
+                                         const group::TxPosition& place);
     /// Null: this member may join it.
     Result<std::optional<Error>> refusal_of(const Found& ledger, std::span<const InboxClaim> claims,
-                                            const group::Place& place);
+                                            const group::TxPosition& place);
     /// Errors: errc::private_exists.
     [[nodiscard]] Status check_free(const std::string& name) const;
     /// Whether a node is known that keeps all blocks. Errors: errc::private_pruned, rpc.*.

@@ -86,7 +86,7 @@ Result<PrivateMember::Published> PrivateMember::publish(const std::string& opera
 }
 
 Result<std::optional<Error>> PrivateMember::compare(const chain::Genesis& genesis,
-                                                    const group::Place& place) {
+                                                    const group::TxPosition& place) {
     Cards* all = TRY(cards());
     for (const chain::Member& entry : genesis.members.members) {
         if (entry.id == id_ && TRY(keys_.fit(entry))) continue;

@@ -168,7 +168,7 @@ Result<std::vector<group::Post>> SharedNode::read(std::span<const Log> logs) {
     return posts;
 }
 
-Result<std::vector<group::Post>> SharedNode::posts(const group::Place& after, uint64_t upto) {
+Result<std::vector<group::Post>> SharedNode::posts(const group::TxPosition& after, uint64_t upto) {
     // Usually the caller continues where it was. Otherwise the search begins there.
     const bool continues = after >= read_upto_ && after.block <= found_upto_;
     if (!continues) {
@@ -196,7 +196,8 @@ Result<std::vector<group::Post>> SharedNode::posts(const group::Place& after, ui
     }
 }
 
-Result<std::vector<group::Post>> SharedNode::key_posts(const group::Place& after, uint64_t upto) {
+Result<std::vector<group::Post>> SharedNode::key_posts(const group::TxPosition& after,
+                                                       uint64_t upto) {
     const auto logs = TRY(logs_.find_all(after.block, upto, sealing::PostKind::key));
     std::vector<Log> all = TRY(read_logs(logs));
     std::erase_if(all, [&after](const Log& log) { return log.place() <= after; });

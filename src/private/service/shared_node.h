@@ -26,8 +26,9 @@ class SharedNode final : public group::Host {
 
     Result<group::SharedBlock> newest(bool surely) override;
     Result<std::optional<group::SharedBlock>> block(uint64_t number) override;
-    Result<std::vector<group::Post>> posts(const group::Place& after, uint64_t upto) override;
-    Result<std::vector<group::Post>> key_posts(const group::Place& after, uint64_t upto) override;
+    Result<std::vector<group::Post>> posts(const group::TxPosition& after, uint64_t upto) override;
+    Result<std::vector<group::Post>> key_posts(const group::TxPosition& after,
+                                               uint64_t upto) override;
     Result<std::vector<group::SharedRecovery>> recoveries() override;
     Result<uint64_t> latest_time_s() override;
     [[nodiscard]] Address payer() const override { return account_; }
@@ -44,7 +45,9 @@ class SharedNode final : public group::Host {
     struct Log {
         group::SharedBlock block;
         uint64_t index = 0;
-        [[nodiscard]] group::Place place() const { return {.block = block.number, .index = index}; }
+        [[nodiscard]] group::TxPosition place() const {
+            return {.block = block.number, .index = index};
+        }
     };
 
     /// The last post of this node, where the shared ledger has it.
@@ -73,9 +76,9 @@ class SharedNode final : public group::Host {
     Address account_;
 
     PostLogs logs_;
-    group::Place read_upto_;   ///< where the last search began
-    std::deque<Log> found_;    ///< after that
-    uint64_t found_upto_ = 0;  ///< there are no others up to the end of this block
+    group::TxPosition read_upto_;  ///< where the last search began
+    std::deque<Log> found_;        ///< after that
+    uint64_t found_upto_ = 0;      ///< there are no others up to the end of this block
     std::optional<Own> own_;
     std::optional<uint64_t> next_nonce_;  ///< if nothing else uses the account
     uint64_t chain_id_ = 0;               ///< 0: prices are not known

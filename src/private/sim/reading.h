@@ -19,7 +19,7 @@ class InboxReading {
     struct Payload {
         NodeId proposer;
         Bytes bytes;  ///< with the time of the shared ledger
-        group::Place place;
+        group::TxPosition place;
     };
 
     /// `genesis`: of the private ledger. Both outlive it.

@@ -97,7 +97,7 @@ Status SharedView::check_has(const Machine& node, uint64_t block, bool for_keys)
     return {};
 }
 
-Result<std::vector<group::Post>> SharedView::posts(const group::Place& after, uint64_t upto) {
+Result<std::vector<group::Post>> SharedView::posts(const group::TxPosition& after, uint64_t upto) {
     const Machine& node = *TRY(reach());
     const auto& all = setup_.history.all();
     std::vector<group::Post> found;
@@ -118,7 +118,8 @@ Result<uint64_t> SharedView::latest_time_s() {
     return reader.header(reader.head())->timestamp;
 }
 
-Result<std::vector<group::Post>> SharedView::key_posts(const group::Place& after, uint64_t upto) {
+Result<std::vector<group::Post>> SharedView::key_posts(const group::TxPosition& after,
+                                                       uint64_t upto) {
     const Machine& node = *TRY(reach());
     std::vector<group::Post> found;
     for (const auto& [post, inbox] : setup_.history.all()) {

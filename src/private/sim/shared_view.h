@@ -55,8 +55,9 @@ class SharedView final : public group::Host {
 
     Result<group::SharedBlock> newest(bool surely) override;
     Result<std::optional<group::SharedBlock>> block(uint64_t number) override;
-    Result<std::vector<group::Post>> posts(const group::Place& after, uint64_t upto) override;
-    Result<std::vector<group::Post>> key_posts(const group::Place& after, uint64_t upto) override;
+    Result<std::vector<group::Post>> posts(const group::TxPosition& after, uint64_t upto) override;
+    Result<std::vector<group::Post>> key_posts(const group::TxPosition& after,
+                                               uint64_t upto) override;
     Result<std::vector<group::SharedRecovery>> recoveries() override;
     Result<uint64_t> latest_time_s() override;
     [[nodiscard]] Address payer() const override { return account(setup_.payer); }

@@ -184,7 +184,7 @@ void expect_worlds_hold_all_walks(const Protocol& protocol, const EngineBounds& 
     search(moves, result, [&](const World& world) {
         std::vector<bool> is_here(moves.states());
         for (size_t seat = 0; seat < world.seats(); ++seat)
-            for (const World::Place& place : world.places(seat)) is_here[place.state] = true;
+            for (const World::LocalState& place : world.places(seat)) is_here[place.state] = true;
         std::erase_if(open, [&](const Tuple& states) {
             return std::all_of(states.begin(), states.begin() + std::ssize(moves.starts()),
                                [&](StateId state) { return is_here[state]; });

@@ -141,7 +141,7 @@ class Search {
         size_t combinations = 1;
         for (size_t seat = 0; seat < world.seats(); ++seat) {
             const HistoryId all = histories_.of(seat, world.included());
-            for (const World::Place& place : world.places(seat)) {
+            for (const World::LocalState& place : world.places(seat)) {
                 if (place.history != all) continue;
                 const StateId state = progress_.quiesce(place.state, world.inbox(seat));
                 if (std::ranges::count(quiescent[seat], state) == 0)

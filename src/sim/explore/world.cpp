@@ -99,7 +99,7 @@ bool World::close(size_t seat, bool despite_suspicion) {
     for (size_t at = side.inbox_done == inbox ? side.places_done : 0; at < side.places.size();
          ++at) {
         if ((is_suspect_ && !despite_suspicion) || moves_.is_full()) return false;
-        const Place place = side.places[at];
+        const LocalState place = side.places[at];
         const bool is_new = at >= side.places_done;
         for (InputId act = 0; is_new && act < bounded_act_count; ++act) attempt(seat, place, act);
         for (size_t i = is_new ? 0 : side.inbox_done; i < inbox; ++i)
@@ -110,7 +110,7 @@ bool World::close(size_t seat, bool despite_suspicion) {
     return true;
 }
 
-void World::attempt(size_t seat, const Place& place, InputId input) {
+void World::attempt(size_t seat, const LocalState& place, InputId input) {
     const StepId id = moves_.step_of(place.state, input);
     if (id == no_step || !note(grown_to(taken_with_, id), place.history)) return;
     taken_.push_back(id);

@@ -10,7 +10,7 @@ namespace holdfast::sim::explore {
 class World {
   public:
     /// A state of a member, with what it has promised on the way there.
-    struct Place {
+    struct LocalState {
         HistoryId history = 0;
         StateId state = 0;
     };
@@ -29,7 +29,7 @@ class World {
     }
 
     [[nodiscard]] size_t seats() const { return sides_.size(); }
-    [[nodiscard]] const std::vector<Place>& places(size_t seat) const {
+    [[nodiscard]] const std::vector<LocalState>& places(size_t seat) const {
         return sides_[seat].places;
     }
     [[nodiscard]] const std::vector<InputId>& inbox(size_t seat) const {
@@ -54,7 +54,7 @@ class World {
         std::vector<Waiting> waiting;
     };
     struct Side {
-        std::vector<Place> places;
+        std::vector<LocalState> places;
         std::vector<InputId> inbox;
         size_t places_done = 0, inbox_done = 0;  ///< all their combinations were tried
     };
@@ -67,7 +67,7 @@ class World {
 
     void close(bool despite_suspicion);
     bool close(size_t seat, bool despite_suspicion);
-    void attempt(size_t seat, const Place& place, InputId input);
+    void attempt(size_t seat, const LocalState& place, InputId input);
     void take(const Waiting& next);
     void arrive(size_t seat, HistoryId history, StepId id);
     void add(InputId id);

@@ -53,8 +53,8 @@ ReadNode Relayers::through_proxy(size_t at) {
     };
 }
 
-std::vector<links::Ledgers::Place> Relayers::places() {
-    std::vector<links::Ledgers::Place> places;
+std::vector<links::Ledgers::Connector> Relayers::places() {
+    std::vector<links::Ledgers::Connector> places;
     for (size_t at = 0; at < ledgers_.size(); ++at) {
         const std::string name = std::to_string(at);
         const auto connect = [this, at, name]() -> Result<std::unique_ptr<links::LinkedLedger>> {

@@ -47,8 +47,8 @@ class Relayers {
         links::Ledgers relayed, moved;
         links::Relayer relayer;
         links::AccountMover mover;
-        One(const std::vector<links::Ledgers::Place>& places, const std::string& own, Duration wait,
-            uint64_t seed)
+        One(const std::vector<links::Ledgers::Connector>& places, const std::string& own,
+            Duration wait, uint64_t seed)
             : relayed(places, own),
               moved(places, own),
               relayer(relayed, wait),
@@ -58,7 +58,7 @@ class Relayers {
     [[nodiscard]] bool has_mishap(uint64_t one_in) {
         return !is_healed_ && mishaps_.chance(1, one_in);
     }
-    [[nodiscard]] std::vector<links::Ledgers::Place> places();
+    [[nodiscard]] std::vector<links::Ledgers::Connector> places();
     /// Like a proxy that soon chooses another node: one may be stopped, and return old blocks.
     [[nodiscard]] ReadNode through_proxy(size_t at);
     void relay();

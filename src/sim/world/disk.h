@@ -53,7 +53,7 @@ class JournalDisk final : public env::ByteDevice {
     bool misdirect_a_write(Random& random);
 
   private:
-    struct Place {
+    struct RecordEnd {
         uint64_t file = 0;
         size_t end = 0;
         consensus::Token token;
@@ -69,7 +69,7 @@ class JournalDisk final : public env::ByteDevice {
     bool full_ = false, fail_next_sync_ = false;
     std::function<void(consensus::Token)> listener_;
     std::deque<consensus::Persist> expected_;
-    std::deque<Place> written_;  ///< located, not yet synced
+    std::deque<RecordEnd> written_;  ///< located, not yet synced
     /// Sizes at the last sync; in the last written superblock; and confirmed by something durable:
     /// a superblock, or a later record.
     std::map<uint64_t, size_t> synced_, in_superblock_, vouched_;

@@ -68,7 +68,7 @@ TEST_F(Queries, LogsUpToFinalizedAreFinal) {
 }
 
 /// An index of the first two blocks, in which only the second has matching logs.
-struct TwoBlocksKnown final : LogPlaces {
+struct TwoBlocksKnown final : LogLocator {
     [[nodiscard]] std::optional<Found> find(const LogFilter& filter, Height from) const override {
         if (from > Height(2) || filter.addresses.empty()) return std::nullopt;
         return Found{.upto = Height(2), .blocks = {Height(2)}};
@@ -78,7 +78,7 @@ struct TwoBlocksKnown final : LogPlaces {
 
 TEST_F(Queries, LogsAreFoundByTheIndexAsFarAsItGoes) {
     const TwoBlocksKnown places;
-    start({.log_places = &places});
+    start({.log_locator = &places});
     for (uint64_t account = 1; account <= 3; ++account) mine_log(account);
     forget_in_memory();
     const std::string contract = hex(ledger::validators_address());

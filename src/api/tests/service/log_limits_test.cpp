@@ -11,7 +11,7 @@ namespace {
 using enum evm::Opcode;
 
 /// An index that knows no block.
-struct NothingKnown final : LogPlaces {
+struct NothingKnown final : LogLocator {
     [[nodiscard]] std::optional<Found> find(const LogFilter&, Height) const override { return {}; }
     [[nodiscard]] uint64_t count_unknown(Height, Height) const override {
         return log_range_blocks_max + 1;
@@ -51,7 +51,7 @@ TEST_F(LogLimits, NameARangeThatWorks) {
 
 TEST_F(LogLimits, NameTheBlocksThatOneRequestMayCover) {
     const NothingKnown places;
-    start({.log_places = &places});
+    start({.log_locator = &places});
     backend.mine();
     EXPECT_EQ(error("eth_getLogs", fmt::format(R"([{{"fromBlock":"0x1","address":"{}"}}])",
                                                hex(led::plain_address(1)))),

@@ -102,7 +102,7 @@ class MemoryHost final : public Host {
         if (number >= ledger_.blocks().size()) return std::nullopt;
         return ledger_.blocks()[number];
     }
-    Result<std::vector<Post>> posts(const Place& after, uint64_t upto) override {
+    Result<std::vector<Post>> posts(const TxPosition& after, uint64_t upto) override {
         if (failing_searches > 0) {
             --failing_searches;
             return fail({"shared.unreachable"}, "test");
@@ -118,7 +118,7 @@ class MemoryHost final : public Host {
     }
     Result<std::vector<SharedRecovery>> recoveries() override { return ledger_.recoveries; }
     Result<uint64_t> latest_time_s() override { return newest_here().time_s; }
-    Result<std::vector<Post>> key_posts(const Place& after, uint64_t upto) override {
+    Result<std::vector<Post>> key_posts(const TxPosition& after, uint64_t upto) override {
         std::vector<Post> found;
         for (const Post& post : ledger_.posts())
             if (sealing::kind_of(post.data) == sealing::PostKind::key && post.place() > after &&
